@@ -184,6 +184,8 @@ struct Sources {
     /// Project roots, oldest first.
     projects: Vec<(PathBuf, Arc<Environment>)>,
     uis: BTreeMap<ConnectionId, Arc<Environment>>,
+    /// The project that each of those UIs was started in.
+    roots: BTreeMap<ConnectionId, PathBuf>,
     leader: Option<ConnectionId>,
     creator: Option<Arc<Environment>>,
     /// Whether the session is new and no client has attached yet.
@@ -207,13 +209,23 @@ impl Sources {
 impl Environments {
     /// Returns the environment for a program that runs in `directory`. Accesses the disk.
     pub(crate) fn lookup(&self, directory: &Path) -> Environment {
+        self.lookup_for(None, directory)
+    }
+
+    /// Like [`Self::lookup`], for a program that a UI runs. That UI's own environment applies,
+    /// except in a project that another UI was started in.
+    pub(crate) fn lookup_for(&self, ui: Option<ConnectionId>, directory: &Path) -> Environment {
         let project = self.of_project(&project::resolve(directory));
         let sources = lock(&self.0);
         let leader = sources.leader.and_then(|id| sources.uis.get(&id));
-        let chosen = project.as_ref().or(leader).or(sources.creator.as_ref());
+        let own = ui.and_then(|id| sources.uis.get(&id));
+        let own_root = ui.and_then(|id| sources.roots.get(&id));
+        let project = project.filter(|(root, _)| Some(root) != own_root);
+        let project = project.as_ref().map(|(_, environment)| environment);
+        let chosen = project.or(own).or(leader).or(sources.creator.as_ref());
         let mut environment =
             chosen.map_or_else(Environment::of_daemon, |found| Environment::clone(found));
-        if let Some(login) = &sources.login {
+        if let Some(login) = own.or(sources.login.as_ref()) {
             for name in LOGIN_VARIABLES {
                 environment.set_or_remove(name, login.get(name));
             }
@@ -228,17 +240,16 @@ impl Environments {
     }
 
     /// A repository covers its submodules, but a plain directory does not cover projects below it.
-    fn of_project(&self, directory: &Path) -> Option<Arc<Environment>> {
+    fn of_project(&self, directory: &Path) -> Option<(PathBuf, Arc<Environment>)> {
         let mut projects = lock(&self.0).projects.clone();
         projects.retain(|(root, _)| {
             directory.starts_with(root)
                 && (project::is_marked(root)
                     || !project::root(directory).is_some_and(project::is_marked))
         });
-        let nearest = projects
+        projects
             .into_iter()
-            .max_by_key(|(root, _)| root.as_os_str().len());
-        nearest.map(|(_, environment)| environment)
+            .max_by_key(|(root, _)| root.as_os_str().len())
     }
 
     pub(crate) fn attach(&self, connection: ConnectionId, origin: Origin, hello: &Hello) {
@@ -256,6 +267,7 @@ impl Environments {
             return;
         }
         sources.uis.insert(connection, Arc::clone(&environment));
+        sources.roots.extend(root.map(|it| (connection, it.into())));
         // A watching or reconnecting UI provides its login once it leads.
         let is_starting = hello.resume.is_none();
         if hello.takeover == Takeover::Watch {
@@ -277,7 +289,9 @@ impl Environments {
     }
 
     pub(crate) fn detach(&self, connection: ConnectionId) {
-        lock(&self.0).uis.remove(&connection);
+        let mut sources = lock(&self.0);
+        sources.uis.remove(&connection);
+        sources.roots.remove(&connection);
     }
 
     pub(crate) fn set_leader(&self, leader: Option<ConnectionId>) {

@@ -316,6 +316,13 @@ impl Term {
         (index < self.shown.lens.len()).then(|| self.shown.start_of(index))
     }
 
+    /// Returns where a row of the screen starts in the text.
+    #[must_use]
+    pub fn start_of_row(&self, row: u16) -> u64 {
+        let row = usize::from(row).min(self.rows.len().saturating_sub(1));
+        self.shown.start_of(self.scrollback.len() + row)
+    }
+
     fn line(&self, index: usize) -> Option<&TermLine> {
         let line = match index.checked_sub(self.scrollback.len()) {
             Some(row) => self.rows.get(row),

@@ -1,4 +1,4 @@
-//! Lets the leading UI's connection write keys to a pty without waiting for the session's task.
+//! Lets the connection of the UI that typed last write to a pty without waiting for the session.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

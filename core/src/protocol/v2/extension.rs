@@ -60,7 +60,7 @@ pub enum Request {
     UnsavedPrivate(SessionId),
     /// Subscribes to a window's direct input: `Answer::Done`, then an `Answer::Piece` for each.
     ListenToWindow(WindowId),
-    /// Sends input to a window's subscriber without logging it. Only the leading UI may.
+    /// Sends input to a window's subscriber without logging it. The UI must share or lead.
     WindowInput {
         /// The window.
         window: WindowId,
@@ -94,7 +94,7 @@ pub enum Request {
     /// Loads an existing file without a window, and replies like `FileOpen` once it is complete.
     /// The buffer is deleted when the client disconnects, unless it was edited or shown.
     LoadFile(String),
-    /// Types into a terminal. Of the UIs, only the leading one may.
+    /// Types into a terminal. A UI must share or lead the session.
     TerminalInput(terminal::Input),
     /// Asks for [`crate::model::state::State::to_excerpt`], to paint while the snapshot loads.
     /// It needs no `Hello`. The answer is one `Answer::Piece`, or `Answer::Done` for a small

@@ -7,8 +7,10 @@ use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::replica::private::is_private_winid;
 
+use crate::channels::reply::Reply;
 use crate::config::PROCESS_COUNT_MAX;
 use crate::environment::{Environment, Environments};
+use crate::session::context::Context;
 use crate::storage::files::path_of;
 
 /// Prepares a session's programs. Clones share their state.
@@ -32,9 +34,16 @@ impl Launcher {
         }
     }
 
-    /// Returns the environment of a program in a directory, for the session with this label.
-    pub(super) fn environment(&self, label: &str, directory: &str) -> Environment {
-        let mut environment = self.environments.lookup(&path_of(directory));
+    /// Returns the environment of a program that a client runs in a directory.
+    pub(super) fn environment(
+        &self,
+        ctx: &Context,
+        client: &Reply,
+        directory: &str,
+    ) -> Environment {
+        let is_sharing = ctx.authority.shares(client.attachment);
+        let ui = client.connection().filter(|_| is_sharing);
+        let mut environment = self.environments.lookup_for(ui, &path_of(directory));
         environment.extend_path(&self.filters_dir);
         if let Ok(daemon) = std::env::current_exe()
             && let Some(programs) = daemon.parent()
@@ -42,7 +51,7 @@ impl Launcher {
             environment.extend_path(programs);
         }
         let runtime_dir = self.filters_dir.parent().unwrap_or(&self.filters_dir);
-        environment.set("APEX_SESSION", label);
+        environment.set("APEX_SESSION", ctx.label());
         environment.set("APEX_RUNTIME_DIR", runtime_dir);
         environment.set("TERM_PROGRAM", "apex");
         environment

@@ -102,7 +102,7 @@ impl Processes {
             ProcessRequest::Build(run) => self.build(ctx, &reply, run),
             ProcessRequest::Kill(process) => self.kill(process),
             ProcessRequest::SetVariables(run, names) => {
-                let environment = self.launcher.environment(ctx.label(), &run.directory);
+                let environment = self.launcher.environment(ctx, &reply, &run.directory);
                 let session = self.launcher.environments.clone();
                 tokio::spawn(async move {
                     reply.send(variables::assign(&session, &environment, &run, names).await);
@@ -167,7 +167,7 @@ impl Processes {
         if is_private && destination == Destination::Errors {
             destination = Destination::PrivateErrors;
         }
-        let environment = self.launcher.environment(ctx.label(), &job.directory);
+        let environment = self.launcher.environment(ctx, reply, &job.directory);
         let running = process::start_in(job, &environment)
             .map_err(|error| ErrorMessage::new(ErrorCode::System, error.to_string()))?;
         let process = ctx.authority.node_mut().new_process();

@@ -4,6 +4,7 @@
 mod activity;
 mod relay;
 mod restart;
+mod seats;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::ids::{Millis, Place, ProcessId, Shard, TermId};
+use apex_core::ids::{AttachmentId, ConnectionId, Millis, Place, ProcessId, Shard, TermId};
 use apex_core::model::entry::{AttachmentKind, MetaOp, TermOp};
 use apex_core::model::term::Frame;
 use apex_core::protocol::request::TerminalRequest;
@@ -25,6 +26,7 @@ use tokio::task::JoinSet;
 
 use self::activity::Activities;
 pub(in crate::session) use self::relay::subscribe;
+use self::seats::Seats;
 use super::launcher::{Launcher, Slot, is_from_private_window};
 use crate::channels::reply::{Reply, Response};
 use crate::channels::send_queue::SendQueue;
@@ -37,7 +39,7 @@ use crate::terminal::{
 
 /// How long a new terminal waits for its first window, in milliseconds.
 const FIRST_WINDOW_MS: u64 = 60_000;
-/// How long a slow leading UI may delay the next frame. Other clients may be faster.
+/// How long a slow typist may delay the next frame. Other clients may be faster.
 const FRAME_DELAY_MAX: Duration = Duration::from_secs(1);
 /// The exit code of a program whose terminal was closed: 128 plus SIGHUP.
 const HUNG_UP_CODE: i32 = 128 + 1;
@@ -95,7 +97,11 @@ pub(in crate::session) struct Terminals {
 struct Handle {
     keys: Arc<Keys>,
     controls: mpsc::UnboundedSender<Control>,
+    /// Only the typist has one, so the session sees the first key of any other UI.
     route: Option<Route>,
+    seats: Seats,
+    /// The UI that typed last, among those that are present.
+    typist: Option<AttachmentId>,
     /// When to stop waiting for the requester to make a window, or `None` once there was one.
     awaits_window_until: Option<Millis>,
     /// `None` once the program has exited.
@@ -105,6 +111,22 @@ struct Handle {
 impl Handle {
     const fn is_running(&self) -> bool {
         self.slot.is_some()
+    }
+
+    /// Gives the terminal to the UI that typed last. Returns whether that is another one now.
+    fn follow_typist(&mut self, ctx: &Context) -> bool {
+        let attachments = &ctx.state().meta().attachments;
+        self.seats.retain(|ui| attachments.contains_key(&ui));
+        let is_present = |ui| may_type(ctx, ui) && ctx.authority.connection_of(ui).is_some();
+        if let Some(size) = self.seats.take_size(is_present) {
+            // The task has ended if the program has exited.
+            _ = self.controls.send(Control::Resize(size));
+        }
+        let typist = self.seats.typist(is_present);
+        let connection = typist.and_then(|ui| ctx.authority.connection_of(ui));
+        self.route
+            .take_if(|route| Some(route.connection) != connection);
+        std::mem::replace(&mut self.typist, typist) != typist
     }
 }
 
@@ -167,11 +189,12 @@ impl Terminals {
             TerminalRequest::Open(run, size) => self.open(ctx, reply, &run, size, None),
             TerminalRequest::RestartShell(term) => restart::prepare(ctx.state(), term)
                 .and_then(|it| self.open(ctx, reply, &it.run, it.size, Some(&it.text))),
-            _ if !may_type(ctx, reply) => {
+            _ if !may_type(ctx, reply.attachment) => {
                 let message = "another UI leads the session: take over first, then type";
                 return send_error(ctx, reply, ErrorMessage::new(ErrorCode::NotLeader, message));
             }
             TerminalRequest::Type(term, bytes) => {
+                self.on_input(ctx, reply.attachment, term, &bytes);
                 if let Some(Err(error)) = self.open.get(&term).map(|it| it.keys.put(&bytes)) {
                     send_error(
                         ctx,
@@ -182,7 +205,13 @@ impl Terminals {
                 return;
             }
             TerminalRequest::Resize(term, size) => {
-                self.control(term, Control::Resize(size));
+                match self.open.get_mut(&term) {
+                    Some(handle) if is_ui(ctx, reply.attachment) => {
+                        handle.seats.on_resize(reply.attachment, size);
+                    }
+                    _ => _ = self.control(term, Control::Resize(size)),
+                }
+                self.follow_typist(ctx, term);
                 return;
             }
             _ => Err(unsupported()),
@@ -202,7 +231,7 @@ impl Terminals {
     ) -> Response {
         self.launcher.check_limit()?;
         let failed = |error: TerminalError| ErrorMessage::new(ErrorCode::System, error.to_string());
-        let environment = self.launcher.environment(ctx.label(), &run.directory);
+        let environment = self.launcher.environment(ctx, reply, &run.directory);
         let mut launch = Launch::new(run, environment.variables, size.0, size.1).map_err(failed)?;
         launch.umask = environment.umask;
         if !run.command.is_empty() && is_from_private_window(ctx.state(), &run.environment) {
@@ -227,6 +256,7 @@ impl Terminals {
         });
         self.spawn_task(ctx, term, terminal);
         ctx.settle();
+        self.on_typing(ctx, reply.attachment, term);
         keys.put(run.input.as_bytes()).map_err(failed)?;
         Ok(Answer::Opened {
             buffer: term.text(),
@@ -264,6 +294,8 @@ impl Terminals {
             keys: terminal.keys(),
             controls,
             route: None,
+            seats: Seats::default(),
+            typist: None,
             awaits_window_until: Some(ctx.now().after(FIRST_WINDOW_MS)),
             slot: Some(self.launcher.slot()),
         };
@@ -280,24 +312,56 @@ impl Terminals {
         self.tasks.spawn(terminal.attend(receiver, report));
     }
 
-    /// Accepts input, and returns the reply if one is due. Later input from the leading UI bypasses
+    /// Accepts input, and returns the reply if one is due. Later input from the same UI bypasses
     /// the session.
-    fn input(&mut self, ctx: &Context, sender: &Reply, input: &Input) -> Option<Response> {
+    fn input(&mut self, ctx: &mut Context, sender: &Reply, input: &Input) -> Option<Response> {
+        self.on_input(ctx, sender.attachment, input.term, &input.bytes);
         let refuse = |code, message: &str| Some(Err(ErrorMessage::new(code, message)));
         let Some(handle) = self.open.get_mut(&input.term).filter(|it| it.is_running()) else {
             return refuse(ErrorCode::NotFound, "the terminal's program has exited");
         };
-        if !may_type(ctx, sender) && !handle.keys.has_received(input) {
+        if !may_type(ctx, sender.attachment) && !handle.keys.has_received(input) {
             return refuse(ErrorCode::NotLeader, "another UI took over");
         }
-        if let Some(leader) = ctx
-            .leading_connection()
-            .filter(|id| Some(*id) == sender.connection())
+        if let Some(connection) = sender.connection()
+            && handle.typist == Some(sender.attachment)
         {
-            let open = || self.routes.open(leader, input.term, handle.keys.clone());
+            let open = || {
+                self.routes
+                    .open(connection, input.term, handle.keys.clone())
+            };
             handle.route.get_or_insert_with(open);
         }
         handle.keys.receive(input)
+    }
+
+    fn on_input(&mut self, ctx: &mut Context, sender: AttachmentId, term: TermId, bytes: &[u8]) {
+        if seats::is_typing(bytes) && may_type(ctx, sender) {
+            self.on_typing(ctx, sender, term);
+        }
+    }
+
+    fn on_typing(&mut self, ctx: &mut Context, sender: AttachmentId, term: TermId) {
+        if let Some(handle) = self.open.get_mut(&term).filter(|_| is_ui(ctx, sender)) {
+            handle.seats.on_typing(sender);
+            self.follow_typist(ctx, term);
+        }
+    }
+
+    fn follow_typist(&mut self, ctx: &mut Context, term: TermId) {
+        if let Some(handle) = self.open.get_mut(&term)
+            && handle.follow_typist(ctx)
+        {
+            let activity = Activity::Typist(handle.typist);
+            self.activities.publish(ctx, term, activity);
+        }
+    }
+
+    /// Returns the connection of the UI that typed last in a terminal, or else of the leading UI.
+    fn user_of(&self, ctx: &Context, term: TermId) -> Option<ConnectionId> {
+        let typist = self.open.get(&term).and_then(|handle| handle.typist);
+        let connection = typist.and_then(|ui| ctx.authority.connection_of(ui));
+        connection.or_else(|| ctx.leading_connection())
     }
 
     /// Handles a task's report.
@@ -310,13 +374,13 @@ impl Terminals {
             TerminalEvent::Frame(frame) => {
                 record_frame(ctx, term, &frame);
                 ctx.settle();
-                let leader = ctx.leading_connection();
-                resume_when_ready(resume, leader.and_then(|it| ctx.clients.queue(it)));
+                let user = self.user_of(ctx, term);
+                resume_when_ready(resume, user.and_then(|it| ctx.clients.queue(it)));
             }
             TerminalEvent::Copied(text) => {
-                if let Some(leader) = ctx.leading_connection() {
+                if let Some(user) = self.user_of(ctx, term) {
                     ctx.out
-                        .push(Output::Send(leader, ServerMessage::Copied { term, text }));
+                        .push(Output::Send(user, ServerMessage::Copied { term, text }));
                 }
             }
             TerminalEvent::Exited(code) => {
@@ -348,20 +412,18 @@ impl Terminals {
         }
     }
 
-    /// Revokes a former leader's routes, and closes the terminals that no window shows any more.
+    /// Follows the UIs that come and go, and closes the terminals that no window shows any more.
     pub(in crate::session) fn advance(&mut self, ctx: &mut Context) {
         if ctx.state().terms().next().is_none() {
             return;
         }
         self.shared.palette.update(ctx.state().meta());
-        let (leader, windowless) = (
-            ctx.leading_connection(),
-            ctx.authority.node().unseen_terms(),
-        );
+        let windowless = ctx.authority.node().unseen_terms();
         self.open.retain(|term, handle| {
-            handle
-                .route
-                .take_if(|route| Some(route.connection) != leader);
+            if handle.follow_typist(ctx) {
+                let activity = Activity::Typist(handle.typist);
+                self.activities.publish(ctx, *term, activity);
+            }
             handle
                 .awaits_window_until
                 .take_if(|_| !windowless.contains(term));
@@ -464,11 +526,18 @@ impl Terminals {
     }
 }
 
-/// Scripts and tools may always type, but a UI only while it leads.
-fn may_type(ctx: &Context, sender: &Reply) -> bool {
-    let attachment = ctx.state().meta().attachments.get(&sender.attachment);
-    ctx.authority.leading_ui() == Some(sender.attachment)
-        || attachment.is_none_or(|it| it.kind != AttachmentKind::Ui)
+/// Scripts and tools may always type, but a UI only while it leads, or shares the session with the
+/// one that does.
+fn may_type(ctx: &Context, sender: AttachmentId) -> bool {
+    let leader = ctx.authority.leading_ui();
+    leader == Some(sender)
+        || ctx.authority.shares(sender) && leader.is_none_or(|ui| ctx.authority.shares(ui))
+        || !is_ui(ctx, sender)
+}
+
+fn is_ui(ctx: &Context, id: AttachmentId) -> bool {
+    let attachment = ctx.state().meta().attachments.get(&id);
+    attachment.is_some_and(|it| it.kind == AttachmentKind::Ui)
 }
 
 /// Refuses a request that has no reply.

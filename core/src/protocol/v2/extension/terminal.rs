@@ -5,7 +5,7 @@ use alloc::string::String;
 use serde::{Deserialize, Serialize};
 
 use crate::bytes::Bytes;
-use crate::ids::TermId;
+use crate::ids::{AttachmentId, TermId};
 
 /// A place in one client's input to one terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,4 +39,6 @@ pub enum Activity {
     Running(Option<String>),
     /// A program sent a notification.
     Notification(String),
+    /// This UI typed last, among those that are present. Bells and notifications are for it.
+    Typist(Option<AttachmentId>),
 }

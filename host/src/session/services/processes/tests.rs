@@ -87,7 +87,8 @@ async fn a_build_replaces_the_previous_one() {
 async fn assigned_variables_reach_later_commands() {
     let mut rig = Rig::new();
     let launcher = &rig.processes.launcher;
-    let (environment, names) = (launcher.environment("test", "/"), vec!["a".into()]);
+    let environment = launcher.environment(&Context::for_test(), &Reply::NOBODY, "/");
+    let names = vec!["a".into()];
     let answer = variables::assign(&launcher.environments, &environment, &run("a=b"), names).await;
     assert_eq!(answer, Ok(Answer::Done));
     rig.request(ProcessRequest::Run(run("echo $a")));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::TermId;
+use apex_core::ids::{AttachmentId, TermId};
 use apex_core::model::state::State;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::extension::terminal::Activity;
@@ -13,6 +13,7 @@ use crate::session::context::Context;
 #[derive(Debug, Default)]
 pub(super) struct Activities {
     running: BTreeMap<TermId, Option<String>>,
+    typists: BTreeMap<TermId, Option<AttachmentId>>,
     /// The latest notification of each terminal, if there was no subscriber to receive it.
     missed: BTreeMap<TermId, String>,
 }
@@ -21,6 +22,9 @@ impl Activities {
     pub(super) fn subscribe(&mut self, ctx: &mut Context, subscriber: Reply) {
         for (term, name) in self.running.clone() {
             ctx.emit(&subscriber, Event::Terminal(term, Activity::Running(name)));
+        }
+        for (term, ui) in self.typists.clone() {
+            ctx.emit(&subscriber, Event::Terminal(term, Activity::Typist(ui)));
         }
         for (term, text) in std::mem::take(&mut self.missed) {
             ctx.emit(
@@ -38,6 +42,7 @@ impl Activities {
         }
         match activity {
             Activity::Running(name) => drop(self.running.insert(term, name)),
+            Activity::Typist(ui) => _ = self.typists.insert(term, ui),
             Activity::Notification(text) if subscribers.is_empty() => {
                 self.missed.insert(term, text);
             }
@@ -47,6 +52,7 @@ impl Activities {
 
     pub(super) fn forget_closed(&mut self, state: &State) {
         self.running.retain(|term, _| state.term(*term).is_some());
+        self.typists.retain(|term, _| state.term(*term).is_some());
         self.missed.retain(|term, _| state.term(*term).is_some());
     }
 }

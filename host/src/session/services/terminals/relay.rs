@@ -5,6 +5,7 @@ use apex_core::ids::WindowId;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
+use super::{is_ui, may_type};
 use crate::channels::reply::{Reply, Response};
 use crate::session::context::Context;
 
@@ -30,7 +31,7 @@ pub(super) fn forward(
     window: WindowId,
     keys: Bytes,
 ) -> Response {
-    if ctx.authority.leading_ui() != Some(sender.attachment) {
+    if !is_ui(ctx, sender.attachment) || !may_type(ctx, sender.attachment) {
         let message = "input not sent: another UI leads the session; press F2 to take over";
         return Err(ErrorMessage::new(ErrorCode::NotLeader, message));
     }

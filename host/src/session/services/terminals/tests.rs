@@ -80,6 +80,43 @@ async fn a_displaced_ui_cannot_type() {
         .await;
 }
 
+#[tokio::test]
+async fn the_size_and_the_clipboard_follow_the_sharing_ui_that_typed_last() {
+    let mut ctx = Context::for_test();
+    let [first, second] = [1, 2].map(|number| {
+        ctx.authority.share(ConnectionId::new(number));
+        ctx.attach(number, AttachmentKind::Ui)
+    });
+    let script = r"while read line; do printf '\033]52;c;aGk=\a'; done";
+    let (mut terminals, mut events, term) = start(&mut ctx, &first, script);
+    terminals.request(&mut ctx, &first, TerminalRequest::Resize(term, (30, 5)));
+    terminals.request(&mut ctx, &second, TerminalRequest::Resize(term, (40, 6)));
+    for (ui, columns) in [(&second, 40), (&first, 30), (&second, 40)] {
+        ctx.out.clear();
+        let keys = TerminalRequest::Type(term, b"\n".to_vec().into());
+        terminals.request(&mut ctx, ui, keys);
+        let copied = |output: &Output| match output {
+            Output::Send(to, ServerMessage::Copied { .. }) => Some(*to),
+            _ => None,
+        };
+        while ctx.state().term(term).unwrap().columns != columns
+            || ctx.out.iter().find_map(copied).is_none()
+        {
+            terminals.event(&mut ctx, events.recv().await.unwrap());
+        }
+        assert_eq!(ctx.out.iter().find_map(copied), ui.connection());
+    }
+    ctx.authority
+        .disconnect(ctx.clock.now(), ConnectionId::new(2), &mut ctx.out);
+    terminals.advance(&mut ctx);
+    while ctx.state().term(term).unwrap().columns != 30 {
+        terminals.event(&mut ctx, events.recv().await.unwrap());
+    }
+    terminals
+        .stop(&mut ctx, StopCause::Deleted, &mut events, Some)
+        .await;
+}
+
 #[test]
 fn a_window_has_one_subscriber_for_its_keys() {
     let mut ctx = Context::for_test();
@@ -109,9 +146,14 @@ async fn a_missed_notification_is_kept_and_a_command_is_never_restarted() {
     }
     assert_eq!(ctx.state().term(term).unwrap().bells, 1);
     terminals.watch(&mut ctx, ui.clone());
-    let event = ClientEvent::Terminal(term, Activity::Notification("done".into()));
-    assert_eq!(ctx.answers(&ui), [adapter::encode(event)]);
+    let activities = [
+        Activity::Typist(Some(ui.attachment)),
+        Activity::Notification("done".into()),
+    ];
+    let events = activities.map(|it| adapter::encode(ClientEvent::Terminal(term, it)));
+    assert_eq!(ctx.answers(&ui), events);
     terminals.watch(&mut ctx, ui.clone());
+    assert_eq!(ctx.answers(&ui), events[..1]);
     terminals.request(&mut ctx, &ui, TerminalRequest::RestartShell(term));
     assert!(matches!(&ctx.answers(&ui)[..], [Err(error)] if error.code == ErrorCode::BadOp));
 }
