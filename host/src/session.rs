@@ -410,6 +410,9 @@ impl Session {
             }
         }
         let ctx = &mut self.ctx;
+        if let ClientMessage::Propose(proposal) = &message {
+            self.commands.before_proposal(ctx, connection, proposal);
+        }
         if !self.commands.intercept(ctx, connection, &message) {
             ctx.authority
                 .replicate(now, (connection, secret), message, &mut ctx.out);

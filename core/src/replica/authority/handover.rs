@@ -50,6 +50,15 @@ impl Authority {
         self.node.log().is_held_by(Shard::Layout, ui) || self.is_shared() && self.is_available(ui)
     }
 
+    /// Moves the lead to a sharing UI without waiting for the leading one to be idle. Does nothing
+    /// for a UI that cannot have it.
+    pub fn request_lead(&mut self, now: Millis, ui: AttachmentId, out: &mut Vec<Output>) {
+        if self.leading_ui() != Some(ui) && self.shares(ui) && self.can_lead(ui) {
+            self.turns.request(ui, [Shard::Layout]);
+            self.settle(now, out);
+        }
+    }
+
     /// Asks a sharing UI for a sign of life. It is suspended unless it gives one in time.
     pub fn ping(&mut self, now: Millis, ui: AttachmentId, out: &mut Vec<Output>) {
         self.liveness.note_ping(ui);
