@@ -15,7 +15,8 @@ use crate::view::View;
 
 #[derive(Default)]
 struct Tree {
-    view: Option<View>,
+    /// One for each project that a UI has asked for.
+    views: Vec<View>,
     operations: Operations,
 }
 
@@ -31,7 +32,7 @@ impl Tool for Tree {
 
     fn start(&mut self) -> Result {
         overlays::declare_commands(&["NewFile", "RenameFile", "DeleteFile"].map(String::from))?;
-        self.view = View::resume();
+        self.views = View::resume();
         Ok(())
     }
 
@@ -54,42 +55,57 @@ impl Tool for Tree {
         if let Some((call, outcome)) = self.operations.handle(&event) {
             call.finish(outcome.and_then(|outcome| self.show(&outcome)));
         }
-        self.view.as_mut().map_or(Ok(()), |it| it.handle(&event))
+        self.views.iter_mut().try_for_each(|it| it.handle(&event))
     }
 
     fn flush(&mut self) -> Result {
-        self.view.take_if(|view| view.is_closed());
-        self.view.as_mut().map_or(Ok(()), View::update)
+        self.views.retain_mut(|view| !view.is_closed());
+        self.views.iter_mut().try_for_each(View::update)
     }
 }
 
 impl Tree {
     fn toggle(&mut self, call: &Call) -> Result {
-        if let Some(view) = self.view.take_if(|view| view.is_window(call.window)) {
-            return view.close();
+        if let Some(index) = self.view_in(call) {
+            return self.views.remove(index).close();
         }
         let file = paths::resolved(call.window);
         // A submodule's file is revealed in the enclosing tree.
-        let suits = |view: &View| file.as_ref().is_none_or(|file| view.contains(file));
-        let view = match &mut self.view {
-            Some(view) if suits(view) => view,
-            other => {
-                let new = View::new(call.project()?)?;
-                other.take().map_or(Ok(()), View::close)?;
-                other.insert(new)
+        let suits = |view: &View| match &file {
+            Some(file) => view.contains(file),
+            None => {
+                view.users.contains(&call.asked_by)
+                    || call.project().is_ok_and(|root| view.contains(&root))
             }
         };
+        let mut view = match self.views.iter().position(suits) {
+            Some(index) => self.views.remove(index),
+            None => View::new(call.project()?)?,
+        };
+        let unused = self
+            .views
+            .extract_if(.., |other| other.release(call.asked_by));
+        let closed = Vec::from_iter(unused).into_iter().try_for_each(View::close);
+        view.release(call.asked_by);
+        view.users.push(call.asked_by);
         if let Some(file) = &file {
             view.reveal(file);
         }
-        view.show(call.is_interactive().then_some(call.call))
+        let shown = view.show(call.is_interactive().then_some(call.call));
+        self.views.push(view);
+        closed.and(shown)
+    }
+
+    /// Returns the index of the tree that a command was run in.
+    fn view_in(&self, call: &Call) -> Option<usize> {
+        self.views.iter().position(|it| it.is_window(call.window))
     }
 
     fn open(&mut self, call: &Call) -> Result {
-        let (Some(path), Some(view)) = (self.row(call)?, &mut self.view) else {
+        let (Some(path), Some(index)) = (self.row(call)?, self.view_in(call)) else {
             return Err(Error::failed("this is not the file tree; run Tree first"));
         };
-        if !view.toggle(&path)? {
+        if !self.views[index].toggle(&path)? {
             proposals::propose(&[Change::Open(path)])?;
         }
         Ok(())
@@ -97,11 +113,7 @@ impl Tree {
 
     /// Returns the path of the current row, if the command was run in the tree.
     fn row(&self, call: &Call) -> Result<Option<String>> {
-        if !self
-            .view
-            .as_ref()
-            .is_some_and(|it| it.is_window(call.window))
-        {
+        if self.view_in(call).is_none() {
             return Ok(None);
         }
         let path = panels::row_of(call.call).filter(|id| id.starts_with('/'));
@@ -110,7 +122,7 @@ impl Tree {
     }
 
     fn show(&mut self, outcome: &Outcome) -> Result {
-        if let Some(view) = &mut self.view {
+        for view in &mut self.views {
             match outcome {
                 Outcome::Created { path, .. } => view.reveal(path),
                 Outcome::Renamed { from, to } => view.rename(from, to),

@@ -2,10 +2,10 @@
 
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
-use apex_sdk::types::CallId;
+use apex_sdk::types::{AttachmentId, CallId};
 use apex_sdk::{
-    ErrorKind, Event, RequestEvent, Result, WindowId, directories, files, repository, session,
-    storage,
+    ErrorKind, Event, RequestEvent, Result, WindowId, directories, editor, files, repository,
+    session, storage,
 };
 
 use crate::outline::Outline;
@@ -40,6 +40,8 @@ pub struct View {
     is_changed: bool,
     /// Whether the panel's window has appeared.
     has_opened: bool,
+    /// The clients that have asked for it.
+    pub users: Vec<AttachmentId>,
 }
 
 impl View {
@@ -55,6 +57,7 @@ impl View {
             current: None,
             is_changed: true,
             has_opened: false,
+            users: Vec::new(),
         };
         for path in String::from_utf8_lossy(&stored.unwrap_or_default()).split('\0') {
             view.try_expand(path);
@@ -62,12 +65,22 @@ impl View {
         Ok(view)
     }
 
-    /// Continues with the panel of an earlier instance, if it is still open.
-    pub fn resume() -> Option<Self> {
+    /// Continues with the panels of an earlier instance that are still open.
+    pub fn resume() -> Vec<Self> {
         let is_panel = |name: &String| name.ends_with(SUFFIX) && panels::window_of(name).is_some();
-        let name = (session::buffers().into_iter().map(|it| it.name)).find(is_panel)?;
-        let mut view = Self::new(name.strip_suffix(SUFFIX)?.into()).ok()?;
-        view.show(None).ok().map(|()| view)
+        let names = session::buffers().into_iter().map(|it| it.name);
+        let views = names.filter(is_panel).filter_map(|name| {
+            let mut view = Self::new(name.strip_suffix(SUFFIX)?.into()).ok()?;
+            view.show(None).ok().map(|()| view)
+        });
+        views.collect()
+    }
+
+    /// Takes it from a client. Returns whether no UI that has asked for it is left.
+    pub fn release(&mut self, client: AttachmentId) -> bool {
+        self.users
+            .retain(|user| *user != client && editor::is_ui(*user));
+        self.users.is_empty()
     }
 
     /// Opens the panel, which takes the keyboard if there is a command.
