@@ -3,8 +3,13 @@
 //! Normally a view's primary selection is its logged dot, and only the rest of the list is kept
 //! here. A view is local, with nothing logged, while another attachment leads its buffer or input
 //! for it is pending.
+//!
+//! A local view follows the text but not the logged dot, so UIs that share a session do not move
+//! each other's cursors. A view becomes local when this UI shows it while another holds its buffer,
+//! or when another takes the buffer. A hidden one is then parked: only a message about its buffer
+//! or about leases makes it active again, so it costs nothing per key.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -13,8 +18,9 @@ use super::client::{Client, ClientEvent};
 use super::node::decide::refused;
 use super::node::rewriting::Rewrite;
 use super::node::{Node, NodeError};
+use super::sharing;
 use crate::editing::{Plan, Selections};
-use crate::ids::{GroupId, Shard, ViewId};
+use crate::ids::{BufferId, GroupId, Shard, ViewId};
 use crate::model::buffer::{Buffer, View};
 use crate::model::entry::{BufferKind, Dot};
 use crate::model::proposal::Refusal;
@@ -28,6 +34,8 @@ pub struct Views {
     local: BTreeMap<ViewId, Local>,
     /// The primary selection and the origin of each local view.
     shown: BTreeMap<ViewId, View>,
+    /// The local views that are not parked.
+    active: BTreeSet<ViewId>,
     last_run: Run,
 }
 
@@ -61,6 +69,25 @@ impl Views {
     #[must_use]
     pub const fn local(&self) -> &BTreeMap<ViewId, View> {
         &self.shown
+    }
+
+    /// Returns the local views that may have changed, or whose buffer this UI may lead.
+    pub fn active(&self) -> impl Iterator<Item = ViewId> {
+        self.active.iter().copied()
+    }
+
+    /// Keeps the views on a sharing UI's screen from following other UIs, and parks the rest.
+    pub fn set_visible(&mut self, node: &Node, visible: &[ViewId]) {
+        for &view in visible {
+            if !self.active.contains(&view) && is_with_other_ui(node, view) {
+                self.pin(node, view);
+            }
+        }
+        self.update(node);
+        self.active.retain(|view| {
+            let is_settled = || self.local[view].selections.is_plain();
+            visible.contains(view) || !is_with_other_ui(node, *view) || !is_settled()
+        });
     }
 
     /// Returns a view's selections, or `None` if the view does not exist.
@@ -163,9 +190,15 @@ impl Views {
         message: ServerMessage,
         out: &mut Vec<ClientMessage>,
     ) -> Vec<ClientEvent> {
-        let mut at_risk = Vec::new();
+        let (mut at_risk, mut held) = (Vec::new(), Vec::new());
         if let Some(node) = client.node() {
             self.update(node);
+            self.wake(node, &message);
+            let has_company = || client.is_sharing() && sharing::uis(node.state()).nth(1).is_some();
+            if may_move_leases(&message) && has_company() {
+                let views = held_views(node).filter(|view| !self.local.contains_key(view));
+                held.extend(views.filter_map(|view| logged(node, view)));
+            }
             // The dots of these files may be in entries that the daemon will never have.
             let unsynced = client
                 .unsynced_buffers()
@@ -173,17 +206,15 @@ impl Views {
             let files = unsynced.filter(|buffer| buffer.kind() == BufferKind::File);
             let views = files.flat_map(Buffer::views).map(|(view, _)| view);
             let views = views.chain(self.lists.keys().copied()).chain(focus);
-            let logged = views.filter(|view| !self.is_local(node, *view));
-            at_risk.extend(logged.filter_map(|view| {
-                let revision = node.revision(node.buffer_of(view).ok()?);
-                Some((view, revision, node.view(view).ok()?))
-            }));
+            let views = views.filter(|view| !self.is_local(node, *view));
+            at_risk.extend(views.filter_map(|view| logged(node, view)));
             client.reserve_buffer(focus.and_then(|view| node.state().buffer_of(view)));
         }
         let events = client.receive(message, out);
         if let Some(node) = client.node() {
             let is_snapshot = events.iter().any(|it| matches!(it, ClientEvent::Welcome));
-            for (view, revision, logged) in at_risk {
+            held.retain(|(view, ..)| is_with_other_ui(node, *view));
+            for (view, revision, logged) in at_risk.into_iter().chain(held) {
                 if (is_snapshot || !leads(node, view)) && !self.local.contains_key(&view) {
                     let local = self.localize(view, revision, logged);
                     self.put_local(node, view, local);
@@ -194,6 +225,24 @@ impl Views {
         events
     }
 
+    /// Makes the parked views active that a message could affect.
+    fn wake(&mut self, node: &Node, message: &ServerMessage) {
+        if self.active.len() == self.local.len() {
+            return;
+        }
+        if may_move_leases(message) {
+            self.active.extend(self.local.keys());
+        } else if let ServerMessage::Entries(records) = message {
+            let buffers = records.iter().filter_map(|(shard, _)| match shard {
+                Shard::Buffer(id) => Some(*id),
+                _ => None,
+            });
+            let views = buffers.flat_map(|id| views_of(node, id));
+            self.active
+                .extend(views.filter(|view| self.local.contains_key(view)));
+        }
+    }
+
     /// Follows the changes to all buffers, and forgets closed views.
     pub fn update(&mut self, node: &Node) {
         self.lists.retain(|view, list| {
@@ -202,11 +251,12 @@ impl Views {
             node.view(*view)
                 .is_ok_and(|logged| logged.dot == *list.dot.last_known())
         });
-        self.local.retain(|view, local| {
+        self.active.retain(|view| {
             let exists = node.buffer_of(*view).is_ok();
-            if exists {
+            if let Some(local) = self.local.get_mut(view).filter(|_| exists) {
                 self.shown.insert(*view, local.update(node));
             } else {
+                self.local.remove(view);
                 self.shown.remove(view);
             }
             exists
@@ -252,6 +302,7 @@ impl Views {
     /// Removes a view's state, in its local form. [`Self::put_local`] is the inverse.
     pub(super) fn take_local(&mut self, node: &Node, view: ViewId) -> Option<Local> {
         self.shown.remove(&view);
+        self.active.remove(&view);
         if let Some(local) = self.local.remove(&view) {
             return Some(local);
         }
@@ -264,6 +315,7 @@ impl Views {
         self.lists.remove(&view);
         self.shown.insert(view, local.update(node));
         self.local.insert(view, local);
+        self.active.insert(view);
     }
 
     /// Converts a view that was `logged` at `revision`, which is also the revision of its list.
@@ -320,6 +372,45 @@ fn with_dot(selections: Selections, dot: Span) -> Selections {
         return selections;
     }
     selections.transform(|it| if it == primary { it.with_span(dot) } else { it })
+}
+
+fn logged(node: &Node, view: ViewId) -> Option<(ViewId, Revision, View)> {
+    let revision = node.revision(node.buffer_of(view).ok()?);
+    Some((view, revision, node.view(view).ok()?))
+}
+
+/// Returns whether a message can move leases or replace the state.
+fn may_move_leases(message: &ServerMessage) -> bool {
+    match message {
+        ServerMessage::Entries(records) => records.iter().any(|(shard, _)| *shard == Shard::Meta),
+        ServerMessage::Welcome(_) | ServerMessage::Snapshot(_) | ServerMessage::Resumed(_) => true,
+        _ => false,
+    }
+}
+
+/// Returns a buffer's views, some of them twice. Its leader may not have logged a new window yet.
+fn views_of(node: &Node, id: BufferId) -> impl Iterator<Item = ViewId> {
+    let logged = node.state().buffer(id).into_iter().flat_map(Buffer::views);
+    let bodies = node.state().windows_of(id).map(ViewId::Body);
+    logged.map(|(view, _)| view).chain(bodies)
+}
+
+/// Returns the views of the buffers that no other attachment has been granted since this one.
+fn held_views(node: &Node) -> impl Iterator<Item = ViewId> {
+    let held = node.state().buffers().filter(|(id, _)| {
+        let lease = node.state().meta().lease(Shard::Buffer(*id));
+        node.leads(Shard::Buffer(*id)) || lease.is_some_and(|it| it.holder == node.attachment())
+    });
+    held.flat_map(|(_, buffer)| buffer.views().map(|(view, _)| view))
+}
+
+/// Returns whether another sharing UI holds a view's buffer.
+fn is_with_other_ui(node: &Node, view: ViewId) -> bool {
+    let buffer = node.state().buffer_of(view);
+    let lease = buffer.and_then(|id| node.log().lease(Shard::Buffer(id)));
+    lease.is_some_and(|it| {
+        it.holder != node.attachment() && sharing::shares(node.state(), it.holder)
+    })
 }
 
 /// Returns whether a node leads a view's buffer.

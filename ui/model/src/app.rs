@@ -6,6 +6,7 @@
 mod actions;
 mod assist;
 mod bindings;
+mod causes;
 mod channel;
 mod clipboard;
 mod columns;
@@ -22,6 +23,7 @@ mod geometry;
 mod gutter;
 mod help;
 mod highlighting;
+mod home;
 mod intent;
 mod jumps;
 mod key_help;
@@ -85,6 +87,7 @@ use self::sync::awaited::Awaited;
 use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
+use self::sync::focused::Focused;
 use self::sync::gate::Wait;
 use self::sync::lead::Lead;
 use self::sync::overdue::Overdue;
@@ -338,6 +341,7 @@ impl App {
         }
         loop {
             self.lead.update(&mut self.ws, !self.startup.is_finished());
+            home::store(&mut self.ws);
             self.router.resume_paste(&mut self.ws);
             self.router.recovery.restore(&mut self.ws);
             for open in self.startup.advance(&mut self.ws) {
@@ -434,7 +438,11 @@ impl App {
         self.connection.save_views(ws, &message);
         self.router.panel.on_message(&message);
         self.router.calls.on_message(ws, &message);
+        let focused = Focused::before(ws, &message);
         let events = receive(ws, message);
+        if let Some(focused) = focused {
+            focused.report_if_closed(ws, &mut self.router.gate);
+        }
         self.router.recovery.after_message(ws, &events);
         self.router.terminal.check_echo(ws);
         if !was_attached && ws.session.is_attached() {

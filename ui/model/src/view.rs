@@ -43,14 +43,14 @@ pub(crate) use scene::{Extras, status_width};
 /// Lays the session's windows out.
 #[must_use]
 pub fn screen(state: &State, size: Size) -> Screen {
-    lay_out(state, size, Options::default(), None)
+    lay_out(state, size, &Options::default(), None)
 }
 
 /// Like [`screen`], with options. `zoomed` gets its column to itself.
 pub(crate) fn lay_out(
     state: &State,
     size: Size,
-    options: Options,
+    options: &Options,
     zoomed: Option<WindowId>,
 ) -> Screen {
     let Some(layout) = state.layout() else {

@@ -427,7 +427,13 @@ impl Assist {
     ) -> Option<Update> {
         self.follow(ws);
         match update {
-            Update::Popup(id, contents) => self.popup = Popup::new(tool, id, contents).follow(ws),
+            Update::Popup(id, contents) => {
+                let new = Popup::new(tool, id, contents).follow(ws);
+                // Every UI gets it, so it may be for another.
+                if !ws.session.has_company() || new.as_ref().is_some_and(|it| it.is_own(ws)) {
+                    self.popup = new;
+                }
+            }
             Update::Close(id)
                 if self
                     .popup

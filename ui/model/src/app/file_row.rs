@@ -109,7 +109,7 @@ fn fit(
 /// Returns the name of the project, and of the session if that tells the user more.
 fn project(ws: &Workspace) -> String {
     let session = ws.state().meta().label.as_str();
-    let root = view::project(ws.state()).map(last_component);
+    let root = ws.project().map(last_component);
     let name = match root.map(|root| root.trim_end_matches('/')) {
         Some(name) if session == DEFAULT_SESSION || session.starts_with(name) => name.into(),
         Some(name) => format!("{session}:{name}"),

@@ -44,8 +44,8 @@ pub(super) struct Geometry {
 impl Geometry {
     /// Recomputes the layout if it is out of date.
     pub(super) fn update(&mut self, state: &State, options: Options, required: Option<WindowId>) {
-        if (options, required) != (self.options, self.required) || self.arranged != self.panes.shown
-        {
+        let is_same = options == self.options && required == self.required;
+        if !is_same || self.arranged != self.panes.shown {
             (self.options, self.required) = (options, required);
             self.arranged.clone_from(&self.panes.shown);
             self.sources.clear();
@@ -60,7 +60,8 @@ impl Geometry {
             let view = ViewId::Body(window.id);
             self.gutters.insert(
                 view,
-                options.gutter(state, view, window.body.after_first_column().width),
+                self.options
+                    .gutter(state, view, window.body.after_first_column().width),
             );
         }
     }
@@ -104,13 +105,13 @@ impl Geometry {
 
     fn screen_with(&self, state: &State, zoomed: Option<WindowId>) -> Screen {
         if self.options.layout == Layout::Columns {
-            return view::lay_out(state, self.size, self.options, zoomed);
+            return view::lay_out(state, self.size, &self.options, zoomed);
         }
         let shown = Arrangement {
             zoomed: zoomed.or(self.arranged.zoomed),
             ..self.arranged.clone()
         };
-        view::lay_out_panes(state, self.size, self.options, &shown)
+        view::lay_out_panes(state, self.size, &self.options, &shown)
     }
 
     /// Chooses what the top row shows.
@@ -151,6 +152,14 @@ impl Geometry {
             .iter()
             .flat_map(|column| &column.windows)
             .map(|window| window.id)
+    }
+
+    /// Returns the bodies and tags on the screen.
+    pub(super) fn visible_views(&self) -> impl Iterator<Item = ViewId> + '_ {
+        let columns = self.visible.columns.iter().map(|it| ViewId::Column(it.id));
+        let both = |window| [ViewId::Body(window), ViewId::Tag(window)];
+        let windows = self.visible_windows().flat_map(both);
+        windows.chain(columns).chain(self.top)
     }
 
     /// Returns the cells of a view's text, without the gutter. A hidden view has no rows.

@@ -142,6 +142,9 @@ impl Help {
         if let Some(view) = self.work.take().filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
+        if ws.is_shown_elsewhere(window) && ws.focus.and_then(ViewId::window) != Some(window) {
+            return ws.arrange();
+        }
         if let Err(error) = ws.node_mut().close_window(window) {
             ws.error(&error);
         }
@@ -200,6 +203,7 @@ impl Help {
             Edit::Escape => self.close(ws, window),
             Edit::Newline if self.has_link(view, at) => self.follow(ws, config, view, at),
             Edit::Newline => self.select_link(ws, view, true),
+            Edit::Erase(Erase::Char) if !ws.require_lead() => {}
             Edit::Erase(Erase::Char) => match self.history.pop() {
                 Some((topic, place)) => self.open(ws, config, &topic, |_, _| place),
                 None => ws.info("this is the first page; Esc closes the help"),

@@ -1,5 +1,6 @@
 //! Notices from tools and the daemon. The top row shows the newest unread one, and `+Notices` lists
-//! them all. They are copied here because the session drops a notice when its sender detaches.
+//! them all. Among several UIs, only the daemon's warnings are announced in each.
+//! Notices are copied here because the session drops a notice when its sender detaches.
 
 use std::collections::BTreeMap;
 
@@ -32,6 +33,8 @@ struct Notice {
     level: u8,
     sender: String,
     text: String,
+    /// Whether the top row leaves it to another UI.
+    is_foreign: bool,
 }
 
 impl Notices {
@@ -51,6 +54,12 @@ impl Notices {
                 text,
             } => {
                 self.add(*notice, sender(ws.state().meta(), *owner), *level, text);
+                let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
+                let is_addressed =
+                    ws.causes.is_own(ws.now) || ws.causes.is_default(&ws.session, ws.now);
+                if let Some(notice) = self.all.get_mut(notice) {
+                    notice.is_foreign = !is_alarm && !is_addressed;
+                }
                 self.update_window(ws);
             }
             MetaOp::NotifyClear(notice) => drop(self.all.remove(notice)),
@@ -63,6 +72,7 @@ impl Notices {
             level,
             sender,
             text: text.into(),
+            is_foreign: false,
         });
         if self.all.len() > limits::NOTICE_COUNT_MAX {
             self.all.pop_first();
@@ -72,7 +82,9 @@ impl Notices {
     fn unread(&self) -> impl DoubleEndedIterator<Item = &Notice> {
         self.all
             .iter()
-            .filter(|(id, notice)| notice.level > 0 && Some(**id) > self.last_read)
+            .filter(|(id, notice)| {
+                notice.level > 0 && !notice.is_foreign && Some(**id) > self.last_read
+            })
             .map(|(_, notice)| notice)
     }
 

@@ -3,14 +3,16 @@
 //! The panel opens for a new output window, for one that the user's command wrote, and for new
 //! errors or recovered text. A window that a tool updates by itself stays in the background. A
 //! short error is a message. So is a command's short output, until the command has succeeded.
+//! Output that another UI has caused is neither.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{Version, ViewId, WindowId};
+use apex_core::ids::{ProcessId, Version, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ServerMessage;
+use apex_core::replica::sharing;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -35,6 +37,8 @@ pub(super) struct Panel {
     /// The window that toggling the panel shows.
     latest: Option<WindowId>,
     command: Progress,
+    /// The running commands of other UIs.
+    foreign: BTreeSet<ProcessId>,
 }
 
 /// The state of the latest command.
@@ -57,6 +61,8 @@ struct Output {
     is_dismissed: bool,
     /// Whether the unseen text is that of the user's command, and has only been a message so far.
     is_result: bool,
+    /// Whether a command of this UI has written it, and may write more.
+    is_own: bool,
 }
 
 impl Panel {
@@ -74,8 +80,18 @@ impl Panel {
         self.command = Progress::Succeeded;
     }
 
-    pub(super) const fn on_meta(&mut self, op: &MetaOp) {
+    pub(super) fn on_meta(&mut self, ws: &Workspace, op: &MetaOp) {
+        let is_other_ui = |id| {
+            ws.session.has_company()
+                && id != ws.node().attachment()
+                && sharing::shares(ws.state(), id)
+        };
         self.command = match op {
+            MetaOp::ProcStart { process, owner, .. } if is_other_ui(*owner) => {
+                self.foreign.insert(*process);
+                return;
+            }
+            MetaOp::ProcExit { process, .. } if self.foreign.remove(process) => return,
             MetaOp::ProcStart { .. } => Progress::Running,
             MetaOp::ProcExit { code: 0, .. } => Progress::Succeeded,
             MetaOp::ProcExit { .. } => Progress::Failed,
@@ -96,6 +112,10 @@ impl Panel {
         // Tools show their results in windows of their own, and print mostly errors.
         let is_error = awaits_tool || ws.last_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
+        let (is_busy, is_default) = (
+            ws.causes.is_own(ws.now),
+            ws.causes.is_default(&ws.session, ws.now),
+        );
         let (mut outputs, mut news) = (BTreeMap::new(), Vec::new());
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some((_, buffer, _)) = ws.text(ViewId::Body(window)) else {
@@ -118,7 +138,9 @@ impl Panel {
             let is_new = matches!(known, Some(None));
             let has_news = output.advance(buffer, is_requested);
             let is_wanted = output.is_result && has_succeeded;
-            if has_news || is_wanted || is_new && !is_errors_name(buffer.name()) {
+            output.is_own = is_requested || output.is_own && is_busy;
+            let is_addressed = is_default || output.is_own || is_busy && awaits_tool;
+            if is_wanted || is_addressed && (has_news || is_new && !is_errors_name(buffer.name())) {
                 news.push((window, Some(output.unseen).filter(|_| !is_wanted)));
             }
             output.is_result &= self.command == Progress::Running && !is_shown;

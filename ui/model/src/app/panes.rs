@@ -53,7 +53,7 @@ pub(super) fn split(ws: &mut Workspace, axis: Axis) -> Option<Intent> {
 pub(super) fn close(ws: &mut Workspace) -> Option<Intent> {
     let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
     if let Some(body) = body.filter(|body| ws.state().dock_of(*body).is_some()) {
-        return Some(Intent::command(body, "Del"));
+        return (!hide_shared_dock(ws)).then(|| Intent::command(body, "Del"));
     }
     let window = focused(ws)?;
     let shown = &mut ws.geometry.panes.shown;
@@ -66,6 +66,21 @@ pub(super) fn close(ws: &mut Workspace) -> Option<Intent> {
         _ => ws.info("this is the only pane; Del closes its window"),
     }
     None
+}
+
+/// Hides the focused panel of a tool, if closing it would take it from another UI. Returns whether
+/// it did.
+pub(super) fn hide_shared_dock(ws: &mut Workspace) -> bool {
+    let is_shared_dock = |window: &WindowId| {
+        ws.geometry.panes.catalog.docked.contains(window) && ws.is_shown_elsewhere(*window)
+    };
+    let window = ws.focus.and_then(ViewId::window).filter(is_shared_dock);
+    let Some(window) = window.filter(|_| ws.has_panes()) else {
+        return false;
+    };
+    ws.geometry.panes.hide_dock(window);
+    ws.focus_active_pane();
+    true
 }
 
 pub(super) fn close_others(ws: &mut Workspace) {
@@ -232,8 +247,13 @@ pub(super) fn update(ws: &mut Workspace) {
         return;
     }
     if ws.pending.is_empty() {
-        let state = ws.session.node().state();
-        for window in ws.geometry.panes.take_unused_copies(state) {
+        for window in ws.geometry.panes.unused_copies(ws.state()) {
+            let view = ViewId::Body(window);
+            let is_held_elsewhere = ws.session.has_company() && !ws.leads_text(view);
+            if ws.text(view).is_some() && (is_held_elsewhere || ws.is_shown_elsewhere(window)) {
+                continue;
+            }
+            ws.geometry.panes.forget_copy(window);
             if is_spare(ws, window) && ws.node_mut().close_window(window).is_ok() {
                 ws.refresh();
             }
@@ -280,7 +300,7 @@ fn areas(ws: &Workspace) -> Vec<(WindowId, Rect)> {
     view::pane_areas(
         ws.state(),
         geometry.size,
-        geometry.options,
+        &geometry.options,
         &geometry.panes.shown,
     )
 }

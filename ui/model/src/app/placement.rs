@@ -75,7 +75,11 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
             share_column(history, ws, column, has_moved);
         }
     }
-    if let Some(window) = focus {
+    // Getting the lead is no reason to change what other UIs see.
+    let is_change = history
+        .inputs
+        .is_some_and(|old| (old.focus, old.size) != (focus, ws.geometry.size));
+    if let Some(window) = focus.filter(|_| is_change || !ws.session.has_company()) {
         expand(history, ws, window, 1);
     }
 }

@@ -53,14 +53,16 @@ pub(super) fn reminder(ws: &Workspace) -> Option<String> {
 
 /// `Trust` acts on the project of the current window, so other projects are not mentioned.
 fn trust_reminder(ws: &Workspace) -> Option<String> {
-    let is_here = |root: &str| {
-        let directory = ws.directory(ws.command_view());
-        let below = directory.strip_prefix(root);
-        below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
-    };
     let mut questions = TRUST_QUESTION.members(ws.state().meta());
-    let is_due = !ws.session.is_acme() && questions.any(|(_, question)| is_here(question.root));
+    let is_due = !ws.session.is_acme() && questions.any(|(_, question)| is_here(ws, question.root));
     is_due.then(|| "project not trusted (Alt-X Trust)".into())
+}
+
+/// Returns whether the current window is in a project.
+pub(super) fn is_here(ws: &Workspace, root: &str) -> bool {
+    let directory = ws.directory(ws.command_view());
+    let below = directory.strip_prefix(root);
+    below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
 }
 
 fn grants_reminder(ws: &Workspace) -> Option<String> {

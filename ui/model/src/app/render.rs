@@ -59,7 +59,7 @@ impl Renderer {
             selections: None,
         };
         let extras = Extras {
-            options: ws.geometry.options,
+            options: ws.geometry.options.clone(),
             file_row: file_row::segments(ws, &layers.status),
             top: ws.geometry.top_view(),
             decorations: Some(&ws.decorations),

@@ -64,6 +64,8 @@ pub(super) struct Router {
     functions: BTreeMap<Action, Function>,
     /// The remaining inputs of a key that stands for several. They precede any later key.
     follow_ups: VecDeque<Input>,
+    /// Whether a control key in `win` must wait for the text that was typed before it.
+    is_behind_edits: bool,
     pub(super) macros: Macros,
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
@@ -289,7 +291,10 @@ impl Router {
         if was_searching {
             self.observe_jumps(ws);
         }
-        let repeatable = matches!(input, Input::Action(_) | Input::Edit(Edit::Newline));
+        let repeatable = matches!(
+            input,
+            Input::Action(_) | Input::Edit(Edit::Newline | Edit::Escape | Edit::Erase(_))
+        );
         let (again, was_waiting) = (repeatable.then(|| input.clone()), ws.awaits_lead);
         match input {
             Input::Key(key) => self.route_key(ws, key),
@@ -502,6 +507,7 @@ impl Router {
                 let (help, config) = self.help();
                 help.follow(ws, config, view, at.q0);
             }
+            Intent::Run(it) if tools::closes_tree(ws, &it) && panes::hide_shared_dock(ws) => {}
             Intent::Run(invocation) => {
                 let invocation = self.obstacles.admit(ws, invocation);
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
@@ -746,8 +752,9 @@ impl Router {
     }
 
     pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
+        ws.causes.on_meta(&ws.session, ws.now, op);
         self.notices.on_meta(ws, op);
-        self.panel.on_meta(op);
+        self.panel.on_meta(ws, op);
         self.calls.on_meta(ws, op);
         questions::on_meta(ws, op);
         if let MetaOp::LeaseRefuse {

@@ -9,6 +9,7 @@ use apex_core::model::decoration::{Kind, Layer, LayerId};
 use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
+use super::geometry::catalog::is_help;
 use super::workspace::Workspace;
 use crate::layout::Rect;
 use crate::layout::folds::hides;
@@ -34,7 +35,8 @@ pub(super) enum Reveal {
 /// the cursor in view when the focus moves or the focused window is resized.
 #[derive(Debug, Default)]
 pub(super) struct AutoScroll {
-    versions: BTreeMap<ViewId, (Version, Rect)>,
+    /// The version, area and length of each scratch view when it was last visible.
+    seen: BTreeMap<ViewId, (Version, Rect, u64)>,
     /// The focused body and its area at the last update.
     focus: Option<(ViewId, Rect)>,
     wrap: Wrap,
@@ -48,11 +50,17 @@ impl AutoScroll {
                 && buffer.kind() == BufferKind::Scratch
                 && ws.terminal(view).is_none()
                 && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
-                && self.versions.insert(view, (buffer.version(), area))
-                    != Some((buffer.version(), area))
-                && shown.dot == Span::at(buffer.text().len())
             {
-                reveal(ws, view, shown.dot.q0, Reveal::Near);
+                let (version, end) = (buffer.version(), buffer.text().len());
+                let before = self.seen.insert(view, (version, area, end));
+                let was_at_end =
+                    before.is_some_and(|(.., len)| shown.dot == Span::at(len) && len < end);
+                if was_at_end && follows_output(ws, view) {
+                    ws.set_dot(view, Span::at(end));
+                }
+                if before != Some((version, area, end)) && ws.dot(view) == Span::at(end) {
+                    reveal(ws, view, end, Reveal::Near);
+                }
             }
         }
         sideways::forget_unused(ws);
@@ -80,6 +88,18 @@ impl AutoScroll {
             reveal(ws, view, shown.dot.q0, Reveal::Near);
         }
     }
+}
+
+/// Returns whether this UI must move a cursor after new output, because the leader moves only the
+/// logged one.
+fn follows_output(ws: &Workspace, view: ViewId) -> bool {
+    ws.session.has_company()
+        && ws.is_local(view)
+        && ws.pending.is_applied()
+        && ws.state().dock_of(view).is_none()
+        && view
+            .window()
+            .is_some_and(|window| !is_help(ws.state(), window))
 }
 
 pub(super) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {

@@ -10,6 +10,7 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
 use apex_core::replica::client::Client;
 use apex_core::replica::node::Node;
+use apex_core::replica::sharing;
 
 use super::delivery::{Delivery, Outgoing};
 
@@ -45,6 +46,11 @@ impl Session {
 
     pub(super) fn is_leading(&self) -> bool {
         self.client.is_leading()
+    }
+
+    /// Returns whether this UI shares the session with another.
+    pub(super) fn has_company(&self) -> bool {
+        self.client.is_sharing() && sharing::uis(self.node().state()).nth(1).is_some()
     }
 
     pub(super) fn is_offline(&self) -> bool {

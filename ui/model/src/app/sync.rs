@@ -6,6 +6,7 @@ mod closed;
 pub(super) mod connection;
 pub(super) mod excerpt;
 pub(super) mod exit;
+pub(super) mod focused;
 pub(super) mod gate;
 pub(super) mod lead;
 pub(super) mod overdue;

@@ -6,6 +6,7 @@ pub(super) mod copy;
 mod echo;
 pub(super) mod mouse;
 pub(super) mod outer;
+pub(super) mod pan;
 pub(super) mod views;
 pub(super) mod win;
 
@@ -128,7 +129,7 @@ impl TerminalInput {
     }
 
     fn write(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) -> bool {
-        if !ws.require_lead() {
+        if !ws.require_full_ui() {
             return false;
         }
         ws.scrolled_back.remove(&view);
@@ -257,7 +258,7 @@ fn program(ws: &Workspace, view: ViewId) -> Option<(TermId, &Term)> {
 
 /// Returns whether keys go to a program in a terminal window.
 pub(super) fn has_focus(ws: &Workspace) -> bool {
-    ws.session.is_leading()
+    ws.session.client.can_lead()
         && !copy::is_active(ws)
         && ws.focus.is_some_and(|view| program(ws, view).is_some())
 }
@@ -267,7 +268,8 @@ pub(super) fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) {
     let Some((_, term)) = ws.terminal(view) else {
         return;
     };
-    let (origin, screen) = (ws.text(view).map_or(0, |(_, _, v)| v.origin), term.screen());
+    let origin = ws.text(view).map_or(0, |(_, _, shown)| shown.origin);
+    let screen = ws.live_origin(view, term);
     let prompts = term.prompts.iter();
     let mut prompts = prompts.filter_map(|line| term.start_of_line(*line));
     let found = if is_down {

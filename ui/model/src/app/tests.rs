@@ -3,6 +3,7 @@
 
 mod coding;
 mod commands;
+mod company;
 mod decorations;
 mod each;
 mod editing;

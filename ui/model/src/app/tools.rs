@@ -145,3 +145,13 @@ impl ToolCommand {
         names.is_some_and(|names| names.contains(&self.line.as_str()))
     }
 }
+
+/// Returns whether an invocation asks the file tree, which has the focus, to close.
+pub(super) fn closes_tree(ws: &Workspace, invocation: &Invocation) -> bool {
+    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    let dock = body.and_then(|view| ws.state().dock_of(view));
+    dock.is_some_and(|dock| {
+        ToolCommand::of(ws, invocation)
+            .is_some_and(|it| it.line == bundled::TREE && it.tool == dock.tool)
+    })
+}

@@ -19,8 +19,8 @@ use apex_core::text::name::{one_line, quote};
 
 use super::intent::Intent;
 use super::overlay::{Context, Overlay, Presence, Response};
-use super::terminal;
 use super::workspace::Workspace;
+use super::{questions, terminal};
 use crate::input::key::{Code, Key};
 use crate::input::{Input, Mouse, MouseKind};
 use crate::view::floating::question::{self, Contents};
@@ -161,7 +161,9 @@ impl TrustPrompt {
     }
 
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
-        open_questions(ws).find(|it| !self.asked.contains(&it.topic()))
+        // Another UI may be working in another project.
+        let is_relevant = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
+        open_questions(ws).find(|it| !self.asked.contains(&it.topic()) && is_relevant(&it.root))
     }
 
     /// Picks up the tools' questions, and shows or hides the current one. With `is_busy`, an
@@ -181,9 +183,10 @@ impl TrustPrompt {
         let Some(question) = &self.question else {
             return;
         };
+        let has_appeared = self.stage != Stage::Hidden && ws.session.has_company();
         let is_welcome = question.command.is_some()
             || self.pause_end.is_none_or(|end| end <= ws.now)
-                && ws.session.is_leading()
+                && (ws.session.is_leading() || has_appeared)
                 && ws.last_error().is_none()
                 && !terminal::has_focus(ws);
         self.stage = match self.stage {

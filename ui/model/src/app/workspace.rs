@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
+use std::rc::Rc;
 
 use apex_core::editing::{Context, Plan, Selections};
 use apex_core::exec;
@@ -19,6 +20,7 @@ use apex_core::replica::node::decorations::Store;
 use apex_core::replica::pending::Pending;
 use apex_core::text::Span;
 
+use super::causes::Causes;
 use super::events::{Effect, Exit};
 use super::geometry::Geometry;
 use super::geometry::recent::RecentWindows;
@@ -27,6 +29,7 @@ use super::placement::history::History;
 use super::session::Session;
 use super::task::Task;
 use super::terminal::activity::Activities;
+use super::terminal::pan;
 use crate::layout::Size;
 use crate::layout::wrap::{Decor, Flow, Top};
 use crate::view::metrics::{Layout, Options};
@@ -34,6 +37,13 @@ use crate::view::{self, Status};
 
 pub(super) const NO_FOCUS: &str =
     "no window has the focus; click in one or press Alt and an arrow key";
+
+/// The directory that this UI was started in, and its project. Both end in a slash.
+#[derive(Clone, Debug)]
+pub(super) struct Home {
+    pub(super) directory: Rc<str>,
+    pub(super) project: Option<Rc<str>>,
+}
 
 #[derive(Debug)]
 pub(super) struct Workspace {
@@ -44,6 +54,8 @@ pub(super) struct Workspace {
     pub(super) decorations: Store,
     pub(super) outlines: Outlines,
     pub(super) activities: Activities,
+    pub(super) causes: Causes,
+    pub(super) home: Option<Home>,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
     /// Increases when the focus moves, so that parts can expire state that is tied to it.
@@ -84,6 +96,8 @@ impl Workspace {
             decorations: Store::default(),
             outlines: Outlines::default(),
             activities: Activities::default(),
+            causes: Causes::default(),
+            home: None,
             now: Millis::new(0),
             focus: None,
             focus_epoch: 0,
@@ -205,6 +219,12 @@ impl Workspace {
         Some((id, state.term(id)?))
     }
 
+    /// Returns the origin of a terminal's view while it follows the output.
+    pub(super) fn live_origin(&self, view: ViewId, term: &Term) -> u64 {
+        let height = self.geometry.text_area(view).map_or(0, |area| area.height);
+        term.start_of_row(pan::top(term, height))
+    }
+
     /// Returns a view's window, or the last focused one for the top row and column tags.
     pub(super) fn window_for(&self, view: ViewId) -> Option<WindowId> {
         let exists = |window: &WindowId| self.state().window(*window).is_some();
@@ -281,7 +301,7 @@ impl Workspace {
         }
         if self
             .terminal(view)
-            .is_some_and(|(_, term)| origin < term.screen())
+            .is_some_and(|(_, term)| origin < self.live_origin(view, term))
         {
             self.scrolled_back.insert(view);
         } else {
@@ -330,13 +350,25 @@ impl Workspace {
         panes.active().or(panes.shown.panel)
     }
 
+    /// Returns the root that paths are shown relative to, ending in a slash.
+    pub(super) fn project(&self) -> Option<&str> {
+        let stored = || view::project(self.session.client.node()?.state());
+        self.own_project().map(|root| &**root).or_else(stored)
+    }
+
+    fn own_project(&self) -> Option<&Rc<str>> {
+        let home = self.home.as_ref()?;
+        Some(home.project.as_ref().unwrap_or(&home.directory))
+    }
+
+    /// Returns whether another UI that shares the session may be showing a window.
+    pub(super) fn is_shown_elsewhere(&self, _window: WindowId) -> bool {
+        self.session.has_company()
+    }
+
     /// Returns a path, or a message with paths, as the user reads it.
     pub(super) fn relative(&self, text: &str) -> String {
-        let state = self.session.client.node().map(Node::state);
-        match state
-            .and_then(view::project)
-            .filter(|_| !self.session.is_acme())
-        {
+        match self.project().filter(|_| !self.session.is_acme()) {
             Some(root) => view::relative(text, root),
             None => text.into(),
         }
@@ -433,6 +465,8 @@ impl Workspace {
             return self.geometry.follow_focus(None);
         };
         let mut options = Options::of(state);
+        options.project = self.own_project().cloned();
+        let has_company = self.session.has_company();
         if let Some(tag @ ViewId::Tag(_)) = self.focus
             && let Some(area) = self.geometry.text_area(tag)
             && let Some(flow) = options.flow(state, tag, area)
@@ -443,16 +477,23 @@ impl Workspace {
         let window = self.focus.and_then(ViewId::window);
         let has_panes = options.layout == Layout::Panes;
         if has_panes {
+            self.geometry.panes.ignores_new_docks = has_company && !self.session.is_leading();
             self.geometry.panes.update(state, window, &self.recent);
         }
         if let Some(window) = window {
             self.recent.touch(window);
         }
-        // Only the leader can change the session's columns to make room.
-        let is_local = has_panes || options.has_trim && !self.session.is_leading();
+        // Only the leader can change the session's columns to make room, and others see that.
+        let is_local = has_panes || options.has_trim && (has_company || !self.session.is_leading());
         self.geometry
             .update(state, options, window.filter(|_| is_local));
         self.geometry.follow_focus(self.focus);
+        if has_company {
+            let visible: Vec<_> = self.geometry.visible_views().chain(self.focus).collect();
+            self.pending
+                .views
+                .set_visible(self.session.node(), &visible);
+        }
     }
 
     /// Exits once the daemon has confirmed the user's work, and then shows a message.

@@ -48,7 +48,7 @@ impl Frame {
             screen: scene.screen.clone(),
             status: scene.status.clone(),
             entry: scene.entry.cloned(),
-            options: extras.options,
+            options: extras.options.clone(),
             project: project(scene.state).map(Into::into),
             decorations: extras.decorations.map(Store::revision),
             stale_panels: panels::stale(scene),

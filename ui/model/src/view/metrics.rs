@@ -1,5 +1,7 @@
 //! Where each view's text starts and how it wraps. Painting and the mouse share these rules.
 
+use std::rc::Rc;
+
 use apex_core::editing::{BufferSettings, indent};
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
@@ -53,7 +55,7 @@ impl Layout {
 }
 
 /// The settings that affect the layout.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Options {
     /// Gaps, shortened paths and indicators: everything that `preset = "acme"` leaves out.
     pub(crate) has_trim: bool,
@@ -61,6 +63,8 @@ pub(crate) struct Options {
     pub(crate) preferences: Preferences,
     /// The tag that shows its whole path, because the cursor is in it.
     pub(crate) expanded: Option<ViewId>,
+    /// The root that paths are relative to, in place of the session's.
+    pub(crate) project: Option<Rc<str>>,
 }
 
 impl Options {
@@ -71,18 +75,19 @@ impl Options {
             layout: Layout::of(state),
             preferences: Preferences::of(state, None),
             expanded: None,
+            project: None,
         }
     }
 
     /// Returns the preferences of a view, whose language or project may have its own.
-    pub(crate) fn preferences_in(self, state: &State, view: ViewId) -> Preferences {
+    pub(crate) fn preferences_in(&self, state: &State, view: ViewId) -> Preferences {
         let settings = file(state, view).map(|file| BufferSettings::new(state, file));
         let settings = settings.filter(BufferSettings::has_overrides);
         settings.map_or(self.preferences, |it| Preferences::of(state, Some(&it)))
     }
 
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
-    pub(crate) fn gutter(self, state: &State, view: ViewId, width: u16) -> u16 {
+    pub(crate) fn gutter(&self, state: &State, view: ViewId, width: u16) -> u16 {
         let has_numbers = self.preferences_in(state, view).numbers != Numbers::Off;
         match file(state, view) {
             Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => {
@@ -96,19 +101,20 @@ impl Options {
     }
 
     /// Returns the gutter width of a view without line numbers.
-    pub(crate) fn gap(self, width: u16) -> u16 {
+    pub(crate) fn gap(&self, width: u16) -> u16 {
         u16::from(self.has_trim && width > 2)
     }
 
     /// Returns how a view's text is laid out in `area`, which excludes the gutter.
-    pub(crate) fn flow(self, state: &State, view: ViewId, area: Rect) -> Option<Flow<'_>> {
+    pub(crate) fn flow<'a>(&self, state: &'a State, view: ViewId, area: Rect) -> Option<Flow<'a>> {
         let id = state.buffer_of(view)?;
         let buffer = state.buffer(id)?;
         let shape = shape(state, (id, buffer), area);
         let (elided, has_ellipsis) = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
                 let is_file = file(state, ViewId::Body(window)).is_some();
-                elided(&tag_text(buffer), project(state), area.width, is_file)
+                let root = self.project.as_deref().or_else(|| project(state));
+                elided(&tag_text(buffer), root, area.width, is_file)
             }
             _ => (0, false),
         };
@@ -135,7 +141,7 @@ impl Options {
     }
 
     /// Returns the height of a window's tag, given the cells beside its box.
-    pub(super) fn tag_rows(self, state: &State, view: ViewId, width: u16) -> Option<u16> {
+    pub(super) fn tag_rows(&self, state: &State, view: ViewId, width: u16) -> Option<u16> {
         let width = width - self.gutter(state, view, width);
         let flow = self.flow(
             state,

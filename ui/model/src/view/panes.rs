@@ -23,7 +23,7 @@ pub(crate) fn below_top_row(size: Size) -> Rect {
 pub(crate) fn lay_out_panes(
     state: &State,
     size: Size,
-    options: Options,
+    options: &Options,
     shown: &Arrangement,
 ) -> Screen {
     let mut screen = arrange(size, &[], &mut |_, _| 1);
@@ -53,7 +53,7 @@ pub(crate) fn lay_out_panes(
 pub(crate) fn pane_areas(
     state: &State,
     size: Size,
-    options: Options,
+    options: &Options,
     shown: &Arrangement,
 ) -> Vec<(WindowId, Rect)> {
     let area = below_top_row(size);
@@ -66,7 +66,7 @@ pub(crate) fn pane_areas(
 /// Returns the height that shows a window's tag and up to `limit` rows of its body.
 fn needed_rows(
     state: &State,
-    options: Options,
+    options: &Options,
     window: WindowId,
     area: Rect,
     limit: u16,

@@ -91,10 +91,9 @@ impl<'a> TextView<'a> {
             .term()
             .filter(|term| term.is_running() && !self.key.is_copying);
         let has_cursor = has_focus && view.dot.is_empty() && program.is_none();
-        let screen = program
-            .filter(|term| has_focus && term.cursor.2)
-            .map(Term::screen);
-        let (mut cursor, mut screen_y) = (None, None);
+        let prompt = program.filter(|term| has_focus && term.cursor.2);
+        let prompt_row = prompt.map(|term| term.start_of_row(term.cursor.0));
+        let (mut cursor, mut prompt_y) = (None, None);
         let mut place = Rect { height: 1, ..area };
         let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
         let mut end = top.start;
@@ -113,24 +112,31 @@ impl<'a> TextView<'a> {
                 let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
                 cursor = Some((area.x + column, at.y));
             }
-            if screen == Some(row.start) {
-                screen_y = Some(at.y);
+            if prompt_row == Some(row.start) {
+                prompt_y = prompt_y.or(Some(at.y));
             }
         });
         self.paint_margins(grid, &lines, &layers);
         guides::rulers(grid, area, &preferences.rulers, self.flow.left);
-        let at = screen_y
-            .zip(program)
-            .map(|(y, term)| (area.x + term.cursor.1, y + term.cursor.0));
-        let at = at.filter(|(x, y)| area.contains(*x, *y));
+        let (at, program_y) = prompt_y.and_then(|y| self.program_cursor(y)).unzip();
         Painted {
             key: self.key,
             shown: Span::new(top.start, end),
             free: free_cells(area, &lines),
             cursor: cursor.or(at),
-            program_y: at.and(screen_y),
+            program_y: program_y.flatten(),
             cursor_shape: program.map_or(0, |term| mode::cursor_shape(term.modes)),
         }
+    }
+
+    /// Returns the cell of the program's cursor, which is in row `y`, and the row where its screen
+    /// starts if the screen's corner is in view.
+    fn program_cursor(&self, y: u16) -> Option<((u16, u16), Option<u16>)> {
+        let ((row, column, _), area) = (self.term()?.cursor, self.key.area);
+        let left = u16::try_from(self.flow.left).ok()?;
+        let x = area.x + column.checked_sub(left)?;
+        let top = y.checked_sub(row).filter(|top| *top >= area.y && left == 0);
+        area.contains(x, y).then_some(((x, y), top))
     }
 
     /// Returns the preferences for guides, which only files have.

@@ -63,6 +63,14 @@ impl Popup {
         (at.q0 <= shown.dot.q1 && shown.dot.q0 <= at.q1).then_some(self)
     }
 
+    /// Returns whether it is for this UI, given that it is at this UI's cursor. The UI that has
+    /// typed or run a command holds the buffer, unless another has taken it since.
+    pub(super) fn is_own(&self, ws: &Workspace) -> bool {
+        let (view, at) = (ViewId::Body(self.contents.window), self.contents.at);
+        let logged = ws.node().view(view).unwrap_or_default().dot;
+        ws.leads_text(view) || logged.q1 < at.q0 || at.q1 < logged.q0
+    }
+
     /// Turns the page, and returns whether there are several.
     pub(super) fn turn(&mut self, pages: isize) -> bool {
         self.page = self

@@ -29,6 +29,10 @@ pub(crate) struct Panes {
     copies: BTreeSet<WindowId>,
     /// The help window, if it is zoomed without the user having asked.
     help: Option<WindowId>,
+    /// The panels of tools, and whether this UI shows each.
+    docks: BTreeMap<WindowId, bool>,
+    /// Whether the panels that open now are another UI's.
+    pub(crate) ignores_new_docks: bool,
     is_restored: bool,
 }
 
@@ -47,18 +51,14 @@ impl Panes {
         let Some(top) = state.layout().and_then(|layout| state.buffer(layout.top)) else {
             return;
         };
-        if !std::mem::replace(&mut self.is_restored, true) {
+        let is_first = !std::mem::replace(&mut self.is_restored, true);
+        if is_first {
             let stored = PANES.get(top).and_then(Arrangement::decode);
             self.shown = stored.unwrap_or_default();
             self.shown.docks = Docks::decode(PANEL_WIDTHS.get(top).unwrap_or_default());
         }
         self.catalog.update(state);
-        let docked = self.catalog.docked.iter().filter_map(|&window| {
-            let dock = state.dock_of(ViewId::Body(window))?;
-            let (side, size) = (dock.side, dock.size);
-            Some(Docked { window, side, size })
-        });
-        self.shown.docks.panels = docked.collect();
+        self.update_docks(state, focus, is_first || !self.ignores_new_docks);
         for window in self.shown.panes() {
             if !self.catalog.documents.contains(&window) {
                 self.vacate(window, recent);
@@ -88,6 +88,24 @@ impl Panes {
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
     }
 
+    fn update_docks(&mut self, state: &State, focus: Option<WindowId>, shows_new: bool) {
+        let all = &self.catalog.docked;
+        self.docks.retain(|window, _| all.contains(window));
+        let docked = all.iter().filter_map(|&window| {
+            let is_shown = self.docks.entry(window).or_insert(shows_new);
+            *is_shown |= focus == Some(window);
+            let dock = state.dock_of(ViewId::Body(window)).filter(|_| *is_shown)?;
+            let (side, size) = (dock.side, dock.size);
+            Some(Docked { window, side, size })
+        });
+        self.shown.docks.panels = docked.collect();
+    }
+
+    /// Hides a tool's panel in this UI, until it gets the focus.
+    pub(crate) fn hide_dock(&mut self, window: WindowId) {
+        self.docks.insert(window, false);
+    }
+
     /// Returns the document in the background that was used last.
     pub(crate) fn hidden(&self, recent: &RecentWindows) -> Option<WindowId> {
         let documents = &self.catalog.documents;
@@ -96,17 +114,20 @@ impl Panes {
         recent.find(is_hidden).or_else(latest)
     }
 
-    /// Takes the copies that no pane shows, or will show again when the help closes.
-    pub(crate) fn take_unused_copies(&mut self, state: &State) -> Vec<WindowId> {
+    /// Returns the copies that no pane shows, or will show again when the help closes.
+    pub(crate) fn unused_copies(&self, state: &State) -> Vec<WindowId> {
         if self.copies.is_empty() {
             return Vec::new();
         }
         let mut used = self.shown.panes();
         let help = used.iter().find(|window| is_help(state, **window));
         used.extend(help.and_then(|help| self.replaced.get(help)).copied());
-        self.copies
-            .extract_if(.., |id| !used.contains(id))
-            .collect()
+        let copies = self.copies.iter().copied();
+        copies.filter(|id| !used.contains(id)).collect()
+    }
+
+    pub(crate) fn forget_copy(&mut self, window: WindowId) {
+        self.copies.remove(&window);
     }
 
     /// Shows a hidden document in a new pane, after the active one.

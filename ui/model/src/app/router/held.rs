@@ -8,6 +8,7 @@ use crate::app::macros::Step;
 use crate::app::sync::gate::{Target, Verdict, Wait};
 use crate::app::sync::pending;
 use crate::app::sync::startup::Startup;
+use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
 
@@ -17,6 +18,7 @@ impl Router {
         let is_busy = ws.awaits_lead
             || self.clipboard.deadline().is_some()
             || ws.session.delivery.direct.busy_until(ws.now).is_some()
+            || self.is_behind_edits && !ws.pending.is_applied() && !ws.session.is_offline()
             || self.commands.busy_until(ws.now).is_some();
         let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);
         let starting = (!startup.is_finished()).then_some(Wait::Startup);
@@ -60,6 +62,9 @@ impl Router {
             return;
         }
         self.rows.on_arrival(ws, &input, self.gate.is_empty());
+        let is_direct = ws.session.has_company()
+            && matches!(input, Input::Key(key) if win::control_key(ws, key).is_some());
+        self.is_behind_edits = is_direct || self.is_behind_edits && !self.gate.is_empty();
         let is_behind = !self.follow_ups.is_empty() || self.macros.is_playing();
         let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
         // Keys for a tool's dialog may be a password.

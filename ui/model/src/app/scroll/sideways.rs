@@ -106,10 +106,12 @@ pub(super) fn reveal_target(ws: &mut Workspace, view: ViewId, q: u64) {
 
 /// Forgets the columns of closed views, and of those whose lines wrap.
 pub(super) fn forget_unused(ws: &mut Workspace) {
-    let (options, state) = (ws.geometry.options, ws.session.node().state());
+    let (options, state) = (&ws.geometry.options, ws.session.node().state());
     let is_off = |view| options.preferences_in(state, view).wrap == Wrap::Off;
-    ws.lefts
-        .retain(|view, _| is_off(*view) && state.buffer_of(*view).is_some());
+    ws.lefts.retain(|view, _| {
+        let buffer = state.buffer_of(*view);
+        buffer.is_some_and(|id| is_off(*view) || state.term(id.term()).is_some())
+    });
 }
 
 /// Returns a first column that shows `q` with a margin before it and `after` cells after it.

@@ -37,7 +37,8 @@ pub(crate) enum Wait {
     Tool,
     /// A dialog has not appeared, or lacks the items to choose from.
     Dialog,
-    /// The last command opened no window, and the user may not have noticed.
+    /// The last command opened no window, or another UI closed the focused one, and the user
+    /// may not have noticed.
     Failure,
     /// Something that ends within seconds, and leaves the target as it is.
     Brief,
@@ -211,6 +212,18 @@ impl Gate {
         }
     }
 
+    /// Refuses input until the user pauses, because its window was closed from elsewhere.
+    pub(super) fn on_closed(&mut self, now: Millis, target: Target, cause: String) {
+        if matches!(self.outcome, Outcome::Known) {
+            let until = now.after(PAUSE_MS);
+            self.outcome = Outcome::Failed {
+                target,
+                cause,
+                until,
+            };
+        }
+    }
+
     /// Refuses text that was typed for a location that was not found. Running out of locations is
     /// routine, so later keys need no pause.
     fn miss_location(&mut self, ws: &mut Workspace, keymap: &Keymap) {
@@ -304,7 +317,7 @@ impl Gate {
 
 impl Target {
     /// Returns the kind of the focused window.
-    fn at(ws: &Workspace) -> Self {
+    pub(super) fn at(ws: &Workspace) -> Self {
         let view = ws.command_view();
         if ws.terminal(view).is_some() || win::is_input_hidden(ws, view) {
             return Self::Program;

@@ -10,7 +10,6 @@ use apex_core::ids::{
 use apex_core::limits::TRANSFER_MS;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::model::proposal::Outcome;
-use apex_core::model::records::USER_PROJECT;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
@@ -38,8 +37,8 @@ pub(crate) struct Startup {
     pub(crate) shown_focus: Option<ViewId>,
     /// The working directory, until it is recorded in the session.
     directory: Option<String>,
-    /// The request for the working directory's project.
-    project: Option<RequestId>,
+    /// The request for the working directory's project, and that directory.
+    project: Option<(RequestId, String)>,
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
@@ -159,9 +158,9 @@ impl Startup {
         }
         if path != "/" && ws.session.client.daemon_features().has(Feature::Extensions) {
             let id = ws.session.client.next_request();
-            let request = Request::Shell(ShellRequest::Project(path));
+            let request = Request::Shell(ShellRequest::Project(path.clone()));
             ws.session.extensions.push((id, request));
-            self.project = Some(id);
+            self.project = Some((id, path));
         }
     }
 
@@ -175,7 +174,8 @@ impl Startup {
         let is_at_home = ws.has_panes() && ws.focus.is_some_and(|view| !is_away(ws, view, &home));
         if !files.is_empty() && !ws.session.is_acme() {
             let is_wanted = files.iter().any(|file| is_listed(&file.path));
-            self.unwanted = listing.map(|(window, _)| window).filter(|_| !is_wanted);
+            let is_kept = is_wanted || ws.session.has_company();
+            self.unwanted = listing.map(|(window, _)| window).filter(|_| !is_kept);
         } else if replaces.is_some()
             || files.is_empty() && !ws.session.is_watcher && !is_listed(&path) && !is_at_home
         {
@@ -248,12 +248,11 @@ impl Startup {
         request: RequestId,
         answer: &Result<Answer, ErrorMessage>,
     ) {
-        if self.project.take_if(|id| *id == request).is_some()
+        if let Some((_, directory)) = self.project.take_if(|(id, _)| *id == request)
             && let Ok(Answer::Lines(lines)) = answer
             && let Some(root) = lines.first()
         {
-            let root = format!("{}/", root.trim_end_matches('/'));
-            ws.store_in_top_row(&USER_PROJECT, Some(&*root).filter(|root| *root != "/"));
+            crate::app::home::set(ws, &directory, root);
         }
         match (self.home.take_if(|home| home.request == request), answer) {
             (Some(home), Ok(Answer::Opened { buffer, .. })) => {

@@ -1,9 +1,9 @@
 //! The daemon's reports on terminals that are not part of the session: the commands that they are
-//! running, and their notifications.
+//! running, their notifications, and who typed in them last.
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{RequestId, TermId};
+use apex_core::ids::{AttachmentId, RequestId, TermId};
 use apex_core::protocol::v2::extension::terminal::Activity;
 use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::replica::client::ClientEvent;
@@ -17,13 +17,22 @@ pub(crate) struct Activities {
     pub(super) running: BTreeMap<TermId, String>,
     /// The latest notification of each terminal that the user has not looked at since.
     pub(super) notifications: BTreeMap<TermId, String>,
+    typists: BTreeMap<TermId, AttachmentId>,
 }
 
 impl Activities {
+    /// Returns whether a terminal's bells and notifications are for this UI.
+    pub(super) fn is_addressed(&self, session: &Session, term: TermId) -> bool {
+        let typist = self.typists.get(&term).copied();
+        !session.has_company()
+            || typist.unwrap_or(session.client.leader()) == session.node().attachment()
+    }
+
     /// Subscribes once the session has a terminal, and forgets closed terminals.
     pub(super) fn update(&mut self, session: &mut Session) {
         let state = session.node().state();
         self.running.retain(|id, _| state.term(*id).is_some());
+        self.typists.retain(|id, _| state.term(*id).is_some());
         self.notifications.retain(|id, _| state.term(*id).is_some());
         if self.subscription.is_none() && !session.is_offline() && state.terms().next().is_some() {
             let id = session.client.next_request();
@@ -38,6 +47,7 @@ impl Activities {
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 self.subscription = None;
                 self.running.clear();
+                self.typists.clear();
             }
             ClientEvent::Reply {
                 request,
@@ -46,6 +56,8 @@ impl Activities {
                 match payload::decode::<(TermId, Activity)>(answer).ok()? {
                     (term, Activity::Running(Some(name))) => drop(self.running.insert(term, name)),
                     (term, Activity::Running(None)) => drop(self.running.remove(&term)),
+                    (term, Activity::Typist(Some(ui))) => _ = self.typists.insert(term, ui),
+                    (term, Activity::Typist(None)) => _ = self.typists.remove(&term),
                     (term, Activity::Notification(text)) => {
                         self.notifications.insert(term, text.clone());
                         return Some((term, text));

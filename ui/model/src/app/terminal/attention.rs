@@ -119,6 +119,7 @@ pub(super) fn look(ws: &mut Workspace) {
 /// Takes the daemon's reports. A notification names its sender, and never replaces an error.
 pub(crate) fn receive(ws: &mut Workspace, event: &ClientEvent) {
     if let Some((id, text)) = ws.activities.receive(event)
+        && ws.activities.is_addressed(&ws.session, id)
         && ws.last_error().is_none()
         && let Some(title) = title_of(ws, id)
     {

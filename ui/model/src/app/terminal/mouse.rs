@@ -3,14 +3,16 @@
 use apex_core::ids::{TermId, ViewId};
 use apex_core::model::term::{Term, mode};
 
+use super::pan;
 use crate::app::workspace::Workspace;
 use crate::input::{Button, MouseReport, encode};
 use crate::layout::Target;
 
 /// Returns a view's terminal if its program is running and the view shows its screen.
 fn receiver(ws: &Workspace, view: ViewId) -> Option<(TermId, &Term)> {
-    let is_live =
-        ws.session.is_leading() && !ws.scrolled_back.contains(&view) && ws.copying != Some(view);
+    let is_live = ws.session.client.can_lead()
+        && !ws.scrolled_back.contains(&view)
+        && ws.copying != Some(view);
     let terminal = is_live.then(|| ws.terminal(view))?;
     terminal.filter(|(_, term)| term.is_running())
 }
@@ -30,6 +32,9 @@ pub(super) fn aim(
         .y
         .saturating_sub(area.y)
         .min(area.height.saturating_sub(1));
+    let left = ws.lefts.get(&view).map_or(0, |left| *left);
+    report.x += u16::try_from(left).unwrap_or(0);
+    report.y += pan::top(term, area.height);
     Some((id, term.modes, report))
 }
 
@@ -45,11 +50,12 @@ pub(super) fn wants_motion(ws: &Workspace) -> bool {
 }
 
 /// Sends motion to the program under the pointer, if it wants that. Unlike other input, it changes
-/// nothing in the UI and is not kept for a reconnect.
+/// nothing in the UI and is not kept for a reconnect. Nor does it take a terminal from another UI.
 pub(crate) fn hover(ws: &mut Workspace, report: MouseReport) {
     if !ws.session.is_offline()
         && let Target::Text(view) = ws.geometry.visible.target(report.x, report.y)
         && let Some((id, modes, report)) = aim(ws, view, report)
+        && ws.activities.is_addressed(&ws.session, id)
         && let Some(bytes) = encode::mouse_report(report, Button::First, modes)
     {
         ws.session.type_into(id, &bytes, ws.now);

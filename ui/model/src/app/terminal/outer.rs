@@ -7,7 +7,6 @@ use super::{attention, mouse};
 use crate::app::events::Effect;
 use crate::app::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
-use crate::view;
 
 /// The most characters of a name in the title.
 const NAME_COUNT_MAX: usize = 80;
@@ -52,7 +51,9 @@ fn title(ws: &Workspace) -> Option<String> {
         let name = || Some(last_component(ws.text(ViewId::Body(window))?.1.name()).to_owned());
         attention::title(ws, window).or_else(name)
     });
-    let project = view::project(state).map(|root| last_component(root).trim_end_matches('/'));
+    let project = ws
+        .project()
+        .map(|root| last_component(root).trim_end_matches('/'));
     let names = [window.as_deref(), project].into_iter().flatten();
     let names: Vec<String> = names.filter(|name| !name.is_empty()).map(clean).collect();
     let mark = mark.map(|(_, mark)| format!("{mark} ")).unwrap_or_default();

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use apex_core::ids::{TermId, ViewId};
 use apex_core::model::buffer::View;
-use apex_core::model::term::mode;
+use apex_core::model::term::{Term, mode};
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::Span;
 
-use super::attention;
+use super::{attention, pan};
 use crate::app::events::Effect;
 use crate::app::workspace::Workspace;
 
@@ -42,7 +42,7 @@ impl TerminalViews {
                 bells: term.bells,
                 requested_size: None,
             });
-            has_rung |= term.bells > known.bells;
+            has_rung |= term.bells > known.bells && ws.activities.is_addressed(&ws.session, id);
             let dropped = term.gone().saturating_sub(known.dropped);
             (known.dropped, known.bells) = (term.gone(), term.bells);
             let shift = |q: u64| q.saturating_sub(dropped);
@@ -53,10 +53,14 @@ impl TerminalViews {
                 let origin = if ws.scrolled_back.contains(&view) || ws.copying == Some(view) {
                     shift(old.origin)
                 } else {
-                    term.screen()
+                    ws.live_origin(view, term)
                 };
                 let node = ws.session.node();
                 ws.pending.views.show(node, view, View { dot, origin });
+                match first_column(ws, view, term) {
+                    0 => ws.lefts.remove(&view),
+                    left => ws.lefts.insert(view, left.into()),
+                };
             }
         }
         if has_rung {
@@ -69,7 +73,7 @@ impl TerminalViews {
 
     /// Tells programs about changes to their window size and focus.
     pub(crate) fn notify_programs(&mut self, ws: &mut Workspace) {
-        if ws.session.is_leading() && !ws.session.is_offline() {
+        if ws.session.client.can_lead() && !ws.session.is_offline() {
             self.resize(ws);
             self.report_focus(ws);
         } else {
@@ -82,7 +86,8 @@ impl TerminalViews {
         ws.activities.update(&mut ws.session);
     }
 
-    /// Fits each terminal to the smallest of its visible windows.
+    /// Asks for the size of each terminal's smallest visible window. The daemon chooses among the
+    /// sizes of several UIs, so it needs even one that the terminal has already.
     fn resize(&mut self, ws: &mut Workspace) {
         for (id, known) in &mut self.known {
             let Some(term) = ws.state().term(*id).filter(|term| term.is_running()) else {
@@ -99,8 +104,9 @@ impl TerminalViews {
                 .filter(|area| area.height > 0 && area.width > 1)
                 .map(|area| (area.width, area.height))
                 .reduce(|a, b| (a.0.min(b.0), a.1.min(b.1)));
+            let current = Some(current).filter(|_| !ws.session.client.is_sharing());
             if let Some((columns, rows)) = wanted
-                && (columns, rows) != known.requested_size.unwrap_or(current)
+                && wanted != known.requested_size.or(current)
             {
                 known.requested_size = wanted;
                 ws.session.outbox.push(ClientMessage::TermResize {
@@ -131,4 +137,20 @@ impl TerminalViews {
             }
         }
     }
+}
+
+/// Returns the first column that a view must show to keep its cursor in view.
+fn first_column(ws: &Workspace, view: ViewId, term: &Term) -> u16 {
+    let area = ws.geometry.text_area(view);
+    let Some(area) = area.filter(|area| area.height > 0 && area.width < term.columns) else {
+        return 0;
+    };
+    let column = if ws.copying == Some(view) {
+        let (text, head) = (term.text().text(), ws.selections(view).primary().head);
+        let flow = ws.flow(view).map(|(flow, _)| flow.scrolled_to(0));
+        flow.map(|flow| flow.row_of(text, head).column_of(head))
+    } else {
+        pan::cursor(term).map(|(_, column)| column)
+    };
+    pan::left(term, column.unwrap_or(0), area.width)
 }

@@ -118,7 +118,7 @@ fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Option<RequestId
         ws.error(&"not sent: the text is too long for a password prompt");
         return None;
     }
-    if !ws.require_connection() || !ws.require_lead() {
+    if !ws.require_connection() || !ws.require_full_ui() {
         return None;
     }
     let buffer = ws.state().buffer_of(ViewId::Body(window))?;

@@ -6,6 +6,7 @@ use apex_core::model::panel::{Dock, Docking, Side};
 use apex_core::model::proposal::{Atomicity, Proposal};
 use apex_core::model::records::{COMMAND, GUTTER_CLICK, Setting};
 
+use super::company::take_turn;
 use super::panes::{project, screen, visible};
 use super::*;
 
@@ -324,6 +325,24 @@ fn panels_stack_resize_and_survive_a_takeover() {
     assert_eq!(visible(&world, 1), all);
     assert_eq!(current(&world, 1), "README");
     world.check_hashes();
+}
+
+#[test]
+fn each_sharing_ui_shows_and_hides_a_panel_for_itself() {
+    let mut world = project(80, 24, &["a.rs"]);
+    world.join_sharing(80, 24);
+    let mut tool = Tool::start(&mut world);
+    set(&mut world, COMMAND.at("Tree").set(("tree", "")));
+    let (with, without) = ("a.rs 54x23, *+tree 26x23", "*a.rs 80x23");
+    tool.show(&mut world, docking("+tree", Side::Left), TREE);
+    assert_eq!([0, 1].map(|ui| visible(&world, ui)), [without, with]);
+    take_turn(&mut world, 0, "key Right");
+    tool.show(&mut world, docking("+tree", Side::Left), TREE);
+    world.act(0, "key End");
+    assert_eq!([0, 1].map(|ui| current(&world, ui)), ["README", "▾ src"]);
+    world.input(0, Input::command("Tree"));
+    assert_eq!([0, 1].map(|ui| visible(&world, ui)), [without, with]);
+    assert_eq!(commands(&world), [""; 0]);
 }
 
 #[test]

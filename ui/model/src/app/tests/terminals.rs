@@ -1,8 +1,8 @@
 //! Terminals whose programs the test plays: titles, marks, the mouse and restarts.
 
 use apex_core::ids::TermId;
-use apex_core::model::entry::TermOp;
-use apex_core::model::term::mode;
+use apex_core::model::entry::{TermLine, TermOp, TermRun};
+use apex_core::model::term::{Frame, mode};
 use apex_core::protocol::event;
 use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::terminal::Activity;
@@ -287,6 +287,78 @@ fn enter_restarts_a_shell_in_its_window_and_later_keys_wait_for_it() {
     assert_eq!(rig.world.authority.node().unseen_terms(), [rig.term]);
     assert!(!rig.world.tag(rig.window).contains("ended"));
     rig.world.check_hashes();
+}
+
+#[test]
+fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
+    let mut rig = Rig::new("sh");
+    rig.world.join_sharing(60, 20);
+    rig.world.act(1, "key Right");
+    rig.world.update(0, Event::Input(key("Enter")));
+    assert!(!rig.world.uis[0].app.client().is_leading());
+    assert_eq!(rig.input(rig.term), "\r");
+    let is_resize = |message: &ClientMessage| matches!(message, ClientMessage::TermResize { .. });
+    assert!(!rig.world.sent(0).iter().any(is_resize));
+}
+
+#[test]
+fn a_notification_is_for_the_ui_that_typed_last() {
+    let mut rig = Rig::new("sh");
+    rig.world.join_sharing(80, 24);
+    let [first, second] = [0, 1].map(|ui| rig.world.uis[ui].app.ws.node().attachment());
+    for (typist, expected) in [(second, ""), (first, "terminal sh: done")] {
+        rig.report(Activity::Typist(Some(typist)));
+        rig.report(Activity::Notification("done".into()));
+        assert_eq!(rig.world.status(0), expected);
+    }
+}
+
+#[test]
+fn a_smaller_window_keeps_the_cursor_in_view() {
+    let mut rig = Rig::new("vim");
+    rig.world.event(
+        0,
+        Event::Resize(Size {
+            width: 22,
+            height: 8,
+        }),
+    );
+    let line = |row: u16| {
+        let text = format!("{row:02}-abcdefghijklmnopqrstuvwxyz-{row:02}");
+        TermLine {
+            runs: vec![TermRun { style: 0, text }],
+            ..TermLine::default()
+        }
+    };
+    let mut frame = Frame {
+        columns: 40,
+        rows: (0..12).map(line).collect(),
+        ..Frame::default()
+    };
+    frame.modes = mode::MOUSE | mode::MOUSE_DECIMAL;
+    for (row, column, first, cursor) in [
+        (2, 3, "00-abcdefghijklmnopq", (5, 5)),
+        (9, 3, "05-abcdefghijklmnopq", (5, 7)),
+        (11, 31, "rstuvwxyz-07", (13, 7)),
+    ] {
+        frame.cursor = (row, column, true);
+        let node = rig.world.authority.node_mut();
+        node.show_frame(rig.term, &frame).unwrap();
+        publish(&mut rig.world);
+        rig.world.check_frame(0);
+        let grid = rig.world.uis[0].app.grid();
+        let top: String = grid
+            .to_text()
+            .lines()
+            .nth(3)
+            .unwrap()
+            .chars()
+            .skip(2)
+            .collect();
+        assert_eq!((top.trim_end(), grid.cursor), (first, Some(cursor)));
+    }
+    rig.world.act(0, "press1 @2,3");
+    assert_eq!(rig.input(rig.term), "^[<0;21;8M");
 }
 
 #[test]

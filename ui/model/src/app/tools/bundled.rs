@@ -7,6 +7,9 @@ pub(crate) const FORMAT: &str = "Format";
 /// Formats with the language's own formatter.
 pub(crate) const FMT: &str = "Fmt";
 
+/// Shows the file tree, or closes it if it has the focus.
+pub(crate) const TREE: &str = "Tree";
+
 /// A tool, a command, and its default key if it has one.
 const COMMANDS: &[(&str, &str, &str)] = &[
     ("find", "Files", "Ctrl-P"),
@@ -56,8 +59,8 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("tree", "DeleteFile", ""),
     ("tree", "NewFile", ""),
     ("tree", "RenameFile", ""),
-    ("tree", "Tree", "Alt-Shift-B"),
-    ("tree", "Tree", "Ctrl-Shift-E"),
+    ("tree", TREE, "Alt-Shift-B"),
+    ("tree", TREE, "Ctrl-Shift-E"),
 ];
 
 pub(crate) fn tool_of(name: &str) -> Option<&'static str> {

@@ -32,7 +32,7 @@ pub(crate) struct Flow<'a> {
     pub(crate) wrap: Wrap,
     /// Whether the further rows of a line start at its indentation, up to half of the width.
     pub(crate) keeps_indent: bool,
-    /// The first column in view. It is 0 if lines wrap.
+    /// The first column in view. It is 0 if lines wrap at the width of the view.
     pub(crate) left: u64,
     /// The code points at the start of the text that are not shown.
     pub(crate) elided: u16,
@@ -63,9 +63,10 @@ impl<'a> Flow<'a> {
         Self { decor, ..self }
     }
 
-    /// Returns the flow scrolled sideways to a column, unless its lines wrap.
+    /// Returns the flow scrolled sideways to a column, unless its lines wrap to fit the view.
     pub(crate) fn scrolled_to(self, left: u64) -> Self {
-        let left = if self.wrap == Wrap::Off { left } else { 0 };
+        let is_cut = self.wrap == Wrap::Off || self.term.is_some();
+        let left = if is_cut { left } else { 0 };
         Self { left, ..self }
     }
 
@@ -225,6 +226,11 @@ impl<'a> Flow<'a> {
         if self.wrap == Wrap::Off {
             let left = keeps_glyphs.then_some(self.left);
             return unwrapped::walk(text, from, (self.shape, self.decor), left, visit);
+        }
+        if let Ok(left @ 1..) = u16::try_from(self.left) {
+            let visit = &mut |row: &DecoratedRow<'_>| visit(&screen::cut(row, left));
+            let last = self.scrolled_to(0).walk(text, from, keeps_glyphs, visit);
+            return screen::cut(&last, left);
         }
         let is_elided = from == 0 && (1..text.len()).contains(&self.elided.into());
         let start = |q| layout(text, q, self.shape).decorated(text, self.decor);

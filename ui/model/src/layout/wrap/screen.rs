@@ -34,6 +34,17 @@ pub(super) fn walk(
     row
 }
 
+/// Returns a row without its first `left` columns.
+pub(super) fn cut<'a>(row: &DecoratedRow<'a>, left: u16) -> DecoratedRow<'a> {
+    let mut row = row.clone();
+    row.glyphs.retain_mut(|glyph| {
+        let is_kept = glyph.column >= left || glyph.shown == Shown::Newline;
+        glyph.column = glyph.column.saturating_sub(left);
+        is_kept
+    });
+    row
+}
+
 /// Replaces a row with the next one, which shows `line`.
 fn advance(row: &mut Row, line: &TermLine) {
     row.glyphs.clear();

@@ -1,0 +1,47 @@
+//! Notices that another UI has closed the focused window, so that the keys which the user is still
+//! typing do not land in the window that takes its place.
+
+use apex_core::ids::{Shard, ViewId, WindowId};
+use apex_core::protocol::v2::ServerMessage;
+
+use super::gate::{Gate, Target};
+use crate::app::geometry::catalog::last_component;
+use crate::app::terminal::attention;
+use crate::app::workspace::Workspace;
+
+#[derive(Debug)]
+pub(crate) struct Focused {
+    window: WindowId,
+    name: String,
+    target: Target,
+}
+
+impl Focused {
+    /// Describes the focused window, if a message could close it.
+    pub(crate) fn before(ws: &Workspace, message: &ServerMessage) -> Option<Self> {
+        let ServerMessage::Entries(records) = message else {
+            return None;
+        };
+        let may_close = records.iter().any(|(shard, _)| *shard == Shard::Meta);
+        let window = ws.focus?.window();
+        let window = window.filter(|_| may_close && ws.session.has_company())?;
+        let (view, state) = (ViewId::Body(window), ws.state());
+        let name = last_component(state.shown_name(ws.text(view)?.0));
+        let name = if name.is_empty() { "the window" } else { name };
+        Some(Self {
+            window,
+            name: attention::title(ws, window).unwrap_or_else(|| name.into()),
+            target: state
+                .dock_of(view)
+                .map_or(Target::at(ws), |_| Target::Program),
+        })
+    }
+
+    pub(crate) fn report_if_closed(self, ws: &mut Workspace, gate: &mut Gate) {
+        if ws.text(ViewId::Body(self.window)).is_none() {
+            let cause = format!("{} was closed in another UI", self.name);
+            ws.info(cause.clone());
+            gate.on_closed(ws.now, self.target, cause);
+        }
+    }
+}
