@@ -61,7 +61,7 @@ impl Editor {
         check(self, 4);
     }
 
-    /// Replaces the UI with a new one, which takes over while the old one is attached.
+    /// Replaces the UI with a new one, which attaches before the old one is killed.
     pub fn take_over(&mut self) {
         self.replace_ui(|editor| Pty::apex(&editor.home, &[text(&editor.path)]));
     }
@@ -156,10 +156,12 @@ impl Editor {
 
     fn replace_ui(&mut self, start: impl FnOnce(&Self) -> Pty) {
         let mut peer = Peer::follow(&self.home);
-        let shard = Shard::Buffer(peer.wait_buffer(&self.path, |_| true));
         let newcomer = peer.state().meta().next_attachment();
         let ui = start(self);
-        peer.wait(|peer| peer.leader(shard).filter(|leader| *leader >= newcomer));
+        peer.wait(|peer| {
+            peer.leader(Shard::Layout)
+                .filter(|leader| *leader >= newcomer)
+        });
         self.ui = ui;
         self.wait_ready();
     }

@@ -224,9 +224,12 @@ impl Authority {
 
 /// Suspension.
 impl Authority {
-    /// Starts the deadlines of the sharing UIs that keep proposals waiting.
+    /// Starts the deadlines of the sharing UIs that keep transfers or proposals waiting.
     pub(super) fn watch_holders(&mut self, now: Millis) {
-        let mut awaited = BTreeSet::new();
+        let transfers = self.leases.transfers();
+        let leases = transfers.filter_map(|(shard, _)| self.node.log().lease(shard));
+        let mut awaited: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).collect();
+        awaited.retain(|holder| self.shares(*holder));
         for part in self.proposals.parts() {
             let shards = part.shards(&self.node);
             let leases = shards.filter_map(|shard| self.node.log().lease(shard));

@@ -22,6 +22,7 @@ use crate::model::meta::Lease;
 use crate::model::state::State;
 use crate::protocol::v2::{ErrorCode, ErrorMessage, Mark};
 use crate::replica::node::Node;
+use crate::replica::sharing::{self, Tie};
 
 /// The state of a shard's lease. A grant returns it to `Held` from any other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -219,7 +220,16 @@ impl LeaseChange<'_> {
         if !is_valid || self.node.append_meta(release).is_err() {
             return;
         }
-        match self.waiter(shard).or(self.leases.leading_ui) {
+        // A sharing UI keeps a file that nobody is waiting for any more.
+        let (state, leading_ui) = (self.node.state(), self.leases.leading_ui);
+        let keeps = sharing::tie(state, shard) == Tie::None
+            && sharing::shares(state, from)
+            && leading_ui.is_some_and(|ui| sharing::shares(state, ui));
+        match self.waiter(shard).or(leading_ui) {
+            _ if keeps && self.waiter(shard).is_none() => {
+                self.reclaim(shard);
+                self.grant(shard, from);
+            }
             Some(to) if to != from => self.grant_to_waiter(now, shard, to),
             // For example, the tool that asked for it has already been refused.
             _ => {
@@ -318,11 +328,14 @@ impl LeaseChange<'_> {
     /// Takes away the leases and requests of an attachment that has detached or lost permission.
     pub(super) fn revoke_all(&mut self, now: Millis, id: AttachmentId) {
         if self.leases.leading_ui == Some(id) {
-            // If its takeover is unfinished, the previous UI continues to lead.
+            // If its takeover is unfinished, the exclusive UI before it continues to lead.
             let unfinished = self.leases.transfers().filter(|(_, to)| *to == id);
             let holders = unfinished.map(|(shard, _)| self.lease(shard).holder);
-            let is_ui = |holder: &AttachmentId| self.attachments.role(*holder) == Some(Role::Ui);
-            let previous = holders.into_iter().find(is_ui);
+            let is_exclusive = |holder: &AttachmentId| {
+                self.attachments.role(*holder) == Some(Role::Ui)
+                    && !sharing::shares(self.node.state(), *holder)
+            };
+            let previous = holders.into_iter().find(is_exclusive);
             self.leases.leading_ui = previous;
         }
         for shard in self.shards_where(|_, lease| lease.pending == Some(id)) {

@@ -39,7 +39,7 @@ impl Liveness {
         self.suspended.contains(&ui)
     }
 
-    /// Sets the UIs that proposals are waiting for.
+    /// Sets the UIs that somebody is waiting for.
     pub(super) fn set_awaited(&mut self, now: Millis, mut awaited: BTreeSet<AttachmentId>) {
         awaited.extend(&self.pinged);
         self.deadlines.retain(|ui, _| awaited.contains(ui));
