@@ -29,6 +29,7 @@ mod remote;
 mod restart;
 mod screens;
 mod settings;
+mod sharing;
 mod shell;
 mod streams;
 mod takeover;

@@ -130,10 +130,10 @@ struct Arguments {
         allow_hyphen_values = true
     )]
     ssh: Option<Destination>,
-    /// Opens the session without taking it over from the leading UI.
+    /// Opens the session only to look at it, until you press F2.
     #[arg(long, conflicts_with = "steal")]
     watch: bool,
-    /// Takes over the session without waiting for the leading UI to hand it over.
+    /// Takes every lease from the other UIs at once, without waiting for them to hand it over.
     #[arg(long)]
     steal: bool,
     /// Opens the files and waits until their windows are closed (for $EDITOR).

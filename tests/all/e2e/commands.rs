@@ -273,8 +273,7 @@ fn kill(s: &mut Session) {
 }
 
 fn takeover(s: &mut Session) {
-    let path = s.path.clone();
-    let error = s.during_pipe(|home, _, _| screen(home, &path));
+    let error = s.during_pipe(|home, _, _| Peer::join(home, AttachmentKind::Ui, Takeover::Steal));
     assert!(error.contains("interrupted"), "{error}");
 }
 

@@ -87,7 +87,7 @@ fn wait_page(pty: &mut Pty, path: &Path, typed: &str, page: Page) {
 }
 
 #[test]
-fn a_second_screen_takes_over_while_the_first_is_typing_and_every_key_is_in_the_log_once() {
+fn a_second_screen_saves_while_the_first_is_typing_and_every_key_is_in_the_log_once() {
     let home = Home::new();
     let path = home.file("a.txt", b"");
     let mut first = screen(&home, &path);
@@ -97,7 +97,7 @@ fn a_second_screen_takes_over_while_the_first_is_typing_and_every_key_is_in_the_
     let is_taken_over = AtomicBool::new(false);
     let (first, typed) = std::thread::scope(|scope| {
         // Types without a pause, each word once the one before has shown, until a while after the
-        // other screen leads; not for ever, if that one never does.
+        // other screen has had the lease; not for ever, if that one never does.
         let typing = scope.spawn(|| {
             let (mut typed, mut words_after) = (String::new(), 0);
             for number in 0..20_000 {
@@ -118,12 +118,17 @@ fn a_second_screen_takes_over_while_the_first_is_typing_and_every_key_is_in_the_
         });
         // Not at the end: the typing goes on, and this party may hear of many words at once.
         peer.wait_buffer(&path, |buffer| buffer.text().to_string().contains("w30 "));
-        let mut second = Pty::apex(&home, &[]);
-        peer.wait(|peer| (peer.leader(Shard::Buffer(buffer)) != old_leader).then_some(()));
+        let mut second = screen(&home, &path);
+        second.keys("\x13");
+        peer.wait(|peer| {
+            (leases(peer, buffer)
+                .iter()
+                .any(|(_, to)| Some(*to) != old_leader))
+            .then_some(())
+        });
         is_taken_over.store(true, Ordering::SeqCst);
         let (mut first, typed) = typing.join().unwrap();
         wait_all(&mut peer, buffer, &typed);
-        first.wait_for("watching, led by");
         // Each scrolls for itself, and only to what was typed on it.
         for page in [Page::First, Page::Last] {
             let [one, other] = [&mut first, &mut second];
@@ -133,11 +138,6 @@ fn a_second_screen_takes_over_while_the_first_is_typing_and_every_key_is_in_the_
         (first, typed)
     });
     drop(first);
-    let how = leases(&peer, buffer);
-    assert!(
-        how.iter().all(|(is_grant, _)| *is_grant) && !how.is_empty(),
-        "by transfer, nothing was reclaimed: {how:?}"
-    );
     assert_eq!(inserted(&peer, buffer), typed);
     let text = peer.state().buffer(buffer).unwrap().text().to_string();
     assert_eq!(text, typed);
@@ -266,13 +266,9 @@ fn what_a_stopped_screen_had_typed_is_in_the_text_once_it_goes_on() {
     all.leading.wait_for("first second one");
     assert_eq!(inserted(&all.peer, all.buffer), "first thirdsecond ");
     all.stopped.wait_for("arrived late and is in the buffer");
-    // Both go on: the one leads, the other watches and can take over again.
-    all.stopped.keys("\x1bOQ");
-    let buffer = all.buffer;
-    let leader = all.peer.leader(Shard::Buffer(buffer));
-    all.peer
-        .wait(|peer| (peer.leader(Shard::Buffer(buffer)) != leader).then_some(()));
-    all.leading.wait_for("watching, led by");
+    all.stopped.keys("\x13");
+    all.stopped.keys("fourth ");
+    all.leading.wait_for("first second fourth one");
     drop(all.home);
 }
 

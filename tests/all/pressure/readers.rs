@@ -84,7 +84,7 @@ fn who_does_not_read_delays_nobody_costs_a_bound_and_has_all_of_it_when_he_does(
 }
 
 #[test]
-fn a_screen_that_is_stopped_delays_nobody_and_watches_when_it_goes_on() {
+fn a_screen_that_is_stopped_delays_nobody_and_edits_again_when_it_goes_on() {
     let home = Home::new();
     let path = home.file("a.txt", b"");
     let mut stopped = screen(&home, &path);
@@ -94,14 +94,6 @@ fn a_screen_that_is_stopped_delays_nobody_and_watches_when_it_goes_on() {
     let shard = Shard::Buffer(peer.buffer(&path).unwrap().0);
     let leader = peer.leader(shard);
     stopped.signal(Signal::STOP);
-    // A command is told that nobody decides, and the text can be read.
-    let refused = home.run(&["open", text(&home.file("b.txt", b""))]);
-    assert_eq!(refused.code, Some(1), "{}", refused.stderr);
-    assert!(
-        refused.stderr.contains("is not responding"),
-        "{}",
-        refused.stderr
-    );
     assert_eq!(home.ok(&["cat", text(&path)]), "one ");
 
     let mut leading = Pty::apex(&home, &[]);
@@ -112,14 +104,16 @@ fn a_screen_that_is_stopped_delays_nobody_and_watches_when_it_goes_on() {
     leading.wait_for("two");
     wait_long(&mut peer, &path, len + 4, "two ");
     stopped.signal(Signal::CONT);
-    stopped.wait_for("watching, led by");
+    wait_caught_up(&home, &stopped);
     stopped.keys(TO_END);
     stopped.wait_for("two");
-    let leader = peer.leader(shard);
-    stopped.keys("\x1bOQ");
-    peer.wait(|peer| (peer.leader(shard) != leader).then_some(()));
-    leading.wait_for("watching, led by");
     stopped.keys("three");
     wait_long(&mut peer, &path, len + 9, "two three");
     leading.wait_for("three");
+}
+
+/// Waits until a UI has received everything that the session has now.
+fn wait_caught_up(home: &Home, ui: &Pty) {
+    home.ok(&["notify", "caught up"]);
+    ui.wait_for("caught up");
 }

@@ -1,0 +1,64 @@
+//! UIs that share a session, and scripts beside a UI that is frozen or dead.
+
+use apex_core::ids::Shard;
+use apex_tests::harness::{Home, Peer};
+use rustix::process::Signal;
+
+use super::{EXIT, PUT, TO_END, UNDO, screen, text, wait_end};
+
+/// Waits until a file has been saved with this text.
+#[track_caller]
+fn wait_written(peer: &mut Peer, path: &std::path::Path, wanted: &str) {
+    peer.wait_buffer(path, |it| *it.text() == wanted.into() && !it.is_unsaved());
+    assert_eq!(std::fs::read_to_string(path).unwrap(), wanted);
+}
+
+#[test]
+fn both_uis_type_undo_and_save_and_the_first_outlives_the_second() {
+    let home = Home::new();
+    let paths = ["a.txt", "b.txt"].map(|name| home.file(name, b""));
+    let mut uis = paths.each_ref().map(|path| screen(&home, path));
+    let mut peer = Peer::follow(&home);
+    for ui in &mut uis {
+        ui.keys(&format!("kept{PUT}undone{UNDO}!{PUT}"));
+    }
+    for path in &paths {
+        wait_written(&mut peer, path, "kept!");
+    }
+    let [mut first, mut second] = uis;
+    second.keys(EXIT);
+    assert_eq!(second.end().0, 0);
+    first.keys(&format!("?{PUT}"));
+    wait_written(&mut peer, &paths[0], "kept!?");
+}
+
+#[test]
+fn scripts_work_while_the_only_ui_is_frozen_and_it_leads_again_afterwards() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"one\n");
+    let mut ui = screen(&home, &path);
+    let mut peer = Peer::follow(&home);
+    ui.keys(&format!("{TO_END}two"));
+    wait_end(&mut peer, &path, "two");
+    let leader = peer.leader(Shard::Layout);
+    let windows = home.json(&["window", "ls", "--json"]);
+    let is_file = |window: &&serde_json::Value| window["name"] == text(&path);
+    let window = windows.as_array().unwrap().iter().find(is_file).unwrap();
+    ui.signal(Signal::STOP);
+    let id = window["id"].to_string();
+    home.ok(&["window", "-w", &id, "exec", "Edit ,x/one/c/1/"]);
+    home.ok(&["open", text(&home.file("b.txt", b""))]);
+    peer.wait(|peer| (peer.leader(Shard::Layout) != leader).then_some(()));
+    ui.signal(Signal::CONT);
+    peer.wait(|peer| (peer.leader(Shard::Layout) == leader).then_some(()));
+    ui.keys(&format!("!{PUT}"));
+    wait_written(&mut peer, &path, "1\ntwo!");
+}
+
+#[test]
+fn a_script_opens_a_terminal_right_after_the_only_ui_has_died() {
+    let home = Home::new();
+    screen(&home, &home.file("a.txt", b"")).kill();
+    let window = home.ok(&["term", "new", "sleep 600"]);
+    assert!(home.ok(&["term", "ls"]).contains(window.trim()));
+}
