@@ -7,7 +7,6 @@ use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
-use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
@@ -129,7 +128,7 @@ pub(crate) struct Task {
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.
     pub(crate) moves_focus: bool,
-    pub(crate) monitor: Arc<Monitor>,
+    pub(crate) monitor: Monitor,
     pub(super) started: Millis,
     pub(super) wait_count: usize,
     /// Whether its turn comes only after all saves.
@@ -464,7 +463,7 @@ impl Context<'_> {
     /// Runs `work` as a cancellable job and continues with its result.
     pub(crate) fn job<T: Send + 'static>(
         &mut self,
-        work: impl FnOnce() -> T + Send + 'static,
+        work: impl FnOnce(&Monitor) -> T + Send + 'static,
         then: impl ThenWith<T>,
     ) {
         let id = self.wait_for_driver(Wait::Job(Box::new(|cx, value| {
@@ -474,9 +473,11 @@ impl Context<'_> {
                 *value.expect("a result returns to the engine of its job"),
             )
         })));
+        let monitor = self.task().monitor.clone();
         self.emit(Effect::Job(Job {
             id,
-            work: Box::new(|| Box::new(work())),
+            monitor,
+            work: Box::new(|monitor| Box::new(work(monitor))),
         }));
     }
 
@@ -493,7 +494,7 @@ impl Context<'_> {
             return then(self, value);
         }
         let buffer = buffer.clone();
-        self.job(move || work(&buffer), then);
+        self.job(move |_| work(&buffer), then);
         Ok(())
     }
 

@@ -112,6 +112,11 @@ impl Engine {
     /// Answers an [`Effect::Job`].
     pub fn job_done(&mut self, env: Env<'_>, result: JobResult) -> Vec<Effect> {
         let JobResult { id, value } = result;
+        let Some(value) = value else {
+            return self.enter(env, |cx| {
+                cx.cancel("cancelled", |_, task| task.monitor.is_cancelled());
+            });
+        };
         self.wake(env, id, |cx, wait| match wait {
             Wait::Job(then) => then(cx, value),
             _ => Ok(()),

@@ -123,9 +123,8 @@ enum Next {
 }
 
 fn compute(cx: &mut Context<'_>, mut script: Script) {
-    let monitor = cx.task().monitor.clone();
     cx.job(
-        move || (script.compute(&monitor), script),
+        move |monitor| (script.compute(monitor), script),
         |cx, (result, mut script)| {
             let result = computed(cx, &mut script, result);
             resume(cx, script, result)

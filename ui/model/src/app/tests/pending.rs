@@ -190,6 +190,22 @@ fn put_waits_for_a_long_edit() {
 }
 
 #[test]
+fn a_front_end_without_threads_can_cancel_a_job_while_it_runs() {
+    let midway: fn(u64) -> bool = |percent| percent > 0;
+    for (poll, text) in [(midway, "aaa"), (|_| false, "bbb")] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", "aaa|");
+        world.uis[0].app.use_workers();
+        world.edit(0, ",x/a/c/b/");
+        let job = world.uis[0].jobs.pop().unwrap();
+        world.update(0, Event::JobDone(job.run_polling(poll)));
+        world.finish_jobs();
+        assert_eq!(world.text_of("/t/f").unwrap(), text);
+        assert_eq!(world.status(0).contains("cancelled"), text == "aaa");
+    }
+}
+
+#[test]
 fn a_long_edit_shows_progress_and_can_be_cancelled() {
     for cancel in ["Esc", "Ctrl-C", "F8 Kill Enter"] {
         let mut world = running_edit();
