@@ -17,7 +17,8 @@ use apex_core::ids::RequestId;
 use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
-use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_core::protocol::wire::{self, Frames, Preamble, WireError};
+use apex_ui_model::handshake::Handshake;
 use tokio::io::Interest;
 use tokio::net::UnixStream;
 use tokio::time::{sleep, timeout};
@@ -109,10 +110,9 @@ impl Link {
     /// Exchanges first frames with a peer. One that ends before, or says too much else, is refused
     /// with [`WireError::Magic`] and what it said.
     async fn open(stream: UnixStream) -> Result<Self, LinkError> {
-        let ours = Preamble::new(concat!("apex ", env!("CARGO_PKG_VERSION")));
         let mut link = Self {
             stream,
-            peer: ours.clone(),
+            peer: Preamble::new(""),
             features: Features::NONE,
             frames: Frames::default(),
             chunk: vec![0; READ_LEN].into_boxed_slice(),
@@ -121,48 +121,26 @@ impl Link {
             unsupported: VecDeque::new(),
             write_error: None,
         };
-        let mut reader = PreambleReader::default();
-        loop {
-            match link.try_read()? {
-                Some(0) => return Err(WireError::Magic(reader.noise().to_vec()).into()),
-                Some(len) => {
-                    if let Some((theirs, _, behind)) = reader.push(&link.chunk[..len])? {
-                        link.peer = theirs;
-                        link.frames = Frames::new(behind);
-                        break;
+        let mut handshake = Handshake::default();
+        let agreed = loop {
+            match (link.try_read()?, handshake.noise()) {
+                (Some(0), Some(noise)) => return Err(WireError::Magic(noise.to_vec()).into()),
+                (Some(0), None) => return Err(LinkError::Closed(None)),
+                (Some(len), _) => match handshake.push(&link.chunk[..len]) {
+                    Ok(Some(agreed)) => break agreed,
+                    Ok(None) => {}
+                    Err(WireError::Version { ours, theirs }) => {
+                        return Err(LinkError::Mismatch { ours, theirs });
                     }
-                }
-                None => link.wait().await?,
+                    Err(error) => return Err(error.into()),
+                },
+                (None, _) => link.wait().await?,
             }
-        }
-        if ours.check(&link.peer).is_err() {
-            return Err(LinkError::Mismatch {
-                ours,
-                theirs: link.peer,
-            });
-        }
-        link.features = match Features::of_daemon(&link.peer.build) {
-            Some(inferred) => inferred,
-            None => link.receive_features().await?,
         };
-        // Not before: what a shell starts on the way would read it.
-        link.out.extend(ours.encode());
-        link.out.extend(wire::encode_features(Features::ALL));
+        (link.peer, link.features, link.frames) = (agreed.peer, agreed.features, agreed.frames);
+        link.out.extend(agreed.answer);
         link.flush().await?;
         Ok(link)
-    }
-
-    async fn receive_features(&mut self) -> Result<Features, LinkError> {
-        loop {
-            if let Some(features) = self.frames.next_features()? {
-                return Ok(features);
-            }
-            match self.try_read()? {
-                Some(0) => return Err(LinkError::Closed(None)),
-                Some(len) => self.frames.push(&self.chunk[..len]),
-                None => self.wait().await?,
-            }
-        }
     }
 
     /// Returns what the daemon said of itself.

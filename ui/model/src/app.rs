@@ -37,6 +37,7 @@ mod panes;
 mod placement;
 mod questions;
 mod recent_files;
+mod regions;
 mod render;
 mod resave;
 mod router;
@@ -80,6 +81,7 @@ use self::delivery::Transport;
 pub use self::events::{Effect, Event, Exit, FileArgument, Opening};
 pub use self::geometry::catalog::STDIN_WINDOW;
 pub use self::key_help::key_table;
+pub use self::regions::Region;
 use self::render::{Layers, Renderer};
 use self::router::Router;
 use self::scroll::AutoScroll;
@@ -534,7 +536,7 @@ impl App {
         self.ws.exit = Some(Exit::Fail(lines.join("\n")));
     }
 
-    fn status(&self) -> Status {
+    pub(crate) fn status(&self) -> Status {
         if self.excerpt.shown.is_some() && !self.router.gate.is_empty() {
             return Status {
                 text: "attaching; your input is queued".into(),
@@ -592,6 +594,18 @@ impl App {
         let mut grid = self.renderer.present(&mut self.ws, frame);
         self.router.overlays.paint(&self.ws, &mut grid);
         grid
+    }
+
+    pub(crate) fn regions(&self) -> Vec<Region> {
+        regions::visible(&self.ws)
+    }
+
+    pub(crate) const fn awaits_clipboard(&self) -> bool {
+        self.router.clipboard.deadline().is_some()
+    }
+
+    pub(crate) fn is_settled(&self) -> bool {
+        self.ws.session.is_attached() && !self.ws.session.is_offline() && !self.is_owing()
     }
 
     /// Takes the changes to the front end's title and mouse mode.

@@ -11,4 +11,4 @@ mod mouse;
 pub(crate) use action::ToolUse;
 pub use action::{Action, Definition, Direction, Input};
 pub use edit::{Edit, Erase, Motion, TextFunction};
-pub use mouse::{Button, Mouse, MouseKind, MouseReport};
+pub use mouse::{Button, Buttons, Mouse, MouseKind, MouseReport};

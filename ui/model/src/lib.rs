@@ -7,6 +7,8 @@ pub mod config;
 
 pub mod spool;
 
+pub mod handshake;
+
 pub mod backoff;
 
 pub mod shutdown;
@@ -26,8 +28,8 @@ mod app;
 mod model;
 
 pub use self::app::{
-    Effect, Event, FileArgument, Opening, STDIN_WINDOW, TERMINAL_COPY_LEN_MAX, default_keymap,
-    fresh_window, is_built_in, key_table,
+    Effect, Event, FileArgument, Opening, Region, STDIN_WINDOW, TERMINAL_COPY_LEN_MAX,
+    default_keymap, fresh_window, is_built_in, key_table,
 };
 pub use self::model::Model;
 

@@ -7,11 +7,12 @@ use apex_core::ids::Millis;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Hello, ServerMessage};
 
-use crate::app::{App, Effect, Event, Exit, Opening};
+use crate::app::{App, Effect, Event, Exit, Opening, Region};
 use crate::backoff::Backoff;
 use crate::layout::Size;
 use crate::shutdown::Shutdown;
 use crate::spool::Recorder;
+use crate::view::Status;
 
 /// How long leaving waits for the daemon to confirm the user's work.
 const LEAVE_MS: u64 = 2000;
@@ -130,6 +131,31 @@ impl Model {
     #[must_use]
     pub fn state(&self) -> Option<&State> {
         Some(self.app.client().node()?.state())
+    }
+
+    /// Returns the visible bodies.
+    #[must_use]
+    pub fn regions(&self) -> Vec<Region> {
+        self.app.regions()
+    }
+
+    /// Returns the message in the top row.
+    #[must_use]
+    pub fn status(&self) -> Status {
+        self.app.status()
+    }
+
+    /// Returns whether a paste waits for [`Event::Clipboard`]. Otherwise a front end may ignore
+    /// [`Effect::AskClipboard`].
+    #[must_use]
+    pub const fn awaits_clipboard(&self) -> bool {
+        self.app.awaits_clipboard()
+    }
+
+    /// Returns whether the UI is connected, and the daemon has confirmed all of the user's work.
+    #[must_use]
+    pub fn is_settled(&self) -> bool {
+        self.app.is_settled()
     }
 
     /// Takes over what the app has produced.

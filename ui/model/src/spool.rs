@@ -9,11 +9,12 @@ mod typed;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use apex_core::bytes::Bytes;
 use apex_core::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferOp, Entry, Op};
-use apex_core::protocol::v2::Mark;
-use apex_core::protocol::wire::{decode_entry, encode_entry};
+use apex_core::protocol::v2::{Mark, Query};
+use apex_core::protocol::wire::{WireError, decode_entry, encode_entry};
 use apex_core::replica::client::Client;
 use apex_core::replica::node::Node;
 use apex_core::text::Text;
@@ -194,6 +195,8 @@ impl Written {
 pub struct Recording {
     frames: Vec<Frame>,
     is_damaged: bool,
+    /// The entries of each buffer that have not been compared with the daemon's log.
+    unchecked: BTreeMap<BufferId, (Seq, Seq)>,
 }
 
 impl Recording {
@@ -212,7 +215,39 @@ impl Recording {
                 None => is_damaged = true,
             }
         }
-        Self { frames, is_damaged }
+        let mut recording = Self {
+            frames,
+            is_damaged,
+            unchecked: BTreeMap::new(),
+        };
+        recording.unchecked = recording.buffers();
+        recording
+    }
+
+    /// Returns the next query that finds out which of the entries reached the daemon.
+    #[must_use]
+    pub fn next_query(&self) -> Option<Query> {
+        let (&buffer, &(from, _)) = self.unchecked.first_key_value()?;
+        let shard = Shard::Buffer(buffer);
+        Some(Query::Entries { shard, from })
+    }
+
+    /// Forgets the entries in the answer to [`Self::next_query`]. Pass none if the daemon does not
+    /// have the buffer.
+    ///
+    /// # Errors
+    /// The last entry is invalid.
+    pub fn forget_arrived(&mut self, entries: &[Bytes]) -> Result<(), WireError> {
+        let Some((buffer, (_, last))) = self.unchecked.pop_first() else {
+            return Ok(());
+        };
+        entries.iter().for_each(|entry| self.forget(buffer, entry));
+        if let Some(entry) = entries.last() {
+            let from = decode_entry(entry)?.seq.next();
+            self.unchecked
+                .extend((from <= last).then_some((buffer, (from, last))));
+        }
+        Ok(())
     }
 
     /// Returns whether some frames could not be read.

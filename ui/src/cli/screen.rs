@@ -2,10 +2,9 @@
 
 use std::io::{self, IsTerminal};
 
-use apex_core::ids::{BufferId, Seq, SessionId, Shard};
+use apex_core::ids::SessionId;
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{Answer, ErrorCode, Hello, Query, SessionName, Takeover};
-use apex_core::protocol::wire::decode_entry;
+use apex_core::protocol::v2::{Answer, ErrorCode, Hello, SessionName, Takeover};
 use apex_sys::process::{self, Process};
 
 use crate::cli::ask::{Asker, Context, Missing};
@@ -21,6 +20,7 @@ use crate::link::connection::Connection;
 use crate::path::name_of;
 use crate::tui::{self, UiError};
 use apex_ui_model::input::Input;
+use apex_ui_model::spool::Recording;
 use apex_ui_model::{FileArgument, Opening};
 
 /// How the files on the command line are treated.
@@ -189,9 +189,7 @@ async fn sift(
     for mut orphan in std::mem::take(left) {
         match orphan.session() {
             Some(of) if Some(of) == session => {
-                for (buffer, seqs) in orphan.buffers() {
-                    forget_arrived(&mut orphan, asker, (of, buffer), seqs).await?;
-                }
+                forget_arrived(&mut orphan.recording, asker, of).await?;
                 if orphan.typed().is_empty() {
                     orphan.remove().map_err(CliError::System)?;
                 } else {
@@ -206,31 +204,25 @@ async fn sift(
     Ok(())
 }
 
-/// Asks for the entries of a buffer from the first to the last, and forgets those that are there.
+/// Removes the entries that the daemon has from a recording.
 async fn forget_arrived(
-    orphan: &mut Orphan,
+    recording: &mut Recording,
     asker: &mut Asker,
-    (session, buffer): (SessionId, BufferId),
-    (mut from, last): (Seq, Seq),
+    session: SessionId,
 ) -> Result<(), CliError> {
     let what = "the log request";
-    let shard = Shard::Buffer(buffer);
-    while from <= last {
-        let query = Query::Entries { shard, from };
+    while let Some(query) = recording.next_query() {
         let session = Some(SessionName::Id(session));
         let entries = match asker.query(what, session, query).await {
-            Ok(Answer::Entries { entries, .. }) if !entries.is_empty() => entries,
-            Ok(Answer::Entries { .. }) => return Ok(()),
+            Ok(Answer::Entries { entries, .. }) => entries,
             Ok(_) => return Err(CliError::Unexpected(what)),
-            // The text was closed, or the daemon never heard of it.
-            Err(CliError::Answer(error)) if error.code == ErrorCode::NotFound => return Ok(()),
+            // The buffer was closed, or never reached the daemon.
+            Err(CliError::Answer(error)) if error.code == ErrorCode::NotFound => Vec::new(),
             Err(error) => return Err(error),
         };
-        for bytes in entries {
-            orphan.forget(buffer, &bytes);
-            let entry = decode_entry(&bytes).map_err(LinkError::Wire)?;
-            from = entry.seq.next();
-        }
+        recording
+            .forget_arrived(&entries)
+            .map_err(LinkError::Wire)?;
     }
     Ok(())
 }

@@ -122,7 +122,7 @@ fn create(dir: &Path) -> io::Result<(PathBuf, File)> {
 pub struct Orphan {
     path: PathBuf,
     _lock: File,
-    recording: Recording,
+    pub(crate) recording: Recording,
 }
 
 impl Orphan {

@@ -2,7 +2,7 @@
 
 use apex_ui_model::Event;
 use apex_ui_model::input::key::{Code, Key};
-use apex_ui_model::input::{Button, Edit, Input, Mouse, MouseKind, MouseReport};
+use apex_ui_model::input::{Button, Buttons, Edit, Input, Mouse, MouseKind, MouseReport};
 use apex_ui_model::layout::Size;
 use crossterm::event::{
     self as terminal, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, MouseButton, MouseEvent,
@@ -41,16 +41,17 @@ pub fn key(event: KeyEvent) -> Option<Key> {
     (event.kind != KeyEventKind::Release).then_some(key)
 }
 
-/// Converts events, and gives a mouse with one button three: Ctrl-click is B2, and Alt-click B3.
+/// Converts events.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Converter {
-    /// The button that the left one stands for until it is released.
-    stands_for: Option<Button>,
+    buttons: Buttons,
 }
 
 impl Converter {
     pub(crate) const fn new() -> Self {
-        Self { stands_for: None }
+        Self {
+            buttons: Buttons::new(),
+        }
     }
 
     pub(crate) fn event(&mut self, event: terminal::Event) -> Option<Event> {
@@ -69,30 +70,7 @@ impl Converter {
     }
 
     pub(crate) fn mouse(&mut self, event: MouseEvent) -> Option<Mouse> {
-        let kind = match event.kind {
-            MouseEventKind::Down(MouseButton::Left) => {
-                let has = |modifier| event.modifiers.contains(modifier);
-                self.stands_for = match (has(KeyModifiers::CONTROL), has(KeyModifiers::ALT)) {
-                    (true, false) => Some(Button::Second),
-                    (false, true) => Some(Button::Third),
-                    // Both together mark the first button, which then adds cursors.
-                    (true, true) | (false, false) => None,
-                };
-                MouseKind::Down(self.stands_for.unwrap_or(Button::First))
-            }
-            MouseEventKind::Up(MouseButton::Left) => {
-                MouseKind::Up(self.stands_for.take().unwrap_or(Button::First))
-            }
-            _ => report(event)?.kind?,
-        };
-        let marks = KeyModifiers::CONTROL | KeyModifiers::ALT;
-        Some(Mouse {
-            x: event.column,
-            y: event.row,
-            kind,
-            is_marked: event.modifiers.intersects(marks),
-            is_shifted: event.modifiers.contains(KeyModifiers::SHIFT),
-        })
+        self.buttons.interpret(report(event)?)
     }
 }
 

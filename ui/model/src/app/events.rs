@@ -192,4 +192,6 @@ pub struct Opening {
     pub keys_path: Option<String>,
     /// The names and contents of the files in `snippets/`.
     pub snippets: Vec<(String, String)>,
+    /// A paragraph of Markdown about the front end's own keys, for the help.
+    pub key_note: String,
 }

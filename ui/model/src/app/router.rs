@@ -72,6 +72,7 @@ pub(super) struct Router {
     find: Find,
     help: Help,
     keys_path: Option<String>,
+    key_note: String,
     jumps: Jumps,
     pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
@@ -103,6 +104,7 @@ impl Router {
             functions: functions.collect(),
             follow_ups: opening.inputs.iter().cloned().collect(),
             keys_path: opening.keys_path.clone(),
+            key_note: opening.key_note.clone(),
             ..Self::default()
         };
         router.overlays.assist.library = Library::new(&opening.snippets);
@@ -208,7 +210,7 @@ impl Router {
 
     fn help(&mut self) -> (&mut Help, Configuration<'_>) {
         let config = Configuration::new(&self.bindings, &self.overlays.assist.library.problems);
-        (&mut self.help, config)
+        (&mut self.help, config.with_key_note(&self.key_note))
     }
 
     /// Returns the lines and entries of the user's files that were ignored.

@@ -70,3 +70,44 @@ impl From<Mouse> for MouseReport {
         }
     }
 }
+
+/// Gives a mouse with one button three: Ctrl-click is B2, and Alt-click is B3.
+#[derive(Clone, Debug, Default)]
+pub struct Buttons {
+    /// The button that the first one stands for until it is released.
+    stands_for: Option<Button>,
+}
+
+impl Buttons {
+    /// Returns the state in which no button is down.
+    #[must_use]
+    pub const fn new() -> Self {
+        Self { stands_for: None }
+    }
+
+    /// Returns what a report means to the editor. Motion without a button means nothing.
+    pub fn interpret(&mut self, report: MouseReport) -> Option<Mouse> {
+        let kind = match report.kind? {
+            MouseKind::Down(Button::First) => {
+                self.stands_for = match (report.ctrl, report.alt) {
+                    (true, false) => Some(Button::Second),
+                    (false, true) => Some(Button::Third),
+                    // Both together mark the first button, which then adds cursors.
+                    (true, true) | (false, false) => None,
+                };
+                MouseKind::Down(self.stands_for.unwrap_or(Button::First))
+            }
+            MouseKind::Up(Button::First) => {
+                MouseKind::Up(self.stands_for.take().unwrap_or(Button::First))
+            }
+            kind => kind,
+        };
+        Some(Mouse {
+            x: report.x,
+            y: report.y,
+            kind,
+            is_marked: report.ctrl || report.alt,
+            is_shifted: report.shift,
+        })
+    }
+}

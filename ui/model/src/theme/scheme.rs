@@ -231,7 +231,9 @@ pub(super) const fn from_rgb([r, g, b]: Rgb) -> Colour {
     Colour::Rgb(r, g, b)
 }
 
-pub(super) fn to_rgb(colour: Colour) -> Option<Rgb> {
+/// Returns a colour's channels, with xterm's for an index. The default colour has none.
+#[must_use]
+pub fn to_rgb(colour: Colour) -> Option<Rgb> {
     match colour {
         Colour::Default => None,
         Colour::Indexed(index) => Some(rgb::indexed(index)),

@@ -6,7 +6,8 @@ use std::rc::Rc;
 
 use apex_core::model::term::Style;
 
-use crate::theme::{Look, Role};
+use crate::theme::scheme::Scheme;
+use crate::theme::{Depth, Look, Mark, Role};
 
 /// The looks of all grids that are compared with each other, by their numbers. Cloning shares them.
 #[derive(Clone, Debug, Default)]
@@ -60,6 +61,15 @@ impl Looks {
         match self.0.borrow().get(look)? {
             Definition::Printed(style) => Some(*style),
             Definition::Named { .. } => None,
+        }
+    }
+
+    /// Returns the colours and attributes of a role in a theme.
+    #[must_use]
+    pub fn resolve(&self, role: Role, scheme: &Scheme, depth: Depth) -> Style {
+        match self.style(role.look).filter(|_| role.mark == Mark::Plain) {
+            Some(style) => scheme.printed(style, depth),
+            None => scheme.style(role, &self.names(role.look), depth),
         }
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use apex_ui_model::theme::scheme::Scheme;
-use apex_ui_model::theme::{Depth, Mark, Role, sgr};
+use apex_ui_model::theme::{Depth, Role, sgr};
 use apex_ui_model::view::grid::Looks;
 
 #[derive(Debug)]
@@ -38,10 +38,7 @@ impl Styles {
         if let Some((_, sequence)) = known.iter().find(|(other, _)| *other == role) {
             return out.extend_from_slice(sequence.as_bytes());
         }
-        let style = match looks.style(role.look).filter(|_| role.mark == Mark::Plain) {
-            Some(style) => self.scheme.printed(style, self.depth),
-            None => self.scheme.style(role, &looks.names(role.look), self.depth),
-        };
+        let style = looks.resolve(role, &self.scheme, self.depth);
         let sequence = format!("\x1b[{}m", sgr::parameters(style, self.depth));
         out.extend_from_slice(sequence.as_bytes());
         known.push((role, sequence));

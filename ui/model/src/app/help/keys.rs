@@ -73,6 +73,8 @@ pub(crate) struct Configuration<'a> {
     pub(super) bindings: &'a Bindings,
     /// The entries of the snippet files that were ignored.
     snippet_problems: &'a [String],
+    /// Markdown about the front end's own keys.
+    key_note: &'a str,
 }
 
 impl<'a> Configuration<'a> {
@@ -80,7 +82,12 @@ impl<'a> Configuration<'a> {
         Self {
             bindings,
             snippet_problems,
+            key_note: "",
         }
+    }
+
+    pub(crate) const fn with_key_note(self, key_note: &'a str) -> Self {
+        Self { key_note, ..self }
     }
 
     /// Returns the lines and entries of the user's files that were ignored.
@@ -119,6 +126,9 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
         }
     } else {
         page += &format!("{}|\n\n{}|\n", left.join("|\n"), right.join("|\n"));
+    }
+    if !config.key_note.is_empty() {
+        page += &format!("\n{}\n", config.key_note);
     }
     let link = |(title, _): &(&str, String)| format!("[{title}](keys.md#{})", anchor(title));
     let links: Vec<_> = sections(ws, config).iter().map(link).collect();
