@@ -216,6 +216,7 @@ fn a_module_uses_only_modules_above_it() {
         ("ui/src", "lib.rs"),
         ("ui/gateway/src", "main.rs"),
         ("ui/model/src", "lib.rs"),
+        ("ui/web/src", "lib.rs"),
         ("tests/src", "lib.rs"),
         ("tests/core-bench/src", "lib.rs"),
         ("tests/sim/src", "lib.rs"),

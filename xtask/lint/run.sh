@@ -29,6 +29,7 @@ if [ $# -eq 0 ]; then
   mypy-sdk) sh "$0" "$folder" mypy && sh "$scripts/python.sh" "$folder" ;;
   vet) sh "$scripts/go.sh" "$folder" ;;
   eslint | tsc) install_npm_packages ;;
+  web-eslint | web-tsc) sh "$scripts/web.sh" "$folder" packages ;;
   shellcheck) sh "$scripts/packages.sh" shellcheck ;;
   esac
   exit
@@ -62,6 +63,12 @@ tsc)
   "$npm/node_modules/.bin/tsc" --checkJs --allowJs --noEmit --skipLibCheck --pretty false \
     --target es2023 --lib es2023 --module preserve --moduleDetection force \
     --typeRoots "$npm/node_modules/@types" --types node "$here/host.d.ts" "$@"
+  ;;
+web-eslint) node_modules/.bin/eslint --max-warnings 0 "$@" ;;
+web-tsc)
+  for project in */tsconfig.json page/*/tsconfig.json; do
+    node_modules/.bin/tsc -p "$project" --pretty false
+  done
   ;;
 shellcheck) shellcheck --format gcc "$@" ;;
 *) echo "unknown checker $checker" && exit 2 ;;

@@ -10,15 +10,16 @@ use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
 use crate::files::{self, FileError};
-use crate::process::{ProcessError, Step};
+use crate::process::Step;
 use crate::say::say;
-use crate::toolchain;
 
 const EXEMPT: &str = include_str!("../lint/exempt.txt");
 /// Directories of test inputs, which may be wrong on purpose.
 const FIXTURES: [&str; 2] = ["tests/data", "tests/cases"];
 /// The cargo workspace of the tools that tests use.
 const TEST_TOOLS: &str = "tests/guests";
+/// The npm package of the browser page and its tests.
+const WEB: &str = "ui/web";
 
 /// The template whose types are checked here, because building it takes too long for every run.
 const PYTHON_TEMPLATE: &str = "ui/templates/python";
@@ -56,19 +57,9 @@ pub(crate) fn run() -> Result<(), ChoreError> {
         }
     }
     if failures.is_empty() {
-        return Ok(check_model()?);
+        return Ok(());
     }
     Err(ChoreError::Lint(failures))
-}
-
-/// Type-checks the UI model for the tools' target. A browser's target would be one more to install,
-/// and the source rules keep out what only that one lacks.
-fn check_model() -> Result<(), ProcessError> {
-    toolchain::of("rust")
-        .words("check --package apex-ui-model --target-dir")
-        .arg(files::target().join("model-wasm"))
-        .folder(&files::root())
-        .run()
 }
 
 fn source_files(root: &Path) -> Result<Vec<PathBuf>, FileError> {
@@ -108,6 +99,7 @@ fn checkers(path: &Path, first_line: &str) -> &'static [&'static str] {
     match extension.or(interpreter).unwrap_or_default() {
         _ if is_exempt(path) => &[],
         "rs" if path.starts_with("plugins") || path.starts_with(TEST_TOOLS) => &["clippy"],
+        "ts" | "mjs" if path.starts_with(WEB) => &["web-eslint", "web-tsc"],
         "py" if path.starts_with(PYTHON_TEMPLATE) && !is_test(path) => &["ruff", "mypy-sdk"],
         "py" | "python3" if is_source => &["ruff", "mypy"],
         "py" | "python3" => &["ruff"],
@@ -133,6 +125,7 @@ fn working_directory(checker: &str, path: &Path) -> PathBuf {
         "clippy" if path.starts_with(TEST_TOOLS) => TEST_TOOLS.into(),
         "clippy" => "plugins".into(),
         "mypy-sdk" => PYTHON_TEMPLATE.into(),
+        "web-eslint" | "web-tsc" => WEB.into(),
         "mypy" | "tsc" | "vet" => path.parent().unwrap_or(path).to_owned(),
         _ => PathBuf::new(),
     }
@@ -175,6 +168,7 @@ mod tests {
             ("ui/templates/python/sdk/new.py", "", "ruff mypy-sdk"),
             ("plugins/markdown/src/new.js", "", "eslint tsc"),
             ("plugins/markdown/src/new.test.js", "", "eslint"),
+            ("ui/web/page/new.ts", "", "web-eslint web-tsc"),
             ("plugins/todo/notes/new_test.go", "", "vet"),
             ("docs/new.sh", "", "shellcheck"),
             (".ci/new", "#!/usr/bin/env bash", "shellcheck"),

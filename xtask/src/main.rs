@@ -23,6 +23,8 @@ mod languages;
 
 mod guests;
 
+mod web;
+
 mod lint;
 
 mod dist;
@@ -52,7 +54,8 @@ const CHORES: &str = "the tasks are
                          run simulations, and show those that fail
   bench [NAME...]        run benchmarks
   plugins [NAME...]      build the named tools in plugins/, or all tools
-  lint                   run the linters and type checkers for tools, scripts and the UI model
+  web [--quick]          build the browser page in target/web; --quick does not optimize it
+  lint                   run the linters and type checkers for tools, scripts and the browser page
   api [--record]         check that the released Rust items are unchanged, or record a release's
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
@@ -108,6 +111,8 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("bench", names) => bench::run(names),
         ("plugins", []) => Ok(guests::build()?),
         ("plugins", names) => Ok(guests::build_named(names)?),
+        ("web", []) => web::build().map(drop),
+        ("web", [flag]) if flag == "--quick" => web::build_quick().map(drop),
         ("lint", []) => {
             guests::build()?;
             lint::run()
@@ -121,7 +126,7 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
             say(CHORES);
             Ok(())
         }
-        ("test" | "lint" | "api", [extra, ..]) => Err(ChoreError::Words(format!(
+        ("test" | "web" | "lint" | "api", [extra, ..]) => Err(ChoreError::Words(format!(
             "`{name}` does not accept `{}`",
             extra.display()
         ))),

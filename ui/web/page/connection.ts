@@ -1,0 +1,100 @@
+// The connection to the gateway. The model decides when to reconnect; this notices dead links, and
+// tries sooner when the network or the user returns.
+
+import { describe } from "./errors";
+import { connect, type Handlers as LinkHandlers, type Link, LoginError, nextLogin } from "./login";
+import type { Bytes } from "./messages";
+import { showBanner } from "./notice";
+
+/** How often a silent daemon is asked for a sign of life, and how many silences end the link. */
+const PING_MS = 5000;
+const SILENCE_COUNT_MAX = 4;
+
+export interface Handlers {
+  onOpen(link: Link): void;
+  onBytes(bytes: Bytes): void;
+  onLost(reason: string): void;
+  /** Must make the daemon send something. */
+  ping(): void;
+}
+
+export class Connection {
+  private link: Link | undefined;
+  /** Identifies the current attempt, so that the events of earlier ones are ignored. */
+  private attempt = 0;
+  private timer: number | undefined;
+  private silenceCount = 0;
+  private needsLogin = false;
+  /** Whether the gateway may start a daemon that is not running. */
+  private mayStart = true;
+
+  constructor(private readonly handlers: Handlers) {
+    setInterval(this.checkSilence, PING_MS);
+    for (const type of ["online", "focus"]) addEventListener(type, this.hurry);
+  }
+
+  /** Closes the link if there is one, and opens another after a delay. */
+  open(delayMs: number, mayStart = true): void {
+    this.close();
+    this.mayStart = mayStart;
+    this.timer = window.setTimeout(this.hurry, delayMs);
+  }
+
+  send(bytes: Bytes): void {
+    this.link?.send(bytes);
+  }
+
+  close(): void {
+    this.attempt++;
+    clearTimeout(this.timer);
+    this.link?.close();
+    this.link = this.timer = undefined;
+  }
+
+  private readonly hurry = () => {
+    if (this.timer === undefined) return;
+    this.close();
+    void this.dial(this.attempt);
+  };
+
+  private async dial(attempt: number): Promise<void> {
+    const isCurrent = () => attempt === this.attempt;
+    try {
+      if (this.needsLogin) await nextLogin();
+      this.needsLogin = false;
+      const handlers: LinkHandlers = {
+        onBytes: (bytes) => {
+          this.silenceCount = 0;
+          if (isCurrent()) this.handlers.onBytes(bytes);
+        },
+        onClose: (reason) => {
+          if (isCurrent()) this.lose(reason);
+        },
+      };
+      const link = await connect(handlers, this.mayStart);
+      if (!isCurrent()) {
+        link.close();
+        return;
+      }
+      [this.link, this.silenceCount] = [link, 0];
+      showBanner("");
+      this.handlers.onOpen(link);
+    } catch (error) {
+      this.needsLogin = error instanceof LoginError && error.isFinal;
+      if (this.needsLogin) showBanner(describe(error));
+      if (isCurrent()) this.lose(describe(error));
+    }
+  }
+
+  private lose(reason: string): void {
+    this.close();
+    this.handlers.onLost(reason);
+  }
+
+  /** Counts ticks instead of time, because a browser slows the timers of a hidden tab. */
+  private readonly checkSilence = () => {
+    if (!this.link || this.silenceCount++ === 0) return;
+    if (this.silenceCount > SILENCE_COUNT_MAX) this.lose("the connection is silent");
+    else this.handlers.ping();
+  };
+}

@@ -1,0 +1,129 @@
+// Decides what a key press means to the model. Text is not its business: that arrives as input
+// events, after the system has applied the layout, dead keys and the input method.
+
+import { type Modifiers, NO_MODIFIERS, type Report } from "./messages";
+
+/** The parts of a KeyboardEvent that matter. */
+export interface Press extends Modifiers {
+  key: string;
+  code: string;
+  meta: boolean;
+  /** Whether AltGr, or the right Option key of a Mac, is held. */
+  isThirdLevel: boolean;
+}
+
+/** The keys that do not type, by the DOM's names and then the model's. */
+const NAMES: Partial<Record<string, string>> = {
+  ArrowDown: "Down",
+  ArrowLeft: "Left",
+  ArrowRight: "Right",
+  ArrowUp: "Up",
+  Escape: "Esc",
+};
+const SAME_NAMES = /^(Enter|Tab|Backspace|Delete|Insert|Home|End|Page(Up|Down)|F\d+)$/;
+
+/** The US layout's characters, for the keys whose code does not end in theirs. */
+const PUNCTUATION: Partial<Record<string, string>> = {
+  Backquote: "`~",
+  Backslash: "\\|",
+  BracketLeft: "[{",
+  BracketRight: "]}",
+  Comma: ",<",
+  Equal: "=+",
+  Minus: "-_",
+  Period: ".>",
+  Quote: "'\"",
+  Semicolon: ";:",
+  Slash: "/?",
+  Space: "  ",
+};
+
+/** Zoom, full screen, a forced reload, and the keys that make the browser send a paste event. */
+const FOR_BROWSER = /^(Ctrl-(Shift-)?[-+=0]|F11|Ctrl-Shift-[rv]|Shift-Insert)$/;
+/** Cmd with these keys zooms, pastes, or acts on the browser's windows. */
+const FOR_MAC = /^(Shift-)?[-+=0-9,`hmnqtvw]$/;
+
+/** Shortcuts that run an action even in a terminal. Any other key with Cmd is that with Ctrl. */
+const COMMAND_ACTIONS: Partial<Record<string, string>> = {
+  a: "select-all",
+  c: "copy",
+  f: "find",
+  g: "next-match",
+  s: "save",
+  x: "cut",
+  z: "undo",
+  "Shift-g": "previous-match",
+  "Shift-p": "palette",
+  "Shift-z": "redo",
+};
+const COMMAND_KEYS: Partial<Record<string, [name: string, ctrl: boolean]>> = {
+  Backspace: ["u", true],
+  Down: ["End", true],
+  Left: ["Home", false],
+  Right: ["End", false],
+  Up: ["Home", true],
+};
+
+/** Returns the model's event for a press, or null if the browser should handle it. */
+export function translate(press: Press, isMac: boolean): Report | null {
+  const name = nameOf(press);
+  if (name === null || typesText(press, isMac)) return null;
+  const { ctrl, alt, shift } = press;
+  if (press.meta) return isMac ? withCommand(name, press) : null;
+  const chord = `${ctrl ? "Ctrl-" : ""}${alt ? "Alt-" : ""}${shift ? "Shift-" : ""}${name}`;
+  if (FOR_BROWSER.test(chord) && !(isMac && ctrl)) return null;
+  if (chord === "Ctrl-Shift-c" || chord === "Ctrl-Insert") return { action: "copy" };
+  if (isMac && alt && (name === "Left" || name === "Right")) {
+    // Option moves by words there, so the keys that it displaces take Ctrl as well.
+    return key(name, { ctrl: !ctrl, alt: ctrl, shift });
+  }
+  return key(name, { ctrl, alt, shift });
+}
+
+/** Returns the keys that type a text. */
+export function typed(text: string, held = NO_MODIFIERS): Report[] {
+  const names: Partial<Record<string, string>> = { "\n": "Enter", "\t": "Tab" };
+  return Array.from(text, (character) => key(names[character] ?? character, held));
+}
+
+export function isCharacter(name: string): boolean {
+  return /^.$/su.test(name);
+}
+
+function key(name: string, held: Modifiers): Report {
+  return { key: [held.shift && /^[a-z]$/.test(name) ? name.toUpperCase() : name, held] };
+}
+
+function typesText(press: Press, isMac: boolean): boolean {
+  if (press.meta || !(isCharacter(press.key) || press.key === "Dead")) return false;
+  if (press.isThirdLevel || !(press.ctrl || press.alt)) return true;
+  // Windows takes Ctrl-Alt for AltGr.
+  if (!isMac) return press.ctrl && press.alt && press.key.toLowerCase() !== usCharacter(press);
+  // Many layouts have their brackets, the at sign and their accents on Option.
+  return !press.ctrl && (press.key === "Dead" || /^[!-/:-@[-`{-~]$/.test(press.key));
+}
+
+/** Returns a key's name, with letters in lower case whatever Caps Lock says. */
+function nameOf(press: Press): string | null {
+  if (SAME_NAMES.test(press.key)) return press.key;
+  if (/^[ -~]$/.test(press.key)) return press.key.toLowerCase();
+  // Shortcuts must work in Cyrillic too, and where Option has replaced the character.
+  if (isCharacter(press.key) || press.key === "Dead") return usCharacter(press) ?? press.key;
+  return NAMES[press.key] ?? null;
+}
+
+function usCharacter({ code, shift }: Press): string | undefined {
+  const named = /^(?:Key|Digit)(.)$/.exec(code)?.[1]?.toLowerCase();
+  return named ?? PUNCTUATION[code]?.[Number(shift)];
+}
+
+function withCommand(name: string, { ctrl, alt, shift }: Press): Report | null {
+  const chord = `${shift ? "Shift-" : ""}${name}`;
+  // Option's accents hide some keys with Alt, so Cmd-Option stands for Alt.
+  if (alt) return key(name, { ctrl, alt, shift });
+  if (ctrl || FOR_MAC.test(chord) || chord === "Shift-r") return null;
+  const action = COMMAND_ACTIONS[chord];
+  if (action) return { action };
+  const [standsFor, hasCtrl] = COMMAND_KEYS[name] ?? [name, true];
+  return key(standsFor, { ctrl: hasCtrl, alt, shift });
+}

@@ -1,0 +1,66 @@
+// The page's entry point. It connects the devices to the session, and the session to the screen.
+
+import { Clipboard } from "./clipboard";
+import { fillKeyBar } from "./key-bar";
+import { Keyboard } from "./keyboard";
+import { watchMetrics } from "./metrics";
+import { Mouse } from "./mouse";
+import { Reader } from "./reader";
+import { Screen } from "./screen";
+import { Scroller } from "./scroll";
+import { type Presented, Session } from "./session";
+import { watchColourScheme } from "./styles";
+import { Fingers } from "./touch";
+
+const BELL_MS = 120;
+
+const session = new Session(present);
+const { report } = session;
+const screen = new Screen();
+const keyboard = new Keyboard(report);
+const clipboard = new Clipboard(report);
+const mouse = new Mouse(screen, keyboard, report);
+new Fingers(screen, keyboard, new Scroller(screen, report), report);
+new Reader(screen);
+fillKeyBar(keyboard);
+watchColourScheme(report);
+watchMetrics((cell, columns, rows) => {
+  screen.setCell(cell);
+  report({ resize: [columns, rows] });
+});
+
+addEventListener("beforeunload", (event) => {
+  // Ctrl-W deletes a word in the editor and in shells, but a tab does not get it.
+  if (session.isAtRisk || (session.isOpen && keyboard.isShortcutHeld)) event.preventDefault();
+});
+
+function present(message: Presented): void {
+  switch (message.type) {
+    case "frame":
+      screen.show(message);
+      break;
+    case "ring":
+      screen.element.animate({ opacity: [0.7, 1] }, BELL_MS);
+      break;
+    case "title":
+      document.title = message.title ?? "apex";
+      break;
+    case "trackMotion":
+      mouse.tracksMotion = message.isWanted;
+      break;
+    case "copy":
+      clipboard.write(message.text);
+      break;
+    case "askClipboard":
+      void clipboard.read();
+      break;
+    case "openUrl":
+      openUrl(message.url);
+  }
+}
+
+/** Any other scheme, such as `javascript:`, could act in this page's name. */
+function openUrl(url: string): void {
+  if (/^(https?|mailto):/i.test(url)) open(url, "_blank", "noopener,noreferrer");
+  else report({ failed: `the browser opens only http, https and mailto links, not ${url}` });
+}

@@ -1,0 +1,158 @@
+// The messages between the page, the worker and the module. The module's side of them is in
+// ui/web/src/{input,output,frame}.rs.
+
+export type Bytes = Uint8Array<ArrayBuffer>;
+export type Rgb = [red: number, green: number, blue: number];
+
+export interface Modifiers {
+  ctrl: boolean;
+  alt: boolean;
+  shift: boolean;
+}
+
+export const NO_MODIFIERS: Modifiers = { ctrl: false, alt: false, shift: false };
+
+export type Gesture = { down: number } | { up: number } | "drag" | "move" | { wheel: number };
+
+/** An event for the model. */
+export type Report =
+  | { key: [name: string, held: Modifiers] }
+  | { action: string }
+  | { mouse: [x: number, y: number, gesture: Gesture, held: Modifiers] }
+  | { sideWheel: [x: number, y: number, columns: number] }
+  | { resize: [width: number, height: number] }
+  | { foreground: boolean }
+  | { background: Rgb }
+  | { clipboard: string }
+  | { failed: string }
+  | { spoolFailed: [reason: string, isFull: boolean] }
+  | "rest"
+  | "due"
+  | "quit";
+
+/** Passes events to the model, which paints once for all of them. */
+export type Reporter = (...reports: Report[]) => void;
+
+export interface Start {
+  session: string;
+  name: string;
+  directory: string | null;
+  keys: string;
+  keysPath: string | null;
+  keyNote: string;
+  snippets: [name: string, contents: string][];
+  complaint: string | null;
+  seed: number;
+  snapshotLenMax: number;
+}
+
+export type Input =
+  | "orphan"
+  | { start: Start }
+  | "connected"
+  | "received"
+  | "ping"
+  | { lost: string }
+  | { report: Report };
+
+export type ToWorker =
+  | { type: "start"; start: Start; spool: SpoolNames; job: Int32Array }
+  | { type: "inputs"; inputs: Input[] }
+  | { type: "received"; bytes: Bytes };
+
+export interface SpoolNames {
+  own: string;
+  /** The spool of the page that was in this tab before. */
+  previous: string | null;
+  /** Whether this page may take over the spools that no page owns. */
+  recovers: boolean;
+}
+
+/** The slots of the memory through which the page reaches a worker that is running a job. */
+export const JOB = { isCancelled: 0, percent: 1, count: 2 } as const;
+
+export interface Area {
+  x: number;
+  y: number;
+  width: number;
+  height: number;
+}
+
+/** The body of a visible window. */
+export interface Region {
+  window: string;
+  name: string;
+  /** Includes the scroll bar and the gutter. */
+  body: Area;
+  text: Area;
+  isFocused: boolean;
+  isTerminal: boolean;
+}
+
+export interface Style {
+  foreground: Rgb | null;
+  background: Rgb | null;
+  underline: Rgb | null;
+  attributes: string[];
+  names: string[];
+  isSelected: boolean;
+}
+
+/** Either ASCII or a single character. */
+export type Run = [text: string, cells: number, style: number];
+
+/** The difference from the previous frame. */
+export interface Frame {
+  type: "frame";
+  width: number;
+  height: number;
+  isFresh: boolean;
+  styles: Style[];
+  rows: [y: number, runs: Run[]][];
+  cursor: [x: number, y: number] | null;
+  cursorShape: number;
+  regions: Region[];
+  status: string;
+}
+
+export interface Ended {
+  type: "ended";
+  message: string;
+  isError: boolean;
+  nextSession: string | null;
+}
+
+/** The module's outputs that the worker passes on. */
+type Forwarded =
+  | Frame
+  | Ended
+  | { type: "ring" }
+  | { type: "title"; title: string | null }
+  | { type: "trackMotion"; isWanted: boolean }
+  | { type: "send"; bytes: Bytes }
+  | { type: "reconnect"; delayMs: number; mayStart: boolean }
+  | { type: "copy"; text: string }
+  | { type: "askClipboard" }
+  | { type: "openUrl"; url: string }
+  | { type: "rescue"; name: string; bytes: Bytes };
+
+export interface Wait {
+  type: "wait";
+  delayMs: number | null;
+  hasIdleWork: boolean;
+  isSettled: boolean;
+}
+
+export type Output =
+  | Forwarded
+  | Wait
+  | { type: "appendSpool"; bytes: Bytes }
+  | { type: "clearSpool" }
+  | { type: "removeOrphans" }
+  | { type: "jobStarts" };
+
+export type FromWorker =
+  | Forwarded
+  | { type: "busy"; isBusy: boolean }
+  | { type: "settled"; isSettled: boolean }
+  | { type: "crashed"; reason: string };

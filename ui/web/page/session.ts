@@ -1,0 +1,162 @@
+// The life of this UI: it joins the worker to the connection, and decides how the page ends.
+
+import { Connection } from "./connection";
+import { Jobs } from "./jobs";
+import type { Link } from "./login";
+import type { Ended, FromWorker, Input, Reporter, ToWorker } from "./messages";
+import { hasDownloads, offerDownload, showBanner, showEnding } from "./notice";
+import { chooseSession, spoolNames, startOf } from "./tab";
+
+/** The delay between attempts at the first connection. The model times the later ones. */
+const RETRY_MS = 1000;
+
+/** The messages about the screen and the desktop. */
+export type Presented = FromWorker & {
+  type: "frame" | "ring" | "title" | "trackMotion" | "copy" | "askClipboard" | "openUrl";
+};
+
+type State = "connecting" | "online" | "offline" | "ended";
+
+export class Session {
+  private readonly worker = new Worker("worker.js");
+  private readonly jobs = new Jobs();
+  private readonly connection: Connection;
+  private state: State = "connecting";
+  /** Whether the daemon has confirmed all of the user's work. */
+  private isSettled = false;
+  /** Whether the gateway serves another version of this page. */
+  private isStale = false;
+
+  constructor(private readonly present: (message: Presented) => void) {
+    this.worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
+      this.receive(data);
+    };
+    this.worker.onerror = () => {
+      this.end("apex cannot start", "The editor did not load. Check that `apex web` is running.");
+    };
+    this.connection = new Connection({
+      onOpen: this.onOpen,
+      onLost: this.onLost,
+      onBytes: (bytes) => {
+        this.post({ type: "received", bytes }, [bytes.buffer]);
+      },
+      ping: () => {
+        this.send("ping");
+      },
+    });
+    this.connection.open(0);
+  }
+
+  readonly report: Reporter = (...reports) => {
+    const left = reports.filter((report) => !this.jobs.intercept(report));
+    this.post({ type: "inputs", inputs: left.map((report) => ({ report })) });
+  };
+
+  /** Returns whether closing the page now could lose something, such as private text. */
+  get isAtRisk(): boolean {
+    return this.state === "offline" || (this.state === "ended" && hasDownloads());
+  }
+
+  get isOpen(): boolean {
+    return this.state === "online";
+  }
+
+  private readonly onOpen = (link: Link) => {
+    this.isStale = link.isStale;
+    if (this.state === "connecting") {
+      if (link.isStale) {
+        location.reload();
+        return;
+      }
+      const job = this.jobs.memory;
+      this.post({ type: "start", start: startOf(link), spool: spoolNames(link), job });
+    }
+    this.enter("online");
+    this.send("connected");
+  };
+
+  private readonly onLost = (reason: string) => {
+    if (this.state === "connecting") {
+      showBanner(reason);
+      this.connection.open(RETRY_MS);
+    } else {
+      this.enter("offline");
+      this.send({ lost: reason });
+    }
+  };
+
+  private receive(message: FromWorker): void {
+    switch (message.type) {
+      case "send":
+        this.connection.send(message.bytes);
+        break;
+      case "reconnect":
+        this.enter("offline");
+        this.connection.open(message.delayMs, message.mayStart);
+        break;
+      case "busy":
+        this.jobs.setBusy(message.isBusy);
+        break;
+      case "settled":
+        this.isSettled = message.isSettled;
+        document.body.toggleAttribute("data-settled", this.isSettled);
+        // The old page delivers its edits before the new one replaces it.
+        if (this.isStale && this.isSettled) this.report("quit");
+        break;
+      case "rescue":
+        offerDownload(message.name, message.bytes);
+        break;
+      case "ended":
+        this.onEnded(message);
+        break;
+      case "crashed":
+        this.end(
+          "apex has crashed",
+          "This is a bug, or the browser has run out of memory. The session is unharmed. " +
+            "After a reload, edits that it had not received appear in +Recovered.\n\n" +
+            message.reason,
+        );
+        break;
+      default:
+        this.present(message);
+    }
+  }
+
+  private onEnded({ message, isError, nextSession }: Ended): void {
+    if (nextSession !== null) chooseSession(nextSession);
+    if (isError) {
+      this.end("apex has stopped", message);
+    } else if (nextSession === null && !this.isStale) {
+      this.end("You have left the session", message || "It keeps running, with all its windows.");
+    } else {
+      this.stop();
+      location.reload();
+    }
+  }
+
+  private end(heading: string, message: string): void {
+    this.stop();
+    showEnding(heading, message);
+  }
+
+  /** Ending the worker releases its spool to the next page. */
+  private stop(): void {
+    this.enter("ended");
+    this.jobs.setBusy(false);
+    this.connection.close();
+    this.worker.onmessage = null;
+    this.worker.terminate();
+  }
+
+  private enter(state: State): void {
+    document.body.dataset["state"] = this.state = state;
+  }
+
+  private send(input: Input): void {
+    this.post({ type: "inputs", inputs: [input] });
+  }
+
+  private post(message: ToWorker, transfer: Transferable[] = []): void {
+    this.worker.postMessage(message, transfer);
+  }
+}

@@ -1,0 +1,53 @@
+// The worker's entry point. The model runs here, so that a long command cannot freeze the page.
+
+import { describe } from "../errors";
+import { JOB, type ToWorker } from "../messages";
+import { Module } from "./module";
+import { post, Runner } from "./runner";
+import { Spool } from "./spool";
+
+let job: Int32Array = new Int32Array(JOB.count);
+let runner: Runner | undefined;
+/** The messages that arrived before the runner was ready. */
+const early: ToWorker[] = [];
+
+const loading = Module.load((percent) => {
+  Atomics.store(job, JOB.percent, percent);
+  return Atomics.load(job, JOB.isCancelled) !== 0;
+});
+
+onmessage = ({ data }: MessageEvent<ToWorker>) => {
+  dispatch(data);
+};
+
+function dispatch(message: ToWorker): void {
+  if (message.type === "start") {
+    start(message).catch((error: unknown) => {
+      const text = `cannot load the editor: ${describe(error)}`;
+      post({ type: "ended", message: text, isError: true, nextSession: null });
+    });
+  } else if (!runner) {
+    early.push(message);
+  } else if (message.type === "inputs") {
+    runner.run(message.inputs);
+  } else {
+    runner.receive(message.bytes);
+  }
+}
+
+async function start(message: ToWorker & { type: "start" }): Promise<void> {
+  const { start, spool: names } = message;
+  const module = await loading;
+  const spool = await Spool.open(start.session, names.own).catch(describe);
+  if (typeof spool !== "string" && names.recovers) {
+    try {
+      for (const orphan of await spool.adoptOrphans(names)) module.handle("orphan", orphan);
+    } catch (error) {
+      start.complaint = `cannot look for the edits of earlier pages: ${describe(error)}`;
+    }
+  }
+  job = message.job;
+  runner = new Runner(module, spool, job);
+  runner.run([{ start }]);
+  early.splice(0).forEach(dispatch);
+}

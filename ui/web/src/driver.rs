@@ -1,0 +1,255 @@
+//! Runs the model between the page's inputs and outputs.
+
+use std::collections::VecDeque;
+
+use apex_core::exec::Job;
+use apex_core::ids::RequestId;
+use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::wire::{self, WireError};
+use apex_ui_model::handshake::Handshake;
+use apex_ui_model::input::Buttons;
+use apex_ui_model::shutdown::{Cleanup, Shutdown};
+use apex_ui_model::spool::{Change, Recording};
+use apex_ui_model::{Effect, Event, Model};
+
+use crate::frame::Encoder;
+use crate::imports::{self, now};
+use crate::input::Input;
+use crate::link::Link;
+use crate::output::Output;
+use crate::startup::Startup;
+
+#[derive(Debug, Default)]
+pub(crate) struct Driver {
+    startup: Startup,
+    /// `None` during start-up.
+    model: Option<Model>,
+    link: Link,
+    buttons: Buttons,
+    encoder: Encoder,
+    outputs: VecDeque<Output>,
+    /// The job that the page has been warned of.
+    job: Option<Job>,
+    /// Whether the model wants its effects taken before the next message.
+    is_paused: bool,
+    has_spool: bool,
+    snapshot_len_max: u64,
+}
+
+impl Driver {
+    /// Handles an input. Returns whether more may follow before the outputs are taken.
+    pub(crate) fn handle(&mut self, input: Input, bytes: &[u8]) -> bool {
+        match input {
+            Input::Orphan => self.startup.orphans.push(Recording::decode(bytes)),
+            Input::Start(start) => {
+                self.snapshot_len_max = start.snapshot_len_max;
+                self.startup.start = *start;
+            }
+            Input::Connected => self.link = Link::Opening(Handshake::default()),
+            Input::Received => self.receive(bytes),
+            Input::Ping => self.send(&ClientFrame::Message(ClientMessage::Ping(0))),
+            Input::Lost(reason) => self.lose(reason),
+            Input::Report(report) => {
+                if let Some(event) = report.into_event(&mut self.buttons) {
+                    self.report(event);
+                }
+            }
+        }
+        !self.is_paused
+    }
+
+    pub(crate) fn next_output(&mut self) -> Output {
+        loop {
+            if let Some(output) = self.outputs.pop_front() {
+                return output;
+            }
+            if let Some(job) = self.job.take() {
+                self.report(Event::JobDone(job.run_polling(imports::is_cancelled)));
+            }
+            let Some(model) = &mut self.model else {
+                return Output::IDLE;
+            };
+            match model.next_effect() {
+                Effect::Wait { .. } if self.is_paused => {
+                    self.is_paused = false;
+                    self.receive(&[]);
+                }
+                Effect::Wait {
+                    deadline,
+                    has_idle_work,
+                } => {
+                    return Output::Wait {
+                        delay_ms: deadline.map(|due| due.raw().saturating_sub(now().raw())),
+                        has_idle_work,
+                        is_settled: model.is_settled(),
+                    };
+                }
+                Effect::Paint(grid, scheme) => {
+                    return Output::Frame(self.encoder.encode(grid, scheme, model));
+                }
+                // Reading the clipboard can make the browser ask for permission.
+                Effect::AskClipboard { .. } if !model.awaits_clipboard() => {}
+                effect => self.apply(effect),
+            }
+        }
+    }
+
+    fn report(&mut self, event: Event) {
+        match (&mut self.model, event) {
+            (Some(model), event) => self.is_paused |= !model.handle(now(), event),
+            (None, Event::Lost(message) | Event::Fatal(message)) => {
+                self.outputs.push_back(Output::Ended {
+                    message,
+                    is_error: true,
+                    next_session: None,
+                });
+            }
+            (None, event) => self.startup.events.push(event),
+        }
+    }
+
+    fn receive(&mut self, bytes: &[u8]) {
+        match self.decode(bytes) {
+            Ok(()) => {}
+            Err(error @ WireError::Version { .. }) => self.fail(format!(
+                "{error}\nrestart the daemon and `apex web` with the same version of apex"
+            )),
+            Err(error) => self.lose(error.to_string()),
+        }
+    }
+
+    fn decode(&mut self, bytes: &[u8]) -> Result<(), WireError> {
+        if let Some(bytes) = self.link.push(bytes)? {
+            self.outputs.push_back(Output::Send { bytes });
+            self.join();
+        }
+        while !self.is_paused
+            && let Some(message) = self.link.next_message()?
+        {
+            match message {
+                ServerMessage::Pong(_) => {}
+                ServerMessage::Welcome(welcome) if welcome.snapshot_len > self.snapshot_len_max => {
+                    self.refuse(welcome.snapshot_len);
+                }
+                message if self.model.is_some() => self.report(Event::Message(message)),
+                message => {
+                    if self.startup.receive(message)? {
+                        self.join();
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives the model the connection, or takes the next step towards creating it.
+    fn join(&mut self) {
+        if self.model.is_none() {
+            if let Some(query) = self.startup.next_query() {
+                return self.send(&ClientFrame::Message(query));
+            }
+            if self.startup.typed().is_empty() {
+                self.outputs.push_back(Output::RemoveOrphans);
+            }
+            self.model = Some(std::mem::take(&mut self.startup).into_model());
+        }
+        if let Some(features) = self.link.features() {
+            self.report(Event::Connected(features));
+        }
+    }
+
+    fn refuse(&mut self, snapshot_len: u64) {
+        self.send(&ClientFrame::Message(ClientMessage::Detach));
+        self.fail(format!(
+            "this session is too large for this browser: it has {} MiB, and the limit is {} MiB\n\
+             close its largest files with `apex` in a terminal, then reload",
+            snapshot_len.div_ceil(1 << 20),
+            self.snapshot_len_max >> 20
+        ));
+    }
+
+    fn lose(&mut self, reason: String) {
+        self.link = Link::Down;
+        self.report(Event::Lost(reason));
+    }
+
+    fn fail(&mut self, reason: String) {
+        self.link = Link::Down;
+        self.report(Event::Fatal(reason));
+    }
+
+    fn send(&mut self, frame: &ClientFrame) {
+        if self.link.features().is_some() {
+            let bytes = wire::encode_client_frame(frame);
+            self.outputs.push_back(Output::Send { bytes });
+        }
+    }
+
+    /// Sends an extension request, or refuses it on behalf of a daemon that would skip it.
+    fn request(&mut self, id: RequestId, request: Request) {
+        let features = self.link.features();
+        if features.is_none_or(|features| features.has(request.feature())) {
+            return self.send(&ClientFrame::Extension(id, request));
+        }
+        self.report(Event::Message(ServerMessage::Reply {
+            request: id,
+            answer: Err(extension::unsupported()),
+        }));
+    }
+
+    fn apply(&mut self, effect: Effect) {
+        let output = match effect {
+            Effect::Send(message) => return self.send(&ClientFrame::Message(message)),
+            Effect::Request(id, request) => return self.request(id, request),
+            Effect::HangUp(error) => return self.lose(error.message),
+            Effect::Shutdown(shutdown) => return self.shut_down(shutdown),
+            Effect::Redraw => return self.encoder = Encoder::default(),
+            Effect::Keep { .. } => {
+                return self.report(Event::Kept(Err("a browser has no state directory".into())));
+            }
+            Effect::Ring => Output::Ring,
+            Effect::Title(title) => Output::Title { title },
+            Effect::TrackMotion(is_wanted) => Output::TrackMotion { is_wanted },
+            Effect::Reconnect(retry) => Output::Reconnect {
+                delay_ms: retry.delay_ms,
+                may_start: retry.may_start,
+            },
+            Effect::Spool(change) => {
+                self.has_spool = change != Change::Clear;
+                match change {
+                    Change::Append(bytes) => Output::AppendSpool { bytes },
+                    Change::Clear => Output::ClearSpool,
+                }
+            }
+            Effect::Recovered => Output::RemoveOrphans,
+            Effect::Copy(text) => Output::Copy { text },
+            Effect::AskClipboard { .. } => Output::AskClipboard,
+            Effect::OpenUrl(url) => Output::OpenUrl { url },
+            Effect::Job(job) => {
+                self.job = Some(job);
+                Output::JobStarts
+            }
+            // A page has no primary selection, and a remote UI neither probes nor creates files.
+            _ => return,
+        };
+        self.outputs.push_back(output);
+    }
+
+    fn shut_down(&mut self, shutdown: Shutdown) {
+        let mut cleanup = Cleanup::default();
+        cleanup.spool = self.has_spool.then(|| "this browser's storage".into());
+        for buffer in &shutdown.sole_copies {
+            let bytes = buffer.text().byte_pieces().flatten().collect();
+            let name = buffer.name().to_owned();
+            self.outputs.push_back(Output::Rescue { name, bytes });
+            cleanup.rescued = Some(Ok("the links below; download them before you leave".into()));
+        }
+        let message = shutdown.message(cleanup);
+        self.outputs.push_back(Output::Ended {
+            is_error: message.is_err(),
+            message: message.unwrap_or_else(|message| message),
+            next_session: shutdown.next_session,
+        });
+    }
+}

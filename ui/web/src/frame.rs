@@ -1,0 +1,227 @@
+//! Turns grids into the rows that have changed, as runs of styled text.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use apex_core::model::term::attribute;
+use apex_ui_model::layout::Rect;
+use apex_ui_model::theme::rgb::Rgb;
+use apex_ui_model::theme::scheme::{Scheme, to_rgb};
+use apex_ui_model::theme::{Colours, Depth, Mark, Role, Theme};
+use apex_ui_model::view::grid::{Content, Grid, Looks};
+use apex_ui_model::{Model, Region};
+use serde::Serialize;
+
+/// The attributes that the page can show, by the names that it uses.
+const ATTRIBUTES: [(&str, u16); 9] = [
+    ("bold", attribute::BOLD),
+    ("dim", attribute::DIM),
+    ("italic", attribute::ITALIC),
+    ("inverse", attribute::INVERSE),
+    ("hidden", attribute::HIDDEN),
+    ("struck", attribute::STRUCK),
+    ("underline", attribute::UNDERLINED | attribute::LINK),
+    ("double", attribute::DOUBLE),
+    ("wavy", attribute::WAVE),
+];
+
+/// The difference from the previous frame.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Frame {
+    width: u16,
+    height: u16,
+    /// Whether the earlier styles and rows are void. The first style is then that of plain text.
+    is_fresh: bool,
+    /// The styles that are used for the first time. They are numbered in this order.
+    styles: Vec<Style>,
+    rows: Vec<(u16, Vec<Run>)>,
+    cursor: Option<(u16, u16)>,
+    cursor_shape: u8,
+    regions: Vec<Body>,
+    status: String,
+}
+
+/// Text, its width in cells and its style. The text is either ASCII or a single character, so that
+/// a glyph of the wrong width cannot move its neighbours.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+struct Run(String, u16, usize);
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Style {
+    foreground: Option<Rgb>,
+    background: Option<Rgb>,
+    underline: Option<Rgb>,
+    attributes: Vec<&'static str>,
+    /// The theme's names for it, from which a screen reader learns what is a dialog.
+    names: Vec<String>,
+    is_selected: bool,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Body {
+    window: String,
+    name: String,
+    body: Area,
+    text: Area,
+    is_focused: bool,
+    is_terminal: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct Area {
+    x: u16,
+    y: u16,
+    width: u16,
+    height: u16,
+}
+
+/// Remembers what the page shows.
+#[derive(Debug, Default)]
+pub(crate) struct Encoder {
+    grid: Rc<Grid>,
+    rows: Vec<Vec<Run>>,
+    scheme: Option<Arc<Scheme>>,
+    /// The numbers of the roles' styles, by the number of the look.
+    numbers: Vec<Vec<(Role, usize)>>,
+    style_count: usize,
+}
+
+impl Encoder {
+    pub(crate) fn encode(
+        &mut self,
+        grid: Rc<Grid>,
+        scheme: Option<Arc<Scheme>>,
+        model: &Model,
+    ) -> Frame {
+        // Until the theme is known, the page's own colours avoid a flash.
+        let (depth, theme) = (Depth::True, Theme::Terminal);
+        let scheme = scheme.unwrap_or_else(|| Colours { depth, theme }.scheme().clone());
+        let is_fresh = self.grid.size != grid.size
+            || !self.grid.looks.is_same_table(&grid.looks)
+            || !self
+                .scheme
+                .as_ref()
+                .is_some_and(|old| Arc::ptr_eq(old, &scheme));
+        let mut frame = Frame {
+            width: grid.size.width,
+            height: grid.size.height,
+            is_fresh,
+            styles: Vec::new(),
+            rows: Vec::new(),
+            cursor: grid.cursor,
+            cursor_shape: grid.cursor_shape,
+            regions: model.regions().into_iter().map(Body::from).collect(),
+            status: model.status().text,
+        };
+        if is_fresh {
+            *self = Self::default();
+            self.rows.resize(grid.size.height.into(), Vec::new());
+        }
+        let mut added = Vec::new();
+        self.number(Role::default(), &mut added);
+        for y in 0..grid.size.height {
+            if grid.has_same_row(&self.grid, y) {
+                continue;
+            }
+            let runs = self.runs(&grid, y, &mut added);
+            let shown = &mut self.rows[usize::from(y)];
+            if *shown != runs {
+                shown.clone_from(&runs);
+                frame.rows.push((y, runs));
+            }
+        }
+        let style = |role| Style::new(role, &grid.looks, &scheme);
+        frame.styles = added.into_iter().map(style).collect();
+        (self.grid, self.scheme) = (grid, Some(scheme));
+        frame
+    }
+
+    fn runs(&mut self, grid: &Grid, y: u16, added: &mut Vec<Role>) -> Vec<Run> {
+        let mut runs: Vec<Run> = Vec::new();
+        // The role of the last run, if more ASCII can join it.
+        let mut open = None;
+        for &cell in grid.row(y) {
+            let text = match (grid.content(cell), runs.last_mut()) {
+                (Content::Char(c), Some(Run(text, width, _)))
+                    if c.is_ascii() && open == Some(cell.role) =>
+                {
+                    text.push(c);
+                    *width += 1;
+                    continue;
+                }
+                (Content::Half, Some(Run(_, width, _))) if open.is_none() => {
+                    *width += 1;
+                    continue;
+                }
+                // The first half has been painted over.
+                (Content::Half, _) => " ".into(),
+                (Content::Char(c), _) => c.to_string(),
+                (Content::Cluster(cluster), _) => cluster.to_owned(),
+            };
+            open = text.is_ascii().then_some(cell.role);
+            runs.push(Run(text, 1, self.number(cell.role, added)));
+        }
+        runs
+    }
+
+    /// Returns the number of a role's style, and adds the role to `added` if it is new.
+    fn number(&mut self, role: Role, added: &mut Vec<Role>) -> usize {
+        let look = role.look.index();
+        if self.numbers.len() <= look {
+            self.numbers.resize_with(look + 1, Vec::new);
+        }
+        let known = &mut self.numbers[look];
+        if let Some((_, number)) = known.iter().find(|(other, _)| *other == role) {
+            return *number;
+        }
+        known.push((role, self.style_count));
+        added.push(role);
+        self.style_count += 1;
+        self.style_count - 1
+    }
+}
+
+impl Style {
+    fn new(role: Role, looks: &Looks, scheme: &Scheme) -> Self {
+        let style = looks.resolve(role, scheme, Depth::True);
+        let set = ATTRIBUTES
+            .iter()
+            .filter(|(_, bits)| style.attributes & bits != 0);
+        let names = looks.names(role.look);
+        Self {
+            foreground: to_rgb(style.ink),
+            background: to_rgb(style.ground),
+            underline: to_rgb(style.line),
+            attributes: set.map(|(name, _)| *name).collect(),
+            names: names.iter().map(ToString::to_string).collect(),
+            is_selected: role.mark == Mark::Selected,
+        }
+    }
+}
+
+impl From<Region> for Body {
+    fn from(region: Region) -> Self {
+        Self {
+            window: region.window.raw().to_string(),
+            name: region.name,
+            body: region.body.into(),
+            text: region.text.into(),
+            is_focused: region.is_focused,
+            is_terminal: region.is_terminal,
+        }
+    }
+}
+
+impl From<Rect> for Area {
+    fn from(rect: Rect) -> Self {
+        Self {
+            x: rect.x,
+            y: rect.y,
+            width: rect.width,
+            height: rect.height,
+        }
+    }
+}

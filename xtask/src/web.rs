@@ -1,0 +1,49 @@
+//! `cargo xtask web`: builds the browser page and its WebAssembly module.
+
+use std::path::PathBuf;
+
+use crate::ChoreError;
+use crate::files;
+use crate::process::Step;
+use crate::toolchain;
+
+const PAGE: &str = "ui/web/page";
+const CLIPPY: &str = "xtask/lint/clippy-selected.sh";
+
+/// Builds the assets that users get, and returns their directory.
+pub(crate) fn build() -> Result<PathBuf, ChoreError> {
+    assemble("web", |cargo| cargo)
+}
+
+/// Builds the assets without optimizing the module, and lints its crate.
+pub(crate) fn build_quick() -> Result<PathBuf, ChoreError> {
+    let clippy = files::root().join(CLIPPY);
+    assemble("web-quick", |cargo| {
+        cargo.env("RUSTC_WORKSPACE_WRAPPER", clippy)
+    })
+}
+
+fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf, ChoreError> {
+    let (root, out) = (files::root(), files::target().join("web"));
+    let builds = files::target().join("web-build");
+    toolchain::of("web").arg("setup").run_quietly()?;
+    let cargo = toolchain::of("web").words("build --package apex-ui-web --profile");
+    let cargo = cargo.arg(profile).arg("--target-dir").arg(&builds);
+    adjust(cargo).folder(&root).run()?;
+
+    // A gateway may start at any moment, so each file is replaced in one step.
+    let scripts = builds.join("scripts");
+    Step::new(root.join("ui/web/node_modules/.bin/esbuild"))
+        .words("main=main.ts worker=worker/worker.ts --bundle --format=iife --target=es2022")
+        .words("--log-level=warning")
+        .arg(format!("--outdir={}", scripts.display()))
+        .folder(&root.join(PAGE))
+        .run()?;
+    let fixed = files::list(&root.join(PAGE).join("static"))?;
+    for file in files::list(&scripts)?.into_iter().chain(fixed) {
+        files::install(&file, &out.join(file.file_name().unwrap_or_default()))?;
+    }
+    let module = format!("wasm32-unknown-unknown/{profile}/apex_ui_web.wasm");
+    files::install(&builds.join(module), &out.join("apex.wasm"))?;
+    Ok(out)
+}
