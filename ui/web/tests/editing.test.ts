@@ -1,0 +1,116 @@
+// Editing with the keyboard, the mouse and fingers.
+
+import assert from "node:assert/strict";
+import { command, find, pointAt, type Position } from "./gestures.ts";
+import { scenario, until } from "./harness.ts";
+
+scenario("the keyboard types, completes, composes, saves and reaches a terminal", async (user) => {
+  user.write("notes", "marvellous\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("marvellous");
+  await tab.press("Control+End");
+  await tab.type("marv");
+  await tab.press("Control+Space");
+  await until("a completion", async () => (await tab.text()).split("marvellous").length > 2);
+  await tab.press("Tab", "Enter");
+
+  const ime = await tab.page.context().newCDPSession(tab.page);
+  const compose = (text: string) =>
+    ime.send("Input.imeSetComposition", { text, selectionStart: 0, selectionEnd: 0 });
+  await compose("にほん");
+  await tab.page.locator("#preedit", { hasText: "にほん" }).waitFor();
+  await ime.send("Input.insertText", { text: "日本" });
+  await compose("abandoned");
+  await compose("");
+  await compose("´");
+  await ime.send("Input.insertText", { text: "é" });
+  await tab.type("😀 slip");
+  // A tab never gets Ctrl-W itself.
+  await tab.press("Control+m", "w", "Control+s");
+  await user.waitForFile("notes", "marvellous\nmarvellous\n日本é😀 ");
+
+  await command(tab, "Term");
+  await tab.type("echo $((6 * 7))th\n");
+  await tab.waitFor("42th");
+});
+
+scenario("the three buttons, the chords and the system clipboard work", async (user) => {
+  user.write("notes", "one two three\n日本語😀 wide\nabcdefgh narrow\nother\n");
+  user.write("other", "the other file\n");
+  const tab = await user.open("notes");
+  const { mouse } = tab.page;
+  const [wide, narrow] = [await find(tab, " wide"), await find(tab, " narrow")];
+  assert.equal(Math.round(wide.x), Math.round(narrow.x));
+
+  await pointAt(tab, "one");
+  await mouse.down();
+  await pointAt(tab, "two");
+  await mouse.down({ button: "middle" });
+  await mouse.up({ button: "middle" });
+  await mouse.up();
+  await tab.waitUntilGone("one two");
+  const clipboard = () => tab.page.evaluate(() => navigator.clipboard.readText());
+  await until("the cut text", async () => (await clipboard()) === "one ");
+
+  await pointAt(tab, "three");
+  await mouse.down();
+  await mouse.down({ button: "right" });
+  await mouse.up({ button: "right" });
+  await mouse.up();
+  await tab.waitFor("two one three");
+
+  await tab.page.evaluate(() => navigator.clipboard.writeText("<b>pasted</b>\r\n"));
+  await tab.press("Control+End", "Control+v");
+  await tab.waitFor("<b>pasted</b>");
+  const put = await find(tab, "Put");
+  await mouse.click(put.x, put.y, { button: "middle" });
+  const rest = "日本語😀 wide\nabcdefgh narrow\nother\n<b>pasted</b>\n";
+  await user.waitForFile("notes", `two one three\n${rest}`);
+
+  const other = await find(tab, "other");
+  await mouse.click(other.x, other.y, { button: "right" });
+  await tab.waitFor("the other file");
+});
+
+scenario("a tablet scrolls and selects, and a screen reader can follow", async (user) => {
+  const lines = Array.from({ length: 400 }, (_, index) => `line${index + 1} word${index + 1}`);
+  await user.apex("open", user.write("long", lines.join("\n")));
+  const tablet = await user.newProfile({ hasTouch: true, isMobile: true });
+  const tab = await user.visit(await user.link(), tablet);
+  const device = await tablet.newCDPSession(tab.page);
+  const touch = (type: "touchStart" | "touchMove" | "touchEnd", ...touchPoints: Position[]) =>
+    device.send("Input.dispatchTouchEvent", { type, touchPoints });
+
+  await touch("touchStart", await find(tab, "word5"));
+  await tab.page.locator("#speech", { hasText: "selected word5" }).waitFor({ state: "attached" });
+  await touch("touchEnd");
+  await tab.page.getByRole("button", { name: "Copy" }).tap();
+  const clipboard = () => tab.page.evaluate(() => navigator.clipboard.readText());
+  await until("the copied word", async () => (await clipboard()) === "word5");
+  const body = tab.page.getByRole("region", { name: "long" });
+  assert.match((await body.textContent()) ?? "", /^line1 word1\nline2 word2\n/);
+
+  const [from, to] = [await find(tab, "word20"), await find(tab, "word10")];
+  await Promise.all([touch("touchStart", from), touch("touchMove", to)]);
+  await tab.waitUntilGone("line1 word1 ");
+  await touch("touchEnd");
+
+  await tab.page.getByRole("button", { name: "Menu" }).tap();
+  const dialog = tab.page.getByRole("dialog", { name: "Commands" });
+  await dialog.filter({ hasText: "Delothers" }).waitFor({ state: "attached" });
+});
+
+scenario("a long command shows its progress, and Esc cancels it", async (user) => {
+  const text = "aaaaaaaaaaaaaaaaaaa\n".repeat(20_000);
+  user.write("long", text);
+  const tab = await user.open("long");
+  await tab.waitFor("aaaa");
+  // Each character starts a search of the whole file.
+  await command(tab, "Edit ,x/a/ ,x/a/ g/b/ d");
+  await tab.page.locator("#banner", { hasText: "Esc cancels" }).waitFor();
+  await tab.press("Escape");
+  await tab.waitFor("cancelled; nothing was changed");
+  await tab.type("b");
+  await tab.press("Control+s");
+  await user.waitForFile("long", `b${text}`);
+});

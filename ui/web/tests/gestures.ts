@@ -1,0 +1,41 @@
+// Finds text on the screen and acts on it, as a user does.
+
+import { type Tab, until } from "./harness.ts";
+
+export interface Position {
+  x: number;
+  y: number;
+}
+
+/** Returns the left edge of the first occurrence of a text, which must have one style. */
+export function find(tab: Tab, text: string): Promise<Position> {
+  return until(JSON.stringify(text), () =>
+    tab.page.evaluate((text) => {
+      const runs = Array.from(document.querySelectorAll("#screen span"));
+      const node = runs.find((run) => run.textContent.includes(text))?.firstChild;
+      if (!node) return null;
+      const [range, start] = [new Range(), node.textContent?.indexOf(text) ?? 0];
+      range.setStart(node, start);
+      range.setEnd(node, start + 1);
+      const { left, top, height } = range.getBoundingClientRect();
+      return { x: left + 1, y: top + height / 2 };
+    }, text),
+  );
+}
+
+export async function pointAt(tab: Tab, text: string): Promise<void> {
+  const { x, y } = await find(tab, text);
+  await tab.page.mouse.move(x, y);
+}
+
+/** Runs a command from the command line. */
+export async function command(tab: Tab, line: string): Promise<void> {
+  await tab.press("F8");
+  await tab.page.keyboard.insertText(line);
+  await tab.press("Enter");
+}
+
+/** Waits until the daemon has confirmed everything that the page has done. */
+export async function settle(tab: Tab): Promise<void> {
+  await tab.page.waitForSelector("body[data-settled]", { state: "attached" });
+}

@@ -1,0 +1,134 @@
+// No edit is lost to the network, a reload, a crash or another UI.
+
+import assert from "node:assert/strict";
+import { command, settle } from "./gestures.ts";
+import { scenario, type Tab, until, type User } from "./harness.ts";
+
+async function typeOffline(user: User, tab: Tab, text: string): Promise<void> {
+  await settle(tab);
+  user.network.cut();
+  await tab.waitFor("offline");
+  await tab.type(text);
+  await tab.waitFor(text);
+}
+
+/** Returns everything that the page's origin has stored in files. */
+function stored(tab: Tab): Promise<string> {
+  return tab.page.evaluate(async () => {
+    const read = async (entry: FileSystemHandle): Promise<string> => {
+      if (entry instanceof FileSystemFileHandle) return (await entry.getFile()).text();
+      let text = "";
+      for await (const child of (entry as FileSystemDirectoryHandle).values()) {
+        text += await read(child);
+      }
+      return text;
+    };
+    return read(await navigator.storage.getDirectory());
+  });
+}
+
+scenario("edits made offline arrive, even if the page has been replaced", async (user) => {
+  user.write("notes", "text\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("text");
+  await typeOffline(user, tab, "first ");
+  user.network.restore();
+  await tab.waitUntilGone("offline");
+  await tab.press("Control+s");
+  await user.waitForFile("notes", "first text\n");
+
+  await typeOffline(user, tab, "second ");
+  await tab.page.evaluate(() => {
+    document.querySelector('meta[name="apex-version"]')?.setAttribute("content", "older");
+  });
+  const reloaded = tab.page.waitForEvent("load");
+  user.network.restore();
+  await reloaded;
+  await tab.waitFor("first second text");
+  assert.doesNotMatch(await tab.text(), /Recovered/);
+});
+
+scenario("unconfirmed edits survive a reload and a panic, unless they are private", async (user) => {
+  user.write("notes", "text\n");
+  await user.apex("open", "--private", user.write("secret", "hidden\n"));
+  const profile = await user.newProfile();
+  // The daemon stays out of reach until the next page, although the gateway serves that.
+  await profile.addInitScript(() => {
+    const post = Worker.prototype.postMessage; // eslint-disable-line
+    Worker.prototype.postMessage = function (...parts) {
+      addEventListener("panic", () => post.call(this, { type: "inputs", inputs: ["invalid"] }));
+      post.apply(this, parts as Parameters<typeof post>);
+    };
+    addEventListener("mute", () => (WebSocket.prototype.send = () => undefined));
+  });
+  const tab = await user.visit(await user.link(), profile);
+  const signal = (name: string) => tab.page.evaluate((it) => dispatchEvent(new Event(it)), name);
+  const recovered = () => user.apex("cat", `${user.files}/+Recovered`).catch(() => "");
+  await tab.waitFor("hidden");
+  await command(tab, "New notes");
+  await tab.waitFor("text");
+  await tab.type("confirmed ");
+  await until("the daemon", async () => (await user.apex("cat", "notes")).includes("confirmed "));
+
+  await signal("mute");
+  await tab.press("Control+Tab");
+  await tab.type("§§§");
+  await tab.waitFor("§§§hidden");
+  await tab.press("Control+Tab");
+  await tab.type("reloaded¶");
+  await until("the spool", async () => (await stored(tab)).includes("¶"));
+  assert.doesNotMatch(await stored(tab), /§/);
+  await tab.page.reload();
+  await until("the recovered text", async () => (await recovered()).includes("reloaded¶"));
+  assert.doesNotMatch(await recovered(), /confirmed|§/);
+
+  await command(tab, "New notes");
+  await tab.type("again ");
+  await until("the daemon", async () => (await user.apex("cat", "notes")).includes("again "));
+  await signal("mute");
+  await tab.type("panicked");
+  await signal("panic");
+  await tab.waitForMessage("apex has crashed");
+  await tab.page.getByRole("button", { name: "Reload" }).click();
+  await until("the recovered text", async () => (await recovered()).includes("panicked"));
+  assert.equal((await recovered()).split("reloaded¶").length, 2);
+});
+
+scenario("two tabs and a terminal edit one file, and their replicas agree", async (user) => {
+  user.write("notes", "text\n");
+  const first = await user.open("notes");
+  await first.waitFor("text");
+  const second = await user.visit(first.page.url());
+  await second.waitFor("text");
+  const terminal = await user.terminal("notes");
+  await terminal.waitFor("text");
+  const typists = { alpha: first, beta: terminal, gamma: second };
+  for (const [word, ui] of Object.entries(typists)) {
+    await ui.type(`${word} `);
+    for (const other of Object.values(typists)) await other.waitFor(word);
+  }
+  await terminal.press("C-s");
+  await until("the file", () => /(?=.*alpha)(?=.*beta)(?=.*gamma)/s.test(user.read("notes")));
+
+  const [session] = JSON.parse(await user.apex("ls", "--json")) as Session[];
+  const uis = session?.attachments.filter(({ kind }) => kind === "ui") ?? [];
+  assert.equal(uis.length, 3);
+  for (const { id } of uis) {
+    const own = () => user.apex("hash", "--attachment", String(id));
+    await until(`the hash of UI ${id}`, async () => (await own()) === (await user.apex("hash")));
+  }
+});
+
+scenario("a session that is too large for the device is refused", async (user) => {
+  await user.apex("open", user.write("large", "some text\n".repeat(150_000)));
+  const profile = await user.newProfile();
+  await profile.addInitScript(() => {
+    Object.defineProperty(navigator, "deviceMemory", { value: 1 / 128 });
+  });
+  const tab = await user.visit(await user.link(), profile);
+  await tab.waitForMessage("too large for this browser: it has 2 MiB, and the limit is 1 MiB");
+});
+
+interface Session {
+  attachments: { id: number; kind: string }[];
+}
