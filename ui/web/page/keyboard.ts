@@ -38,6 +38,10 @@ export class Keyboard {
     input.addEventListener("beforeinput", this.onBeforeInput);
     input.addEventListener("compositionstart", () => (this.isComposing = true));
     input.addEventListener("compositionupdate", ({ data }) => (this.preedit.textContent = data));
+    // Android composes every word, but a latched modifier is for one letter.
+    input.addEventListener("input", () => {
+      if (this.latched.ctrl || this.latched.alt) this.commit();
+    });
     input.addEventListener("compositionend", this.onCompositionEnd);
     input.addEventListener("focus", () => {
       report({ foreground: true });

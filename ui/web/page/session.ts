@@ -3,12 +3,14 @@
 import { Connection } from "./connection";
 import { Jobs } from "./jobs";
 import type { Link } from "./login";
-import type { Ended, FromWorker, Input, Reporter, ToWorker } from "./messages";
+import type { Ended, FromWorker, Input, Report, Reporter, ToWorker } from "./messages";
 import { hasDownloads, offerDownload, showBanner, showEnding } from "./notice";
 import { chooseSession, spoolNames, startOf } from "./tab";
 
 /** The delay between attempts at the first connection. The model times the later ones. */
 const RETRY_MS = 1000;
+/** How long the user must pause before an outdated page reloads, since keys would be lost. */
+const PAUSE_MS = 2000;
 
 /** The messages about the screen and the desktop. */
 export type Presented = FromWorker & {
@@ -26,6 +28,11 @@ export class Session {
   private isSettled = false;
   /** Whether the gateway serves another version of this page. */
   private isStale = false;
+  private reloadTimer = 0;
+  /** Whether the user has done anything that the daemon may lack since it was last reached. */
+  private mayHaveWork = false;
+  /** Whether the first attempt to connect has failed. Keys then have no target. */
+  private hasFailed = false;
 
   constructor(private readonly present: (message: Presented) => void) {
     this.worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
@@ -48,13 +55,18 @@ export class Session {
   }
 
   readonly report: Reporter = (...reports) => {
+    if (reports.some(isUserInput)) {
+      if (this.state === "connecting" && this.hasFailed) return;
+      this.mayHaveWork = true;
+      this.planReload();
+    }
     const left = reports.filter((report) => !this.jobs.intercept(report));
     this.post({ type: "inputs", inputs: left.map((report) => ({ report })) });
   };
 
   /** Returns whether closing the page now could lose something, such as private text. */
   get isAtRisk(): boolean {
-    return this.state === "offline" || (this.state === "ended" && hasDownloads());
+    return this.state === "offline" ? this.mayHaveWork : hasDownloads();
   }
 
   get isOpen(): boolean {
@@ -77,9 +89,11 @@ export class Session {
 
   private readonly onLost = (reason: string) => {
     if (this.state === "connecting") {
+      this.hasFailed = true;
       showBanner(reason);
       this.connection.open(RETRY_MS);
     } else {
+      if (this.state === "online") this.mayHaveWork = !this.isSettled;
       this.enter("offline");
       this.send({ lost: reason });
     }
@@ -100,8 +114,7 @@ export class Session {
       case "settled":
         this.isSettled = message.isSettled;
         document.body.toggleAttribute("data-settled", this.isSettled);
-        // The old page delivers its edits before the new one replaces it.
-        if (this.isStale && this.isSettled) this.report("quit");
+        this.planReload();
         break;
       case "rescue":
         offerDownload(message.name, message.bytes);
@@ -120,6 +133,13 @@ export class Session {
       default:
         this.present(message);
     }
+  }
+
+  /** An outdated page delivers its edits before the new one replaces it. */
+  private planReload(): void {
+    clearTimeout(this.reloadTimer);
+    if (!this.isStale || !this.isSettled) return;
+    this.reloadTimer = window.setTimeout(this.report, PAUSE_MS, "quit");
   }
 
   private onEnded({ message, isError, nextSession }: Ended): void {
@@ -159,4 +179,8 @@ export class Session {
   private post(message: ToWorker, transfer: Transferable[] = []): void {
     this.worker.postMessage(message, transfer);
   }
+}
+
+function isUserInput(report: Report): boolean {
+  return typeof report === "object" && ("key" in report || "action" in report || "mouse" in report);
 }

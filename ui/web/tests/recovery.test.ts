@@ -48,7 +48,7 @@ scenario("edits made offline arrive, even if the page has been replaced", async 
   assert.doesNotMatch(await tab.text(), /Recovered/);
 });
 
-scenario("unconfirmed edits survive a reload and a panic, unless they are private", async (user) => {
+scenario("unconfirmed edits survive a reload and a panic, unless private", async (user) => {
   user.write("notes", "text\n");
   await user.apex("open", "--private", user.write("secret", "hidden\n"));
   const profile = await user.newProfile();

@@ -13,6 +13,7 @@ export class Runner {
   private timers: number[] = [];
   private isSettled = false;
   private hasEnded = false;
+  private hasWarned = false;
   /** Queues a task behind the messages that have already arrived, without a timer's delay. */
   private readonly later = new MessageChannel();
   private isDrainQueued = false;
@@ -108,11 +109,14 @@ export class Runner {
 
   /** Appends to the spool, or clears it. */
   private store(bytes: Uint8Array<ArrayBuffer> | null): void {
+    // That will not change, so one warning is enough.
+    if (this.hasWarned && typeof this.spool === "string") return;
     try {
       if (typeof this.spool === "string") throw new Error(this.spool);
       if (bytes) this.spool.append(bytes);
       else this.spool.clear();
     } catch (error) {
+      this.hasWarned = true;
       const isFull = error instanceof DOMException && error.name === "QuotaExceededError";
       this.module.handle({ report: { spoolFailed: [`this browser: ${describe(error)}`, isFull] } });
     }
