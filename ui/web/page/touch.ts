@@ -3,7 +3,7 @@
 
 import { contains, type Point } from "./cells";
 import type { Keyboard } from "./keyboard";
-import { type Gesture, NO_MODIFIERS, type Reporter } from "./messages";
+import { type Gesture, NO_MODIFIERS, type Report, type Reporter } from "./messages";
 import { cellAt } from "./mouse";
 import type { Screen } from "./screen";
 import type { Scroller } from "./scroll";
@@ -134,7 +134,7 @@ export class Fingers {
 
   private press({ x, y }: Point, ...gestures: Gesture[]): void {
     this.keyboard.commit();
-    for (const gesture of gestures) this.report({ mouse: [x, y, gesture, NO_MODIFIERS] });
+    this.report(...gestures.map((it): Report => ({ mouse: [x, y, it, NO_MODIFIERS] })));
   }
 }
 

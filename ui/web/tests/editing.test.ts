@@ -91,9 +91,11 @@ scenario("a tablet scrolls and selects, and a screen reader can follow", async (
   assert.match((await body.textContent()) ?? "", /^line1 word1\nline2 word2\n/);
 
   const [from, to] = [await find(tab, "word20"), await find(tab, "word10")];
-  await Promise.all([touch("touchStart", from), touch("touchMove", to)]);
-  await tab.waitUntilGone("line1 word1 ");
-  await touch("touchEnd");
+  // On a busy machine, a swipe can begin as slowly as a long press.
+  await until("a swipe to scroll", async () => {
+    await Promise.all([touch("touchStart", from), touch("touchMove", to), touch("touchEnd")]);
+    return !(await tab.text()).includes("line1 word1 ");
+  });
 
   await tab.page.getByRole("button", { name: "Menu" }).tap();
   const dialog = tab.page.getByRole("dialog", { name: "Commands" });

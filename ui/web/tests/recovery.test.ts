@@ -52,9 +52,10 @@ scenario("unconfirmed edits survive a reload and a panic, unless private", async
   user.write("notes", "text\n");
   await user.apex("open", "--private", user.write("secret", "hidden\n"));
   const profile = await user.newProfile();
-  // The daemon stays out of reach until the next page, although the gateway serves that.
+  // "mute" drops what this page sends, and "panic" gives its module an input that it rejects.
   await profile.addInitScript(() => {
-    const post = Worker.prototype.postMessage; // eslint-disable-line
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is given its receiver
+    const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (...parts) {
       addEventListener("panic", () => post.call(this, { type: "inputs", inputs: ["invalid"] }));
       post.apply(this, parts as Parameters<typeof post>);
@@ -113,9 +114,11 @@ scenario("two tabs and a terminal edit one file, and their replicas agree", asyn
   const [session] = JSON.parse(await user.apex("ls", "--json")) as Session[];
   const uis = session?.attachments.filter(({ kind }) => kind === "ui") ?? [];
   assert.equal(uis.length, 3);
+  const hashes = async (...options: string[]) =>
+    (await user.apex("hash", ...options)).replace(/ of attachment \d+/, "");
   for (const { id } of uis) {
-    const own = () => user.apex("hash", "--attachment", String(id));
-    await until(`the hash of UI ${id}`, async () => (await own()) === (await user.apex("hash")));
+    const isEqual = async () => (await hashes("--attachment", String(id))) === (await hashes());
+    await until(`the hashes of UI ${id}`, isEqual);
   }
 });
 
