@@ -13,8 +13,9 @@ const LONG_PRESS_MS = 450;
 const SLOP = 8;
 /** The time in which the speed of a fling falls to a third. */
 const FRICTION_MS = 325;
-/** The speed at which a fling stops, in pixels per millisecond. */
+/** The speeds at which a fling stops, and at most starts, in pixels per millisecond. */
 const SPEED_MIN = 0.05;
+const SPEED_MAX = 6;
 /** A finger that rests this long before it lifts does not fling. */
 const REST_MS = 80;
 
@@ -50,6 +51,10 @@ export class Fingers {
     on("pointermove", this.onMove);
     on("pointerup", this.onEnd);
     on("pointercancel", this.onEnd);
+    const stopFling = () => {
+      cancelAnimationFrame(this.fling);
+    };
+    for (const type of ["pointerdown", "keydown"]) addEventListener(type, stopFling);
     // A tap would otherwise take the focus from the textarea.
     element.addEventListener("touchend", (event) => {
       if (event.cancelable) event.preventDefault();
@@ -60,7 +65,6 @@ export class Fingers {
     // Without this, the browser would imitate a mouse as well.
     event.preventDefault();
     this.screen.element.setPointerCapture(event.pointerId);
-    cancelAnimationFrame(this.fling);
     const contact: Contact = {
       kind: "undecided",
       cell: this.cellOf(event),
@@ -89,7 +93,8 @@ export class Fingers {
     }
     if (contact.kind === "drag") this.press(this.cellOf(event), "drag");
     else this.scroller.scroll(contact.cell, by);
-    const elapsed = Math.max(event.timeStamp - contact.time, 1);
+    const shortest = Math.hypot(by.x, by.y) / SPEED_MAX;
+    const elapsed = Math.max(event.timeStamp - contact.time, shortest, 1);
     const average = (axis: "x" | "y") => (contact.speed[axis] + by[axis] / elapsed) / 2;
     contact.speed = { x: average("x"), y: average("y") };
     contact.position = { x: event.clientX, y: event.clientY };

@@ -90,16 +90,18 @@ scenario("a tablet scrolls and selects, and a screen reader can follow", async (
   const body = tab.page.getByRole("region", { name: "long" });
   assert.match((await body.textContent()) ?? "", /^line1 word1\nline2 word2\n/);
 
+  await tab.page.getByRole("button", { name: "Menu" }).tap();
+  const dialog = tab.page.getByRole("dialog", { name: "Commands" });
+  await dialog.filter({ hasText: "Delothers" }).waitFor({ state: "attached" });
+  await tab.page.getByRole("button", { name: "Esc" }).tap();
+  await tab.waitUntilGone("Delothers");
+
   const [from, to] = [await find(tab, "word20"), await find(tab, "word10")];
   // On a busy machine, a swipe can begin as slowly as a long press.
   await until("a swipe to scroll", async () => {
     await Promise.all([touch("touchStart", from), touch("touchMove", to), touch("touchEnd")]);
     return !(await tab.text()).includes("line1 word1 ");
   });
-
-  await tab.page.getByRole("button", { name: "Menu" }).tap();
-  const dialog = tab.page.getByRole("dialog", { name: "Commands" });
-  await dialog.filter({ hasText: "Delothers" }).waitFor({ state: "attached" });
 });
 
 scenario("a long command shows its progress, and Esc cancels it", async (user) => {
