@@ -89,6 +89,10 @@ impl Node {
             let refusal = Refusal::Refused(String::from("the proposal's author has disconnected"));
             return (Err(refusal), Vec::new());
         }
+        if proposal.changes.is_empty() {
+            // The daemon only wants an answer, and would reject entries for an outdated tag.
+            return (Ok(Vec::new()), Vec::new());
+        }
         let parts = match proposal.atomicity {
             Atomicity::All => BTreeMap::new(),
             Atomicity::Each => self.parts_of(proposal),
