@@ -9,6 +9,7 @@ pub mod history;
 pub mod layer;
 pub(crate) mod parts;
 pub(crate) mod private;
+pub(crate) mod timeline;
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;

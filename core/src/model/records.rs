@@ -81,6 +81,8 @@ registry! {
     JSON_MARKED: Record<Words> = "tool.json.marked", Session, Tool, Attachment;
     /// Tells the bundled fmt tool that a language server formats a buffer.
     LSP_FORMATS: Family<str, str> = "tool.lsp.formats.*", Session, Tool, Attachment;
+    /// The UI that attached in place of a disconnected one, and can undo its edits.
+    SUCCESSOR: Family<AttachmentId, AttachmentId> = "ui.successor.*", Session, Daemon, Attachment;
     /// An open question about one tool's access to a project's files, by the root and the tool.
     FILES_QUESTION: Family<(PathDigest, &'static str), FilesQuestion<'static>> = "trust.files.*",
         Session, Tool, Attachment;
@@ -142,6 +144,10 @@ registry! {
     /// The paths of the files that were opened last, one per line and the latest first. They are
     /// stored in the top row's buffer.
     RECENT_FILES: Record<str> = "recent", Buffer, Leader, Permanent;
+    /// The group that an inverse edit has redone, by the group of that edit.
+    REDOES: Family<GroupId, GroupId> = "redoes.*", Buffer, Leader, Permanent;
+    /// The group that an inverse edit has undone, by the group of that edit.
+    UNDOES: Family<GroupId, GroupId> = "undoes.*", Buffer, Leader, Permanent;
     /// The value of an undoable record on the other side of an undo group, or empty for none.
     UNDO_VALUE: Family<(GroupId, &'static str), str> = "undo.*", Buffer, Leader, Permanent;
 

@@ -17,7 +17,7 @@
 //! | `marks` | Do the replicas agree? |
 //!
 //! The coordination of entries, proposals and leases is in this file. The rest is in `connections`,
-//! `handover`, `recovery`, `tool_leases`, `requests` and `queries`.
+//! `handover`, `recovery`, `successors`, `tool_leases`, `requests` and `queries`.
 
 mod attachments;
 mod catch_up;
@@ -35,6 +35,7 @@ mod recovery;
 mod replay;
 mod requests;
 mod reservations;
+mod successors;
 mod tool_leases;
 mod turns;
 

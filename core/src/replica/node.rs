@@ -28,6 +28,7 @@ use alloc::vec::Vec;
 
 use self::bridge::Bridge;
 use self::splices::Recent;
+use self::undoing::branches::Branches;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
@@ -93,6 +94,7 @@ pub struct Node {
     shared_group: Option<GroupId>,
     /// Recent changes of each buffer, for carrying proposals forward.
     pub(super) recent: MruMap<BufferId, Recent>,
+    branches: Branches,
     /// How many nodes this one has replaced.
     generation: u64,
     /// How positions in the last of them continue here.
@@ -154,6 +156,7 @@ impl Node {
             next_counter,
             shared_group: None,
             recent: MruMap::new(),
+            branches: Branches::default(),
             generation: 0,
             bridges: BTreeMap::new(),
             touched: BTreeSet::new(),
@@ -424,6 +427,7 @@ impl Node {
         self.forget_hash(shard);
         if let Shard::Buffer(id) = shard {
             self.recent.remove(&id);
+            self.branches.forget(id);
             self.bridges.remove(&id);
             self.touched.remove(&id);
         }

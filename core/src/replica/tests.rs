@@ -2,6 +2,7 @@
 
 mod anchoring;
 mod arranging;
+mod authors;
 mod bounds;
 mod disk;
 mod each;

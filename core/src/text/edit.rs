@@ -6,6 +6,7 @@
 
 pub mod apart;
 pub mod marks;
+pub(crate) mod reversal;
 
 use alloc::string::String;
 use alloc::vec::Vec;

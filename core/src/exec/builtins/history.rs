@@ -12,7 +12,7 @@ use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::buffer::Buffer;
 use crate::model::proposal::{Change, Refusal};
-use crate::replica::node::undoing::Direction;
+use crate::replica::node::undoing::{Direction, Stepped};
 
 pub(crate) fn undo(cx: &mut Context<'_>, call: &Call) -> Result {
     step(cx, cx.env.body(call.view)?, Direction::Back, 1)
@@ -38,7 +38,16 @@ pub(super) fn step(cx: &mut Context<'_>, view: ViewId, direction: Direction, cou
 
 fn step_once(cx: &mut Context<'_>, view: ViewId, direction: Direction) -> Result {
     let is_undo = direction == Direction::Back;
-    let undone = cx.env.node_mut().step(view, direction)?;
+    let (undone, inverse) = match cx.env.node_mut().try_step(view, direction)? {
+        Stepped::Done { undone, inverse } => (undone, inverse),
+        Stepped::OnlyOthers => return Err(Error::hint("nothing to undo but other UIs' edits")),
+        Stepped::Blocked { name, line, .. } => {
+            let verb = if is_undo { "undo" } else { "redo" };
+            return Err(Error::alert(format!(
+                "cannot {verb}: another UI has since edited the same text, at {name}:{line}"
+            )));
+        }
+    };
     let Some(group) = undone.group else {
         return Err(Error::hint(if is_undo {
             "nothing to undo"
@@ -48,7 +57,8 @@ fn step_once(cx: &mut Context<'_>, view: ViewId, direction: Direction) -> Result
     };
     cx.emit(Effect::Stepped {
         view,
-        group,
+        // The selections that were recorded for the group do not fit the text after an inverse.
+        group: inverse.unwrap_or(group),
         is_undo,
     });
     for buffer in undone.elsewhere {

@@ -14,7 +14,7 @@ use triomphe::Arc;
 
 use crate::ids::{GroupId, Version};
 use crate::model::entry::ApplyLimits;
-use crate::text::edit::Splice;
+use crate::text::edit::{Composition, Splice};
 
 /// Bytes that a step costs besides its texts.
 const STEP_LEN: u64 = 64;
@@ -100,6 +100,16 @@ impl Group {
     #[must_use]
     pub fn steps(&self) -> &[Step] {
         &self.steps
+    }
+
+    /// Returns its steps as one edit, in positions of the text after the group.
+    #[must_use]
+    pub fn reversal(&self) -> Vec<Splice> {
+        let mut edit = Composition::default();
+        for step in self.steps.iter().rev() {
+            edit.push(step.splices().to_vec());
+        }
+        edit.finish()
     }
 
     /// Returns the content before and after.

@@ -49,7 +49,9 @@ impl Authority {
         }
         self.liveness.clear(id);
         self.record_sharing(id);
+        self.clear_successor(id);
         if resume.is_none() {
+            self.record_successor(id);
             self.give_lead(now, id, hello.takeover);
         }
         self.fill_vacant_lead(now);

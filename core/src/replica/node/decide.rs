@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use super::panels::WRITE_ACCESS;
 use super::recent::CarryError;
 use super::undoing::Direction;
+use super::undoing::authors::Author;
 use super::windows::Placement;
 use super::{Node, NodeError, Transaction};
 use crate::canary::{self, Canary};
@@ -322,10 +323,8 @@ impl Node {
         if let [Change::Edit { buffer, .. }, last] = &proposal.changes[..]
             && let Operation::JoinGroup(_, group) = Operation::decode(proposal.author, last)
             && let Some(buffer) = self.state.buffer(*buffer)
-            && matches!(
-                buffer.undo_standing(group),
-                Standing::Next | Standing::Apart
-            )
+            && (Author::new(&self.state, proposal.author).was_last_in(buffer, group)
+                || buffer.undo_standing(group) == Standing::Apart)
         {
             group
         } else if AttachmentId::issuer_of(id) == proposal.author {
@@ -407,7 +406,7 @@ impl Node {
         })
     }
 
-    fn target(&self, id: BufferId) -> Result<&Buffer, Refusal> {
+    pub(super) fn target(&self, id: BufferId) -> Result<&Buffer, Refusal> {
         let missing = || Refusal::NotFound(alloc::format!("buffer {id}"));
         self.state.buffer(id).ok_or_else(missing)
     }
@@ -468,8 +467,12 @@ impl Node {
                 self.append_buffer(*buffer, op).map_err(refused)?;
                 Ok(self.landed(Some(*buffer), None))
             }
-            Change::Undo { buffer, group } => self.step_alone(*buffer, *group, Direction::Back),
-            Change::Redo { buffer, group } => self.step_alone(*buffer, *group, Direction::Forth),
+            Change::Undo { buffer, group: of } => {
+                self.step_alone((author, group), *buffer, (*of, Direction::Back))
+            }
+            Change::Redo { buffer, group: of } => {
+                self.step_alone((author, group), *buffer, (*of, Direction::Forth))
+            }
             Change::Put { .. }
             | Change::GetIfClean(_)
             | Change::Open { .. }
@@ -480,19 +483,11 @@ impl Node {
     /// Undoes or redoes a group in one buffer. Its other buffers get separate proposals.
     fn step_alone(
         &mut self,
+        proposal: (AttachmentId, GroupId),
         id: BufferId,
-        group: GroupId,
-        direction: Direction,
+        step: (GroupId, Direction),
     ) -> Result<Landed, Refusal> {
-        let buffer = self.target(id)?;
-        if self.next_group(id, direction) != Some(group) {
-            return Err(Refusal::Diverged {
-                buffer: id,
-                version: buffer.version(),
-            });
-        }
-        self.step_group(id, (group, direction), None)
-            .map_err(refused)?;
+        self.step_for(proposal, id, step)?;
         Ok(self.landed(Some(id), None))
     }
 

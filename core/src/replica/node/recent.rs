@@ -82,6 +82,9 @@ impl Node {
                 self.remember(id, &record.entry, 1, Vec::new().into());
             }
             Effect::Steps(steps) => {
+                if let BufferOp::Undo { group, .. } | BufferOp::Redo { group, .. } = op {
+                    self.note_branch(id, *group);
+                }
                 let mut left = steps.len() as u64;
                 for splices in steps {
                     self.remember(id, &record.entry, left, splices.into());

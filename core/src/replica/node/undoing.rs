@@ -1,15 +1,28 @@
 //! Undo and Redo as a leader does them: over all buffers of a group, saying which could not follow.
+//!
+//! A sharing UI steps over its own groups only. The `Undo` and `Redo` ops serve where such a group
+//! is next in the history, and an inverse edit everywhere else.
 
+pub(super) mod authors;
+pub(super) mod branches;
 pub(in crate::replica) mod formats;
+mod inverses;
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use self::authors::Author;
+use self::inverses::Inverse;
+use super::decide::refused;
 use super::{Node, NodeError};
 use crate::canary::{self, Canary};
-use crate::ids::{BufferId, GroupId, ProposalId, Shard, ViewId};
+use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Shard, ViewId};
+use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Standing;
+use crate::model::buffer::timeline::{Branch, Event, Kind, Place, Timeline};
 use crate::model::entry::BufferOp;
+use crate::model::proposal::Refusal;
+use crate::replica::sharing;
 
 /// Which way a step of undo goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +55,35 @@ pub struct Diverged {
     pub name: String,
     /// Whether it no longer knows the group; else it was changed since.
     pub is_forgotten: bool,
+}
+
+/// The result of an Undo or Redo.
+#[derive(Debug)]
+pub(crate) enum Stepped {
+    /// `inverse` is the group of the inverse edit, if the view's buffer needed one.
+    Done {
+        undone: Undone,
+        inverse: Option<GroupId>,
+    },
+    /// Only other UIs' groups are left.
+    OnlyOthers,
+    /// Nothing has changed, because a later edit overlaps the group at this line of this buffer.
+    Blocked {
+        group: GroupId,
+        name: String,
+        line: u64,
+    },
+}
+
+/// How a buffer steps over a group.
+enum Plan {
+    /// With the `Undo` or `Redo` op.
+    Op,
+    Inverse(Inverse),
+    /// A later edit overlaps the group at this position.
+    Blocked(u64),
+    /// The group is not next.
+    Not(Standing),
 }
 
 impl core::fmt::Display for Diverged {
@@ -78,60 +120,171 @@ impl Node {
     /// # Errors
     /// As [`Node::append`].
     pub fn step(&mut self, view: ViewId, direction: Direction) -> Result<Undone, NodeError> {
-        let id = self.buffer_of(view)?;
+        Ok(match self.try_step(view, direction)? {
+            Stepped::Done { undone, .. } => undone,
+            Stepped::OnlyOthers => Undone::default(),
+            Stepped::Blocked { group, name, .. } => Undone {
+                group: Some(group),
+                diverged: alloc::vec![Diverged {
+                    name,
+                    is_forgotten: false,
+                }],
+                ..Undone::default()
+            },
+        })
+    }
+
+    pub(crate) fn try_step(
+        &mut self,
+        view: ViewId,
+        direction: Direction,
+    ) -> Result<Stepped, NodeError> {
+        let (asked, author) = (self.buffer_of(view)?, self.author());
         let mut undone = Undone {
-            group: self.next_group(id, direction),
+            group: self.next_group(asked, direction),
             ..Undone::default()
         };
+        let (mut members, mut inverse) = (Vec::new(), None);
         let Some(group) = undone.group else {
-            return Ok(undone);
+            let mut groups = self.existing(asked)?.undo_groups();
+            let has_others = direction == Direction::Back && groups.any(|it| !author.owns(it.id()));
+            let nothing = Stepped::Done { undone, inverse };
+            return Ok(if has_others {
+                Stepped::OnlyOthers
+            } else {
+                nothing
+            });
         };
-        let mut members = Vec::new();
         for (id, buffer) in self.state.buffers() {
-            let is_forced = canary::is_on(Canary::UndoOfOthers);
-            let standing = match direction {
-                Direction::Back => buffer.undo_standing(group),
-                Direction::Forth => buffer.redo_standing(group),
-            };
-            match standing {
-                Standing::Apart => {}
-                Standing::Changed if is_forced && self.leads(Shard::Buffer(id)) => {
-                    members.push(id);
+            let (name, leads) = (buffer.name(), self.leads(Shard::Buffer(id)));
+            match self.plan(&author, (id, buffer), (group, direction)) {
+                Plan::Not(Standing::Apart) => {}
+                Plan::Not(Standing::Changed) if leads && canary::is_on(Canary::UndoOfOthers) => {
+                    members.push((id, Plan::Op));
                 }
-                Standing::Next if self.leads(Shard::Buffer(id)) => members.push(id),
-                Standing::Next => undone.elsewhere.push(id),
-                Standing::Changed | Standing::Forgotten => undone.diverged.push(Diverged {
-                    name: buffer.name().to_string(),
+                Plan::Not(standing) => undone.diverged.push(Diverged {
+                    name: name.to_string(),
                     is_forgotten: standing == Standing::Forgotten,
                 }),
+                Plan::Blocked(at) => {
+                    let line = buffer.text().line_of(at.min(buffer.text().len())) + 1;
+                    let name = name.to_string();
+                    return Ok(Stepped::Blocked { group, name, line });
+                }
+                plan if leads => members.push((id, plan)),
+                Plan::Op | Plan::Inverse(_) => undone.elsewhere.push(id),
             }
         }
-        for member in members {
-            self.step_group(member, (group, direction), Some(view))?;
-            undone.buffers.push(member);
+        // One group in all buffers, so that `Changes` lists one change.
+        let mut shared = None;
+        for (id, plan) in members {
+            let view = self.view_to_move(id, Some(view));
+            if let Plan::Inverse(edit) = plan {
+                let new = *shared.get_or_insert_with(|| GroupId::new(self.alloc()));
+                self.append_inverse((id, view), (edit, direction), new)?;
+                inverse = inverse.or((id == asked).then_some(new));
+            } else {
+                self.append_step(id, (group, direction), view)?;
+            }
+            undone.buffers.push(id);
         }
-        Ok(undone)
+        Ok(Stepped::Done { undone, inverse })
     }
 
     /// Returns the group that Undo or Redo would step over in a buffer.
     #[must_use]
     pub fn next_group(&self, id: BufferId, direction: Direction) -> Option<GroupId> {
-        let buffer = self.state.buffer(id)?;
-        match direction {
-            Direction::Back => buffer.undo_group(),
-            Direction::Forth => buffer.redo_group(),
+        let (buffer, author) = (self.state.buffer(id)?, self.author());
+        if author.is_alone_in(buffer) {
+            return next_in_history(buffer, direction);
+        }
+        let branches = self.branches.of(id, buffer);
+        let timeline = timeline(buffer, &branches, direction);
+        Some(next_event(&timeline, &author, direction)?.subject)
+    }
+
+    /// Undoes or redoes a group in one buffer, for the author of a proposal. An inverse edit goes
+    /// into the proposal's group, `new`.
+    pub(super) fn step_for(
+        &mut self,
+        (author, new): (AttachmentId, GroupId),
+        id: BufferId,
+        (group, direction): (GroupId, Direction),
+    ) -> Result<(), Refusal> {
+        let (buffer, author) = (self.target(id)?, Author::new(&self.state, author));
+        let view = self.view_to_move(id, None);
+        match self.plan(&author, (id, buffer), (group, direction)) {
+            Plan::Op => self.append_step(id, (group, direction), view),
+            // A group can be the inverse of only one other.
+            Plan::Inverse(edit) if buffer.undo_group() != Some(new) => {
+                self.append_inverse((id, view), (edit, direction), new)
+            }
+            Plan::Inverse(_) | Plan::Blocked(_) | Plan::Not(_) => {
+                let (version, buffer) = (buffer.version(), id);
+                return Err(Refusal::Diverged { buffer, version });
+            }
+        }
+        .map_err(refused)
+    }
+
+    /// Remembers the groups that a buffer can redo, after an `Undo` or `Redo` op.
+    pub(super) fn note_branch(&mut self, id: BufferId, group: GroupId) {
+        if let Some(buffer) = self.state.buffer(id)
+            && sharing::shares(&self.state, self.attachment)
+        {
+            self.branches.note(id, buffer, group);
         }
     }
 
-    /// Steps over a group that is next in a buffer that this node leads. The selection that goes
-    /// to what was touched is that of the asking view, else of the first body view.
-    pub(in crate::replica) fn step_group(
+    fn author(&self) -> Author {
+        Author::new(&self.state, self.attachment)
+    }
+
+    fn plan(
+        &self,
+        author: &Author,
+        (id, buffer): (BufferId, &Buffer),
+        (group, direction): (GroupId, Direction),
+    ) -> Plan {
+        let standing = || match direction {
+            Direction::Back => buffer.undo_standing(group),
+            Direction::Forth => buffer.redo_standing(group),
+        };
+        if author.is_alone_in(buffer) {
+            return match standing() {
+                Standing::Next => Plan::Op,
+                standing => Plan::Not(standing),
+            };
+        }
+        let branches = self.branches.of(id, buffer);
+        let timeline = timeline(buffer, &branches, direction);
+        let next = next_event(&timeline, author, direction);
+        let Some(event) = next.filter(|event| event.subject == group) else {
+            let latest = timeline.events().iter().find(|it| it.subject == group);
+            let is_due =
+                |it: &Event<'_>| (it.kind == Kind::Undo) == (direction == Direction::Forth);
+            return Plan::Not(match latest {
+                Some(event) if is_due(event) => Standing::Changed,
+                Some(_) => Standing::Apart,
+                None => standing(),
+            });
+        };
+        let is_plain = event.kind == Kind::Edit || event.place == Place::Pop;
+        let is_next = next_in_history(buffer, direction) == Some(group);
+        if is_plain && is_next && timeline.since(event).len() == 1 {
+            return Plan::Op;
+        }
+        let inverse = Inverse::new(&timeline, event, |group| author.owns(group));
+        inverse.map_or_else(Plan::Blocked, Plan::Inverse)
+    }
+
+    /// Steps over the group that is next in a buffer's history, and selects its change in `view`.
+    fn append_step(
         &mut self,
         id: BufferId,
         (group, direction): (GroupId, Direction),
-        asking: Option<ViewId>,
+        view: Option<ViewId>,
     ) -> Result<(), NodeError> {
-        let view = self.view_to_move(id, asking);
         let op = match direction {
             Direction::Back => BufferOp::Undo { group, view },
             Direction::Forth => BufferOp::Redo { group, view },
@@ -140,6 +293,7 @@ impl Node {
         self.step_format(id, group)
     }
 
+    /// Returns the asking view if it shows the buffer, else the buffer's first body view.
     fn view_to_move(&self, buffer: BufferId, asking: Option<ViewId>) -> Option<ViewId> {
         let buffer = self.state.buffer(buffer)?;
         asking
@@ -150,5 +304,30 @@ impl Node {
                     .map(|(view, _)| view)
                     .find(|view| matches!(view, ViewId::Body(_)))
             })
+    }
+}
+
+fn next_in_history(buffer: &Buffer, direction: Direction) -> Option<GroupId> {
+    match direction {
+        Direction::Back => buffer.undo_group(),
+        Direction::Forth => buffer.redo_group(),
+    }
+}
+
+fn timeline<'a>(buffer: &'a Buffer, branches: &'a [Branch], direction: Direction) -> Timeline<'a> {
+    match direction {
+        Direction::Back => Timeline::of_history(buffer),
+        Direction::Forth => Timeline::new(buffer, branches),
+    }
+}
+
+fn next_event<'a>(
+    timeline: &Timeline<'a>,
+    author: &Author,
+    direction: Direction,
+) -> Option<Event<'a>> {
+    match direction {
+        Direction::Back => timeline.next_undo(|group| author.owns(group)),
+        Direction::Forth => timeline.next_redo(|group| author.owns(group)),
     }
 }

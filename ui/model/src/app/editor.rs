@@ -227,13 +227,20 @@ impl Editor {
     }
 
     fn undo_group(&self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
-        // Another client's edit ends the step. Tags have no undo history.
-        let latest = ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group());
-        self.undo_step
-            .filter(|step| dot == Span::at(step.position))
-            .map(|step| step.group)
-            .filter(|group| latest.is_none_or(|id| id == *group))
-            .unwrap_or_else(|| ws.node_mut().new_group())
+        let is_continued = |step: &OpenStep| {
+            let Some((id, buffer, _)) = ws.text(view) else {
+                return false;
+            };
+            // A tool's or script's edit ends the step. Tags have no undo history.
+            let is_latest = buffer.undo_group().is_none_or(|id| id == step.group);
+            // Another UI could not redo a group that it has undone after this one.
+            buffer.redo_group().is_none()
+                && dot.is_empty()
+                && (is_latest && dot.q0 == step.position
+                    || ws.node().continues_group(id, step.group, dot.q0))
+        };
+        let open = self.undo_step.filter(is_continued);
+        open.map_or_else(|| ws.node_mut().new_group(), |step| step.group)
     }
 
     fn escape(&mut self, ws: &mut Workspace, view: ViewId) -> Option<Intent> {

@@ -38,6 +38,7 @@ mod terminals;
 mod themes;
 mod tool_keys;
 mod trust;
+mod undo;
 mod windows;
 
 use std::collections::{BTreeMap, VecDeque};

@@ -20,7 +20,6 @@ impl Node {
     pub fn reformat(&mut self, id: BufferId, change: Reformat) -> Result<(), NodeError> {
         let before = self.existing(id)?;
         let stays_clean = !before.is_modified() && !change.is_conversion();
-        let saved = before.saved().filter(|_| stays_clean).cloned();
         let group = self.new_group();
         for splices in edit::steps(change.splices) {
             if !splices.is_empty() {
@@ -28,8 +27,16 @@ impl Node {
             }
         }
         self.set_in_group(id, group, change.key, change.value)?;
+        if stays_clean {
+            self.mark_as_saved(id)?;
+        }
+        Ok(())
+    }
+
+    /// Records that the buffer's current content is the one in its file.
+    pub(super) fn mark_as_saved(&mut self, id: BufferId) -> Result<(), NodeError> {
         let after = self.existing(id)?;
-        if let Some(saved) = saved.filter(|_| after.is_modified()) {
+        if let Some(saved) = after.saved().filter(|_| after.is_modified()).cloned() {
             let saved = Saved {
                 version: after.version(),
                 content: after.content(),
@@ -52,6 +59,23 @@ impl Node {
                     key,
                     Some(other.as_str()).filter(|value| !value.is_empty()),
                 )?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Restores the settings that `reversed` changed, as part of the group of its inverse.
+    pub(super) fn restore_format(
+        &mut self,
+        id: BufferId,
+        reversed: GroupId,
+        group: GroupId,
+    ) -> Result<(), NodeError> {
+        for key in undoable_keys() {
+            let former = UNDO_VALUE.at((reversed, key)).get(self.existing(id)?);
+            if let Some(former) = former.map(String::from) {
+                let value = Some(former.as_str()).filter(|value| !value.is_empty());
+                self.set_in_group(id, group, key, value)?;
             }
         }
         Ok(())

@@ -4,7 +4,7 @@ use apex_core::ids::{GroupId, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::text::Text;
-use apex_core::text::edit::{self, Composition, Splice};
+use apex_core::text::edit::{self, Splice};
 
 use crate::diff::TEXT_LEN_MAX;
 
@@ -30,11 +30,7 @@ pub(super) fn of(buffer: &Buffer) -> impl Iterator<Item = Step> {
     buffer
         .undo_groups()
         .scan(buffer.text().clone(), |text, group| {
-            let mut undo = Composition::default();
-            for step in group.steps().iter().rev() {
-                undo.push(step.splices().to_vec());
-            }
-            let (undo, after) = (undo.finish(), text.clone());
+            let (undo, after) = (group.reversal(), text.clone());
             let redo = edit::apply(text, &undo);
             Some(Step {
                 group: group.id(),

@@ -1,7 +1,5 @@
 //! Computes the edits that take back one change and keep all later ones.
 
-use std::collections::VecDeque;
-
 use apex_core::ids::GroupId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::buffer::history::Standing;
@@ -9,11 +7,11 @@ use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::history::{ChangeId, Reversal};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::Text;
-use apex_core::text::edit::{self, Composition, Splice};
+use apex_core::text::edit::Splice;
 use similar::TextMerge;
 
 use crate::diff::differences;
-use crate::session::services::files::steps::{self, Step};
+use crate::session::services::files::steps;
 
 pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Reversal>, ErrorMessage> {
     let fail = |code, why: &str| ErrorMessage::new(code, format!("cannot revert {id}: {why}"));
@@ -51,52 +49,28 @@ pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Revers
     Ok(reversals)
 }
 
-/// Reverts every step of a group: typing has several if others edited in between. The error is
-/// the line of a conflict.
+/// Rebases the group's undo over the later edits. Where they overlap, as a reload's one large
+/// splice always does, the lines may still merge. The error is the line of a conflict.
 fn reverse(buffer: &Buffer, group: GroupId) -> Result<Vec<Splice>, usize> {
-    let depths = buffer
-        .undo_groups()
-        .zip(1..)
-        .filter(|(it, _)| it.id() == group);
-    let depth = depths.last().map_or(0, |(_, depth)| depth);
-    let (mut text, mut result) = (buffer.text().clone(), Composition::default());
-    // The edits from the current step to `text`.
-    let mut later = VecDeque::new();
-    for step in steps::of(buffer).take(depth) {
-        if step.group == group {
-            let splices = reverse_step(&step, &later, &text)?;
-            edit::apply(&mut text, &splices);
-            result.push(splices.clone());
-            later.push_back(splices);
-        }
-        later.push_front(step.redo);
-    }
-    Ok(result.finish())
-}
-
-/// Rebases the step's undo over the later edits. Where they overlap, as a reload's one large splice
-/// always does, the lines may still merge.
-fn reverse_step(
-    step: &Step,
-    later: &VecDeque<Vec<Splice>>,
-    text: &Text,
-) -> Result<Vec<Splice>, usize> {
-    let [after, current, before] = [&step.after, text, &step.before].map(Text::to_string);
-    let merge = TextMerge::from_lines(after.as_str(), current.as_str(), before.as_str());
-    let merged = match merge.conflicts().next() {
-        Some(conflict) => Err(conflict.ours_range().start + 1),
-        None => Ok(merge.to_string()),
-    };
+    let current = buffer.text().to_string();
+    let merged = merge_lines(buffer, group, current.clone());
     if merged.as_ref() == Ok(&current) {
         return Ok(Vec::new());
     }
-    let rebased = later.iter().try_fold(step.undo.clone(), |undo, edit| {
-        // A later edit that equals the undo has reverted the step.
-        if undo == *edit {
-            Err(())
-        } else {
-            edit::carry(undo, edit).map_err(drop)
-        }
-    });
-    rebased.or_else(|()| Ok(differences(&current, &merged?)))
+    match buffer.reversal(group) {
+        Some(splices) => Ok(splices),
+        None => Ok(differences(&current, &merged?)),
+    }
+}
+
+/// Takes every step of a group out of `text`. Typing has several if others edited in between.
+fn merge_lines(buffer: &Buffer, group: GroupId, text: String) -> Result<String, usize> {
+    let count = buffer.undo_groups().filter(|it| it.id() == group).count();
+    let steps = steps::of(buffer).filter(|step| step.group == group);
+    steps.take(count).try_fold(text, |text, step| {
+        let [after, before] = [&step.after, &step.before].map(Text::to_string);
+        let merge = TextMerge::from_lines(after.as_str(), text.as_str(), before.as_str());
+        let conflict = merge.conflicts().next().map(|it| it.ours_range().start + 1);
+        conflict.map_or_else(|| Ok(merge.to_string()), Err)
+    })
 }

@@ -1,0 +1,75 @@
+//! Decides which undo groups are a UI's own. A group's id names the attachment that issued it.
+
+use alloc::vec::Vec;
+
+use crate::ids::{AttachmentId, BufferId, GroupId, SERVER};
+use crate::model::buffer::Buffer;
+use crate::model::buffer::history::{Group, Step};
+use crate::model::entry::AttachmentKind;
+use crate::model::records::{REDOES, SUCCESSOR, UNDOES};
+use crate::model::state::State;
+use crate::replica::node::Node;
+use crate::replica::sharing;
+use crate::text::edit::{self, Bias};
+
+/// The owner of all groups but those of other UIs. The edits of tools, of scripts and of UIs that
+/// have left belong to every UI.
+#[derive(Debug)]
+pub(in crate::replica::node) struct Author {
+    /// An exclusive UI, like a script, owns every group.
+    shares: bool,
+    others: Vec<AttachmentId>,
+}
+
+impl Author {
+    pub(in crate::replica::node) fn new(state: &State, id: AttachmentId) -> Self {
+        let (shares, meta) = (sharing::shares(state, id), state.meta());
+        let is_other = |ui: &AttachmentId| {
+            shares && ![id, SERVER].contains(ui) && SUCCESSOR.at(*ui).get(meta) != Some(id)
+        };
+        let attached = meta.attachments.iter();
+        let uis = attached.filter(|(_, it)| it.kind == AttachmentKind::Ui);
+        let others = uis.map(|(ui, _)| *ui).filter(is_other).collect();
+        Self { shares, others }
+    }
+
+    pub(super) fn owns(&self, group: GroupId) -> bool {
+        !self.others.contains(&AttachmentId::issuer_of(group.raw()))
+    }
+
+    /// Returns whether Undo and Redo simply follow the buffer's history.
+    pub(super) fn is_alone_in(&self, buffer: &Buffer) -> bool {
+        let mut inverses = UNDOES.members(buffer).chain(REDOES.members(buffer));
+        !self.shares || self.others.is_empty() && inverses.next().is_none()
+    }
+
+    /// Returns whether only other UIs have edited a buffer since a group.
+    pub(in crate::replica::node) fn was_last_in(&self, buffer: &Buffer, group: GroupId) -> bool {
+        let mut groups = buffer.undo_groups().map(Group::id);
+        groups.find(|id| self.owns(*id)) == Some(group)
+    }
+}
+
+impl Node {
+    /// Returns whether typing at `cursor` continues this UI's last group, although other UIs may
+    /// have edited the buffer since, and moved the cursor.
+    #[must_use]
+    pub fn continues_group(&self, id: BufferId, group: GroupId, mut cursor: u64) -> bool {
+        let author = Author::new(&self.state, self.attachment);
+        let Some(buffer) = self.state.buffer(id) else {
+            return false;
+        };
+        if author.others.is_empty() || !author.was_last_in(buffer, group) {
+            return false;
+        }
+        for later in buffer.undo_groups().take_while(|it| it.id() != group) {
+            for step in later.steps().iter().rev() {
+                cursor = edit::map(step.splices(), cursor, Bias::Left);
+            }
+        }
+        let last = buffer.undo_groups().find(|it| it.id() == group);
+        let last = last.and_then(|group| group.steps().last());
+        let splices = last.map_or(&[][..], Step::splices);
+        splices.iter().any(|splice| splice.at.q1 == cursor)
+    }
+}
