@@ -9,8 +9,10 @@
 
 use stateright::{Model, Property};
 
-use self::session::{BUFFER, LEAD, Lease, Link, SHARDS, Session, Shards, UIS, Ui};
+use self::flaw::Flaw;
+use self::session::{Action, BUFFER, LEAD, Lease, Link, SHARDS, Session, Shards, UIS, Ui};
 
+pub mod flaw;
 pub mod session;
 
 #[cfg(test)]
@@ -27,66 +29,6 @@ pub struct Sharing {
     pub faults: u8,
     /// The rule that is broken on purpose.
     pub flaw: Option<Flaw>,
-}
-
-/// A rule that is broken on purpose.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Flaw {
-    /// A typist gets the lease without waiting for the holder to be idle.
-    IdleIgnored,
-    /// A sharing UI that attaches takes the buffer too.
-    AttachTakesAll,
-    /// A command is not recorded as activity.
-    CommandNotActivity,
-    /// Gathering shards for a proposal is not recorded as activity.
-    GatherNotActivity,
-    /// A second command replaces the one that is waiting.
-    CommandReplaced,
-    /// A lease whose requester has left goes to the leading UI.
-    ReleasedToLeader,
-    /// Activity moves leases while an exclusive UI leads.
-    ExclusiveIgnored,
-    /// A sharing UI inherits the lead although an exclusive UI still holds the buffer.
-    TakeoverLeftHalf,
-    /// A silent holder is never suspended.
-    NeverSuspended,
-    /// A holder that misses a transfer's deadline keeps its other leases.
-    MissedDeadlineForgiven,
-    /// A suspended UI can inherit leases.
-    SuspendedHeir,
-    /// Leases move to the last typist even if it is suspended.
-    SuspendedTypist,
-    /// The daemon keeps the leases of a suspended UI that is heard from again.
-    NotReturned,
-    /// A UI that is heard from again takes leases from other UIs too.
-    ReturnedFromAnyone,
-    /// Nobody inherits from a UI that detaches.
-    NoHeir,
-}
-
-/// One step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Action {
-    /// A sharing UI reports activity: always for the lead, and perhaps in the buffer.
-    Act(Ui, Shards),
-    /// A sharing UI asks urgently for the lead and the buffer.
-    Command(Ui),
-    /// A script, or a UI without the lease, makes an atomic proposal.
-    Propose(Shards),
-    /// A UI attaches.
-    Attach(Ui),
-    /// A displaced UI takes the session back.
-    TakeOver(Ui),
-    /// A UI freezes, disconnects or detaches.
-    Fail(Ui, Link),
-    /// A frozen or disconnected UI is heard from again.
-    Wake(Ui),
-    /// The holder of this shard releases it.
-    Release(usize),
-    /// The holder decides on the proposal.
-    Decide,
-    /// One deadline passes.
-    Tick,
 }
 
 impl Sharing {
@@ -118,7 +60,7 @@ impl Model for Sharing {
     type Action = Action;
 
     fn init_states(&self) -> Vec<Session> {
-        vec![Session::new(*self)]
+        vec![Session::new(self.has_exclusive, self.flaw)]
     }
 
     fn actions(&self, session: &Session, actions: &mut Vec<Action>) {

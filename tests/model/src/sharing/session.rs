@@ -1,6 +1,6 @@
 //! The daemon's rules for moving the lead and one buffer between UIs.
 
-use super::{Action, Flaw, Sharing};
+use super::flaw::Flaw;
 
 /// The index of a UI.
 pub type Ui = u8;
@@ -34,6 +34,31 @@ pub enum Link {
     Disconnected,
     /// It has no attachment.
     Detached,
+}
+
+/// One step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Action {
+    /// A sharing UI reports activity: always for the lead, and perhaps in the buffer.
+    Act(Ui, Shards),
+    /// A sharing UI asks urgently for the lead and the buffer.
+    Command(Ui),
+    /// A script, or a UI without the lease, makes an atomic proposal.
+    Propose(Shards),
+    /// A UI attaches.
+    Attach(Ui),
+    /// A displaced UI takes the session back.
+    TakeOver(Ui),
+    /// A UI freezes, disconnects or detaches.
+    Fail(Ui, Link),
+    /// A frozen or disconnected UI is heard from again.
+    Wake(Ui),
+    /// The holder of this shard releases it.
+    Release(usize),
+    /// The holder decides on the proposal.
+    Decide,
+    /// One deadline passes.
+    Tick,
 }
 
 /// The lease of one shard.
@@ -125,7 +150,7 @@ impl Lease {
 /// Queries.
 impl Session {
     /// Returns a session in which UI 0 holds everything, UI 1 is attached and UI 2 is not.
-    pub fn new(model: Sharing) -> Self {
+    pub fn new(has_exclusive: bool, flaw: Option<Flaw>) -> Self {
         let lease = Lease {
             holder: Some(0),
             waiter: None,
@@ -140,8 +165,8 @@ impl Session {
             links: [Link::Responsive, Link::Responsive, Link::Detached],
             suspended: [false; 3],
             recent: UIS,
-            has_exclusive: model.has_exclusive,
-            flaw: model.flaw,
+            has_exclusive,
+            flaw,
         }
     }
 
