@@ -51,7 +51,7 @@ export function contains(area: Area, { x, y }: Point): boolean {
 }
 
 export function isAscii([text]: Run): boolean {
-  return /^[ -~]*$/.test(text);
+  return text.charCodeAt(0) < 0x80 && text.charCodeAt(text.length - 1) < 0x80;
 }
 
 export function textOf(runs: Run[]): string {

@@ -3,6 +3,7 @@
 import { type Point, slice, textOf } from "./cells";
 import { create, element, px } from "./dom";
 import type { Area, Region, Run } from "./messages";
+import { RowList } from "./rows";
 import type { Screen } from "./screen";
 
 /** The time in which the remaining distance shrinks to a third. */
@@ -13,13 +14,13 @@ const EXPECTED_MS = 250;
 export class Glide {
   private readonly cover = element("glide");
   private readonly strip = this.cover.appendChild(create("div"));
+  private readonly copy = new RowList(this.strip);
   private readonly isUnwanted = matchMedia("(prefers-reduced-motion: reduce)");
   private target: { region: Region; direction: number; until: number } | undefined;
   /** The body's rows in the last frame. */
   private rows: Run[][] = [];
   /** The rows that have left the body, but are still sliding out. */
   private departed: Run[][] = [];
-  private elements = new Map<string, HTMLElement[]>();
   /** How far the copy is below its final place, in pixels. */
   private offset = 0;
   private animation: number | undefined;
@@ -82,28 +83,11 @@ export class Glide {
     const visibleCount = Math.ceil(Math.abs(this.offset) / height);
     const above = direction > 0 ? this.departed.slice(-visibleCount) : [];
     const below = direction > 0 ? [] : this.departed.slice(0, visibleCount);
-    this.fill([...above, ...this.rows, ...below]);
+    this.copy.show([...above, ...this.rows, ...below], this.screen.cell);
     this.strip.style.marginTop = px(-above.length * height);
     this.cover.hidden = false;
     this.place();
     if (this.animation === undefined) this.animate(performance.now());
-  }
-
-  /** Reuses the elements of the rows that have only moved. */
-  private fill(rows: Run[][]): void {
-    const old = this.elements;
-    this.elements = new Map();
-    const elements = rows.map((runs) => {
-      const key = JSON.stringify(runs);
-      const row = old.get(key)?.shift() ?? this.screen.createRow(runs);
-      this.elements.set(key, [...(this.elements.get(key) ?? []), row]);
-      return row;
-    });
-    for (const unused of old.values()) for (const row of unused) row.remove();
-    elements.forEach((row, index) => {
-      const there = this.strip.children[index] ?? null;
-      if (there !== row) this.strip.insertBefore(row, there);
-    });
   }
 
   private animate(since: number): void {

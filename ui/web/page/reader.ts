@@ -6,8 +6,9 @@ import { create, element, setText } from "./dom";
 import type { Region, Run, Style } from "./messages";
 import type { Screen } from "./screen";
 
-/** The delay after a paint. It keeps this work away from keys, and merges fast changes. */
-const DELAY_MS = 150;
+/** The pause after a paint that keeps this work away from keys, and the longest wait for one. */
+const PAUSE_MS = 150;
+const DELAY_MAX_MS = 1000;
 
 /** Where the user is. */
 interface Place {
@@ -25,19 +26,21 @@ export class Reader {
   private readonly contents: Contents;
   private place: Place = { name: "", line: "", cursor: null, selection: "", output: [] };
   private choice = "";
-  private isDue = false;
+  private timer = 0;
+  private deadline = Infinity;
 
   constructor(screen: Screen) {
     this.contents = screen.contents;
     screen.onPaint(() => {
-      if (this.isDue) return;
-      this.isDue = true;
-      setTimeout(this.update, DELAY_MS);
+      const now = performance.now();
+      this.deadline = Math.min(this.deadline, now + DELAY_MAX_MS);
+      clearTimeout(this.timer);
+      this.timer = window.setTimeout(this.update, Math.min(PAUSE_MS, this.deadline - now));
     });
   }
 
   private readonly update = () => {
-    this.isDue = false;
+    this.deadline = Infinity;
     setText(element("status"), this.contents.status);
     this.describeBodies();
     const [place, choice] = [this.locate(), this.describeDialog()];

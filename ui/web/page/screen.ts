@@ -1,10 +1,10 @@
-// Shows the frames: one element for each row, and in it a box of a fixed width for each run.
+// Shows the frames: their rows, their styles and the cursor.
 
-import { boxLayers } from "./boxes";
-import { type CellSize, Contents, isAscii, type Point } from "./cells";
-import { create, element, px } from "./dom";
-import type { Frame, Run } from "./messages";
-import { styleClass, Stylesheet } from "./styles";
+import { type CellSize, Contents, type Point } from "./cells";
+import { element, px } from "./dom";
+import type { Frame } from "./messages";
+import { RowList } from "./rows";
+import { Stylesheet } from "./styles";
 
 /** The cursor's shapes, by their numbers in DECSCUSR. */
 const SHAPES = ["bar", "block", "block", "underline", "underline", "bar", "bar"];
@@ -17,8 +17,7 @@ export class Screen {
   private readonly cursor = element("cursor");
   private readonly stylesheet = new Stylesheet();
   private readonly listeners: (() => void)[] = [];
-  /** The runs that each row's element shows. */
-  private shown: Run[][] = [];
+  private readonly rows = new RowList(this.element);
   /** A display frame shows only one paint, so any further ones wait for it and are merged. */
   private pace: "free" | "painted" | "behind" = "free";
 
@@ -44,51 +43,24 @@ export class Screen {
   setCell(cell: CellSize): void {
     if (cell.width === this.cell.width && cell.height === this.cell.height) return;
     this.cell = cell;
-    this.shown = [];
     this.paint();
   }
 
   /** Returns the position of a pointer in cells, with fractions. */
-  locate({ clientX, clientY }: { clientX: number; clientY: number }): Point {
-    const { left, top } = this.element.getBoundingClientRect();
+  locate({ pageX, pageY }: MouseEvent): Point {
     const { width, height } = this.cell;
-    return { x: Math.max(clientX - left, 0) / width, y: Math.max(clientY - top, 0) / height };
-  }
-
-  createRow(runs: Run[]): HTMLElement {
-    const row = create("div", "", "row");
-    row.append(...runs.map((run) => this.createRun(run)));
-    return row;
+    return { x: Math.max(pageX, 0) / width, y: Math.max(pageY, 0) / height };
   }
 
   private paint(): void {
     const { rows, styles, cursor, cursorShape } = this.contents;
     this.stylesheet.update(styles);
-    const elements = this.element.children;
-    while (elements.length > rows.length) this.element.lastChild?.remove();
-    rows.forEach((runs, y) => {
-      const row = elements[y];
-      if (!row) this.element.append(this.createRow(runs));
-      else if (runs !== this.shown[y]) row.replaceChildren(...runs.map((it) => this.createRun(it)));
-    });
-    this.shown = [...rows];
+    this.rows.show(rows, this.cell);
     this.cursor.className = cursor ? (SHAPES[cursorShape] ?? "bar") : "";
     if (cursor) {
       const { width, height } = this.cell;
       this.caret.style.translate = `${px(cursor.x * width)} ${px(cursor.y * height)}`;
     }
     for (const listener of this.listeners) listener();
-  }
-
-  private createRun(run: Run): HTMLElement {
-    const [text, cells, style] = run;
-    const box = create("span", text, styleClass(style));
-    box.style.width = px(cells * this.cell.width);
-    if (!isAscii(run)) {
-      const layers = boxLayers(text, this.cell);
-      box.classList.add(layers ? "drawn" : "glyph");
-      if (layers) box.style.background = `${layers}, var(--fill, transparent)`;
-    }
-    return box;
   }
 }

@@ -47,7 +47,8 @@ export class Scroller {
     // That is the browser's zoom, and a pinch on a trackpad.
     if (event.ctrlKey) return;
     event.preventDefault();
-    const units = [1, this.screen.cell.height, this.screen.element.clientHeight];
+    const { cell, contents } = this.screen;
+    const units = [1, cell.height, cell.height * contents.rows.length];
     const unit = units[event.deltaMode] ?? 1;
     const by = { x: event.deltaX * unit, y: event.deltaY * unit };
     this.scroll(cellAt(this.screen.locate(event)), by, modifiersOf(event));

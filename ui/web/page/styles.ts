@@ -63,7 +63,7 @@ function declarations(style: Style, plain: Style): string {
   const lines = `${shape && "underline"} ${has("struck") ? "line-through" : ""}`.trim();
   return [
     `color: ${has("hidden") ? "transparent" : foreground}`,
-    !isPlain && `--fill: ${background}`,
+    !isPlain && `background-color: ${background}`,
     has("bold") && "font-weight: bold",
     has("italic") && "font-style: italic",
     lines && `text-decoration: ${lines} ${shape} ${style.underline ? css(style.underline) : ""}`,
