@@ -1,6 +1,7 @@
 //! apex among the user's other programs: builds, their output, environments and shell habits.
 
 mod build;
+mod company;
 mod environment;
 mod habits;
 mod locations;

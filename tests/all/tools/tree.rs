@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use apex_tests::harness::{Editor, Home, Peer};
+use apex_tests::harness::{Editor, Home, Peer, Pty};
 
 use super::first_start::trust_for;
 use crate::e2e::PUT;
@@ -118,4 +118,24 @@ fn a_link_is_deleted_without_its_target_after_one_question() {
     editor.ui.wait_gone(".gitignore");
     editor.ui.keys(TREE);
     editor.ui.wait_for(".gitignore");
+}
+
+#[test]
+fn two_uis_in_two_projects_each_have_their_tree() {
+    let mut editor = project(false);
+    editor.ui.keys(TREE);
+    editor.ui.wait_for("next.txt");
+    let root = editor.home.path().join("other");
+    fs::create_dir_all(root.join(".git")).unwrap();
+    fs::write(root.join(".git/HEAD"), "ref: refs/heads/main\n").unwrap();
+    fs::write(root.join("open.txt"), "the other project\n").unwrap();
+    fs::write(root.join("beside.txt"), "").unwrap();
+    let mut other = Pty::apex_of(&editor.home, &["open.txt"], |command| command.cwd(&root));
+    other.wait_for("the other project");
+    other.keys(TREE);
+    other.wait_for("beside.txt");
+    other.wait_gone("next.txt");
+    editor.ui.keys(&format!("{DOWN}\r"));
+    editor.ui.wait_for("the next file");
+    assert!(!editor.ui.text().contains("beside.txt"));
 }
