@@ -370,6 +370,9 @@ impl App {
                     awaited.exit_if_closed(&mut self.ws);
                 }
             }
+            if self.startup.is_finished() {
+                home::settle_in(&mut self.ws);
+            }
             self.router.themes.update(&mut self.ws);
             let selected = self.router.overlays.dialogs.selected_theme();
             self.router.themes.preview(&mut self.ws, selected);

@@ -1,6 +1,7 @@
 //! The terminal service. A terminal's screen is a shard that the daemon leads, and the terminal is
 //! closed with the last window that shows it.
 
+mod access;
 mod activity;
 mod relay;
 mod restart;
@@ -13,7 +14,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use apex_core::ids::{AttachmentId, ConnectionId, Millis, Place, ProcessId, Shard, TermId};
-use apex_core::model::entry::{AttachmentKind, MetaOp, TermOp};
+use apex_core::model::entry::{MetaOp, TermOp};
 use apex_core::model::term::Frame;
 use apex_core::protocol::request::TerminalRequest;
 use apex_core::protocol::v2::extension::terminal::{Activity, Input};
@@ -24,6 +25,7 @@ use apex_core::replica::private::COMMAND_PLACEHOLDER;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
+use self::access::{is_ui, may_type};
 use self::activity::Activities;
 pub(in crate::session) use self::relay::subscribe;
 use self::seats::Seats;
@@ -524,20 +526,6 @@ impl Terminals {
             holders.close(Some(ctx.authority.session())).await;
         }
     }
-}
-
-/// Scripts and tools may always type, but a UI only while it leads, or shares the session with the
-/// one that does.
-fn may_type(ctx: &Context, sender: AttachmentId) -> bool {
-    let leader = ctx.authority.leading_ui();
-    leader == Some(sender)
-        || ctx.authority.shares(sender) && leader.is_none_or(|ui| ctx.authority.shares(ui))
-        || !is_ui(ctx, sender)
-}
-
-fn is_ui(ctx: &Context, id: AttachmentId) -> bool {
-    let attachment = ctx.state().meta().attachments.get(&id);
-    attachment.is_some_and(|it| it.kind == AttachmentKind::Ui)
 }
 
 /// Refuses a request that has no reply.

@@ -16,22 +16,31 @@ pub(super) fn set(ws: &mut Workspace, directory: &str, root: &str) {
     ws.home = Some(Home {
         directory: as_directory(directory),
         project: Some(as_directory(root)).filter(|root| &**root != "/"),
+        is_new: true,
     });
     store(ws);
-    if ws.session.has_company() {
-        hide_foreign_docks(ws, root);
+}
+
+/// Hides the panels that other UIs have opened for other projects, once the project is known. Call
+/// it after start-up, which may begin with the focus in such a panel.
+pub(super) fn settle_in(ws: &mut Workspace) {
+    if let Some(home) = &mut ws.home
+        && std::mem::take(&mut home.is_new)
+        && ws.session.has_company()
+    {
+        hide_foreign_docks(ws);
     }
 }
 
-/// Hides the panels of other projects, such as their file trees.
-fn hide_foreign_docks(ws: &mut Workspace, root: &str) {
-    let root = format!("{}/", root.trim_end_matches('/'));
+fn hide_foreign_docks(ws: &mut Workspace) {
+    let root = ws.project().unwrap_or("/").to_owned();
     for window in ws.geometry.panes.catalog.docked.clone() {
         let name = ws.text(ViewId::Body(window)).map(|(_, it, _)| it.name());
         if name.is_some_and(|name| name.starts_with('/') && !name.starts_with(&root)) {
             ws.geometry.panes.hide_dock(window);
         }
     }
+    ws.arrange();
 }
 
 /// Stores the directory and the project, if this UI leads the top row and they differ.

@@ -76,7 +76,13 @@ impl AutoScroll {
         };
         // Scrolling would stop a watcher from following the leader.
         let is_own = ws.leads_text(view) || ws.is_local(view);
-        let has_moved = is_own && self.focus.replace((view, area)) != Some((view, area));
+        // Another UI's edits can make the tag wrap, or the line numbers wider.
+        let is_same = |(old_view, old): (ViewId, Rect)| {
+            let is_nudged = (old.right(), old.bottom()) == (area.right(), area.bottom())
+                && old.x.abs_diff(area.x).max(old.y.abs_diff(area.y)) <= 1;
+            old_view == view && (old == area || is_nudged && ws.session.has_company())
+        };
+        let has_moved = is_own && !self.focus.replace((view, area)).is_some_and(is_same);
         let wrap = ws.geometry.options.preferences_in(ws.state(), view).wrap;
         let has_wrap_toggled =
             (std::mem::replace(&mut self.wrap, wrap) == Wrap::Off) != (wrap == Wrap::Off);

@@ -43,6 +43,8 @@ pub(super) const NO_FOCUS: &str =
 pub(super) struct Home {
     pub(super) directory: Rc<str>,
     pub(super) project: Option<Rc<str>>,
+    /// Whether the panels of other projects have yet to be hidden.
+    pub(super) is_new: bool,
 }
 
 #[derive(Debug)]

@@ -5,7 +5,7 @@ use apex_core::ids::WindowId;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
-use super::{is_ui, may_type};
+use super::access::{is_ui, may_type};
 use crate::channels::reply::{Reply, Response};
 use crate::session::context::Context;
 

@@ -1,5 +1,6 @@
 //! Drives the terminal service with real programs, without holders.
 
+use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::event::Event as ClientEvent;
 use apex_core::protocol::v2::adapter;
 

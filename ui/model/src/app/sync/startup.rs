@@ -308,9 +308,11 @@ fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
         .then(|| (window, body.name().trim_end_matches('/')))
 }
 
-/// Returns whether a view is outside a directory. A shell never is, wherever it has gone.
+/// Returns whether a view is outside a directory. A shell never is, wherever it has gone, unless it
+/// may be another UI's.
 fn is_away(ws: &Workspace, view: ViewId, home: &str) -> bool {
-    ws.terminal(view).is_none() && !ws.directory(view).starts_with(home)
+    (ws.terminal(view).is_none() || ws.session.has_company())
+        && !ws.directory(view).starts_with(home)
 }
 
 fn show_home(

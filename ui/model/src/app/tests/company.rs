@@ -3,6 +3,7 @@
 use apex_core::limits::IDLE_MS;
 
 use super::panes::{project, screen, visible};
+use super::random::{Dice, seeds};
 use super::*;
 
 /// Returns a session whose two UIs show the same window, on a file of 100 numbered lines.
@@ -194,5 +195,59 @@ fn with_columns_the_lead_changes_no_heights() {
     for ui in [1, 0, 1] {
         take_turn(&mut world, ui, "key Right");
         assert_eq!([0, 1].map(|ui| visible(&world, ui)), before);
+    }
+}
+
+#[test]
+fn a_tag_that_wraps_does_not_scroll_another_ui_back_to_its_cursor() {
+    let (mut world, view) = together();
+    let (width, height) = (34, 24);
+    world.event(0, Event::Resize(Size { width, height }));
+    take_turn(&mut world, 0, "wheel 30 line 9");
+    let area = |world: &World| world.uis[0].app.ws.geometry.text_area(view);
+    let before = (place(&world, 0, view), area(&world));
+    take_turn(&mut world, 1, "type x");
+    assert_ne!(area(&world), before.1);
+    assert_eq!(place(&world, 0, view), before.0);
+}
+
+#[test]
+fn no_random_key_that_leaves_the_text_alone_disturbs_another_ui() {
+    const SCRIPTS: [&str; 18] = [
+        "key Down",
+        "key Shift-End",
+        "key PageDown",
+        "key Ctrl-End",
+        "key Ctrl-Home",
+        "key Ctrl-A",
+        "key Ctrl-F\ntype line 5\nkey Enter\nkey Esc",
+        "key Alt-2",
+        "key Alt-3",
+        "key Alt-0",
+        "key Alt-1",
+        "key Alt-F",
+        "key Alt-Left",
+        "key Alt-Right",
+        "key Alt-Shift-L",
+        "key Esc",
+        "wheel 7 @5,5",
+        "b1 @9,4 .. @12,5",
+    ];
+    let seen = |world: &World, ui: usize| {
+        let ws = &world.uis[ui].app.ws;
+        let views = ws.geometry.visible_views();
+        let views: Vec<_> = views.map(|view| ws.text(view).unwrap().2).collect();
+        (visible(world, ui), ws.focus, views)
+    };
+    for seed in seeds(4) {
+        let ((mut world, _), mut dice) = (together(), Dice(seed));
+        for _ in 0..60 {
+            let (ui, script) = (dice.below(2), SCRIPTS[dice.below(SCRIPTS.len())]);
+            let before = seen(&world, 1 - ui);
+            world.act(ui, script);
+            world.pass([1, IDLE_MS][dice.below(2)]);
+            assert_eq!(seen(&world, 1 - ui), before, "seed {seed}: {script}");
+        }
+        world.check_hashes();
     }
 }
