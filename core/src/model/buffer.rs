@@ -291,6 +291,11 @@ impl Buffer {
         Ok(effect)
     }
 
+    /// Gives a copy that belongs to no log a version of its own.
+    pub(crate) const fn renumber(&mut self, version: Version) {
+        self.version = version;
+    }
+
     /// Notes the highest proposal of an author that was accepted here.
     fn note_origin(&mut self, origin: Option<Origin>) {
         if let Some(origin) = origin {

@@ -193,6 +193,13 @@ impl State {
         self.buffers.insert(id, Arc::new(buffer));
     }
 
+    /// Replaces an existing buffer by a draft of it, in a copy of the state that is only shown.
+    pub(crate) fn overlay(&mut self, id: BufferId, draft: Arc<Buffer>) {
+        if let Some(buffer) = self.buffers.get_mut(&id) {
+            *buffer = draft;
+        }
+    }
+
     fn set_windows(&mut self, windows: RedBlackTreeMapSync<WindowId, Arc<Window>>) {
         self.windows = windows;
         let ids: Vec<WindowId> = self.windows.keys().copied().collect();

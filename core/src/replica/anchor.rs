@@ -4,6 +4,9 @@
 //! read. It then follows every change since its revision, by any author, including Undo and
 //! reloads. Following one change of M splices takes O(N + M) for N positions in ascending order.
 //!
+//! Positions are those of the text that the user sees, which includes a draft of edits that are not
+//! in the log yet. [`Revision::logged`] leads to the logged text instead.
+//!
 //! A snapshot can lack edits that this replica had applied. A position in their text is hidden: it
 //! waits where the edit will be applied again, and then returns to its place in that text.
 //!
@@ -83,6 +86,8 @@ struct Hidden {
     text: EcoString,
     offset: u64,
     is_own: bool,
+    /// How much has been inserted at its place since. The edit may return before that text.
+    passed: u64,
 }
 
 impl<T: Place> Anchor<T> {
@@ -95,41 +100,6 @@ impl<T: Place> Anchor<T> {
             original: place.clone(),
             place,
             ends: Vec::new(),
-        }
-    }
-
-    /// Anchors a place in the text that this attachment's `splices` will make of a revision.
-    pub(super) fn after(revision: Revision, splices: &[Splice], place: T) -> Self {
-        let mut anchor = Self::new(revision, place, Gravity::Inward);
-        anchor.change(|ends| retract(ends, splices, true));
-        anchor
-    }
-
-    /// Hides the positions again that `first` has in its splices, which are now to be `splices`.
-    /// `first` is what [`Self::after`] returned for this anchor.
-    pub(super) fn hide_again(&mut self, first: &Self, splices: &[Splice]) {
-        self.change(|ends| {
-            for (point, first) in points(ends).zip(first.ends.as_flattened()) {
-                if let Some(hidden) = &first.hidden {
-                    *point = first.clone();
-                    point.q = splices[hidden.index].at.q0;
-                }
-            }
-        });
-    }
-
-    /// Loses the positions that `first` has in its splices, unless they are in the text of those
-    /// splices. A snapshot can drop an edit that is mixed with typing without hiding them.
-    pub(super) fn verify(&mut self, first: &Self, node: &Node) {
-        let is_bridged = first.revision.is_bridged_to(self.revision);
-        let Some(text) = self.text(node).filter(|_| is_bridged) else {
-            return;
-        };
-        for (point, first) in points(&mut self.ends).zip(first.ends.as_flattened()) {
-            if let Some(hidden) = &first.hidden {
-                let start = point.q.checked_sub(hidden.offset);
-                point.is_lost |= !start.is_some_and(|start| hidden.is_at(text, start));
-            }
         }
     }
 
@@ -148,8 +118,8 @@ impl<T: Place> Anchor<T> {
     /// Follows the changes so far. Do this regularly to a long-lived anchor, so that its history
     /// does not run out and is read only once.
     pub fn update(&mut self, node: &Node) {
-        let now = node.revision(self.revision.buffer());
-        if now == self.revision && self.text(node).is_some() {
+        let (now, buffer) = node.latest(self.revision);
+        if now == self.revision && buffer.is_some() {
             return;
         }
         let (moves, gravity) = (node.moves_since(self.revision), self.gravity);
@@ -163,7 +133,7 @@ impl<T: Place> Anchor<T> {
     /// Returns the place in the current text, even if it is lost.
     #[must_use]
     pub fn get(&self, node: &Node) -> T {
-        let place = if node.revision(self.revision.buffer()) == self.revision {
+        let place = if node.latest(self.revision).0 == self.revision {
             self.place.clone()
         } else {
             self.updated(node).place
@@ -209,7 +179,7 @@ impl<T: Place> Anchor<T> {
     }
 
     fn text<'a>(&self, node: &'a Node) -> Option<&'a Text> {
-        Some(node.state().buffer(self.revision.buffer())?.text())
+        Some(node.latest(self.revision).1?.text())
     }
 
     fn change(&mut self, change: impl FnOnce(&mut [[Point; 2]])) {
@@ -252,7 +222,7 @@ fn apply(ends: &mut [[Point; 2]], splices: &[Splice], is_own: bool, gravity: Gra
             } else if let Some(bias) = bias.filter(|_| point.hidden.is_none()) {
                 point.q = mapping.map(point.q, bias);
             } else {
-                point.q = mapping.carry(point.q);
+                point.carry(&mapping);
             }
         }
         end.q = end.q.max(start.q);
@@ -273,6 +243,7 @@ fn retract(ends: &mut [[Point; 2]], splices: &[Splice], is_own: bool) {
                         text,
                         offset,
                         is_own,
+                        passed: 0,
                     }));
                 }
             }
@@ -296,10 +267,20 @@ impl Point {
         }
     }
 
+    fn carry(&mut self, mapping: &Mapping<'_>) {
+        let q = mapping.carry(self.q);
+        if let Some(hidden) = &mut self.hidden {
+            let first = mapping.map(self.q.saturating_sub(hidden.passed), Bias::Left);
+            hidden.passed = q.saturating_sub(first);
+        }
+        self.q = q;
+    }
+
     /// Recognizes the edit by its text and place, because it may be proposed under a new id.
     fn take_if_restored(&mut self, splices: &[Splice], is_own: bool) -> Option<Box<Hidden>> {
         self.hidden.take_if(|hidden| {
-            let is_here = |splice: &Splice| self.is_lost || splice.at.q0 == self.q;
+            let places = self.q.saturating_sub(hidden.passed)..=self.q;
+            let is_here = |splice: &Splice| self.is_lost || places.contains(&splice.at.q0);
             let splice = splices.get(hidden.index).filter(|splice| is_here(splice));
             hidden.is_own == is_own && splice.is_some_and(|splice| splice.text == hidden.text)
         })
@@ -372,9 +353,12 @@ impl Place for Selections {
 }
 
 impl Viewport {
-    /// Moves it to the node's version of the buffer, if the changes in between are known.
+    /// Moves it to the logged version of the buffer, if the changes in between are known.
     pub fn advance(&mut self, node: &Node) {
-        let revision = node.revision(self.buffer).with_version(self.version);
+        let revision = node
+            .revision(self.buffer)
+            .with_version(self.version)
+            .logged();
         if let Some(at) = Anchor::new(revision, self.at, Gravity::Outward).exact(node)
             && let Some(buffer) = node.state().buffer(self.buffer)
         {

@@ -7,6 +7,7 @@
 pub(super) mod bridge;
 pub mod decide;
 pub mod decorations;
+pub(super) mod drafts;
 pub mod editing;
 pub mod hashes;
 pub mod marks;
@@ -15,10 +16,13 @@ pub(super) mod moves;
 mod panels;
 pub(super) mod private;
 pub mod recent;
+mod revision;
 pub mod rewriting;
 mod splices;
+mod strokes;
 pub mod tags;
 mod terminals;
+mod trail;
 pub mod undoing;
 pub mod windows;
 
@@ -28,6 +32,7 @@ use alloc::vec::Vec;
 
 use self::bridge::Bridge;
 use self::splices::Recent;
+use self::trail::Trail;
 use self::undoing::branches::Branches;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
@@ -99,6 +104,8 @@ pub struct Node {
     generation: u64,
     /// How positions in the last of them continue here.
     bridges: BTreeMap<BufferId, Bridge>,
+    /// The drafts, and how positions in earlier ones continue.
+    trails: BTreeMap<BufferId, Trail>,
     /// Buffers changed since the tags were last refreshed.
     pub(super) touched: BTreeSet<BufferId>,
     /// Shards appended to by this node since they were last shipped.
@@ -159,6 +166,7 @@ impl Node {
             branches: Branches::default(),
             generation: 0,
             bridges: BTreeMap::new(),
+            trails: BTreeMap::new(),
             touched: BTreeSet::new(),
             unshipped: BTreeSet::new(),
             renaming: None,

@@ -6,17 +6,21 @@
 //!
 //! ```text
 //! Queued     --turn, leading------------------------> done
-//! Queued     --turn, following----------------------> Planned
-//! Planned    --Retry, Stale-------------------------> Planned
-//! Planned    --entry--> arrived --outcome-----------> done
+//! Queued     --turn, following----------------------> Drafted
+//! Drafted    --Retry, Stale, entries of some edits--> Drafted
+//! Drafted    --lease--------------------------------> done
+//! Drafted    --entries--> arrived --outcome---------> done
 //! any        --refused, place lost or view closed---> Recovering
 //! Recovering --outcome------------------------------> done
 //! ```
 //!
-//! The steps of a buffer stay in order, and only one of them is proposed at a time. The next starts
-//! when the entry arrives; the outcome, which needs a disk sync, comes later. If a tool leads the
-//! buffer, its lease is requested instead. Text that cannot be applied goes to `+Recovered`.
+//! The steps of a buffer stay in order, except that edits and motions do not wait for its draft:
+//! they act on it. A draft has one proposal under way at a time. The next, with all the edits made
+//! meanwhile, is sent when the entries arrive; the outcome, which needs a disk sync, comes later.
+//! If a tool leads the buffer, its lease is requested instead. Text that cannot be applied goes to
+//! `+Recovered`.
 
+mod drafting;
 mod step;
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -25,7 +29,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
-use self::step::{Delivery, Planned, Stage, Step};
+use self::step::{Delivery, Stage, Step};
 pub use self::step::{Role, Task};
 use super::anchor::Anchor;
 use super::client::Client;
@@ -67,7 +71,7 @@ pub struct Pending<T> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Notice {
-    /// A proposed edit has moved the selections that the view shows.
+    /// Never reported, because a view shows a proposed edit before it arrives.
     Arrived(ViewId),
     /// Input waits for the lease of a buffer.
     AwaitingLease(BufferId),
@@ -118,15 +122,35 @@ struct Turn {
 #[derive(Default)]
 struct Ahead {
     buffers: BTreeSet<BufferId>,
+    drafts: BTreeSet<BufferId>,
+    /// The drafts that a command waits for. If they grew, it could wait until typing stops.
+    awaited: BTreeSet<BufferId>,
     changes_text: bool,
     uses_clipboard: bool,
 }
 
 impl Ahead {
     fn add(&mut self, step: &Step<impl Task>) {
-        self.buffers.extend(step.role().map(|_| step.buffer));
+        if step.is_draft() {
+            self.drafts.insert(step.buffer);
+        } else {
+            self.buffers.extend(step.role().map(|_| step.buffer));
+        }
+        if step.role() == Some(Role::Command) {
+            self.awaited.clone_from(&self.drafts);
+        }
         self.changes_text |= step.role() == Some(Role::Edit);
         self.uses_clipboard |= step.task().is_some_and(Task::uses_clipboard);
+    }
+
+    /// Returns whether a step with this role waits for steps in its own buffer.
+    fn holds(&self, client: &Client, buffer: BufferId, role: Option<Role>) -> bool {
+        self.buffers.contains(&buffer)
+            || match role {
+                Some(Role::Command | Role::Lease) => self.drafts.contains(&buffer),
+                Some(Role::Edit) => self.awaited.contains(&buffer) && !client.is_disconnected(),
+                Some(Role::Motion) | None => false,
+            }
     }
 
     /// Returns whether a task waits for steps in other buffers.
@@ -165,6 +189,12 @@ impl<T: Task> Pending<T> {
     #[must_use]
     pub fn is_applied(&self) -> bool {
         self.steps.is_empty()
+    }
+
+    /// Returns whether all input shows in its buffer, if only in a draft.
+    #[must_use]
+    pub fn is_shown(&self) -> bool {
+        self.tasks().next().is_none()
     }
 
     /// Returns the tasks that have not had their turn, with their views.
@@ -210,10 +240,11 @@ impl<T: Task> Pending<T> {
             ahead.add(step);
             is_in_run |= step.acts_at_selections() && Some(step.run) == self.run_of(view);
         }
+        let is_held = ahead.holds(client, buffer, Some(task.role()));
         let is_behind = match task.role() {
-            Role::Edit | Role::Lease => !leads(node, view) || ahead.buffers.contains(&buffer),
+            Role::Edit | Role::Lease => !leads(node, view) || is_held,
             Role::Motion => is_in_run,
-            Role::Command => ahead.buffers.contains(&buffer) || awaits_lead(client, buffer),
+            Role::Command => is_held || awaits_lead(client, buffer),
         };
         is_behind
             || ahead.blocks(client, task)
@@ -237,8 +268,10 @@ impl<T: Task> Pending<T> {
             return false;
         };
         let is_patient = !client.is_disconnected() && !matches!(self.patience, Patience::Exhausted);
+        let buffer = node.state().buffer_of(view);
+        let is_led = || buffer.is_some_and(|id| node.leads(Shard::Buffer(id)));
         self.lacks_edits(client, view)
-            && (!leads(node, view) || self.views.run(view).is_some() && is_patient)
+            && (!is_led() || self.views.run(view).is_some() && is_patient)
     }
 
     fn lacks_edits(&self, client: &Client, view: ViewId) -> bool {
@@ -269,7 +302,7 @@ impl<T: Task> Pending<T> {
         self.notices.extend(requested.map(Notice::AwaitingLease));
     }
 
-    /// Applies a plan as part of an undo group, or proposes it if another attachment leads.
+    /// Applies a plan as part of an undo group, or drafts it if another attachment leads.
     ///
     /// # Errors
     /// The view does not exist, or the plan does not fit its text.
@@ -283,7 +316,6 @@ impl<T: Task> Pending<T> {
         let Some(node) = client.node_mut() else {
             return Ok(());
         };
-        let buffer = node.buffer_of(view).map_err(refused)?;
         if plan.splices.is_empty() {
             return self
                 .views
@@ -293,17 +325,7 @@ impl<T: Task> Pending<T> {
         if leads(node, view) {
             return self.views.apply(node, view, plan, group);
         }
-        if let Some(mut planned) = Planned::new(node, buffer, plan, group) {
-            if let Some(text) = self.turn.as_ref().and_then(|turn| turn.text.as_ref()) {
-                planned.text.clone_from(text);
-            }
-            self.insert(
-                client,
-                view,
-                Stage::Planned(planned.into(), Delivery::Unsent),
-            );
-        }
-        Ok(())
+        self.draft(client, view, plan, group)
     }
 
     /// Adds text that never reached a buffer to `+Recovered`, beside the buffer of `view`.
@@ -376,8 +398,8 @@ impl<T: Task> Pending<T> {
     pub fn next(&mut self, client: &mut Client, out: &mut Vec<ClientMessage>) -> Option<Due<T>> {
         let (mut index, mut ahead) = (0, Ahead::default());
         while let Some(step) = self.steps.get(index) {
-            let is_blocked = ahead.buffers.contains(&step.buffer)
-                || self.awaits_recovery(client, step.view)
+            let is_blocked = ahead.holds(client, step.buffer, step.role())
+                || self.awaits_recovery(client, step.view) && !self.may_draft(client, step)
                 || step.task().is_some_and(|task| {
                     ahead.blocks(client, task) || self.busy.contains(&step.buffer)
                 });
@@ -394,7 +416,8 @@ impl<T: Task> Pending<T> {
                 }
             }
         }
-        self.requested.retain(|id| ahead.buffers.contains(id));
+        self.requested
+            .retain(|id| ahead.buffers.contains(id) || ahead.drafts.contains(id));
         None
     }
 
@@ -404,33 +427,16 @@ impl<T: Task> Pending<T> {
         index: usize,
         out: &mut Vec<ClientMessage>,
     ) -> Option<Progress<T>> {
-        let (node, step) = (client.node()?, &mut self.steps[index]);
-        let (changes, delivery) = match &mut step.stage {
+        match &mut self.steps[index].stage {
             Stage::Queued(_) => return self.advance_task(client, index, out),
+            Stage::Drafted(..) => return self.advance_draft(client, index, out),
             Stage::Recovering(_, change, delivery @ Delivery::Unsent) => {
-                (Some(vec![change.clone()]), delivery)
+                let (id, message) = client.propose(vec![change.clone()])?;
+                *delivery = Delivery::Sent(id);
+                out.push(message);
             }
-            Stage::Planned(planned, delivery @ Delivery::Unsent) => {
-                if !leads(node, step.view) && !can_propose(client, step.buffer) {
-                    return Some(self.request_lease(client, index, out));
-                }
-                (planned.changes(node), delivery)
-            }
-            Stage::Planned(..) | Stage::Recovering(..) => {
-                if !step.has_arrived(node) {
-                    return Some(Progress::Waiting);
-                }
-                self.on_arrival(node, index);
-                return Some(Progress::Replaced);
-            }
-        };
-        let Some(changes) = changes else {
-            self.on_conflict(node, index);
-            return Some(Progress::Replaced);
-        };
-        let (id, message) = client.propose(changes)?;
-        *delivery = Delivery::Sent(id);
-        out.push(message);
+            Stage::Recovering(..) => {}
+        }
         Some(Progress::Waiting)
     }
 
@@ -457,6 +463,7 @@ impl<T: Task> Pending<T> {
                 return Some(Progress::Waiting);
             }
             Role::Motion | Role::Command => true,
+            Role::Edit if matches!(view, ViewId::Body(_)) => true,
             Role::Edit => leads(node, view) || can_propose(client, step.buffer),
             Role::Lease => leads(node, view),
         };
@@ -471,7 +478,9 @@ impl<T: Task> Pending<T> {
                 return Some(Progress::Replaced);
             }
         }
-        self.requested.remove(&self.steps[index].buffer);
+        if leads(node, view) {
+            self.requested.remove(&self.steps[index].buffer);
+        }
         let task = self.take(index)?;
         let text = (!task.uses_clipboard()).then(|| task.text().unwrap_or_default().into());
         self.begin_turn(client.node_mut()?, index, (view, run), text);
@@ -481,7 +490,7 @@ impl<T: Task> Pending<T> {
     fn take(&mut self, index: usize) -> Option<T> {
         match self.steps.remove(index)?.stage {
             Stage::Queued(task) => Some(task),
-            Stage::Planned(..) | Stage::Recovering(..) => None,
+            Stage::Drafted(..) | Stage::Recovering(..) => None,
         }
     }
 
@@ -556,31 +565,10 @@ impl<T: Task> Pending<T> {
         self.views.put_local(node, turn.view, shown);
     }
 
-    fn on_arrival(&mut self, node: &Node, index: usize) {
-        let Some(step) = self.steps.remove(index) else {
-            return;
-        };
-        let Stage::Planned(planned, delivery) = &step.stage else {
-            return;
-        };
-        if let Some(selections) = planned.selections_after(node) {
-            if self.views.run(step.view) == Some(step.run)
-                && let Some(mut local) = self.views.take_local(node, step.view)
-            {
-                local.selections = selections.clone();
-                self.views.put_local(node, step.view, local);
-                self.notices.push(Notice::Arrived(step.view));
-            }
-            self.runs.insert(step.run, selections);
-        }
-        if matches!(delivery, Delivery::Sent(_)) {
-            self.arrived.push(step);
-        }
-    }
-
     /// Follows the buffers' changes, and logs the views again that nothing is pending for. Call it
     /// after every message, and once [`Self::next`] has nothing to do.
     pub fn update(&mut self, client: &mut Client, now: Millis) {
+        self.draft_overtaken(client);
         let Some(node) = client.node() else { return };
         let is_missing = |step: &Step<T>| step.is_missing(node);
         self.patience = match self.patience {
@@ -592,16 +580,16 @@ impl<T: Task> Pending<T> {
             Patience::Until(_) | Patience::Exhausted => Patience::Exhausted,
         };
         self.views.update(node);
-        let acting = self.steps.iter().filter(|step| step.role().is_some());
+        let acting = self.steps.iter().filter(|step| step.task().is_some());
         let (views, runs): (BTreeSet<_>, BTreeSet<_>) = acting.map(|it| (it.view, it.run)).unzip();
         self.runs.retain(|run, _| runs.contains(run));
         self.runs.values_mut().for_each(|at| at.update(node));
         for step in &mut self.steps {
-            if let Stage::Planned(planned, _) = &mut step.stage {
-                planned.update(node);
+            if let Stage::Drafted(drafted, _) = &mut step.stage {
+                drafted.update(node, step.buffer);
             }
         }
-        let local = self.views.local().keys().copied();
+        let local = self.views.active();
         let idle = local.filter(|view| !views.contains(view));
         for view in idle.collect::<Vec<_>>() {
             if !self.awaits_recovery(client, view)
@@ -638,15 +626,15 @@ impl<T: Task> Pending<T> {
         let step = &mut self.steps[index];
         match (&mut step.stage, outcome) {
             (
-                Stage::Planned(_, delivery) | Stage::Recovering(_, _, delivery),
+                Stage::Drafted(_, delivery) | Stage::Recovering(_, _, delivery),
                 Err(Refusal::Retry(_)),
             ) => *delivery = Delivery::Unsent,
-            (Stage::Planned(_, delivery), Ok(_)) => *delivery = Delivery::Accepted(id),
+            (Stage::Drafted(_, delivery), Ok(_)) => *delivery = Delivery::Accepted(id),
             // The base included edits that a takeover or a crash has retracted.
-            (Stage::Planned(planned, delivery), Err(Refusal::Stale { .. }))
-                if planned.stale_count < STALE_COUNT_MAX =>
+            (Stage::Drafted(drafted, delivery), Err(Refusal::Stale { .. }))
+                if drafted.stale_count < STALE_COUNT_MAX =>
             {
-                planned.stale_count += 1;
+                drafted.stale_count += 1;
                 *delivery = Delivery::Unsent;
             }
             (Stage::Recovering(text, ..), _) => {
@@ -656,7 +644,11 @@ impl<T: Task> Pending<T> {
                 });
                 self.steps.remove(index);
             }
-            _ => self.on_conflict(node, index),
+            (Stage::Drafted(_, delivery), _) => {
+                self.notices.push(Notice::Conflict);
+                *delivery = Delivery::Refused;
+            }
+            (Stage::Queued(_), _) => {}
         }
         true
     }
@@ -668,9 +660,12 @@ impl<T: Task> Pending<T> {
         if !self.requested.remove(&buffer) || !client.can_lead() {
             return None;
         }
-        let is_waiting = |step: &Step<T>| {
-            step.buffer == buffer && step.role().is_some() && step.proposal().is_none()
-        };
+        for step in self.steps.iter_mut().filter(|step| step.buffer == buffer) {
+            if let Stage::Drafted(_, delivery @ Delivery::Unsent) = &mut step.stage {
+                *delivery = Delivery::Refused;
+            }
+        }
+        let is_waiting = |step: &Step<T>| step.buffer == buffer && step.task().is_some();
         let mut failed = Vec::new();
         while let Some(index) = self.steps.iter().position(is_waiting) {
             if self.steps[index].role() == Some(Role::Lease) {

@@ -413,8 +413,8 @@ fn is_with_other_ui(node: &Node, view: ViewId) -> bool {
     })
 }
 
-/// Returns whether a node leads a view's buffer.
+/// Returns whether a node leads a view's buffer, and has no draft to append to it first.
 pub(super) fn leads(node: &Node, view: ViewId) -> bool {
     let buffer = node.state().buffer_of(view);
-    buffer.is_some_and(|buffer| node.leads(Shard::Buffer(buffer)))
+    buffer.is_some_and(|buffer| node.leads(Shard::Buffer(buffer)) && !node.has_draft(buffer))
 }

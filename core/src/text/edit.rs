@@ -5,6 +5,7 @@
 //! and nowhere else.
 
 pub mod apart;
+pub(crate) mod hunks;
 pub mod marks;
 pub(crate) mod reversal;
 
@@ -215,6 +216,15 @@ pub(crate) fn check_spans(splices: &[Splice], len: u64) -> Result<(), EditError>
         end = splice.at.q1;
     }
     Ok(())
+}
+
+/// Returns the length that a text of `len` code points had before some edits.
+pub(crate) fn len_before(len: u64, edits: &[&[Splice]]) -> u64 {
+    let mut moved = Shift::default();
+    for splice in edits.iter().copied().flatten() {
+        moved.pass(splice.at.len(), splice.count());
+    }
+    len + moved.removed - moved.added
 }
 
 /// Applies checked splices and returns those that undo them, in positions of the new text.
@@ -670,7 +680,7 @@ pub fn steps(splices: Vec<Splice>) -> Vec<Vec<Splice>> {
 }
 
 /// Returns the bytes that a splice takes in an entry, or a little more.
-const fn weight(text: &str) -> usize {
+pub(crate) const fn weight(text: &str) -> usize {
     text.len() + 16
 }
 

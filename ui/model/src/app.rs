@@ -238,7 +238,10 @@ impl App {
             }
             Event::Due => self.router.on_deadline(ws),
         }
-        if is_typing && self.ws.pending.is_empty() && self.router.gate.is_empty() {
+        if is_typing && !self.ws.pending.is_shown() {
+            self.router.run_pending(&mut self.ws);
+        }
+        if is_typing && self.ws.pending.is_shown() && self.router.gate.is_empty() {
             self.terminal_views.follow_output(&mut self.ws);
             self.deferred = Deferred::Settle;
         } else {

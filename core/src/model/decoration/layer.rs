@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::mapping::Mapping;
 use crate::ids::Version;
 use crate::text::Span;
-use crate::text::edit::Splice;
+use crate::text::edit::{Splice, Splices};
 
 /// The bytes that an item counts as, in addition to its text.
 const ITEM_LEN: usize = 64;
@@ -251,6 +251,12 @@ impl Layer {
         let moved = self.items[..kept].iter().rev();
         let count = moved.take_while(|item| item.at.q0 >= changed.q0).count();
         self.items[kept - count..kept].sort_by_key(|item| item.at.q0);
+    }
+
+    /// Moves the layer through edits that lead to `version`.
+    pub(crate) fn follow(&mut self, edits: &[Splices], version: Version) {
+        edits.iter().for_each(|splices| self.apply(splices));
+        self.version = version;
     }
 
     /// Drops the items that start outside a range, and cuts styles at its ends.

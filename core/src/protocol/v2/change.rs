@@ -16,6 +16,7 @@ use crate::protocol::features::{Feature, Features};
 const SETTING_PREFIX: &str = "setting:";
 const UNLOAD: &str = "unload:";
 const GROUP_PREFIX: &str = "undo-group:";
+const CONTINUED_PREFIX: &str = "continued-undo-group:";
 const DOCK_PREFIX: &str = "dock:";
 
 /// A proposed change as the leader sees it.
@@ -25,22 +26,37 @@ pub(crate) enum Operation<'a> {
     Set(BufferId, Setting),
     /// Made by [`Change::unload`].
     Unload(BufferId),
-    /// Puts the proposal's edits into an undo group of its author. An older leader ignores it, and
-    /// makes them an undo step of their own.
-    JoinGroup(BufferId, GroupId),
+    /// Follows an edit, and puts it into an undo group of its author. An older leader makes all
+    /// the edits of a proposal one undo step.
+    JoinGroup(BufferId, Joining),
     /// Made by [`Change::dock`]. An older leader ignores it, and shows ordinary output.
     Dock(Docking<'a>),
     /// A change that means what its variant says.
     Plain(&'a Change),
 }
 
+/// The place of a proposed edit among its author's earlier ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Joining {
+    pub(crate) group: GroupId,
+    /// Whether it continues its author's text, and so stays before other insertions there.
+    pub(crate) is_continued: bool,
+}
+
 impl<'a> Operation<'a> {
     pub(crate) fn decode(author: AttachmentId, change: &'a Change) -> Self {
         if let Change::Annotate { buffer, layer, .. } = change
-            && let Some(Ok(group)) = layer.strip_prefix(GROUP_PREFIX).map(str::parse)
+            && let continued = layer.strip_prefix(CONTINUED_PREFIX)
+            && let Some(Ok(group)) = continued
+                .or(layer.strip_prefix(GROUP_PREFIX))
+                .map(str::parse)
             && AttachmentId::issuer_of(group) == author
         {
-            return Self::JoinGroup(*buffer, GroupId::new(group));
+            let joining = Joining {
+                group: GroupId::new(group),
+                is_continued: continued.is_some(),
+            };
+            return Self::JoinGroup(*buffer, joining);
         }
         if let Some(docking) = change.docking() {
             return Self::Dock(docking);
@@ -135,8 +151,12 @@ impl Change {
         })
     }
 
-    pub(crate) fn join_group(buffer: BufferId, base: Version, group: GroupId) -> Self {
-        empty_layer(buffer, base, format!("{GROUP_PREFIX}{}", group.raw()))
+    pub(crate) fn join_group(buffer: BufferId, base: Version, joining: Joining) -> Self {
+        let prefix = match joining.is_continued {
+            true => CONTINUED_PREFIX,
+            false => GROUP_PREFIX,
+        };
+        empty_layer(buffer, base, format!("{prefix}{}", joining.group.raw()))
     }
 }
 

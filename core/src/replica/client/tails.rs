@@ -11,13 +11,14 @@ use alloc::{format, vec};
 use super::event::ClientEvent;
 use super::proposals::Proposals;
 use super::typed::Typed;
-use crate::ids::{BufferId, ProposalId, Version};
+use crate::ids::{BufferId, GroupId, ProposalId, Version};
 use crate::model::proposal::{Atomicity, Change, Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
+use crate::protocol::v2::change::Joining;
 use crate::replica::node::Node;
 use crate::replica::node::moves::Overtaken;
 use crate::replica::private;
-use crate::text::edit::Splice;
+use crate::text::edit::{Mapping, Splice};
 
 /// The number of times that a tail is proposed again immediately after a `Retry`.
 const RETRY_COUNT_MAX: u32 = 8;
@@ -50,6 +51,8 @@ struct Tail {
     text: String,
     /// As in [`Typed`].
     without_others: Vec<Splice>,
+    /// Whether the edit continues this user's text, and so must stay next to it.
+    is_continued: bool,
     retry_count: u32,
 }
 
@@ -86,8 +89,18 @@ impl Tails {
         if text.is_empty() && edit.as_ref().is_none_or(|(_, splices)| splices.is_empty()) {
             return;
         }
+        let is_continued = edit.as_ref().is_some_and(|(base, splices)| {
+            let Some(start) = splices.first().map(|first| first.at.q0) else {
+                return false;
+            };
+            // Another retracted change may have come between the user's text and the edit.
+            let others = Mapping::new(&without_others);
+            (0..without_others.len()).all(|index| others.inserted(index).q1 != start)
+                && node.follows_own_text(node.revision(buffer).with_version(*base), start)
+        });
         self.0.push_back(Tail {
             stage: Stage::Collected,
+            is_continued,
             remedy: match edit {
                 Some((base, splices)) => Remedy::Edit(base, splices),
                 None => Remedy::ShowInRecovered,
@@ -118,6 +131,7 @@ impl Tails {
                     is_private: false,
                     text: name,
                     without_others: Vec::new(),
+                    is_continued: false,
                     retry_count: 0,
                 })
             }));
@@ -155,7 +169,15 @@ impl Tails {
         out: &mut Vec<ClientMessage>,
     ) {
         for tail in self.0.iter_mut().filter(|t| t.stage == Stage::Ready) {
-            let (id, message) = proposals.submit(node, Atomicity::All, vec![tail.change()]);
+            let mut changes = vec![tail.change()];
+            if let (Remedy::Edit(base, _), true) = (&tail.remedy, tail.is_continued) {
+                let joining = Joining {
+                    group: GroupId::new(node.alloc()),
+                    is_continued: true,
+                };
+                changes.push(Change::join_group(tail.buffer, *base, joining));
+            }
+            let (id, message) = proposals.submit(node, Atomicity::All, changes);
             tail.stage = Stage::Proposed(id);
             out.push(message);
         }

@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use super::panels::WRITE_ACCESS;
 use super::recent::CarryError;
 use super::undoing::Direction;
-use super::undoing::authors::Author;
 use super::windows::Placement;
 use super::{Node, NodeError, Transaction};
 use crate::canary::{self, Canary};
@@ -20,7 +19,6 @@ use crate::ids::{
 };
 use crate::limits;
 use crate::model::buffer::Buffer;
-use crate::model::buffer::history::Standing;
 use crate::model::buffer::layer::Layer;
 use crate::model::entry::{Annotation, BufferKind, BufferOp, SaveCause};
 use crate::model::proposal::{Atomicity, Change, Landed, Outcome, Parts, Proposal, Refusal};
@@ -275,7 +273,9 @@ impl Node {
         }
         let versions = self.versions_before(proposal);
         let group = self.group_of(proposal);
-        self.apply_edits(proposal, group)?;
+        if !self.apply_strokes(proposal, group)? {
+            self.apply_edits(proposal, group)?;
+        }
         let mut landed = Vec::new();
         let mut follow_ups = Vec::new();
         // Closing a window cannot be rolled back, so it is checked first and done last.
@@ -320,14 +320,7 @@ impl Node {
     /// Returns a proposal's undo group, which is the same for all its parts and leaders.
     fn group_of(&mut self, proposal: &Proposal) -> GroupId {
         let id = proposal.id.raw();
-        if let [Change::Edit { buffer, .. }, last] = &proposal.changes[..]
-            && let Operation::JoinGroup(_, group) = Operation::decode(proposal.author, last)
-            && let Some(buffer) = self.state.buffer(*buffer)
-            && (Author::new(&self.state, proposal.author).was_last_in(buffer, group)
-                || buffer.undo_standing(group) == Standing::Apart)
-        {
-            group
-        } else if AttachmentId::issuer_of(id) == proposal.author {
+        if AttachmentId::issuer_of(id) == proposal.author {
             // All ids of an attachment come from one counter, so no other group has this one.
             GroupId::new(id)
         } else {
@@ -368,17 +361,25 @@ impl Node {
         if let Some(refusal) = Refusal::of_all(refusals) {
             return Err(refusal);
         }
-        for (id, splices) in rebased {
-            if splices.is_empty() {
-                continue;
-            }
-            let kind = self.state.buffer(id).map(Buffer::kind);
-            let group = (kind != Some(BufferKind::Tag)).then_some(group);
-            // Nobody can undo the rows of a panel.
-            let group = group.filter(|_| self.state.dock(id).is_none());
-            self.hold_rows(id).map_err(refused)?;
-            self.append_edit(id, splices, group).map_err(refused)?;
+        let mut rebased = rebased.into_iter();
+        rebased.try_for_each(|(id, splices)| self.append_proposed(id, splices, group))
+    }
+
+    pub(super) fn append_proposed(
+        &mut self,
+        id: BufferId,
+        splices: Vec<Splice>,
+        group: GroupId,
+    ) -> Result<(), Refusal> {
+        if splices.is_empty() {
+            return Ok(());
         }
+        let kind = self.state.buffer(id).map(Buffer::kind);
+        let group = (kind != Some(BufferKind::Tag)).then_some(group);
+        // Nobody can undo the rows of a panel.
+        let group = group.filter(|_| self.state.dock(id).is_none());
+        self.hold_rows(id).map_err(refused)?;
+        self.append_edit(id, splices, group).map_err(refused)?;
         Ok(())
     }
 

@@ -13,6 +13,39 @@ struct Stored {
     layer: Layer,
     /// The number of items of each kind when the layer was set.
     counts: [usize; Kind::ALL.len()],
+    /// The layer on its buffer's draft, while there is one.
+    drafted: Option<Layer>,
+    /// Whether that was made from an earlier layer. It is shown until the draft has followed the
+    /// log to this one's version.
+    is_outdated: bool,
+}
+
+impl Stored {
+    fn shown(&self) -> &Layer {
+        self.drafted.as_ref().unwrap_or(&self.layer)
+    }
+
+    /// Moves the layer onto its buffer's draft. Returns whether that has replaced an outdated one.
+    fn follow_draft(&mut self, node: &Node, id: BufferId) -> bool {
+        let Some(shown) = node.shown(id).filter(|_| node.has_draft(id)) else {
+            (self.drafted, self.is_outdated) = (None, false);
+            return false;
+        };
+        let edits =
+            |layer: &Layer| node.edits_since(node.revision(id).with_version(layer.version()));
+        self.drafted = self.drafted.take().and_then(|mut layer| {
+            layer.follow(&edits(&layer)?, shown.version());
+            Some(layer)
+        });
+        if (self.drafted.is_none() || self.is_outdated)
+            && let Some(edits) = edits(&self.layer)
+        {
+            let layer = self.drafted.insert(self.layer.clone());
+            layer.follow(&edits, shown.version());
+            return core::mem::take(&mut self.is_outdated);
+        }
+        false
+    }
 }
 
 /// The layers of all buffers.
@@ -34,7 +67,14 @@ impl Store {
         for item in layer.items() {
             counts[item.kind.number()] += 1;
         }
-        self.layers.insert(id, Stored { layer, counts });
+        let drafted = self.layers.remove(&id).and_then(|old| old.drafted);
+        let stored = Stored {
+            layer,
+            counts,
+            is_outdated: drafted.is_some(),
+            drafted,
+        };
+        self.layers.insert(id, stored);
     }
 
     /// Removes all layers.
@@ -62,6 +102,9 @@ impl Store {
         for id in &removed {
             self.set(id.clone(), None);
         }
+        for (id, stored) in &mut self.layers {
+            self.revision += u64::from(stored.follow_draft(node, id.buffer));
+        }
         removed
     }
 
@@ -82,9 +125,9 @@ impl Store {
         self.layers.keys()
     }
 
-    /// Returns a buffer's layers, bottom first.
+    /// Returns a buffer's layers, bottom first, on the text that is [shown](Node::shown).
     pub fn layers(&self, buffer: BufferId) -> impl Iterator<Item = &Layer> {
-        self.of_buffer(buffer).map(|stored| &stored.layer)
+        self.of_buffer(buffer).map(Stored::shown)
     }
 
     /// Like [`Self::layers`], but skips those that were set without any item of these kinds.
@@ -95,7 +138,7 @@ impl Store {
     ) -> impl Iterator<Item = &'a Layer> {
         self.of_buffer(buffer)
             .filter(|stored| kinds.iter().any(|kind| stored.counts[kind.number()] > 0))
-            .map(|stored| &stored.layer)
+            .map(Stored::shown)
     }
 
     /// Returns how many diagnostics of a severity a buffer has.

@@ -6,39 +6,12 @@ use alloc::vec::Vec;
 
 use super::Node;
 use super::bridge::{Bridge, Move};
+pub use super::revision::Revision;
 use super::splices::{Applied, Recent};
 use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
 use crate::text::Span;
 use crate::text::edit::{self, Bias, Splice};
-
-/// One state of a buffer in one replica. A version alone does not identify it, because after a
-/// snapshot the same number can stand for other text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Revision {
-    buffer: BufferId,
-    generation: u64,
-    version: Version,
-}
-
-impl Revision {
-    /// Returns the buffer that it is a state of.
-    #[must_use]
-    pub const fn buffer(self) -> BufferId {
-        self.buffer
-    }
-
-    /// Returns whether a snapshot lies between the two.
-    pub(in crate::replica) const fn is_bridged_to(self, later: Self) -> bool {
-        self.generation != later.generation
-    }
-
-    /// Returns the revision of a version that another attachment has named.
-    #[must_use]
-    pub const fn with_version(self, version: Version) -> Self {
-        Self { version, ..self }
-    }
-}
 
 /// Typing that a snapshot lacks, and that will be proposed again.
 #[derive(Clone, Copy, Debug)]
@@ -50,19 +23,34 @@ pub(in crate::replica) struct Overtaken<'a> {
 }
 
 impl Node {
-    /// Returns the current state of a buffer, for anchoring positions in it.
+    /// Returns the state of a buffer as it is [shown](Self::shown), for anchoring positions in it.
     #[must_use]
     pub fn revision(&self, buffer: BufferId) -> Revision {
-        let version = self.state.buffer(buffer).map(Buffer::version);
+        let version = self.shown(buffer).map(Buffer::version);
         Revision {
             buffer,
             generation: self.generation,
             version: version.unwrap_or_default(),
+            is_logged: false,
         }
     }
 
-    /// Returns the moves since a revision, or `None` if some are no longer known.
-    pub(in crate::replica) fn moves_since(&self, from: Revision) -> Option<Vec<Move>> {
+    pub(super) fn revision_of_log(&self, buffer: BufferId) -> Revision {
+        let revision = self.revision(buffer).logged();
+        revision.with_version(self.version_of(buffer))
+    }
+
+    /// Returns the revision that positions in `from` lead to now, and its buffer.
+    pub(in crate::replica) fn latest(&self, from: Revision) -> (Revision, Option<&Buffer>) {
+        let id = from.buffer;
+        match from.is_logged {
+            true => (self.revision_of_log(id), self.state.buffer(id)),
+            false => (self.revision(id), self.shown(id)),
+        }
+    }
+
+    /// Returns the moves of the logged text since a revision, or `None` if some are unknown.
+    pub(super) fn logged_moves_since(&self, from: Revision) -> Option<Vec<Move>> {
         let (mut moves, mut version) = (Vec::new(), from.version);
         if from.generation != self.generation {
             let bridge = self.bridges.get(&from.buffer);
@@ -87,6 +75,7 @@ impl Node {
         overtaken: impl Fn(BufferId) -> Option<Overtaken<'a>>,
     ) {
         self.generation = old.generation + 1;
+        self.trails = core::mem::take(&mut old.trails);
         for (id, before) in old.state.buffers() {
             let Some(after) = self.state.buffer(id) else {
                 continue;

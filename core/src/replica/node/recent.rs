@@ -279,11 +279,7 @@ impl Node {
         let changes = self.changes_since(id, base).ok_or(CarryError::Stale)?;
         let buffer = self.state.buffer(id).ok_or(CarryError::Stale)?;
         // Before it is carried: a position behind the end would come round at the largest number.
-        let later = changes.iter().flat_map(|change| change.iter());
-        let (removed, added) = later.fold((0, 0), |(removed, added), splice| {
-            (removed + splice.at.len(), added + splice.count())
-        });
-        let len = buffer.text().len() + removed - added;
+        let len = edit::len_before(buffer.text().len(), &changes);
         edit::check_spans(&splices, len).map_err(CarryError::Unfit)?;
         let mut changes = changes.into_iter();
         changes

@@ -58,6 +58,14 @@ impl Recent {
         (passed <= self.changes.len()).then(|| self.changes.range(passed..))
     }
 
+    /// Returns the changes up to a version.
+    pub(super) fn until(&self, version: Version) -> Iter<'_, Applied> {
+        let later = self
+            .since(version)
+            .map_or(self.changes.len(), |it| it.len());
+        self.changes.range(..self.changes.len() - later)
+    }
+
     /// Returns whether every change of entries after `after` is still here.
     pub(super) fn is_whole_after(&self, after: Seq) -> bool {
         self.dropped <= after

@@ -2,19 +2,15 @@
 
 use alloc::boxed::Box;
 use alloc::string::String;
-use alloc::vec;
 use alloc::vec::Vec;
 
-use crate::canary::{self, InputCanary};
-use crate::editing::{Plan, Selections};
-use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Seq, Shard, ViewId};
+use crate::ids::{AttachmentId, BufferId, ProposalId, Seq, Shard, ViewId};
 use crate::model::proposal::Change;
-use crate::replica::anchor::{Anchor, Gravity};
+use crate::replica::anchor::Anchor;
 use crate::replica::client::{private_recovery, recovery};
 use crate::replica::node::Node;
 use crate::replica::views::Run;
-use crate::text::edit::Splice;
-use crate::text::{Span, Text};
+use crate::text::Span;
 
 /// An input of the user's, as far as the queue needs to understand it.
 pub trait Task {
@@ -60,8 +56,8 @@ pub(super) struct Step<T> {
 pub(super) enum Stage<T> {
     /// The task has not had its turn.
     Queued(T),
-    /// The task has made a plan for another leader.
-    Planned(Box<Planned>, Delivery),
+    /// Tasks have made the edits of the buffer's draft.
+    Drafted(Box<Drafted>, Delivery),
     /// The text could not be applied, and this change adds it to `+Recovered`.
     Recovering(String, Change, Delivery),
 }
@@ -73,24 +69,22 @@ pub(super) enum Delivery {
     Sent(ProposalId),
     /// The daemon has stored it, but this replica may not have its entry yet.
     Accepted(ProposalId),
+    /// It cannot be delivered, and its draft is about to be discarded.
+    Refused,
 }
 
-/// A plan that can be proposed again on later versions, so that its task runs only once.
+/// The delivery of a draft, whose edits the node keeps.
 #[derive(Debug)]
-pub(super) struct Planned {
-    /// The text that the plan was made for.
-    base: Text,
-    splices: Vec<Splice>,
-    starts: Anchor<Vec<Span>>,
-    group: GroupId,
-    /// The selections once the splices are applied.
-    selections: Anchor<Selections>,
-    /// The same, as first anchored.
-    planned_selections: Anchor<Selections>,
-    /// The text to recover if they never are.
+pub(super) struct Drafted {
+    /// The text to recover if the edits never reach the log.
     pub(super) text: String,
-    /// How often the leader did not have the version that the plan was proposed on.
+    /// How many strokes, and how many bytes of `text`, the last proposal carried.
+    pub(super) sent_count: usize,
+    pub(super) sent_len: usize,
+    /// How often the leader did not have the version that they were proposed on.
     pub(super) stale_count: u8,
+    /// Places of the draft in a text that a snapshot has replaced, and where they are now.
+    pub(super) landmarks: Option<(Vec<Span>, Anchor<Vec<Span>>)>,
 }
 
 impl<T: Task> Step<T> {
@@ -98,33 +92,45 @@ impl<T: Task> Step<T> {
     pub(super) fn role(&self) -> Option<Role> {
         match &self.stage {
             Stage::Queued(task) => Some(task.role()),
-            Stage::Planned(..) => Some(Role::Edit),
+            Stage::Drafted(..) => Some(Role::Edit),
             Stage::Recovering(..) => None,
         }
     }
 
     pub(super) fn acts_at_selections(&self) -> bool {
-        matches!(self.role(), Some(Role::Edit | Role::Motion))
+        matches!(self.task().map(Task::role), Some(Role::Edit | Role::Motion))
+    }
+
+    pub(super) const fn is_draft(&self) -> bool {
+        matches!(self.stage, Stage::Drafted(..))
+    }
+
+    /// Returns how many strokes of its draft are on their way to the leader.
+    pub(super) fn sent_count(&self) -> usize {
+        match &self.stage {
+            Stage::Drafted(drafted, _) if self.proposal().is_some() => drafted.sent_count,
+            _ => 0,
+        }
     }
 
     pub(super) const fn task(&self) -> Option<&T> {
         match &self.stage {
             Stage::Queued(task) => Some(task),
-            Stage::Planned(..) | Stage::Recovering(..) => None,
+            Stage::Drafted(..) | Stage::Recovering(..) => None,
         }
     }
 
     pub(super) fn text(&self) -> &str {
         match &self.stage {
             Stage::Queued(task) => task.text().unwrap_or_default(),
-            Stage::Planned(planned, _) => &planned.text,
+            Stage::Drafted(drafted, _) => &drafted.text,
             Stage::Recovering(text, ..) => text,
         }
     }
 
     pub(super) const fn proposal(&self) -> Option<ProposalId> {
         match self.stage {
-            Stage::Planned(_, Delivery::Sent(id) | Delivery::Accepted(id))
+            Stage::Drafted(_, Delivery::Sent(id) | Delivery::Accepted(id))
             | Stage::Recovering(_, _, Delivery::Sent(id)) => Some(id),
             _ => None,
         }
@@ -137,7 +143,7 @@ impl<T: Task> Step<T> {
     /// Returns whether the step's entry is in the buffer, where no takeover can remove it.
     pub(super) fn has_arrived(&self, node: &Node) -> bool {
         match self.stage {
-            Stage::Planned(_, Delivery::Sent(id)) => {
+            Stage::Drafted(_, Delivery::Sent(id)) => {
                 // If this UI was the leader, the daemon may yet reject the entry.
                 let log = node.log().after(Shard::Buffer(self.buffer), Seq::default());
                 let mut own = log.filter(|record| record.entry.attachment == node.attachment());
@@ -145,7 +151,7 @@ impl<T: Task> Step<T> {
                 buffer.is_some_and(|buffer| buffer.accepted(node.attachment()) == Some(id))
                     && !own.any(|record| record.entry.origin.is_some_and(|it| it.id == id))
             }
-            Stage::Planned(_, Delivery::Accepted(_)) => !self.is_missing(node),
+            Stage::Drafted(_, Delivery::Accepted(_)) => !self.is_missing(node),
             _ => false,
         }
     }
@@ -171,58 +177,14 @@ impl<T> Stage<T> {
     }
 }
 
-impl Planned {
-    pub(super) fn new(node: &Node, buffer: BufferId, plan: Plan, group: GroupId) -> Option<Self> {
-        let revision = node.revision(buffer);
-        let selections = Anchor::after(revision, &plan.splices, plan.selections);
-        let starts = plan.splices.iter().map(|splice| Span::at(splice.at.q0));
-        Some(Self {
-            base: node.state().buffer(buffer)?.text().clone(),
-            starts: Anchor::new(revision, starts.collect(), Gravity::Carried),
-            planned_selections: selections.clone(),
-            selections,
-            text: plan.splices.iter().map(|it| it.text.as_str()).collect(),
-            splices: plan.splices,
-            group,
+impl Drafted {
+    pub(super) const fn new(text: String) -> Self {
+        Self {
+            text,
+            sent_count: 0,
+            sent_len: 0,
             stale_count: 0,
-        })
-    }
-
-    pub(super) fn update(&mut self, node: &Node) {
-        self.starts.update(node);
-        self.selections.update(node);
-    }
-
-    /// Returns the plan as changes to the current version, unless its place is lost or the text
-    /// that it replaces has changed.
-    pub(super) fn changes(&mut self, node: &Node) -> Option<Vec<Change>> {
-        self.update(node);
-        let buffer = self.starts.revision().buffer();
-        let current = node.state().buffer(buffer)?;
-        let (base, text) = (current.version(), current.text());
-        let starts = self.starts.exact(node)?.into_iter();
-        let splices = self.splices.iter().zip(starts).map(|(splice, start)| {
-            let at = Span::new(start.q0, start.q0 + splice.at.len());
-            let is_intact = at.fits(text.len()) && text.slice(at) == self.base.slice(splice.at);
-            is_intact.then(|| Splice::new(at, splice.text.clone()))
-        });
-        let splices: Vec<_> = splices.collect::<Option<_>>()?;
-        // An earlier attempt may have been applied here, and then dropped by a snapshot.
-        self.selections
-            .hide_again(&self.planned_selections, &splices);
-        let edit = Change::Edit {
-            buffer,
-            base,
-            splices,
-        };
-        Some(vec![edit, Change::join_group(buffer, base, self.group)])
-    }
-
-    /// Returns the selections after the plan's entry has arrived.
-    pub(super) fn selections_after(&self, node: &Node) -> Option<Anchor<Selections>> {
-        let mut selections = self.selections.clone();
-        selections.stop_waiting(node);
-        selections.verify(&self.planned_selections, node);
-        (!canary::is_input_on(InputCanary::CursorStays)).then_some(selections)
+            landmarks: None,
+        }
     }
 }

@@ -39,6 +39,8 @@ struct Asked {
     added: String,
     /// What it adds to scratch texts, as `+Recovered` is one.
     shown: String,
+    /// The most entries that its edits make in one buffer: one, or one for each stroke.
+    entry_count: u64,
     word: Word,
     /// Whether it is said again although its author knows that it landed.
     is_repeat: bool,
@@ -76,12 +78,18 @@ impl Told {
             Change::Append { text, .. } => Some(text.as_str()),
             _ => None,
         });
+        let is_stroke = |pair: &&[Change]| match pair {
+            [Change::Edit { .. }, Change::Annotate { spans, .. }] => spans.is_empty(),
+            _ => false,
+        };
+        let stroke_count = proposal.changes.chunks(2).filter(is_stroke).count();
         let key = (proposal.author, proposal.id);
         let asked = self.asked.entry(key).or_insert(Asked {
             process,
             adds,
             added,
             shown: shown.collect(),
+            entry_count: stroke_count.max(1) as u64,
             word: Word::None,
             is_repeat: false,
             is_unsaid: false,
@@ -117,7 +125,9 @@ impl Told {
             let count = asked.landed.entry(id).or_default();
             *count += 1;
             let told = || format!("{} of {} in buffer {id}", origin.id, origin.author);
-            hold(*count == 1, ONCE, || format!("{} is twice", told()))?;
+            hold(*count <= asked.entry_count, ONCE, || {
+                format!("{} is twice", told())
+            })?;
             let is_refused = matches!(asked.word, Word::Refused | Word::Again);
             let is_refused = is_refused && !asked.is_repeat;
             hold(!is_refused, TRUE, || {

@@ -49,13 +49,13 @@ impl World {
             return;
         };
         let selections = process.pending.views.selections(node, view);
-        let Some((selections, buffer)) = selections.zip(node.state().buffer(buffer)) else {
+        let Some((selections, buffer)) = selections.zip(node.shown(buffer)) else {
             return;
         };
         let (at, text) = (selections.primary().span(), buffer.text());
         let last = typed.chars().rfind(|c| *c != '\n');
         let previous = last.and_then(|last| process.typed_ahead.insert(view, last));
-        let is_queued = |c: &char| process.pending.unapplied_texts().any(|it| it.contains(*c));
+        let is_queued = |c: &char| process.pending.tasks().any(|(_, keys)| keys.0.contains(*c));
         let (first, oracle) = (typed.chars().next(), &mut self.oracles.typed);
         if let Some(previous) = previous.filter(is_queued) {
             return oracle.expect_order(Some(previous), first);
@@ -108,7 +108,7 @@ impl World {
         let Some((selections, buffer)) = selections.zip(node.state().buffer_of(view)) else {
             return;
         };
-        if node.leads(Shard::Buffer(buffer)) {
+        if node.leads(Shard::Buffer(buffer)) && !node.has_draft(buffer) {
             return self.type_here(process, (view, buffer), text);
         }
         // Only inserting keeps the oracle from having to know what the leader removes.

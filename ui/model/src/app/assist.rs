@@ -205,7 +205,7 @@ impl Assist {
             (_, Some(Input::Edit(Edit::Tab))) => 1,
             _ => return false,
         };
-        let has_moved = ws.pending.is_applied() && self.go_to_stop(ws, editor, step);
+        let has_moved = ws.pending.is_shown() && self.go_to_stop(ws, editor, step);
         self.used = has_moved.then_some(Used::Chose(Choice::Stop(step)));
         has_moved
     }
@@ -231,10 +231,7 @@ impl Assist {
         view: ViewId,
         edit: &Edit,
     ) -> bool {
-        self.stops = self
-            .stops
-            .take()
-            .and_then(|stops| stops.arrive(ws)?.follow(ws));
+        self.stops = self.stops.take().and_then(|stops| stops.follow(ws));
         if *edit != Edit::Tab {
             return false;
         }
@@ -299,9 +296,8 @@ impl Assist {
     ) -> Option<GroupId> {
         let settings = BufferSettings::new(ws.state(), ws.text(view)?.1);
         let (plan, stops) = insert::plan(&settings, &ws.selections(view), insertion, extra)?;
-        let first = plan.splices.first().cloned();
         let group = editor.complete(ws, view, plan)?;
-        self.stops = Stops::new(ws, view, stops, first).or(self.stops.take());
+        self.stops = Stops::new(ws, view, stops).or(self.stops.take());
         Some(group)
     }
 

@@ -1,6 +1,6 @@
 //! Carries out edits: plans them with `apex_core::editing`, and groups them into undo steps.
 //!
-//! Every change ends in [`Workspace::apply`], which proposes it if another attachment leads.
+//! Every change ends in [`Workspace::apply`], which drafts it if another attachment leads.
 
 pub(super) mod complete;
 pub(super) mod find;

@@ -57,7 +57,7 @@ impl Mark {
 
     fn is_on_line_of(&self, ws: &Workspace, other: &Self) -> bool {
         self.window == other.window
-            && ws.state().buffer(self.buffer()).is_some_and(|buffer| {
+            && ws.node().shown(self.buffer()).is_some_and(|buffer| {
                 let line = |mark: &Self| buffer.text().line_of(mark.at.get(ws.node()));
                 line(self) == line(other)
             })

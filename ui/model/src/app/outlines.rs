@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::editing::Selections;
-use apex_core::ids::{BufferId, Version, ViewId};
+use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::{Kind, Layer, Mapping};
 use apex_core::replica::anchor::Revision;
@@ -27,7 +27,6 @@ pub(super) struct Outlines {
 #[derive(Debug)]
 struct Outline {
     revision: Revision,
-    version: Version,
     /// The text at `revision`, to compare with if the edits since are unknown.
     text: Text,
     closed: Closed,
@@ -140,7 +139,6 @@ impl Outlines {
         let (id, buffer) = body(node, view)?;
         Some(self.views.entry(view).or_insert_with(|| Outline {
             revision: node.revision(id),
-            version: buffer.version(),
             text: buffer.text().clone(),
             closed: Closed::default(),
             changed_at: 0,
@@ -158,13 +156,11 @@ impl Outline {
             return;
         }
         // An anchor would give the new positions, but not whether the text between them changed.
-        let is_continued = now.with_version(self.version) == self.revision;
-        let changes = node.changes_since(now.buffer(), self.version);
-        match changes.filter(|_| is_continued) {
-            Some(changes) => changes.into_iter().for_each(|change| self.apply(change)),
+        match node.edits_since(self.revision) {
+            Some(changes) => changes.iter().for_each(|change| self.apply(change)),
             None => self.apply(edit::difference(&self.text, buffer.text()).as_slice()),
         }
-        (self.revision, self.version) = (now, buffer.version());
+        self.revision = now;
         self.text = buffer.text().clone();
     }
 
@@ -208,5 +204,5 @@ fn body(node: &Node, view: ViewId) -> Option<(BufferId, &Buffer)> {
     let state = node.state();
     let id = state.buffer_of(view)?;
     (state.term(id.term()).is_none() && state.dock(id).is_none()).then_some(())?;
-    Some((id, state.buffer(id)?))
+    Some((id, node.shown(id)?))
 }

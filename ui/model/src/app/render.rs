@@ -40,11 +40,11 @@ impl Renderer {
 
     /// Paints the windows, from scratch unless `is_incremental`.
     pub(super) fn paint(&self, ws: &Workspace, layers: &Layers<'_>, is_incremental: bool) -> Frame {
-        let mut empty = None;
-        let state = match ws.session.client.node() {
-            Some(node) => node.state(),
-            None => empty.insert(State::new()),
-        };
+        let state = &ws
+            .session
+            .client
+            .node()
+            .map_or_else(State::new, Node::shown_state);
         let scene = Scene {
             state,
             screen: &ws.geometry.visible,
@@ -80,7 +80,7 @@ impl Renderer {
     pub(super) fn present(&mut self, ws: &mut Workspace, mut frame: Frame) -> Rc<Grid> {
         ws.geometry.file_row = std::mem::take(&mut frame.file_row);
         let grid = frame.grid.clone();
-        if let Some(state) = ws.session.client.node().map(Node::state) {
+        if let Some(state) = &ws.session.client.node().map(Node::shown_state) {
             self.seen.extend(frame.ends(state));
         }
         self.last = Some(frame);

@@ -5,6 +5,7 @@ mod coding;
 mod commands;
 mod company;
 mod decorations;
+mod drafts;
 mod each;
 mod editing;
 mod failures;

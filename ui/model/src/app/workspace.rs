@@ -130,10 +130,10 @@ impl Workspace {
         self.node().state()
     }
 
-    /// Returns a view's buffer, with the selection and scroll position that the user sees.
+    /// Returns a view's buffer, selection and scroll position as the user sees them.
     pub(super) fn text(&self, id: ViewId) -> Option<(BufferId, &Buffer, View)> {
         let buffer_id = self.state().buffer_of(id)?;
-        let buffer = self.state().buffer(buffer_id)?;
+        let buffer = self.node().shown(buffer_id)?;
         let len = buffer.text().len();
         let view = match self.pending.views.local().get(&id) {
             Some(local) => View {
@@ -177,9 +177,12 @@ impl Workspace {
             .map_or(0, |(_, buffer, _)| buffer.text().len())
     }
 
+    /// Returns whether this UI can append to a view's buffer, whose log then has the shown text.
     pub(super) fn leads_text(&self, id: ViewId) -> bool {
         let buffer = self.state().buffer_of(id);
-        buffer.is_some_and(|buffer| self.node().leads(Shard::Buffer(buffer)))
+        buffer.is_some_and(|buffer| {
+            self.node().leads(Shard::Buffer(buffer)) && !self.node().has_draft(buffer)
+        })
     }
 
     /// Returns how a view's rows break on the screen, and its height.
@@ -268,8 +271,8 @@ impl Workspace {
         self.set_selections(view, dot.into());
     }
 
-    /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan is
-    /// proposed, and the text and selections change later. Returns false after showing an error.
+    /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan
+    /// goes into its draft. Returns false after showing an error.
     pub(super) fn apply(&mut self, view: ViewId, plan: Plan, group: GroupId) -> bool {
         let client = &mut self.session.client;
         let applied = self.pending.apply(client, view, plan, group);
@@ -461,7 +464,7 @@ impl Workspace {
     }
 
     pub(super) fn arrange(&mut self) {
-        let Some(state) = self.session.client.node().map(Node::state) else {
+        let Some(state) = &self.session.client.node().map(Node::shown_state) else {
             self.geometry
                 .update(&State::new(), Options::default(), None);
             return self.geometry.follow_focus(None);

@@ -56,7 +56,7 @@ impl Node {
     #[must_use]
     pub fn continues_group(&self, id: BufferId, group: GroupId, mut cursor: u64) -> bool {
         let author = Author::new(&self.state, self.attachment);
-        let Some(buffer) = self.state.buffer(id) else {
+        let Some(buffer) = self.shown(id) else {
             return false;
         };
         if author.others.is_empty() || !author.was_last_in(buffer, group) {

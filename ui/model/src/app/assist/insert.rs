@@ -105,7 +105,7 @@ pub(super) fn late(
     group: GroupId,
 ) -> Option<()> {
     let splices = carry(ws, view, base, extra)?;
-    let (id, buffer, _) = ws.text(view)?;
+    let (id, buffer, _) = ws.text(view).filter(|_| ws.leads_text(view))?;
     let group = if buffer.undo_group() == Some(group) {
         group
     } else {

@@ -3,7 +3,6 @@
 use apex_core::ids::ViewId;
 use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::text::Span;
-use apex_core::text::edit::Splice;
 
 use super::insert::select;
 use crate::app::editor::Editor;
@@ -16,59 +15,22 @@ pub(super) struct Stops {
     revision: Revision,
     spans: Vec<Vec<Span>>,
     current: usize,
-    /// The first splice of a snippet that has been proposed, until it is in the text.
-    proposed: Option<Splice>,
 }
 
 impl Stops {
-    /// Starts at the first stop, which is selected. Returns `None` if it is also the last. `first`
-    /// is the first splice of the snippet's plan.
-    pub(super) fn new(
-        ws: &Workspace,
-        view: ViewId,
-        spans: Vec<Vec<Span>>,
-        first: Option<Splice>,
-    ) -> Option<Self> {
+    /// Starts at the first stop, which is selected. Returns `None` if it is also the last.
+    pub(super) fn new(ws: &Workspace, view: ViewId, spans: Vec<Vec<Span>>) -> Option<Self> {
         let revision = ws.node().revision(ws.text(view)?.0);
-        (spans.len() > 1).then(|| Self {
+        (spans.len() > 1).then_some(Self {
             view,
             revision,
             spans,
             current: 0,
-            proposed: first.filter(|_| !ws.leads_text(view)),
         })
-    }
-
-    /// Finds a proposed snippet, once no earlier input is pending. Other authors may have moved it,
-    /// and the selections with it. Returns `None` if it was refused.
-    pub(super) fn arrive(mut self, ws: &Workspace) -> Option<Self> {
-        let Some(Splice { at, text }) = self.proposed.take() else {
-            return Some(self);
-        };
-        let (id, buffer, _) = ws.text(self.view)?;
-        let selections = ws.selections(self.view);
-        let (planned, actual) = (self.spans[0].first()?.q0, selections[0].span().q0);
-        let shift = |q: u64| (q + actual).saturating_sub(planned);
-        for span in self.spans.iter_mut().flatten() {
-            *span = Span::new(shift(span.q0), shift(span.q1));
-        }
-        self.revision = ws.node().revision(id);
-        let mut found = buffer
-            .text()
-            .chars_from(shift(at.q0).min(buffer.text().len()));
-        let has_arrived = text.chars().all(|c| found.next() == Some(c))
-            && select(&self.spans[0], &selections)?
-                .spans()
-                .eq(selections.spans());
-        has_arrived.then_some(self)
     }
 
     /// Catches up with edits. Returns `None` if the cursor has left the current stop.
     pub(super) fn follow(mut self, ws: &Workspace) -> Option<Self> {
-        if self.proposed.is_some() && !ws.pending.is_applied() {
-            return Some(self);
-        }
-        self = self.arrive(ws)?;
         let (id, _, shown) = ws.text(self.view).filter(|_| ws.focus == Some(self.view))?;
         let last = self.spans.len() - 1;
         for (index, spans) in self.spans.iter_mut().enumerate() {

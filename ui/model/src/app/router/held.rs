@@ -122,7 +122,7 @@ impl Router {
     /// or the macro has ended.
     fn play_step(&mut self, ws: &mut Workspace) -> bool {
         let engine = &self.commands.engine;
-        let is_busy = !ws.pending.is_applied() || engine.is_cancellable() || engine.is_opening();
+        let is_busy = !ws.pending.is_shown() || engine.is_cancellable() || engine.is_opening();
         if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
             return false;
         }

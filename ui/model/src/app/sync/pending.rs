@@ -8,7 +8,6 @@ use apex_core::replica::pending::{Due, Notice};
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 
-use crate::app::scroll::{Reveal, reveal};
 use crate::app::task::Task;
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
@@ -217,7 +216,6 @@ pub(crate) fn on_refused(ws: &mut Workspace, buffer: BufferId) -> Vec<Ready> {
 fn show_notices(ws: &mut Workspace) {
     for notice in ws.pending.take_notices() {
         match notice {
-            Notice::Arrived(view) => reveal(ws, view, ws.dot(view).q1, Reveal::Near),
             Notice::AwaitingLease(buffer) if ws.last_error().is_none() => {
                 match ws.session.leader_of(buffer) {
                     SERVER => ws.info(

@@ -325,7 +325,8 @@ fn the_first_key_in_a_text_that_a_tool_leads_takes_it_back() {
         world.status(0)
     );
     world.act(0, "key End\ntype 12");
-    assert_eq!(world.shown(0, view), "text|");
+    assert_eq!(world.shown(0, view), "text12|");
+    assert_eq!(world.text_of("/t/f").unwrap(), "text");
     world.pass(TRANSFER_MS);
     assert!(world.uis[0].app.ws.leads_text(view));
     assert_eq!(world.shown(0, view), "text12|");
