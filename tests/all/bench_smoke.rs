@@ -8,7 +8,7 @@ use apex_tests::bench::keys::{self, Place};
 use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
 use apex_tests::bench::{
-    edit, entries, followers, idle, journal, open, recovery, run, selections, terminals,
+    edit, entries, followers, idle, journal, open, recovery, run, selections, terminals, typists,
 };
 
 #[test]
@@ -46,6 +46,18 @@ fn the_keys_bench_sees_each_letter_painted() {
     for what in ["cat, raw", "3 windows", "70 open files", "a file of 0 MB"] {
         assert!(table.contains(what), "{table}");
     }
+}
+
+#[test]
+fn the_typists_bench_finds_the_text_of_both_typists_whole() {
+    let amount = typists::Amount {
+        rounds: 1,
+        key_count: 3,
+        idle_count: 1,
+        round_trip: Duration::from_millis(10),
+    };
+    let table = typists::run(amount).unwrap().to_string();
+    assert!(table.contains("a typist in the same buffer"), "{table}");
 }
 
 #[test]
@@ -151,9 +163,9 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 #[test]
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
-    let known = "edit, scale, snapshot, regexp, keys, selections, highlight, colours, lsp, \
-                 terminals, tools, entries, beside, languages, journal, followers, attach, open, \
-                 find, diff, tree, idle, memory, scripts, recovery";
+    let known = "edit, scale, snapshot, regexp, keys, typists, selections, highlight, colours, \
+                 lsp, terminals, tools, entries, beside, languages, journal, followers, attach, \
+                 open, find, diff, tree, idle, memory, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 

@@ -16,6 +16,8 @@ pub mod terminal;
 
 pub mod keys;
 
+pub mod typists;
+
 pub mod selections;
 
 pub mod helix;
@@ -72,12 +74,13 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 25] = [
+pub const NAMES: [&str; 26] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "keys",
+    "typists",
     "selections",
     "highlight",
     "colours",
@@ -130,6 +133,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             ];
             keys::run(&all, 200)?
         }
+        "typists" => typists::run(typists::Amount::FULL)?,
         "selections" => selections::run(1000, 3)?,
         "terminals" => terminals::run(3, 500, 10_000_000)?,
         "tools" => tools::run(tools::Amount {

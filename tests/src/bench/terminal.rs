@@ -13,7 +13,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::BenchError;
 use super::stats::now;
 use crate::harness::screen::Screen;
-use crate::harness::{Home, PATIENCE};
+use crate::harness::{Home, PATIENCE, Proxy};
 
 /// How many times the silence that is waited for output may go on: a program may never be silent.
 const UNREST_COUNT: u32 = 4;
@@ -53,13 +53,25 @@ impl Terminal {
     ///
     /// # Errors
     /// As [`Self::spawn`].
-    pub fn spawn_for(home: &Home, mut command: CommandBuilder) -> Result<Self, BenchError> {
+    pub fn spawn_for(home: &Home, command: CommandBuilder) -> Result<Self, BenchError> {
+        Self::spawn_through(home, None, command)
+    }
+
+    /// Like [`Self::spawn_for`], but the program reaches the daemon through a proxy, if given.
+    pub(super) fn spawn_through(
+        home: &Home,
+        proxy: Option<&Proxy>,
+        mut command: CommandBuilder,
+    ) -> Result<Self, BenchError> {
         command.cwd(home.files());
         for variable in Home::FOREIGN {
             command.env_remove(variable);
         }
         for (name, value) in home.environment() {
             command.env(name, value);
+        }
+        if let Some(proxy) = proxy {
+            command.env("APEX_RUNTIME_DIR", proxy.runtime());
         }
         Self::spawn(command)
     }
@@ -179,6 +191,17 @@ impl Terminal {
         let end = now() + silence * UNREST_COUNT;
         while now() < end
             && let Ok((_, piece)) = self.pieces.recv_timeout(silence)
+        {
+            self.take(&piece)?;
+        }
+        Ok(())
+    }
+
+    /// Takes output for some time, however much comes.
+    pub(super) fn pause(&mut self, time: Duration) -> Result<(), BenchError> {
+        let end = now() + time;
+        while let Some(left) = end.checked_duration_since(now())
+            && let Ok((_, piece)) = self.pieces.recv_timeout(left)
         {
             self.take(&piece)?;
         }
