@@ -209,7 +209,9 @@ async fn read_errors(mut errors: ChildStderr, reason: &mut String) {
     let mut chunk = vec![0; READ_LEN];
     while let Ok(len @ 1..) = errors.read(&mut chunk).await {
         let text = String::from_utf8_lossy(&chunk[..len]);
-        let of_apex = text.lines().find_map(|line| line.strip_prefix("apex: "));
+        let of_apex = text
+            .lines()
+            .find_map(|line| line.strip_prefix("apex: ").or(line.strip_prefix("error: ")));
         if let Some(line) = of_apex.or(text.lines().rfind(|line| !line.is_empty())) {
             *reason = line.replace(char::is_control, "");
         }

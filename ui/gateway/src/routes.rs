@@ -82,12 +82,13 @@ async fn route(
     // Browsers leave the origin out only when they load files.
     let path = request.uri().path();
     let needs_origin = ["/login", "/ws"].contains(&path) || headers.contains_key(header::ORIGIN);
-    if needs_origin && origin.as_ref() != Some(&own) {
-        let text = "The request is from another origin. A reverse proxy must pass on Host.";
+    let origin = origin.filter(|origin| gateway.site.allows(origin, &own));
+    if needs_origin && origin.is_none() {
+        let text = "Foreign origin. Behind a reverse proxy, use `apex web start --url`.";
         return error(StatusCode::FORBIDDEN, text);
     }
     match (request.method(), path) {
-        (&Method::POST, "/login") => log_in(request, peer, &own, gateway).await,
+        (&Method::POST, "/login") => log_in(request, peer, &origin.unwrap_or(own), gateway).await,
         (&Method::GET, "/ws") => accept_websocket(request, upgrade),
         (&Method::GET | &Method::HEAD, _) => asset(&request, gateway),
         _ => error(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed."),

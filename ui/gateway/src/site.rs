@@ -14,6 +14,8 @@ use crate::error::GatewayError;
 #[derive(Clone, Debug)]
 pub(crate) struct Site {
     public: Origin,
+    /// Whether the user named the origin, which may then be that of a reverse proxy.
+    is_named: bool,
     has_tls: bool,
 }
 
@@ -37,7 +39,11 @@ impl Site {
                 .filter(|_| !bound.ip().is_unspecified())
                 .ok_or(GatewayError::NeedsUrl(bound.ip()))?,
         };
-        Ok(Self { public, has_tls })
+        Ok(Self {
+            public,
+            is_named: listen.url.is_some(),
+            has_tls,
+        })
     }
 
     /// Returns the address of the page.
@@ -46,10 +52,21 @@ impl Site {
     }
 
     /// Returns the origin of a request with this `Host`, or `None` if it is foreign. A loopback
-    /// name may have any port, because a tunnel changes it.
+    /// name may have any port, because a tunnel changes it. A reverse proxy may drop the port.
     pub(crate) fn origin_of(&self, host: &str) -> Option<Origin> {
-        let public = Origin::new(self.public.is_https, host).filter(|it| *it == self.public);
-        public.or_else(|| Origin::new(self.has_tls, host).filter(Origin::is_loopback))
+        let named = Origin::new(self.public.is_https, host)?;
+        let is_public =
+            named.name == self.public.name && [None, self.public.port].contains(&named.port);
+        if is_public {
+            return Some(self.public.clone());
+        }
+        Origin::new(self.has_tls, host).filter(Origin::is_loopback)
+    }
+
+    /// Returns whether a page of `origin` may use the gateway, in a request for `host`. A reverse
+    /// proxy may have replaced the host by the gateway's own address.
+    pub(crate) fn allows(&self, origin: &Origin, host: &Origin) -> bool {
+        origin == host || self.is_named && *origin == self.public
     }
 }
 
@@ -121,6 +138,27 @@ mod tests {
             let found = site.origin_of(host).map(|it| it.to_string());
             assert_eq!(found.as_deref(), origin, "{host}");
         }
+    }
+
+    #[test]
+    fn a_reverse_proxy_may_drop_the_port_or_replace_the_host() {
+        let allows = |site: &Site, origin, host| {
+            site.allows(
+                &Origin::parse(origin).unwrap(),
+                &site.origin_of(host).unwrap(),
+            )
+        };
+        let proxied = site(Some("https://box.example:9091")).unwrap();
+        for host in ["box.example", "box.example:9091", "127.0.0.1:7000"] {
+            assert!(allows(&proxied, "https://box.example:9091", host), "{host}");
+            assert!(!allows(&proxied, "https://box.example", host), "{host}");
+        }
+        // At the other end of a tunnel, this port belongs to some other server.
+        assert!(!allows(
+            &site(None).unwrap(),
+            "http://127.0.0.1:7000",
+            "127.0.0.1:8080"
+        ));
     }
 
     #[test]
