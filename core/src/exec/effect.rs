@@ -40,6 +40,8 @@ pub enum UiCommand {
     OpenUrl(String),
     /// Show the help for a topic, or the main keys if it is empty.
     Help(String),
+    /// Open or close the preview of the window's file.
+    Preview,
     /// Open the command palette.
     Palette,
     /// Open the window picker.

@@ -270,6 +270,11 @@ const COMMANDS: &[Command] = &[
     Command::new("PrevError", next_error::previous)
         .help("go to the previous error, match or diagnostic")
         .kind(Kind::Location),
+    Command::new("Preview", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Preview)
+    })
+    .help("in a browser, show Markdown or a picture beside its source")
+    .kind(Kind::Focus),
     Command::new("Private", settings::private)
         .help("keep the buffer out of the journal and away from tools"),
     Command::new("Put", files::put)

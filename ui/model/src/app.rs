@@ -28,6 +28,7 @@ mod intent;
 mod jumps;
 mod key_help;
 mod macros;
+mod media;
 mod notices;
 mod obstacles;
 mod outlines;
@@ -78,9 +79,10 @@ use self::bindings::tool_keymaps::ToolKeymaps;
 use self::channel::Channel;
 pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
-pub use self::events::{Effect, Event, Exit, FileArgument, Opening};
+pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
 pub use self::geometry::catalog::STDIN_WINDOW;
 pub use self::key_help::key_table;
+pub use self::media::Embed;
 pub use self::regions::Region;
 use self::render::{Layers, Renderer};
 use self::router::Router;
@@ -390,6 +392,7 @@ impl App {
             self.router.update_help(&mut self.ws);
             self.auto_scroll.update(&mut self.ws);
             self.router.rows.update(&mut self.ws);
+            self.router.media.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);
             if self.startup.is_finished() {
@@ -512,6 +515,7 @@ impl App {
                     ws.error(&error.message);
                 }
                 self.router.overlays.dialogs.on_reply(ws, *request, answer);
+                self.router.media.on_reply(ws, *request, answer);
                 self.startup.on_reply(ws, *request, answer);
                 let trusted = self.router.overlays.trust.on_reply(ws, *request, answer);
                 let next = self.router.completer.on_reply(ws, *request, answer);
@@ -587,6 +591,7 @@ impl App {
     #[must_use]
     pub fn grid(&self) -> Grid {
         let mut grid = self.paint(false).grid;
+        self.router.media.paint(&self.ws, &mut grid);
         self.router.overlays.paint(&self.ws, &mut grid);
         Rc::unwrap_or_clone(grid)
     }
@@ -598,6 +603,7 @@ impl App {
         }
         let frame = self.paint(true);
         let mut grid = self.renderer.present(&mut self.ws, frame);
+        self.router.media.paint(&self.ws, &mut grid);
         self.router.overlays.paint(&self.ws, &mut grid);
         grid
     }
@@ -612,6 +618,10 @@ impl App {
 
     pub(crate) fn is_settled(&self) -> bool {
         self.ws.session.is_attached() && !self.ws.session.is_offline() && !self.is_owing()
+    }
+
+    pub(crate) fn embeds(&self, grid: &Grid) -> Vec<Embed> {
+        self.router.media.embeds(&self.ws, grid)
     }
 
     /// Takes the changes to the front end's title and mouse mode.

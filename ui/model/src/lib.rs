@@ -28,8 +28,8 @@ mod app;
 mod model;
 
 pub use self::app::{
-    Effect, Event, FileArgument, Opening, Region, STDIN_WINDOW, TERMINAL_COPY_LEN_MAX,
-    default_keymap, fresh_window, is_built_in, key_table,
+    Effect, Embed, Event, FileArgument, Media, Opening, Picture, Region, STDIN_WINDOW,
+    TERMINAL_COPY_LEN_MAX, default_keymap, fresh_window, is_built_in, key_table,
 };
 pub use self::model::Model;
 

@@ -7,12 +7,13 @@ use apex_core::ids::Millis;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Hello, ServerMessage};
 
-use crate::app::{App, Effect, Event, Exit, Opening, Region};
+use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
 use crate::backoff::Backoff;
 use crate::layout::Size;
 use crate::shutdown::Shutdown;
 use crate::spool::Recorder;
 use crate::view::Status;
+use crate::view::grid::Grid;
 
 /// How long leaving waits for the daemon to confirm the user's work.
 const LEAVE_MS: u64 = 2000;
@@ -156,6 +157,12 @@ impl Model {
     #[must_use]
     pub fn is_settled(&self) -> bool {
         self.app.is_settled()
+    }
+
+    /// Returns the places of the windows' media in the frame that has just been painted.
+    #[must_use]
+    pub fn embeds(&self, grid: &Grid) -> Vec<Embed> {
+        self.app.embeds(grid)
     }
 
     /// Takes over what the app has produced.

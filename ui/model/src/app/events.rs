@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_core::exec::{Job, JobResult};
-use apex_core::ids::{Millis, RequestId};
+use apex_core::ids::{Millis, RequestId, WindowId};
 use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
@@ -84,6 +84,8 @@ pub enum Event {
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum Effect {
+    /// Show something in place of a window's text, where [`crate::Model::embeds`] says.
+    Media(WindowId, Media),
     /// Show a frame, in a theme once the session's is known.
     Paint(Rc<Grid>, Option<Arc<Scheme>>),
     /// The remaining effects may wait until the last frame has reached the user.
@@ -166,9 +168,36 @@ pub struct FileArgument {
     pub address: String,
 }
 
+/// The new contents of a window that does not show text.
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Media {
+    /// A picture.
+    Picture(Picture),
+    /// The source of a preview.
+    Markdown(String),
+    /// A picture for the preview that the window already shows, with its address in the source.
+    LinkedPicture(String, Picture),
+    /// The reason why there is nothing to show.
+    Message(String),
+    /// The window is hidden or closed, or shows text again.
+    Gone,
+}
+
+/// The contents of a picture's file.
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Picture {
+    /// The media type that its name implies, such as `image/png`.
+    pub media_type: &'static str,
+    /// The bytes, which are untrusted.
+    pub bytes: Vec<u8>,
+}
+
 /// Start-up options, including what to open once the UI leads the session.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Opening {
     /// The files named on the command line.
     pub files: Vec<FileArgument>,
@@ -180,6 +209,8 @@ pub struct Opening {
     pub complaint: Option<String>,
     /// Whether the daemon and the files are on another machine.
     pub is_remote: bool,
+    /// Whether the front end shows [`Effect::Media`].
+    pub shows_media: bool,
     /// Whether the files become private buffers.
     pub is_private: bool,
     /// Whether the UI exits when the windows of the files are closed.

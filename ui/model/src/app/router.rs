@@ -28,6 +28,7 @@ use super::help::{Configuration, Help};
 use super::intent::{Intent, focused_edit};
 use super::jumps::Jumps;
 use super::macros::{Macros, Step};
+use super::media::MediaWindows;
 use super::notices::Notices;
 use super::obstacles::{Failure, Obstacles, Remedy};
 use super::overlay::Context;
@@ -67,6 +68,7 @@ pub(super) struct Router {
     /// Whether a control key in `win` must wait for the text that was typed before it.
     is_behind_edits: bool,
     pub(super) macros: Macros,
+    pub(super) media: MediaWindows,
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
@@ -109,6 +111,7 @@ impl Router {
         };
         router.overlays.assist.library = Library::new(&opening.snippets);
         router.commands.is_remote = opening.is_remote;
+        router.media.is_supported = opening.shows_media;
         router
     }
 
@@ -491,6 +494,7 @@ impl Router {
     pub(super) fn route(&mut self, ws: &mut Workspace, intent: Option<Intent>) {
         let Some(intent) = intent else { return };
         match intent {
+            _ if !self.media.admit(ws, &intent) => {}
             Intent::Edit(_, Edit::Paste { .. }) if self.clipboard.is_stale(ws) => {
                 self.clipboard.read_for(ws, Paste::Chord(intent));
             }
@@ -673,6 +677,7 @@ impl Router {
             UiCommand::Palette => self.overlays.dialogs.show_palette(ws, &self.bindings),
             UiCommand::Windows => self.overlays.dialogs.show_windows(ws),
             UiCommand::Sessions(name) => self.overlays.dialogs.show_sessions(ws, &name),
+            UiCommand::Preview => self.media.toggle_preview(ws, view),
             UiCommand::Notices => self.notices.show(ws),
             UiCommand::OpenUrl(url) => {
                 ws.info(format!("opening {url}"));

@@ -18,6 +18,7 @@ mod leading;
 mod lessons;
 mod line_endings;
 mod macros;
+mod media;
 mod mouse;
 mod notices;
 mod offline;
@@ -111,6 +112,7 @@ pub(super) struct Ui {
     is_frozen: bool,
     jobs: Vec<exec::Job>,
     spool: Vec<u8>,
+    media: Vec<Media>,
     connection: ConnectionId,
     from_daemon: VecDeque<ServerMessage>,
     /// Whether its connection was told what entries go on from.
@@ -212,6 +214,7 @@ impl World {
             is_frozen: false,
             jobs: Vec::new(),
             spool: Vec::new(),
+            media: Vec::new(),
             connection,
             from_daemon,
             is_told: false,

@@ -11,6 +11,8 @@ use apex_core::model::state::State;
 pub const STDIN_WINDOW: &str = "+Stdin";
 pub(crate) const HELP_WINDOW: &str = "+Help";
 pub(crate) const KEYS_WINDOW: &str = "+Keys";
+/// Follows a file's name in that of its preview, which a pane shows.
+pub(crate) const PREVIEW_SUFFIX: &str = "+Preview";
 /// The starts of the names of scratch windows that are read like files. `win` uses a dash.
 const PAGES: [&str; 4] = [STDIN_WINDOW, HELP_WINDOW, KEYS_WINDOW, "-"];
 
@@ -103,6 +105,7 @@ fn is_output(state: &State, window: WindowId) -> bool {
     let id = id.filter(|id| state.term(id.term()).is_none());
     id.and_then(|id| state.buffer(id)).is_some_and(|buffer| {
         let name = last_component(buffer.name());
-        buffer.kind() == BufferKind::Scratch && !PAGES.iter().any(|page| name.starts_with(page))
+        let is_page = PAGES.iter().any(|page| name.starts_with(page));
+        buffer.kind() == BufferKind::Scratch && !is_page && !name.ends_with(PREVIEW_SUFFIX)
     })
 }

@@ -75,6 +75,7 @@ impl World {
                 Effect::Copy(text) => ui.copied = text,
                 Effect::Select(text) => ui.offered = text,
                 Effect::AskClipboard { .. } => ui.asked_count += 1,
+                Effect::Media(_, media) => ui.media.push(media),
                 Effect::Title(title) => ui.title = title,
                 Effect::TrackMotion(is_wanted) => ui.tracks_motion = is_wanted,
                 Effect::HangUp(error) => ui.hung_up = Some(error),
