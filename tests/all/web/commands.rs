@@ -165,7 +165,15 @@ fn bad_options_are_explained_and_start_nothing() {
         ended.stderr
     );
     assert_eq!(user.status(), json!([]));
-    user.start(&[]);
+    let hosts = std::thread::scope(|scope| {
+        [(); 3]
+            .map(|()| scope.spawn(|| user.start(&[])))
+            .map(|it| it.join().unwrap().host)
+    });
+    assert!(
+        hosts.iter().all(|host| *host == hosts[0]),
+        "simultaneous starts share a gateway"
+    );
     let ended = user.run(&["start", "--port", &port], &[]);
     assert!(
         ended.stderr.contains("run `apex web stop` first"),

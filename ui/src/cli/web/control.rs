@@ -1,6 +1,7 @@
 //! Starts gateways, finds them, and sends them requests.
 
 use std::ffi::OsString;
+use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::os::unix::net::UnixStream as StdStream;
 use std::path::PathBuf;
@@ -10,6 +11,7 @@ use std::time::Duration;
 use apex_gateway_control::{
     Answer, Config, Directory, PROGRAM, Reply, Request, Status, Target, encode,
 };
+use apex_sys::private;
 use apex_sys::socket::with_short_path;
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncWriteExt as _, BufReader};
 use tokio::net::UnixStream;
@@ -64,6 +66,23 @@ pub(super) fn program() -> Result<PathBuf, CliError> {
         )));
     }
     Ok(program)
+}
+
+/// Waits until no other command is starting this gateway. The next one waits for the result's drop.
+pub(super) fn lock_for_start(directory: &Directory) -> Result<File, CliError> {
+    let lock = || {
+        private::create_dir(&directory.0)?;
+        let file = private::options()
+            .create(true)
+            .append(true)
+            .open(directory.0.join("starting"))?;
+        file.lock().map(|()| file)
+    };
+    lock().map_err(|error| CliError::File {
+        doing: "lock",
+        path: directory.0.clone(),
+        source: error.into(),
+    })
 }
 
 /// Starts a gateway, waits until it listens, and returns its warnings.

@@ -152,6 +152,7 @@ async fn ensure_gateway(
     directory: &Directory,
     listen: Listen,
 ) -> Result<(), CliError> {
+    let _lock = control::lock_for_start(directory)?;
     if let Some(running) = control::status(directory).await? {
         if listen != Listen::default() && listen != running.options {
             return Err(CliError::Tool(format!(
