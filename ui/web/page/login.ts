@@ -1,8 +1,8 @@
 // Logs in to the gateway, and opens the WebSocket that carries the daemon's protocol.
 //
 // A link's token is exchanged for a cookie, which scripts cannot read, and a key, which stays in
-// this origin's storage. The gateway requires both. A browser can hold one login for editing and one
-// for viewing, so trying a viewer's link does not log the user out.
+// this origin's storage. The gateway requires both. A browser can hold one login for editing and
+// one for viewing, so trying a viewer's link does not log the user out.
 
 /** The gateway's limit on one message. */
 const MESSAGE_LEN_MAX = 1 << 20;
@@ -71,7 +71,10 @@ export async function connect(handlers: Handlers, mayStart = true): Promise<Link
       ? (load("localStorage", EDITOR_KEY) ?? load("localStorage", VIEWER_KEY))
       : load("localStorage", role);
   if (key === null) {
-    throw new LoginError(refusal ?? "You are not logged in. Run `apex web start` for a link.", true);
+    throw new LoginError(
+      refusal ?? "You are not logged in. Run `apex web start` for a link.",
+      true,
+    );
   }
   // A used link still leads to the session in a browser that is logged in.
   return open(key, handlers, mayStart, refusal);
@@ -157,7 +160,8 @@ function open(
 }
 
 function link(socket: WebSocket, greeting: Greeting, handlers: Handlers): Link {
-  socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => handlers.onBytes(new Uint8Array(data));
+  socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) =>
+    handlers.onBytes(new Uint8Array(data));
   socket.onclose = ({ reason }) => handlers.onClose(reason || "the connection was lost");
   const own = document.querySelector<HTMLMetaElement>('meta[name="apex-version"]')?.content;
   return {

@@ -3,6 +3,7 @@
 import { Clipboard } from "./clipboard";
 import { fillKeyBar } from "./key-bar";
 import { Keyboard } from "./keyboard";
+import { MediaLayer } from "./media";
 import { watchMetrics } from "./metrics";
 import { Mouse } from "./mouse";
 import { Reader } from "./reader";
@@ -17,6 +18,7 @@ const BELL_MS = 120;
 const session = new Session(present);
 const { report } = session;
 const screen = new Screen();
+const media = new MediaLayer(screen, openUrl);
 const keyboard = new Keyboard(report);
 const clipboard = new Clipboard(report);
 const mouse = new Mouse(screen, keyboard, report);
@@ -38,6 +40,12 @@ function present(message: Presented): void {
   switch (message.type) {
     case "frame":
       screen.show(message);
+      break;
+    case "embeds":
+      media.setEmbeds(message.embeds);
+      break;
+    case "media":
+      media.change(message);
       break;
     case "ring":
       screen.element.animate({ opacity: [0.7, 1] }, BELL_MS);

@@ -115,6 +115,43 @@ export interface Frame {
   status: string;
 }
 
+/** The place of a window's picture or preview, in cells. */
+export interface Embed {
+  window: string;
+  area: Area;
+  /** The parts that dialogs and menus cover. */
+  covered: Area[];
+  sourceLine: number | null;
+}
+
+/** An instruction for building a block of a preview. */
+export type Step = Opening | { text: string } | { checkbox: boolean } | "close";
+export type Opening =
+  | { open: [tag: keyof HTMLElementTagNameMap, className: string] }
+  | { list: number }
+  | { link: string }
+  | { picture: string };
+
+/** The difference between two versions of a preview's blocks. */
+export interface Splice {
+  start: number;
+  removed: number;
+  added: Step[][];
+  /** The first source line of every block. */
+  lines: number[];
+}
+
+export interface MediaChange {
+  type: "media";
+  window: string;
+  change:
+    | { picture: string }
+    | { markdown: Splice }
+    | { linkedPicture: [url: string, type: string] }
+    | { message: string | null };
+  bytes: Bytes;
+}
+
 export interface Ended {
   type: "ended";
   message: string;
@@ -126,6 +163,8 @@ export interface Ended {
 type Forwarded =
   | Frame
   | Ended
+  | MediaChange
+  | { type: "embeds"; embeds: Embed[] }
   | { type: "ring" }
   | { type: "title"; title: string | null }
   | { type: "trackMotion"; isWanted: boolean }

@@ -14,7 +14,16 @@ const PAUSE_MS = 2000;
 
 /** The messages about the screen and the desktop. */
 export type Presented = FromWorker & {
-  type: "frame" | "ring" | "title" | "trackMotion" | "copy" | "askClipboard" | "openUrl";
+  type:
+    | "frame"
+    | "embeds"
+    | "media"
+    | "ring"
+    | "title"
+    | "trackMotion"
+    | "copy"
+    | "askClipboard"
+    | "openUrl";
 };
 
 type State = "connecting" | "online" | "offline" | "ended";

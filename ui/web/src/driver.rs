@@ -17,6 +17,7 @@ use crate::frame::Encoder;
 use crate::imports::{self, now};
 use crate::input::Input;
 use crate::link::Link;
+use crate::media::Previews;
 use crate::output::Output;
 use crate::startup::Startup;
 
@@ -28,6 +29,7 @@ pub(crate) struct Driver {
     link: Link,
     buttons: Buttons,
     encoder: Encoder,
+    previews: Previews,
     outputs: VecDeque<Output>,
     /// The job that the page has been warned of.
     job: Option<Job>,
@@ -86,7 +88,11 @@ impl Driver {
                     };
                 }
                 Effect::Paint(grid, scheme) => {
-                    return Output::Frame(self.encoder.encode(grid, scheme, model));
+                    let embeds = self.previews.place(model.embeds(&grid));
+                    self.outputs
+                        .extend(embeds.map(|embeds| Output::Embeds { embeds }));
+                    let frame = self.encoder.encode(grid, scheme, model);
+                    self.outputs.push_back(Output::Frame(frame));
                 }
                 // Reading the clipboard can make the browser ask for permission.
                 Effect::AskClipboard { .. } if !model.awaits_clipboard() => {}
@@ -208,6 +214,7 @@ impl Driver {
             Effect::Keep { .. } => {
                 return self.report(Event::Kept(Err("a browser has no state directory".into())));
             }
+            Effect::Media(window, media) => Output::Media(self.previews.encode(window, media)),
             Effect::Ring => Output::Ring,
             Effect::Title(title) => Output::Title { title },
             Effect::TrackMotion(is_wanted) => Output::TrackMotion { is_wanted },

@@ -71,7 +71,7 @@ struct Body {
 }
 
 #[derive(Debug, Serialize)]
-struct Area {
+pub(crate) struct Area {
     x: u16,
     y: u16,
     width: u16,

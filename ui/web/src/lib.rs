@@ -8,6 +8,10 @@ mod imports;
 
 mod frame;
 
+mod markdown;
+
+mod media;
+
 mod input;
 
 mod output;

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use crate::frame::Frame;
+use crate::media::{MediaChange, Place};
 
 /// Something that the page must do.
 #[derive(Debug, Serialize)]
@@ -13,6 +14,11 @@ use crate::frame::Frame;
 )]
 pub(crate) enum Output {
     Frame(Frame),
+    /// The places of the media in the next frame.
+    Embeds {
+        embeds: Vec<Place>,
+    },
+    Media(MediaChange),
     Ring,
     Title {
         title: Option<String>,
@@ -78,6 +84,7 @@ impl Output {
             Self::Send { bytes } | Self::AppendSpool { bytes } | Self::Rescue { bytes, .. } => {
                 bytes
             }
+            Self::Media(media) => &media.bytes,
             _ => &[],
         }
     }

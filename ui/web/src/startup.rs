@@ -67,6 +67,7 @@ impl Startup {
         (opening.directory, opening.is_remote) = (start.directory, true);
         (opening.keys, opening.keys_path) = (start.keys, start.keys_path);
         (opening.key_note, opening.snippets) = (start.key_note, start.snippets);
+        opening.shows_media = true;
         let hello = Hello {
             session: SessionName::Label(start.session),
             kind: AttachmentKind::Ui,
