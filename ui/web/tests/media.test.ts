@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { command } from "./gestures.ts";
+import { scenario, until } from "./harness.ts";
+
+/** A GIF of 3 by 2 pixels. Its colours include bytes that are not UTF-8, and a CRLF. */
+const GIF = Buffer.from(
+  "47494638396103000200800000ff0d0af480802c0000000003000200000202845f003b",
+  "hex",
+);
+
+scenario("a picture is shown, also to viewers, and typing cannot damage it", async (user) => {
+  user.write("dot.gif", GIF);
+  user.write("broken.png", "not a picture");
+  const tab = await user.open("dot.gif");
+  const caption = `3 × 2, ${String(GIF.length)} bytes`;
+  await tab.page.getByText(caption).waitFor();
+  await tab.type("x");
+  await tab.waitFor("this is a picture");
+
+  const viewer = await user.visit(await user.link("--read-only"));
+  await viewer.page.getByText(caption).waitFor();
+  await viewer.page.close();
+
+  await user.apex("open", "broken.png");
+  await tab.page.getByText("not a picture that the browser can show").waitFor();
+  assert.equal(await tab.page.getByText(caption).count(), 0);
+});
+
+scenario("Preview follows the source as it is typed and scrolled", async (user) => {
+  user.write("img/a dot.gif", GIF);
+  const filler = Array.from({ length: 100 }, (_, it) => `Paragraph ${String(it)}\n\n`).join("");
+  user.write("a.md", `\n\n| a | b |\n|---|--:|\n| 1 | 2 |\n\n![dot](img/a%20dot.gif)\n\n${filler}`);
+  const tab = await user.open("a.md");
+  await tab.waitFor("Paragraph 1");
+  await command(tab, "Preview");
+  const preview = tab.page.frameLocator("#media iframe");
+  await preview.locator("td.right", { hasText: "2" }).waitFor();
+  const dot = preview.getByAltText("dot");
+  await until("the picture", () => dot.evaluate((it: HTMLImageElement) => it.naturalWidth === 3));
+
+  await tab.type("# Hello *you*");
+  await preview.locator("h1", { hasText: "Hello you" }).waitFor();
+  // A click in the frame must not take the keyboard away.
+  await preview.locator("h1").click();
+  await tab.press("Control+End");
+  const last = preview.getByText("Paragraph 99");
+  await until("the end", () => last.evaluate((it) => it.getBoundingClientRect().top < innerHeight));
+
+  await command(tab, "Preview");
+  await tab.page.locator("#media iframe").waitFor({ state: "detached" });
+});
