@@ -15,9 +15,10 @@ fail() {
 
 # Copies the new files to the staging directory, in their final layout.
 stage_files() {
-  copy_to bin "$here/apex" "$here/apexd"
+  copy_to bin "$here/apex" "$here/apexd" "$here/apex-gateway"
   copy_to lib/apex "$here/install.sh"
   copy_to lib/apex/plugins "$here"/plugins/*
+  copy_to lib/apex/web "$here"/web/*
   copy_to share/man/man1 "$here"/man/man1/*
   copy_to share/bash-completion/completions "$here/completions/apex"
   copy_to share/fish/vendor_completions.d "$here/completions/apex.fish"

@@ -4,6 +4,8 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use crate::ChoreError;
+use crate::browser;
+use crate::dist;
 use crate::files;
 use crate::guests;
 use crate::process::Step;
@@ -13,8 +15,25 @@ use crate::toolchain;
 /// The benches of `tests/core-bench`, which need neither apex's programs nor its tools.
 const OF_CORE: [&str; 4] = ["edit", "scale", "snapshot", "regexp"];
 
+/// The bench that runs in Chromium.
+const WEB: &str = "web";
+
 /// Runs the benches of these names, or all of them.
 pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
+    let (web, native): (Vec<_>, Vec<_>) = names.iter().cloned().partition(|name| name == WEB);
+    if web.is_empty() || !native.is_empty() {
+        run_native(&native)?;
+    }
+    if names.is_empty() || !web.is_empty() {
+        browser::set_up()?;
+        guests::build_named(&["syntax".into()])?;
+        let (programs, page) = dist::programs_and_page()?;
+        browser::bench(&programs, &page)?;
+    }
+    Ok(())
+}
+
+fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
     let is_of_core = |name: &OsString| OF_CORE.iter().any(|of_core| name == of_core);
     let program = if !names.is_empty() && names.iter().all(is_of_core) {
         Step::new("cargo")

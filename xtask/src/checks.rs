@@ -2,13 +2,14 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Output;
 use std::thread;
 
 use crate::ChoreError;
 use crate::api;
 use crate::bench;
+use crate::browser;
 use crate::files;
 use crate::guests;
 use crate::process::{ProcessError, Step};
@@ -16,6 +17,7 @@ use crate::quick;
 use crate::say::say;
 use crate::stages::Stages;
 use crate::toolchain;
+use crate::web;
 
 /// The programs that the checks need. They are installed together, so that sudo is needed once.
 const PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpriv sha256sum \
@@ -50,6 +52,12 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
             .words("--bin apex --bin apexd --bin apex-gateway --tests")
             .run()
     })?;
+    let build_page = if is_long {
+        web::build
+    } else {
+        web::build_quick
+    };
+    let page = stages.run("build and lint the page's module", build_page)?;
     stages.run("API documentation", || check_documentation(is_long))?;
     if is_long {
         stages.run("released API", api::run)?;
@@ -59,9 +67,10 @@ fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), 
         thread::scope(|scope| {
             let lints = scope.spawn(lint_when_idle);
             let tests = run_tests(skipped, is_long);
+            let browser_tests = browser::test(&programs(is_long), &page, "");
             let lints = lints.join().expect("running the lints does not panic")?;
             say(String::from_utf8_lossy(&lints.stdout).trim_end());
-            tests?;
+            tests.and(browser_tests)?;
             let failure = ChoreError::Lint(vec!["cargo xtask lint".into()]);
             lints.status.success().then_some(()).ok_or(failure)
         })
@@ -89,6 +98,14 @@ fn run_tests(skipped: &Path, is_long: bool) -> Result<(), ProcessError> {
     tests.words(&format!("-- --test-threads={threads}")).run()
 }
 
+fn programs(is_long: bool) -> PathBuf {
+    if is_long {
+        files::target().join("release")
+    } else {
+        quick::programs()
+    }
+}
+
 fn cargo(words: &str) -> Step {
     Step::new("cargo").words(words).folder(&files::root())
 }
@@ -99,8 +116,9 @@ fn cargo(words: &str) -> Step {
 /// simulator's planted bugs, which are off until a test switches one on, to build the core once.
 fn workspace(command: &str, is_long: bool) -> Step {
     let step = if is_long {
-        let programs = files::target().join("release");
-        cargo(command).arg("--release").env("APEX_BIN", programs)
+        cargo(command)
+            .arg("--release")
+            .env("APEX_BIN", programs(is_long))
     } else {
         quick::cargo(command)
             .words("--config profile.release.debug=false")
@@ -152,6 +170,7 @@ fn test_tools() -> Result<(), ChoreError> {
 /// Installs everything that the checks need.
 fn set_up(is_long: bool) -> Result<(), ChoreError> {
     toolchain::require(PROGRAMS)?;
+    browser::set_up()?;
     toolchain::of("sharing").run_quietly()?;
     let more_servers = if is_long {
         "gopls clangd typescript-language-server tsc ruff pylsp ty vscode yaml-language-server \

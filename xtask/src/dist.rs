@@ -13,6 +13,7 @@ use crate::guests;
 use crate::process::Step;
 use crate::say::say;
 use crate::toolchain;
+use crate::web;
 
 const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
 const INSTALLER: &str = "xtask/dist/install.sh";
@@ -64,18 +65,35 @@ pub(crate) fn uninstall(arguments: &[OsString]) -> Result<(), ChoreError> {
     Ok(installer.arg("--uninstall").run()?)
 }
 
-/// Builds `apex` and `apexd`.
-fn build_programs() -> Result<(), ChoreError> {
-    let cargo = Step::new("cargo").words("build --release -p apex-host -p apex-ui --bins");
-    Ok(cargo.folder(&files::root()).run()?)
-}
-
 /// Returns the directory of `apex` and `apexd`: `APEX_BIN` if it is set, or else a fresh build.
 pub(crate) fn programs() -> Result<PathBuf, ChoreError> {
-    match env::var_os("APEX_BIN").filter(|directory| !directory.is_empty()) {
-        Some(directory) => Ok(directory.into()),
-        None => build_programs().map(|()| files::target().join("release")),
+    build_programs("-p apex-host -p apex-ui")
+}
+
+/// Like [`programs`], with the gateway. Also returns the directory of the page, which
+/// `APEX_WEB_ASSETS` can supply.
+pub(crate) fn programs_and_page() -> Result<(PathBuf, PathBuf), ChoreError> {
+    // The page's set-up may ask a question or fail, so it comes before the longer build.
+    let page = prebuilt("APEX_WEB_ASSETS").map_or_else(web::build, Ok)?;
+    Ok((
+        build_programs("-p apex-host -p apex-ui -p apex-gateway")?,
+        page,
+    ))
+}
+
+fn build_programs(packages: &str) -> Result<PathBuf, ChoreError> {
+    if let Some(directory) = prebuilt("APEX_BIN") {
+        return Ok(directory);
     }
+    let cargo = Step::new("cargo").words("build --release --bins");
+    cargo.words(packages).folder(&files::root()).run()?;
+    Ok(files::target().join("release"))
+}
+
+fn prebuilt(variable: &str) -> Option<PathBuf> {
+    env::var_os(variable)
+        .filter(|it| !it.is_empty())
+        .map(PathBuf::from)
 }
 
 /// Parses the arguments of a task whose only option is `FLAG DIR` or `FLAG=DIR`.
@@ -107,12 +125,13 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
     // Set-up may ask a question or fail, so it comes before the long build.
     toolchain::require("strip")?;
     let tools = guests::build_bundled()?;
-    let programs = programs()?;
+    let (programs, page) = programs_and_page()?;
     files::remove_folder(tree)?;
-    for program in ["apexd", "apex"] {
+    for program in ["apexd", "apex", "apex-gateway"] {
         files::copy(&programs.join(program), &tree.join(program))?;
         Step::new("strip").arg(tree.join(program)).run_quietly()?;
     }
+    files::copy_all(&page, &tree.join("web"))?;
     for name in tools.iter().flat_map(|tool| guests::files_of(tool)) {
         let file = Path::new("plugins").join(name);
         files::copy(&root.join(&file), &tree.join(&file))?;

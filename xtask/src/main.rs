@@ -25,6 +25,8 @@ mod guests;
 
 mod web;
 
+mod browser;
+
 mod lint;
 
 mod dist;
@@ -47,8 +49,9 @@ use say::say;
 /// The chores, as `help` shows them.
 const CHORES: &str = "the tasks are
   run [FILE[:ADDR]...]   build apex and open the files, while the tools build in the background
+  run web start          also build the gateway and the page, and serve the session to a browser
   test [--long]          all checks: format, lints, tests, documentation
-  test --quick [FILTER]  incremental build and tests; FILTER is [core:|host:|ui:|all:|setup:]NAME
+  test --quick [FILTER]  incremental tests; FILTER is [core:|host:|ui:|all:|web:|setup:]NAME
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail

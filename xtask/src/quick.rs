@@ -1,12 +1,17 @@
 //! `cargo xtask test --quick [FILTER]`: tests on an incremental, unoptimized build.
 //!
 //! A filter is a part of a test's name. The prefix `config:`, `core:`, `host:`, `model:`, `ui:`,
-//! `all:` or `setup:` builds and runs only that suite. Without a filter, the unit tests run.
+//! `all:` or `setup:` builds and runs only that suite, and `web:` runs tests in Chromium. Without a
+//! filter, the unit tests run.
+
+use std::path::PathBuf;
 
 use crate::ChoreError;
+use crate::browser;
 use crate::files;
 use crate::guests;
 use crate::process::Step;
+use crate::web;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
 const SUITES: [(&str, &str); 7] = [
@@ -19,8 +24,19 @@ const SUITES: [(&str, &str); 7] = [
     ("setup", "-p xtask --test setup"),
 ];
 
+const BUILD_PROGRAMS: &str = "build -p apex-host -p apex-ui -p apex-gateway --bins";
+
 /// Builds and runs the tests that match a filter.
 pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
+    if let Some(name) = filter
+        .strip_prefix("web:")
+        .filter(|name| !name.starts_with(':'))
+    {
+        browser::set_up()?;
+        guests::build()?;
+        cargo(BUILD_PROGRAMS).run()?;
+        return Ok(browser::test(&programs(), &web::build_quick()?, name)?);
+    }
     let (suites, name) = select(filter);
     if suites
         .iter()
@@ -44,7 +60,7 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
                 .run_quietly()?;
         }
         if ["all", "setup"].contains(suite) {
-            cargo("build -p apex-host -p apex-ui -p apex-gateway --bins").run()?;
+            cargo(BUILD_PROGRAMS).run()?;
         }
         tests().run()?;
         has_run = true;
@@ -67,6 +83,11 @@ fn select(filter: &str) -> (Vec<&str>, &str) {
     }
 }
 
+/// Returns the directory of the unoptimized programs.
+pub(crate) fn programs() -> PathBuf {
+    files::target().join("quick/release")
+}
+
 /// Returns a cargo command that builds this workspace without optimizing it.
 pub(crate) fn cargo(command: &str) -> Step {
     let target = files::target();
@@ -76,7 +97,7 @@ pub(crate) fn cargo(command: &str) -> Step {
         .arg(target.join("quick"))
         .arg("--config")
         .arg(format!("build.build-dir={target:?}"))
-        .env("APEX_BIN", target.join("quick/release"))
+        .env("APEX_BIN", programs())
         .folder(&files::root())
 }
 

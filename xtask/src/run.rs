@@ -27,7 +27,13 @@ pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
     {
         say(&format!("{error}; some tools will be missing"));
     }
-    let program = dist::programs()?.join("apex");
+    // Only the browser needs the gateway and the page, which take minutes to build.
+    let programs = if files.windows(2).any(|words| words == ["web", "start"]) {
+        dist::programs_and_page()?.0
+    } else {
+        dist::programs()?
+    };
+    let program = programs.join("apex");
     // Started from the background task, the daemon would inherit its low priority.
     apex(&program).words("daemon start").output()?;
     let xtask = std::env::args_os().next().unwrap_or_default();

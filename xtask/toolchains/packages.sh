@@ -26,7 +26,8 @@ packages() {
   *:rg) echo ripgrep ;;
   *:sha256sum) echo coreutils ;;
   dnf:shellcheck) echo ShellCheck ;;
-  *:setpriv) echo util-linux ;;
+  apt-get:script) echo bsdutils ;;
+  *:script | *:setpriv) echo util-linux ;;
   apt-get:ssh) echo openssh-client ;;
   dnf:ssh) echo openssh-clients ;;
   pacman:ssh | pacman:*/sshd) echo openssh ;;

@@ -30,6 +30,8 @@ fn xtask(task: &str, option: &str, directory: &Path) -> Command {
     let mut xtask = command(env!("CARGO_BIN_EXE_xtask"));
     xtask.args([task, option]).arg(directory);
     xtask.env("APEX_BIN", program("apex").parent().unwrap());
+    // The files that need no build stand in for the whole page.
+    xtask.env("APEX_WEB_ASSETS", root().join("ui/web/page/static"));
     xtask
 }
 
@@ -83,12 +85,17 @@ fn an_installed_tree_works_and_is_upgraded_and_removed_without_touching_other_fi
         let text = fs::read_to_string(prefix.join("share").join(file)).unwrap();
         assert!(text.contains(expected), "{file}: {text}");
     }
-    for name in ["bin/apex", "bin/apexd"] {
+    for name in ["bin/apex", "bin/apexd", "bin/apex-gateway"] {
         let sections = succeed(command("readelf").arg("-S").arg(prefix.join(name)));
         assert!(!sections.contains(".symtab"), "{name} is not stripped");
     }
     let user = User::of(&prefix.join("bin/apex"));
     user.edit_with_tidy(&plugins);
+    assert!(
+        user.run(&["web", "start", "--no-open"])
+            .contains("/#token=")
+    );
+    user.run(&["web", "stop"]);
 
     let (list, obsolete) = (prefix.join("lib/apex/installed-files"), "lib/apex/obsolete");
     let listed = fs::read_to_string(&list).unwrap();
@@ -153,7 +160,14 @@ fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
     fs::remove_dir_all(out).unwrap();
     let moved = scratch.path().join("moved here");
     fs::rename(scratch.path().join(NAME), &moved).unwrap();
-    User::of(&moved.join("apex")).edit_with_tidy(&moved.join("plugins"));
+    let user = User::of(&moved.join("apex"));
+    user.edit_with_tidy(&moved.join("plugins"));
+    assert!(
+        user.run(&["web", "start", "--no-open"])
+            .contains("/#token=")
+    );
+    user.run(&["web", "stop"]);
+    drop(user);
 
     let local = scratch.path().join(".local");
     succeed(command(moved.join("install.sh")).env("HOME", scratch.path()));
