@@ -12,7 +12,7 @@ use futures_util::{Sink, SinkExt as _, Stream, StreamExt as _};
 use hyper::upgrade::{OnUpgrade, Upgraded};
 use hyper_util::rt::TokioIo;
 use serde_json::{Map, Value};
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command};
 use tokio::time::{Instant, interval_at, timeout};
 use tokio_tungstenite::WebSocketStream;
@@ -205,15 +205,14 @@ async fn send_output(mut output: ChildStdout, mut page: impl Sink<Message> + Unp
 }
 
 /// Keeps the line that best explains an exit. apex gives the reason first, and ssh gives it last.
-async fn read_errors(mut errors: ChildStderr, reason: &mut String) {
-    let mut chunk = vec![0; READ_LEN];
-    while let Ok(len @ 1..) = errors.read(&mut chunk).await {
-        let text = String::from_utf8_lossy(&chunk[..len]);
-        let of_apex = text
-            .lines()
-            .find_map(|line| line.strip_prefix("apex: ").or(line.strip_prefix("error: ")));
-        if let Some(line) = of_apex.or(text.lines().rfind(|line| !line.is_empty())) {
-            *reason = line.replace(char::is_control, "");
+async fn read_errors(errors: ChildStderr, reason: &mut String) {
+    let (mut lines, mut is_from_apex) = (BufReader::new(errors).split(b'\n'), false);
+    while let Ok(Some(line)) = lines.next_segment().await {
+        let line = String::from_utf8_lossy(&line).replace(char::is_control, "");
+        if !is_from_apex && !line.is_empty() {
+            let of_apex = line.strip_prefix("apex: ").or(line.strip_prefix("error: "));
+            is_from_apex = of_apex.is_some();
+            of_apex.unwrap_or(&line).clone_into(reason);
         }
     }
 }

@@ -19,7 +19,7 @@ function guard(tab: Tab): () => Promise<void> {
   page.on("dialog", (dialog) => events.push(`dialog ${dialog.message()}`));
   page.on("popup", (popup) => events.push(`popup ${popup.url()}`));
   page.on("request", (request) => {
-    if (!/^(blob|data):|\/(preview\.css|icon\.svg)$/.test(request.url()))
+    if (!/^(blob|data):|\/(preview\.css|icon\.svg|manifest\.webmanifest)$/.test(request.url()))
       events.push(request.url());
   });
   // The policy would hide a mistake of the page, so its refusals count too.
