@@ -116,12 +116,31 @@ impl BufferId {
 }
 
 impl AttachmentId {
+    /// The lowest id of a viewer, far above those that the metalog issues.
+    const VIEWER_MIN: u64 = 1 << 32;
+
+    /// Returns the id of the viewer on a connection. The metalog does not know it.
+    #[must_use]
+    pub const fn of_viewer(connection: ConnectionId) -> Self {
+        Self(Self::VIEWER_MIN + connection.0)
+    }
+
+    /// Returns whether it stands for a read-only client instead of an attachment.
+    #[must_use]
+    pub const fn is_viewer(self) -> bool {
+        self.0 >= Self::VIEWER_MIN
+    }
+
     /// Returns the id that counter `counter` of this attachment's node stands for.
     ///
     /// # Panics
     /// When the attachment or the counter is outside its bits: an invariant of the node.
     #[must_use]
     pub const fn prefix(self, counter: u64) -> u64 {
+        if self.is_viewer() {
+            // Its ids never reach a log, so they need not be unique.
+            return Self(limits::ATTACHMENT_MAX).prefix(counter);
+        }
         assert!(self.0 <= limits::ATTACHMENT_MAX);
         assert!(counter < 1 << limits::COUNTER_BITS);
         self.0 << limits::COUNTER_BITS | counter

@@ -5,6 +5,10 @@ pub mod private;
 
 pub mod node;
 
+pub mod viewer;
+
+pub mod presence;
+
 pub mod authority;
 
 pub mod client;

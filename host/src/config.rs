@@ -45,6 +45,8 @@ pub const END_WAIT_MS: u64 = 30_000;
 pub const PROCESS_COUNT_MAX: usize = 256;
 /// Most connections at once.
 pub const CONNECTION_COUNT_MAX: usize = 1024;
+/// The most read-only connections, in all sessions together.
+pub(crate) const VIEWER_COUNT_MAX: usize = 32;
 /// Most sessions at once.
 pub const SESSION_COUNT_MAX: usize = 1024;
 /// Files up to this length are hashed before they are overwritten. Longer ones trust the stamp.

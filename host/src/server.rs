@@ -6,6 +6,8 @@ pub mod socket;
 
 pub mod gate;
 
+mod viewer;
+
 pub mod connection;
 
 mod sessions;

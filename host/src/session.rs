@@ -17,6 +17,7 @@ mod settings;
 
 mod project_settings;
 mod setup;
+mod viewers;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
@@ -44,11 +45,13 @@ use self::services::Launcher;
 use self::services::commands::{self, Commands};
 use self::services::files::{self, Files};
 use self::services::journal::{Change, Journal, Urgency};
+use self::services::presence::Presence;
 use self::services::processes::{self, Processes};
 use self::services::terminals::{self, StopCause, Terminals};
 use self::services::tools::{self, Tools};
 use self::settings::Settings;
 pub(crate) use self::setup::new_authority;
+use self::viewers::Viewers;
 use crate::channels::daemon;
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::session::{Input, Queued, SessionHandle, Status, Stop};
@@ -95,6 +98,8 @@ struct Session {
     terminals: Terminals,
     commands: Commands,
     tools: Tools,
+    presence: Presence,
+    viewers: Viewers,
     journal: Journal,
     /// The inputs of clients that wait until the journal has started.
     held: Vec<Queued>,
@@ -148,6 +153,8 @@ impl Session {
             journal: Journal::new(events.map(|()| Event::Journal), journals.clone()),
             settings: Settings::new(config.settings_path.clone()),
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
+            presence: Presence::default(),
+            viewers: Viewers::default(),
             commands,
             ctx,
             config,
@@ -242,6 +249,7 @@ impl Session {
             self.ctx.clients.next_deadline(),
             self.files.next_deadline(),
             self.commands.next_deadline(self.ctx.now()),
+            self.presence.next_deadline(),
             self.journal.next_deadline(),
         ];
         deadlines.into_iter().flatten().min()
@@ -342,6 +350,10 @@ impl Session {
                 }
             }
             Input::Request(reply, request) => self.admit(reply, request),
+            Input::Viewer(reply, request) => {
+                let services = (&mut self.tools, &mut self.presence);
+                self.viewers.request(ctx, services, reply, request);
+            }
             Input::Drained(connection) => ctx.authority.resync(now, connection, &mut ctx.out),
             Input::Disconnect(connection) => {
                 ctx.authority.disconnect(now, connection, &mut ctx.out);
@@ -465,6 +477,7 @@ impl Session {
                 }
                 self.tools.request(ctx, reply, request);
             }
+            Request::Presence(request) => self.presence.request(ctx, reply, request),
             Request::Subscribe(Topic::Commands) => ctx.subscriptions.add(Topic::Commands, reply),
             Request::Subscribe(Topic::ToolChannel) => self.tools.subscribe(ctx, reply),
             Request::Subscribe(Topic::Terminals) => self.terminals.watch(ctx, reply),
@@ -539,6 +552,8 @@ impl Session {
     }
 
     fn unsubscribe(&mut self, connection: ConnectionId) {
+        self.presence.disconnect(connection);
+        self.viewers.disconnect(connection);
         for (topic, subscriber) in self.ctx.subscriptions.disconnect(connection) {
             if topic == Topic::ToolChannel {
                 self.tools.unsubscribed(subscriber.attachment);
@@ -582,6 +597,7 @@ impl Session {
         self.projects.advance(&mut self.ctx);
         self.tools.advance(&mut self.ctx);
         self.deliver();
+        self.has_sent |= self.presence.send(&self.ctx);
     }
 
     /// Must precede a snapshot for the tool host, which would otherwise get some entries twice.
@@ -647,6 +663,8 @@ impl Session {
 
     fn publish(&mut self, except: Option<ConnectionId>, records: Vec<SharedRecord>) {
         self.has_sent |= self.ctx.clients.publish(except, &records) || self.tools.is_followed();
+        self.has_sent |= self.viewers.publish(&self.ctx, &self.tools, &records);
+        self.presence.published(&self.ctx);
         self.settings.published(&records);
         self.projects.published(&records);
         self.files.published(&self.ctx, &records);
@@ -689,6 +707,7 @@ impl Session {
             reason.message += &format!("; {}", rescue::whereabouts(rescued.as_deref()));
         }
         ctx.clients.close_all(None, &reason);
+        self.viewers.close_all(&reason);
         self.tools.close();
         let rescued = rescued.unwrap_or_default();
         drop(stop.stopped.send(rescued.clone()));
@@ -726,6 +745,7 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::ReloadSettings
         | Input::VerifyJournal(_) => true,
         Input::Follow(_)
+        | Input::Viewer(..)
         | Input::State(_)
         | Input::Status(_)
         | Input::Rename(_)

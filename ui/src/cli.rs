@@ -136,6 +136,12 @@ struct Arguments {
     /// Takes every lease from the other UIs at once, without waiting for them to hand it over.
     #[arg(long)]
     steal: bool,
+    /// Views an existing session, without the right to change or run anything.
+    #[arg(long, conflicts_with_all = ["watch", "steal", "wait", "files"])]
+    read_only: bool,
+    /// The name that the session's other UIs see (default: $APEX_NAME, or your user name).
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
     /// Opens the files and waits until their windows are closed (for $EDITOR).
     #[arg(long, conflicts_with_all = ["watch", "steal"])]
     wait: bool,
@@ -243,6 +249,11 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
             "--watch, --steal and --wait cannot be used with a command".into(),
         ));
     }
+    if arguments.command.is_some() && (arguments.read_only || arguments.name.is_some()) {
+        return Err(CliError::Usage(
+            "--read-only and --name cannot be used before a command".into(),
+        ));
+    }
     let is_local = matches!(
         arguments.command,
         Some(Command::Daemon(_) | Command::Doctor(_) | Command::Proxy(_) | Command::Tutor(_))
@@ -254,6 +265,9 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
     }
     let context = Box::pin(context(&arguments)).await?;
     let mut output = Output::stdout();
+    if let Some(Command::Proxy(proxy)) = &arguments.command {
+        proxy.check_session(arguments.session.as_deref())?;
+    }
     let Some(command) = arguments.command else {
         let takeover = match (arguments.watch, arguments.steal) {
             (true, _) => Takeover::Watch,
@@ -264,14 +278,14 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
             is_private: arguments.private,
             waits: arguments.wait,
         };
-        Box::pin(launch::run(
-            &context,
+        let request = screen::Request {
             takeover,
-            arguments.files,
             options,
-            &mut output,
-        ))
-        .await?;
+            is_read_only: arguments.read_only,
+            name: arguments.name,
+            ..screen::Request::new(Vec::new())
+        };
+        Box::pin(launch::run(&context, request, arguments.files, &mut output)).await?;
         return output.flush();
     };
     Box::pin(run_command(command, &context, &mut output)).await?;
@@ -281,10 +295,19 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
 /// Chooses the daemon and the session.
 async fn context(arguments: &Arguments) -> Result<Context, CliError> {
     let inherited = std::env::var_os("APEX_SESSION").filter(|label| !label.is_empty());
-    let is_per_project = arguments.session.is_none()
+    let mut is_per_project = arguments.session.is_none()
         && (arguments.project || inherited.is_none() && project::is_default());
     let session = session_label(arguments.session.clone(), inherited)?;
     let mut context = match arguments.ssh.clone() {
+        // A viewer neither starts a daemon nor may ask it anything.
+        Some(destination) if arguments.read_only => {
+            is_per_project &= arguments.project;
+            Context::new(
+                Route::Ssh(Remote::find(destination).await),
+                session,
+                "/".into(),
+            )
+        }
         Some(destination) => {
             let route = Route::Ssh(Remote::find(destination).await);
             match &arguments.command {
@@ -313,6 +336,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
         Some(Command::Tool(ref tool)) if tool.is_test() => return Ok(context),
         Some(Command::Web(ref web)) if !web.is_start() => Missing::Fail,
         Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
+        None if arguments.read_only => Missing::Fail,
         _ => Missing::Start,
     };
     if is_per_project {
@@ -357,7 +381,7 @@ async fn run_command(
         Command::Replay(arguments) => replay::run(&arguments, output),
         Command::Status(arguments) => status::run(context, &arguments, output).await,
         Command::Daemon(arguments) => daemon::run(context, &arguments, output).await,
-        Command::Proxy(arguments) => proxy::run(&arguments).await,
+        Command::Proxy(arguments) => proxy::run(context, &arguments).await,
         Command::Window(arguments) => window::run(context, &arguments, output).await,
         Command::Term(arguments) => Box::pin(term::run(context, &arguments, output)).await,
         Command::Win(arguments) => win::run(context, &arguments, output).await,
@@ -458,6 +482,8 @@ mod tests {
     fn what_makes_no_sense_is_refused() {
         for words in [
             &["--watch", "--steal"][..],
+            &["--read-only", "file"],
+            &["--read-only", "--steal"],
             &["kill"],
             &["log", "bufer/1"],
             &["export"],

@@ -14,9 +14,9 @@ use std::io;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
-use apex_core::protocol::features::Features;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::protocol::wire::{self, Frames, Preamble, WireError};
 use apex_ui_model::handshake::Handshake;
 use tokio::io::Interest;
@@ -310,6 +310,17 @@ impl fmt::Debug for Link {
             .field("out_len", &self.out.len())
             .finish_non_exhaustive()
     }
+}
+
+/// Fails for a daemon that would ignore [`Request::Restrict`], and give a viewer every right.
+pub(crate) fn require_read_only(daemon: Features) -> Result<(), LinkError> {
+    if daemon.has(Feature::ReadOnly) {
+        return Ok(());
+    }
+    let upgrade = extension::UPGRADE_COMMAND;
+    let message = format!("apexd is too old to enforce read-only access; run `{upgrade}`");
+    let error = ErrorMessage::new(ErrorCode::Protocol, message);
+    Err(LinkError::Refused(error))
 }
 
 /// Connects to whatever listens in a runtime directory, without a word.

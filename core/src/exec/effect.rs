@@ -48,6 +48,8 @@ pub enum UiCommand {
     Windows,
     /// Switch to the named session, or open the session picker.
     Sessions(String),
+    /// Follow the named UI, or else the only other one or one that the user picks.
+    Follow(String),
 }
 
 /// An action for the driver. Effects must be applied in order, before any further input.

@@ -106,6 +106,7 @@ impl<'a> Env<'a> {
             return false;
         };
         matches!(client.hello(), ClientMessage::Hello(hello) if hello.takeover == Takeover::Watch)
+            || self.node().attachment().is_viewer()
     }
 
     pub(super) fn is_leading(&self) -> bool {
@@ -134,6 +135,9 @@ impl<'a> Env<'a> {
         }
         if !self.has_ui() {
             return Err(Error::alert("interrupted: a UI took over the session"));
+        }
+        if self.node().attachment().is_viewer() {
+            return Err(Error::alert(crate::replica::viewer::READ_ONLY));
         }
         let lease = self.node().log().lease(Shard::Layout);
         let leader = lease.unwrap_or_default().holder;

@@ -43,6 +43,8 @@ pub enum Kind {
     Location,
     /// May move the focus in another way, such as by adding or closing a window.
     Focus,
+    /// Follows another UI, or opens the list of them. Only a UI knows their names.
+    Follow,
 }
 
 impl Kind {
@@ -60,6 +62,7 @@ impl Kind {
                 | Self::Themes
                 | Self::Location
                 | Self::Focus
+                | Self::Follow
         )
     }
 

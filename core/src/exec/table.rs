@@ -177,6 +177,13 @@ const COMMANDS: &[Command] = &[
         .help("quit the UI and leave the session running")
         .immediate()
         .kind(Kind::Exit),
+    Command::new("Follow", |cx, call| {
+        cx.in_ui(call.view, UiCommand::Follow(call.argument.clone()))
+    })
+    .help("go wherever another UI goes, until you move")
+    .taking("[NAME]", Completion::None)
+    .immediate()
+    .kind(Kind::Follow),
     Command::new("FormatOnSave", permissions::format_on_save)
         .help("format and tidy each file when you save it")
         .taking("[on|off]", Completion::Words(&["on", "off"])),

@@ -750,7 +750,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
             read("with accepted completions"),
         ),
         ("with agent files", read("with agent files")),
-        ("with sharing", Features::ALL),
+        ("with sharing", read("with sharing")),
+        ("with presence", Features::ALL),
     ];
     check_lines(
         file,

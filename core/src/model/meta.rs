@@ -191,6 +191,25 @@ impl Meta {
         desk.into_iter().chain(work).chain(parties).sum()
     }
 
+    /// Returns a copy with only the attachments, the shards and some settings.
+    pub(crate) fn for_viewers(&self, is_shown: impl Fn(&str) -> bool) -> Self {
+        let mut copy = Self {
+            session: self.session,
+            format: self.format,
+            limits: self.limits,
+            label: self.label.clone(),
+            attachments: self.attachments.clone(),
+            settings: self.settings.clone(),
+            last_attachment: self.last_attachment,
+            ..Self::default()
+        };
+        copy.settings.retain(|key, _| is_shown(key));
+        for (shard, _) in self.leases() {
+            copy.leases.set(shard, Lease::default());
+        }
+        copy
+    }
+
     /// Returns the id of the next attachment.
     #[must_use]
     pub const fn next_attachment(&self) -> AttachmentId {

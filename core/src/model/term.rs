@@ -483,8 +483,12 @@ fn name_of(cwd: &str, command: &str) -> String {
 
 /// Returns the name of the program that a command runs.
 pub(crate) fn program_of(command: &str) -> &str {
-    let word = command.split_whitespace().next().unwrap_or_default();
+    let word = without_arguments(command);
     word.rsplit('/').next().unwrap_or_default()
+}
+
+pub(crate) fn without_arguments(command: &str) -> &str {
+    command.split_whitespace().next().unwrap_or_default()
 }
 
 /// Returns whether a program's name is that of an interactive shell.

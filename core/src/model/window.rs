@@ -50,6 +50,13 @@ impl Window {
             .map(|(key, value)| (key.as_str(), value.as_str()))
     }
 
+    /// Returns a copy with only some settings.
+    pub(crate) fn for_viewers(&self, is_shown: impl Fn(&str) -> bool) -> Self {
+        let mut copy = self.clone();
+        copy.settings.retain(|key, _| is_shown(key));
+        copy
+    }
+
     /// Applies an operation other than Create.
     ///
     /// # Errors

@@ -58,10 +58,14 @@ pub enum Feature {
     AgentFiles,
     /// The daemon moves leases between the UIs that share a session.
     Sharing,
+    /// The daemon restricts a connection to viewing one session.
+    ReadOnly,
+    /// The daemon tells UIs of each other's names and positions.
+    Presence,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 19] = [
+const NAMES: [(Feature, &str); 21] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -81,6 +85,8 @@ const NAMES: [(Feature, &str); 19] = [
     (Feature::AcceptedCompletions, "accepted-completions"),
     (Feature::AgentFiles, "agent-files"),
     (Feature::Sharing, "sharing"),
+    (Feature::ReadOnly, "read-only"),
+    (Feature::Presence, "presence"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -11,6 +11,7 @@ use super::v2::extension::agent::{AgentRequest, Root};
 use super::v2::extension::channel::ToTool;
 use super::v2::extension::exec::{Report, Submission};
 use super::v2::extension::history::HistoryRequest;
+use super::v2::extension::presence::PresenceRequest;
 use super::v2::extension::shell::{Login, Mention, Origin};
 use super::v2::extension::{terminal, trust};
 use super::v2::{Pipe, Run, SessionName, ToolOrder};
@@ -33,6 +34,8 @@ pub enum Request {
     Share,
     /// Says that a sharing UI's user has acted, with this buffer focused. There is no reply.
     Active(Option<BufferId>),
+    /// Makes the client a viewer of a session, before `Hello`. There is no reply.
+    Restrict(SessionName),
     /// Needs no session.
     Daemon(DaemonRequest),
     /// Reads the named session, or else the client's own. It needs no `Hello`.
@@ -49,6 +52,8 @@ pub enum Request {
     Command(CommandRequest),
     /// For the session's tool service.
     Tool(ToolRequest),
+    /// For the session's presence service.
+    Presence(PresenceRequest),
     /// A request from a newer client. It is always refused.
     Unknown,
 }

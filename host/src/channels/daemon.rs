@@ -1,11 +1,14 @@
 //! The way to the daemon's own task, which knows the sessions and the tool host.
 
+use std::sync::Arc;
+
 use apex_core::protocol::request::DaemonRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::reply::{Reply, Response};
 use super::session::{ConnectionIds, SessionHandle};
+use crate::config::VIEWER_COUNT_MAX;
 use crate::storage::files::{self, paths};
 use crate::terminal::{Holders, Routes};
 use crate::trust::TrustStore;
@@ -38,6 +41,8 @@ pub(crate) struct DaemonHandle {
     pub(crate) connections: ConnectionIds,
     pub(crate) environments: environment::Registry,
     pub(crate) routes: Routes,
+    /// One permit for each viewer that may connect.
+    pub(crate) viewers: Arc<Semaphore>,
     pub(crate) trust: Option<TrustStore>,
     /// Set if this program can run as the holder of a terminal.
     pub(crate) holders: Option<Holders>,
@@ -52,6 +57,7 @@ impl DaemonHandle {
             connections: ConnectionIds::default(),
             environments: environment::Registry::default(),
             routes: Routes::default(),
+            viewers: Arc::new(Semaphore::new(VIEWER_COUNT_MAX)),
             trust: None,
             holders: None,
         };

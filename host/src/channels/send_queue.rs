@@ -150,6 +150,12 @@ impl SendQueue {
         }
     }
 
+    /// Drops the queued entries as an overflow does, so that the writer asks for a snapshot.
+    pub(crate) fn drop_entries(&self) {
+        self.queue().drop_entries();
+        self.0.filled.notify_one();
+    }
+
     /// Accepts entries again, because a new snapshot follows.
     pub fn resume_entries(&self) {
         self.queue().entries = Entries::Complete;
@@ -251,9 +257,7 @@ impl Queue {
             return false;
         }
         if is_entries && self.entries_len + frame.len() > OUTLET_LEN_MAX {
-            self.frames.retain(|it| !matches!(it, Frame::Entries(_)));
-            self.len -= std::mem::take(&mut self.entries_len);
-            self.entries = Entries::Dropped;
+            self.drop_entries();
             return true;
         }
         if is_entries {
@@ -263,6 +267,14 @@ impl Queue {
         self.len_max = self.len_max.max(self.len);
         self.frames.push_back(frame);
         true
+    }
+
+    fn drop_entries(&mut self) {
+        if self.entries == Entries::Complete {
+            self.frames.retain(|it| !matches!(it, Frame::Entries(_)));
+            self.len -= std::mem::take(&mut self.entries_len);
+            self.entries = Entries::Dropped;
+        }
     }
 
     fn take(&mut self, batch: &mut Vec<u8>) -> Option<Taken> {

@@ -12,6 +12,7 @@ use apex_core::protocol::request::Request;
 use apex_core::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, SessionFigures, SessionInfo,
 };
+use apex_core::replica::viewer::ViewerRequest;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::reply::{Peer, Reply};
@@ -27,6 +28,8 @@ pub(crate) enum Input {
     /// The messages of one socket read or one tool call, in order.
     Messages(ConnectionId, Vec<ClientMessage>),
     Request(Reply, Request),
+    /// The only input that a viewer can cause, apart from `Disconnect`.
+    Viewer(Reply, ViewerRequest),
     /// A client that fell behind has read its queue, and now needs a snapshot.
     Drained(ConnectionId),
     /// A connection has closed without `Detach`.

@@ -1,10 +1,10 @@
 //! A session's channel between tools and UIs. No sender ever waits, and every queue is bounded.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
 
 use apex_core::bytes::Bytes;
-use apex_core::ids::{AttachmentId, RequestId};
+use apex_core::ids::{AttachmentId, BufferId, RequestId};
 use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::model::decoration::{Layer, LayerId};
 use apex_core::model::entry::Exec;
@@ -42,6 +42,8 @@ struct Members {
     uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
     tools: BTreeMap<AttachmentId, Arc<Inbox>>,
     decorations: Arc<Exchange>,
+    /// The buffers whose decorations viewers do not get. They get no other message at all.
+    withheld: BTreeSet<BufferId>,
     /// Takes the messages in place of the UIs, in a dry run.
     recorder: Option<Mailbox<ToUi>>,
 }
@@ -123,6 +125,10 @@ impl Channel {
         }
     }
 
+    pub(crate) fn withhold(&self, buffers: &BTreeSet<BufferId>) {
+        lock(&self.0).withheld.clone_from(buffers);
+    }
+
     pub(crate) fn is_subscribed(&self, ui: AttachmentId) -> bool {
         lock(&self.0).uis.contains_key(&ui)
     }
@@ -140,7 +146,7 @@ impl Channel {
         }
         let Some(bytes) = encode(message) else { return };
         for (id, subscriber) in &lock(&self.0).uis {
-            if ui.is_none_or(|ui| ui == *id) {
+            if ui.is_none_or(|ui| ui == *id) && !id.is_viewer() {
                 subscriber.send(bytes.clone());
             }
         }
@@ -154,11 +160,12 @@ impl Channel {
         prefix.pop();
         let reduced = layer.as_ref().and_then(Layer::reduced);
         let reduced = reduced.and_then(|it| encode(&ToUi::Decorations(id.clone(), Some(it))));
+        let is_public = !lock(&self.0).withheld.contains(&id.buffer);
         let Some(whole) = encode(&ToUi::Decorations(id, layer)) else {
             return;
         };
         for (other, subscriber) in &lock(&self.0).uis {
-            if ui.is_none_or(|ui| ui == *other) {
+            if ui.is_none_or(|ui| ui == *other) && (is_public || !other.is_viewer()) {
                 let is_old = !subscriber.features.has(Feature::DecorationKinds);
                 let bytes = reduced.as_ref().filter(|_| is_old).unwrap_or(&whole);
                 lock(&subscriber.backlog).withdraw(&prefix);
@@ -214,7 +221,8 @@ impl Members {
         if *message == ToTool::Disconnected {
             self.decorations.set_viewports(ui, Vec::new());
         }
-        for (tool, inbox) in &self.tools {
+        // A viewer that kept subscribing would push other UIs' messages out of the inboxes.
+        for (tool, inbox) in self.tools.iter().filter(|_| !ui.is_viewer()) {
             if message
                 .recipient()
                 .is_some_and(|recipient| recipient != *tool)
@@ -355,7 +363,7 @@ impl Drop for Port {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::{BufferId, Version};
+    use apex_core::ids::Version;
     use apex_core::model::decoration::{Item, Kind};
     use apex_core::protocol::v2::extension::overlay::{Event, Update};
     use apex_core::protocol::wire::Frames;
@@ -382,6 +390,28 @@ mod tests {
             (UI, ToTool::Disconnected)
         );
         assert!(!channel.is_subscribed(UI));
+    }
+
+    #[tokio::test]
+    async fn a_viewer_gets_only_public_decorations_and_reaches_no_tool() {
+        let (channel, queue) = (Channel::default(), SendQueue::new());
+        let viewer = AttachmentId::of_viewer(apex_core::ids::ConnectionId::new(1));
+        let port = channel.connect(TOOL);
+        let layer = |buffer| LayerId {
+            buffer: BufferId::new(buffer),
+            tool: TOOL,
+            name: "syntax".into(),
+        };
+        channel.withhold(&[BufferId::new(1)].into());
+        channel.subscribe(viewer, queue.clone(), RequestId::new(1), Features::ALL);
+        let finished = Update::CommandFinished("Files".into());
+        channel.send_to_ui(None, &ToUi::Overlay(TOOL, finished));
+        channel.send_layer(None, layer(1), None);
+        assert_eq!(queue.figures().len, 0);
+        channel.send_layer(None, layer(2), None);
+        assert_ne!(queue.figures().len, 0);
+        channel.unsubscribe(viewer);
+        assert_eq!(port.take(&State::new()), None);
     }
 
     #[tokio::test]

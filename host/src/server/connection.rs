@@ -11,7 +11,7 @@ use apex_core::protocol::features::{self, Features};
 use apex_core::protocol::request::{Request, TerminalRequest};
 use apex_core::protocol::v2::extension::ClientFrame;
 use apex_core::protocol::v2::{
-    ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, adapter, extension,
+    ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, adapter, extension,
 };
 use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -20,6 +20,7 @@ use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
+use super::viewer::Viewer;
 use crate::channels::daemon::{self, DaemonHandle, IfMissing};
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::send_queue::{Next, SendQueue};
@@ -166,7 +167,7 @@ impl Connection {
         let mut buffer = vec![0; READ_LEN];
         loop {
             // This comes first because frames may have arrived together with the preamble.
-            if let Err(end) = self.route_frames().await {
+            if let Err(end) = self.route_frames(drained).await {
                 return end;
             }
             tokio::select! {
@@ -206,7 +207,7 @@ impl Connection {
     }
 
     /// Routes the frames that have been read. Consecutive replication messages stay together.
-    async fn route_frames(&mut self) -> Result<(), End> {
+    async fn route_frames(&mut self, drained: &Notify) -> Result<(), End> {
         let mut batch = Vec::new();
         loop {
             let frame = self.frames.next_client_frame();
@@ -229,12 +230,34 @@ impl Connection {
                 {
                     return Err(needs_hello());
                 }
+                Some(Ok((_, Request::Restrict(session)))) => {
+                    self.serve_viewer(session, drained).await?;
+                    return Err(End::Gone);
+                }
                 Some(Ok((id, request))) => self.request(id, request).await,
                 Some(Err(message)) => self.control(message).await?,
             }
             // A client that does not read its replies is not read from either.
             self.queue.room().await;
         }
+    }
+
+    /// Hands the rest of the connection to a [`Viewer`], which can reach only one session.
+    async fn serve_viewer(&mut self, name: SessionName, drained: &Notify) -> Result<(), End> {
+        if self.session.is_some() {
+            return Err(protocol(
+                "a connection can become read-only only before Hello",
+            ));
+        }
+        let Ok(_permit) = self.daemon.viewers.try_acquire() else {
+            let message = "apexd has too many read-only connections; try again later";
+            return Err(End::Refused(ErrorMessage::new(ErrorCode::Limit, message)));
+        };
+        let found = self.daemon.find(name, IfMissing::Fail).await;
+        let session = self.session.insert(found.map_err(End::Refused)?);
+        let viewer = Viewer::new(self.id, self.queue.clone(), session.clone());
+        let serving = viewer.serve(&mut self.reader, &mut self.frames, drained);
+        serving.await.map_err(End::Refused)
     }
 
     const fn is_for_session(&self, message: &ClientMessage) -> bool {

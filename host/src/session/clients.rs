@@ -118,7 +118,7 @@ impl Clients {
     pub(super) fn publish(&self, except: Option<ConnectionId>, records: &[SharedRecord]) -> bool {
         let has_followers = self.followers(except).next().is_some();
         if has_followers {
-            for entries in frames(records) {
+            for entries in frames(records.iter().map(|it| (it.shard, it.bytes.clone()))) {
                 self.broadcast(except, &ServerMessage::Entries(entries));
             }
         }
@@ -180,17 +180,18 @@ impl Clients {
     }
 }
 
-/// Splits records into lists that each fit in a frame.
-fn frames(records: &[SharedRecord]) -> Vec<Vec<(Shard, Bytes)>> {
+/// Splits entries into lists that each fit in a frame.
+pub(super) fn frames(
+    entries: impl IntoIterator<Item = (Shard, Bytes)>,
+) -> Vec<Vec<(Shard, Bytes)>> {
     let (mut frames, mut len) = (Vec::<Vec<_>>::new(), 0);
-    for record in records {
-        let entry = (record.shard, record.bytes.clone());
-        len += record.bytes.len();
+    for entry in entries {
+        len += entry.1.len();
         match frames.last_mut() {
             Some(frame) if len <= limits::APPEND_LEN_MAX => frame.push(entry),
             _ => {
+                len = entry.1.len();
                 frames.push(vec![entry]);
-                len = record.bytes.len();
             }
         }
     }

@@ -5,6 +5,7 @@ mod launcher;
 pub(super) mod commands;
 pub(super) mod files;
 pub(super) mod journal;
+pub(super) mod presence;
 pub(super) mod processes;
 pub(super) mod terminals;
 pub(super) mod tools;

@@ -162,6 +162,40 @@ fn a_screen_over_ssh_looks_files_of_there_up_and_starts_no_daemon_that_was_told_
 }
 
 #[test]
+fn a_forced_read_only_proxy_shows_a_session_and_allows_nothing_else() {
+    let forced = "exec apex proxy --read-only --session main";
+    let machines = Machines::with(forced, program("apex").parent().unwrap());
+    let there = &machines.there;
+    assert_eq!(there.run(&["proxy", "--read-only"]).code, Some(2));
+    assert_eq!(machines.run(&["--ssh", "there", "ls"]).code, Some(5));
+    assert!(!there.socket().exists(), "a viewer starts no daemon");
+
+    there.add_tool("syntax");
+    let path = machines.file("a.rs", "fn plain() {}\n// remark\n");
+    let mut owner = Pty::apex(there, &["--name", "ann", text(&path)]);
+    owner.wait_for("remark");
+    let mut viewer = machines.screen(&["--ssh", "there", "--name", "eve"]);
+    viewer.wait_for("[ann in a.rs] [read-only]");
+    viewer.wait("colours", |screen| {
+        (screen.colour_of("remark")? != screen.colour_of("{}")?).then_some(())
+    });
+    owner.wait_for("eve viewing");
+    viewer.keys("x");
+    viewer.wait_for("this connection is read-only");
+    for command in [&["ls"][..], &["cat", text(&path)], &["kill", "main"]] {
+        let ended = machines.run(&[&["--ssh", "there"], command].concat());
+        assert_eq!((ended.code, ended.text().as_str()), (Some(4), ""));
+    }
+
+    there.ok(&["daemon", "restart"]);
+    owner.keys("typed ");
+    viewer.wait_for("typed fn plain");
+    viewer.keys(EXIT);
+    assert_eq!(viewer.end().0, 0);
+    owner.wait_gone("eve");
+}
+
+#[test]
 fn a_proxy_passes_each_byte_on_at_once_and_ends_with_its_input() {
     let home = Home::new();
     let mut command = home.command(&["proxy"]);

@@ -36,6 +36,7 @@ mod overlay;
 mod panel;
 mod panes;
 mod placement;
+mod presence;
 mod questions;
 mod recent_files;
 mod regions;
@@ -164,6 +165,7 @@ impl App {
         opening.complaint = opening.complaint.or_else(|| router.first_problem());
         let mut ws = Workspace::new(hello, size);
         ws.session.delivery.next_stream = seed;
+        ws.peers.name = opening.name.take();
         Self {
             ws,
             awaited: opening.waits.then(Awaited::default),
@@ -389,6 +391,7 @@ impl App {
                 );
             }
             self.router.update_windows(&mut self.ws);
+            self.router.follow.update(&mut self.ws);
             self.router.update_help(&mut self.ws);
             self.auto_scroll.update(&mut self.ws);
             self.router.rows.update(&mut self.ws);
@@ -477,6 +480,9 @@ impl App {
     fn route_client_event(&mut self, event: &ClientEvent) {
         let ws = &mut self.ws;
         terminal::attention::receive(ws, event);
+        if let Some(name) = ws.peers.receive(&mut ws.session, event) {
+            ws.info(format!("{name} has left"));
+        }
         if let Some(received) = self.channel.receive(&mut ws.session, event) {
             if matches!(received, channel::Received::Reset) {
                 self.viewports = Viewports::default();
@@ -708,6 +714,7 @@ impl App {
         self.run_deferred();
         if let Some(frame) = self.renderer.last_frame() {
             self.viewports.report(&mut self.ws, frame);
+            presence::report(&mut self.ws, frame);
         }
         self.lead.report(&mut self.ws);
         self.connection.flush(&mut self.ws.session)

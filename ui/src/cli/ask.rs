@@ -13,7 +13,7 @@ use apex_core::model::registry::RegistryOp;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{
-    Answer, BufferInfo, ClientMessage, Query, ServerMessage, SessionInfo, SessionName,
+    Answer, BufferInfo, ClientMessage, ErrorCode, Query, ServerMessage, SessionInfo, SessionName,
 };
 use tokio::time::timeout;
 
@@ -60,8 +60,11 @@ impl Context {
     pub async fn afar(route: Route, session: String) -> Result<Self, CliError> {
         let mut context = Self::new(route, session, "/".into());
         let mut asker = Asker::connect(&context, Missing::Start).await?;
-        if let Some(home) = asker.figures().await?.remove("home") {
-            context.directory = home.into();
+        match asker.figures().await {
+            Ok(mut figures) => context.directory.extend(figures.remove("home")),
+            // ssh has been forced to run `apex proxy --read-only`.
+            Err(CliError::Answer(error)) if error.code == ErrorCode::Denied => {}
+            Err(error) => return Err(error),
         }
         context.first.replace(Some(asker));
         Ok(context)

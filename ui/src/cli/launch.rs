@@ -22,11 +22,14 @@ use crate::tui::UiError;
 
 pub(super) async fn run(
     context: &Context,
-    takeover: Takeover,
+    request: Request,
     mut files: Vec<OsString>,
-    options: FileOptions,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    if request.is_read_only {
+        return Box::pin(screen::run(context, request, output)).await;
+    }
+    let (takeover, options) = (request.takeover, request.options);
     let has_input = !io::stdin().is_terminal() && files.iter().any(|file| file == "-");
     if has_input && (options.is_private || options.waits) {
         return Err(CliError::Usage(
@@ -58,12 +61,10 @@ pub(super) async fn run(
         stdin::reopen_terminal().map_err(|error| CliError::Screen(error.into()))?;
     }
     let request = Request {
-        takeover,
         places,
-        options,
-        inputs: Vec::new(),
         has_input,
         shares_environment: outer.is_none(),
+        ..request
     };
     Box::pin(screen::run(context, request, output)).await
 }

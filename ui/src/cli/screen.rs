@@ -15,8 +15,8 @@ use crate::client::spool::{Orphan, SpoolFile};
 use crate::client::{self, Start};
 use crate::config;
 use crate::keep::spool_dir;
-use crate::link::LinkError;
 use crate::link::connection::Connection;
+use crate::link::{LinkError, require_read_only};
 use crate::path::name_of;
 use crate::tui::{self, UiError};
 use apex_ui_model::input::Input;
@@ -45,6 +45,10 @@ pub(super) struct Request {
     pub(super) has_input: bool,
     /// Whether the session's programs should get this process's environment.
     pub(super) shares_environment: bool,
+    /// Whether the daemon must treat the UI as a viewer.
+    pub(super) is_read_only: bool,
+    /// The name that the user chose for the UI.
+    pub(super) name: Option<String>,
 }
 
 impl Request {
@@ -56,6 +60,17 @@ impl Request {
             inputs: Vec::new(),
             has_input: false,
             shares_environment: false,
+            is_read_only: false,
+            name: None,
+        }
+    }
+
+    /// A viewer has nothing to see in a daemon that it starts.
+    const fn missing(&self) -> Missing {
+        if self.is_read_only {
+            Missing::Fail
+        } else {
+            Missing::Start
         }
     }
 }
@@ -79,6 +94,7 @@ pub(super) async fn run(
         },
         has_input: true,
         shares_environment: request.shares_environment,
+        name: request.name.clone(),
         ..Request::new(Vec::new())
     };
     let directory = context.directory.clone();
@@ -108,24 +124,21 @@ async fn attach(
     request: Request,
     output: &mut Output,
 ) -> Result<Option<String>, CliError> {
-    let (takeover, options) = (request.takeover, request.options);
-    let files = request
-        .places
-        .into_iter()
-        .map(|Place { path, address }| FileArgument { path, address })
-        .collect();
+    let (takeover, options, missing) = (request.takeover, request.options, request.missing());
+    let to_file = |Place { path, address }| FileArgument { path, address };
+    let files = request.places.into_iter().map(to_file).collect();
     let directory = absolute(".", &context.directory)?;
     if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
         return Err(CliError::Screen(UiError::NotATerminal));
     }
-    let mut asker = Asker::connect(context, Missing::Start).await?;
+    let mut asker = Asker::connect(context, missing).await?;
     if options.is_private {
         asker.require_private_support()?;
     }
     let is_remote = context.route.is_remote();
     let dir = spool_dir(is_remote).map_err(CliError::System)?;
     let (mut left, mut words) = Orphan::find(&dir);
-    if takeover == Takeover::Watch {
+    if takeover == Takeover::Watch || request.is_read_only {
         left.clear();
     }
     if !left.is_empty()
@@ -147,7 +160,7 @@ async fn attach(
     opening.complaint = words.into_iter().next();
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
-    opening.inputs = request.inputs;
+    (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
     opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {
         kind: AttachmentKind::Ui,
@@ -156,7 +169,10 @@ async fn attach(
         ..super::join::hello(context, "", true)
     };
     let mut connection = Connection::new(asker.into_link(), context.route.clone().behind_screen());
-    if request.shares_environment {
+    if request.is_read_only {
+        require_read_only(connection.features())?;
+        connection.restrict(context.session_name());
+    } else if request.shares_environment {
         connection.share_environment(directory);
     }
     let start = Start {
@@ -225,6 +241,14 @@ async fn forget_arrived(
             .map_err(LinkError::Wire)?;
     }
     Ok(())
+}
+
+/// Returns the name that other UIs see, unless the user chooses one.
+fn user_name() -> Option<String> {
+    let mut values = ["APEX_NAME", "USER", "LOGNAME"]
+        .map(std::env::var)
+        .into_iter();
+    values.find_map(|value| value.ok().filter(|name| !name.is_empty()))
 }
 
 /// Returns what other parties see of this screen: the program, the machine and the terminal, as

@@ -9,12 +9,12 @@ use apex_core::ids::RequestId;
 use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
-use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage, SessionName};
 use apex_ui_model::backoff::Retry;
 use tokio::time::sleep;
 
 use super::route::Route;
-use super::{Link, LinkError};
+use super::{Link, LinkError, require_read_only};
 
 /// What is heard on a line.
 #[derive(Debug)]
@@ -42,6 +42,8 @@ pub(crate) struct Connection {
     state: State,
     /// The working directory of a UI whose environment the session uses.
     directory: Option<String>,
+    /// The session to which each connection is restricted, for a read-only UI.
+    viewed: Option<SessionName>,
     /// Why the connection is of no use any more, until that was heard.
     failed: Option<LinkError>,
 }
@@ -53,6 +55,7 @@ impl Connection {
             route,
             state: State::Up(link),
             directory: None,
+            viewed: None,
             failed: None,
         }
     }
@@ -63,7 +66,18 @@ impl Connection {
         self.announce();
     }
 
+    /// Makes this connection and all later ones read-only. Call it before `Hello`.
+    pub(crate) fn restrict(&mut self, session: SessionName) {
+        self.viewed = Some(session);
+        self.announce();
+    }
+
     fn announce(&mut self) {
+        if let Some(session) = self.viewed.clone() {
+            // Nothing is sent on a connection that has failed.
+            self.failed = require_read_only(self.features()).err();
+            return self.send_extension(RequestId::default(), Request::Restrict(session));
+        }
         if self.features().has(Feature::Extensions)
             && let Some(directory) = self.directory.clone()
         {
@@ -149,10 +163,10 @@ impl Connection {
 
     /// Starts an attempt to connect, whose result is heard.
     pub(crate) fn reconnect(&mut self, retry: Retry) {
-        let route = self.route.clone();
+        let (route, may_start) = (self.route.clone(), retry.may_start && self.viewed.is_none());
         self.state = State::Down(Box::pin(async move {
             sleep(Duration::from_millis(retry.delay_ms)).await;
-            if retry.may_start {
+            if may_start {
                 route.connect_or_start().await
             } else {
                 route.connect().await

@@ -1,12 +1,15 @@
-//! The setting that marks a buffer as private.
+//! The setting that marks a buffer as private, and copies of buffers that leave something out.
 
 use alloc::string::String;
 
-use super::Buffer;
-use crate::model::entry::BufferOp;
+use super::{Buffer, View};
+use crate::ids::ViewId;
+use crate::model::entry::{BufferKind, BufferOp};
 use crate::model::records::PRIVATE;
 
 const VALUE: &str = "yes";
+/// The name that viewers see in place of a private buffer's.
+const WITHHELD_NAME: &str = "+Private";
 
 /// Returns the operation that makes a buffer private.
 pub(crate) fn marker() -> BufferOp {
@@ -29,6 +32,28 @@ impl Buffer {
         let mut placeholder = Self::new(self.kind, self.name.clone());
         placeholder.settings.extend([PRIVATE.entry(VALUE)]);
         placeholder
+    }
+
+    /// Returns the placeholder that a viewer gets for a private buffer or its tag.
+    pub(crate) fn withheld(is_tag: bool, views: impl Iterator<Item = ViewId>) -> Self {
+        let (kind, name, text) = if is_tag {
+            let text = alloc::format!("{WITHHELD_NAME} Del Snarf |");
+            (BufferKind::Tag, "", text)
+        } else {
+            let text = "This window is private.\n".into();
+            (BufferKind::Scratch, WITHHELD_NAME, text)
+        };
+        let mut placeholder = Self::new(kind, name.into());
+        placeholder.load(&text);
+        placeholder.views = views.map(|view| (view, View::default())).collect();
+        placeholder
+    }
+
+    /// Returns a copy with only some settings.
+    pub(crate) fn for_viewers(&self, is_shown: impl Fn(&str) -> bool) -> Self {
+        let mut copy = self.clone();
+        copy.settings.retain(|key, _| is_shown(key));
+        copy
     }
 
     /// Returns the operations that give another buffer the same settings.

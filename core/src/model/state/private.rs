@@ -1,8 +1,15 @@
 //! Queries for private buffers, and copies of a state without their contents.
 
+use alloc::collections::BTreeSet;
+
+use triomphe::Arc;
+
 use super::State;
-use crate::ids::{BufferId, Shard, ViewId};
+use crate::ids::{BufferId, Seq, Shard, ViewId};
 use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
+use crate::model::records::Scope;
+use crate::model::term::without_arguments;
 
 impl State {
     /// Returns whether a buffer exists and is private.
@@ -31,6 +38,47 @@ impl State {
         let mut copy = self.clone();
         for (id, buffer) in self.private_buffers() {
             copy.add_buffer(id, buffer.redacted());
+        }
+        copy
+    }
+
+    /// Builds the state that viewers get, with placeholders for the `withheld` buffers.
+    pub(crate) fn for_viewers(
+        &self,
+        withheld: &BTreeSet<BufferId>,
+        is_shown: impl Fn(Scope, &str) -> bool,
+    ) -> Self {
+        let mut copy = Self {
+            meta: Arc::new(self.meta.for_viewers(|key| is_shown(Scope::Session, key))),
+            layout: self.layout.clone(),
+            terms: self.terms.clone(),
+            applied: self.applied.clone(),
+            ..Self::default()
+        };
+        for (id, buffer) in self.buffers() {
+            if !withheld.contains(&id) {
+                copy.add_buffer(id, buffer.for_viewers(|key| is_shown(Scope::Buffer, key)));
+                continue;
+            }
+            let is_tag = buffer.kind() == BufferKind::Tag;
+            let view = if is_tag { ViewId::Tag } else { ViewId::Body };
+            let views = self.windows_with(id).map(view);
+            copy.add_buffer(id, Buffer::withheld(is_tag, views));
+            // The number of entries would give away the length of a typed password.
+            copy.applied.insert(Shard::Buffer(id), Seq::new(1));
+        }
+        let windows = self.windows().map(|(id, window)| {
+            let window = window.for_viewers(|key| is_shown(Scope::Window, key));
+            (id, Arc::new(window))
+        });
+        copy.set_windows(windows.collect());
+        for (id, term) in self.terms() {
+            let command = without_arguments(&term.command);
+            if command != term.command {
+                let mut term = term.clone();
+                term.command = command.into();
+                copy.terms.insert_mut(id, Arc::new(term));
+            }
         }
         copy
     }

@@ -160,6 +160,8 @@ fn from_extension(request: extension::Request) -> Request {
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
         E::Share => Request::Share,
         E::Active(buffer) => Request::Active(buffer),
+        E::Restrict(session) => Request::Restrict(session),
+        E::Presence(request) => Request::Presence(request),
         E::Shell(request) => from_shell(request),
     }
 }

@@ -12,6 +12,7 @@ pub mod highlight;
 pub mod history;
 pub mod overlay;
 pub mod payload;
+pub mod presence;
 pub mod shell;
 pub mod terminal;
 pub mod trust;
@@ -132,6 +133,12 @@ pub enum Request {
     Share,
     /// Says that the user of a sharing UI has acted, with this buffer focused. There is no reply.
     Active(Option<BufferId>),
+    /// Before `Hello`, makes the connection that of a [viewer](crate::replica::viewer) of an
+    /// existing session, for good. There is no reply: a failure closes the connection. An older
+    /// daemon would carry on unrestricted, so check [`Feature::ReadOnly`] first.
+    Restrict(super::SessionName),
+    /// Tells the session's other UIs about this one.
+    Presence(presence::PresenceRequest),
 }
 
 impl Request {
@@ -174,6 +181,8 @@ impl Request {
             Self::ToTool(channel::ToTool::Origin(..)) => Feature::CommandSteps,
             Self::SetFileAccess { .. } => Feature::FileAccess,
             Self::Share | Self::Active(_) => Feature::Sharing,
+            Self::Restrict(_) => Feature::ReadOnly,
+            Self::Presence(_) => Feature::Presence,
             _ => Feature::Extensions,
         }
     }

@@ -6,5 +6,6 @@ mod formats;
 mod harness;
 mod paths;
 mod pipes;
+mod read_only;
 mod reloads;
 mod sessions;

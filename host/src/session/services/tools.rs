@@ -5,9 +5,12 @@ mod feed;
 mod grants;
 mod leases;
 
-use apex_core::ids::AttachmentId;
+use std::collections::BTreeSet;
+
+use apex_core::ids::{AttachmentId, BufferId};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
+use apex_core::model::decoration::Viewport;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
@@ -138,7 +141,8 @@ impl Tools {
     /// Admits a UI to the channel, and sends it the current decorations.
     pub(in crate::session) fn subscribe(&mut self, ctx: &mut Context, ui: Reply) {
         let attached = ctx.state().meta().attachments.get(&ui.attachment);
-        let is_ui = attached.is_some_and(|it| it.kind == AttachmentKind::Ui);
+        let is_ui =
+            attached.is_some_and(|it| it.kind == AttachmentKind::Ui) || ui.attachment.is_viewer();
         let Some(queue) = ui.peer().and_then(Peer::socket).filter(|_| is_ui) else {
             return ctx.refuse(
                 &ui,
@@ -162,6 +166,23 @@ impl Tools {
         ctx.subscriptions.add(Topic::ToolChannel, ui);
     }
 
+    /// Keeps the decorations of these buffers from viewers.
+    pub(in crate::session) fn withhold(&self, buffers: &BTreeSet<BufferId>) {
+        self.link.channel.withhold(buffers);
+    }
+
+    pub(in crate::session) fn set_viewports(
+        &self,
+        ctx: &Context,
+        ui: AttachmentId,
+        all: &[Viewport],
+    ) {
+        if self.link.channel.is_subscribed(ui) {
+            self.decorations
+                .set_viewports(ctx.authority.node(), ui, all);
+        }
+    }
+
     pub(in crate::session) fn unsubscribed(&self, ui: AttachmentId) {
         self.link.channel.unsubscribe(ui);
     }
@@ -173,9 +194,7 @@ impl Tools {
         let (channel, ui) = (&self.link.channel, ui.attachment);
         match message {
             _ if !channel.is_subscribed(ui) => {}
-            ToTool::Viewports(all) => self
-                .decorations
-                .set_viewports(ctx.authority.node(), ui, all),
+            ToTool::Viewports(all) => self.set_viewports(ctx, ui, all),
             _ => channel.send_to_tools(ui, message),
         }
     }

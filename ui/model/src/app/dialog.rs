@@ -18,6 +18,7 @@ use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{AttachmentId, Millis, RequestId};
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
+use apex_core::replica::viewer::READ_ONLY;
 
 use self::late::LateAnswers;
 use self::picker::{Picker, Step};
@@ -126,6 +127,12 @@ impl Dialogs {
             .fill(entries);
     }
 
+    pub(super) fn show_peers(&mut self, ws: &mut Workspace) {
+        let entries = sources::peers(ws);
+        self.show(ws, "Follow", Shape::List, Owner::Lost)
+            .fill(entries);
+    }
+
     pub(super) fn show_recent_files(&mut self, ws: &mut Workspace, items: Vec<overlay::Item>) {
         let dialog = self.show(ws, "Recent files", Shape::List, Owner::Files);
         dialog.picker.add(0, items, true);
@@ -192,6 +199,10 @@ impl Dialogs {
         let Some(command) = ToolCommand::of(ws, &invocation) else {
             return Some(invocation);
         };
+        if ws.session.is_viewer() {
+            ws.error(&READ_ONLY);
+            return None;
+        }
         if let Invocation::Command { view, .. }
         | Invocation::Execute { view, .. }
         | Invocation::Tool { view, .. } = &invocation
@@ -623,8 +634,10 @@ pub(super) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
     let Invocation::Command { text, .. } = invocation else {
         return None;
     };
+    let (word, rest) = text.split_once(' ').unwrap_or((text, ""));
     match kind_of(text) {
         _ if exec::is_tool_command(ws.state(), text) => None,
+        _ if kind_of(word) == Kind::Follow => Some(UiCommand::Follow(rest.trim().into())),
         Kind::Palette => Some(UiCommand::Palette),
         Kind::Windows => Some(UiCommand::Windows),
         Kind::Themes => Some(UiCommand::Theme(String::new())),

@@ -217,6 +217,8 @@ pub struct Opening {
     pub waits: bool,
     /// Inputs to route once the files are open, before any of the user's.
     pub inputs: Vec<Input>,
+    /// The name that other UIs see. The default is the name in `Hello`, up to an `@`.
+    pub name: Option<String>,
     /// The contents of `keys.toml`.
     pub keys: String,
     /// The absolute path of `keys.toml` on the UI's machine, whether or not it exists.

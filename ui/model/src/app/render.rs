@@ -9,8 +9,8 @@ use apex_core::model::state::State;
 use apex_core::replica::node::Node;
 use apex_core::text::Span;
 
-use super::file_row;
 use super::workspace::Workspace;
+use super::{file_row, presence};
 use crate::layout::wrap::Decor;
 use crate::view::grid::{Grid, Looks};
 use crate::view::{Expected, Extras, Frame, Scene, Status, Sweep};
@@ -68,6 +68,7 @@ impl Renderer {
             decors: decors(ws),
             lefts: ws.lefts.clone(),
             selections: multiple_selections(ws),
+            peers: presence::cursors(ws),
         };
         Frame::paint(
             &scene,

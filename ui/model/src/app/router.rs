@@ -35,6 +35,7 @@ use super::overlay::Context;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::stack::{Outcome, Overlays};
 use super::panel::{self, Panel};
+use super::presence::follow::{self, Follow};
 use super::recent_files::RecentFiles;
 use super::resave::Resave;
 use super::rows::{self, Rows};
@@ -48,7 +49,8 @@ use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
 use super::workspace::Workspace;
 use super::{
-    file_row, folding, gutter, key_help, panes, questions, scroll, settings, status, tools, windows,
+    file_row, folding, gutter, key_help, panes, presence, questions, scroll, settings, status,
+    tools, windows,
 };
 use crate::input::key::Key;
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
@@ -89,6 +91,7 @@ pub(super) struct Router {
     pub(super) recovery: Recovery,
     pub(super) panel: Panel,
     pub(super) rows: Rows,
+    pub(super) follow: Follow,
     recent_files: RecentFiles,
     resave: Resave,
     obstacles: Obstacles,
@@ -132,6 +135,8 @@ impl Router {
             .into_iter()
             .chain(self.macros.state(ws.now))
             .chain(marked.as_deref())
+            .chain(presence::summary(ws).as_deref())
+            .chain(ws.session.is_viewer().then_some("read-only"))
         {
             line.status.text = format!("{} [{state}]", line.status.text)
                 .trim_start()
@@ -276,6 +281,7 @@ impl Router {
                 self.editor.end_undo_step();
             }
             self.jumps.on_input();
+            self.follow.before_input(ws);
             self.obstacles.on_input();
             self.resave.cancel();
         }
@@ -301,6 +307,7 @@ impl Router {
             Input::Action(_) | Input::Edit(Edit::Newline | Edit::Escape | Edit::Erase(_))
         );
         let (again, was_waiting) = (repeatable.then(|| input.clone()), ws.awaits_lead);
+        follow::on_window_input(ws, &input);
         match input {
             Input::Key(key) => self.route_key(ws, key),
             Input::Action(action) => self.call(ws, action),
@@ -532,7 +539,7 @@ impl Router {
                 self.route(ws, Some(Intent::command(ws.command_view(), line)));
             }
             Intent::Complete(line) => {
-                let next = self.themes.complete(&line);
+                let next = (self.themes.complete(&line)).or_else(|| follow::complete(ws, &line));
                 let next = next.or_else(|| self.completer.complete_line(ws, &line));
                 self.route(ws, next);
             }
@@ -678,6 +685,8 @@ impl Router {
             UiCommand::Windows => self.overlays.dialogs.show_windows(ws),
             UiCommand::Sessions(name) => self.overlays.dialogs.show_sessions(ws, &name),
             UiCommand::Preview => self.media.toggle_preview(ws, view),
+            UiCommand::Follow(name) if self.follow.start(ws, &name) => {}
+            UiCommand::Follow(_) => self.overlays.dialogs.show_peers(ws),
             UiCommand::Notices => self.notices.show(ws),
             UiCommand::OpenUrl(url) => {
                 ws.info(format!("opening {url}"));

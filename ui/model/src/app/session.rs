@@ -11,6 +11,7 @@ use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
 use apex_core::replica::client::Client;
 use apex_core::replica::node::Node;
 use apex_core::replica::sharing;
+use apex_core::replica::viewer::READ_ONLY;
 
 use super::delivery::{Delivery, Outgoing};
 
@@ -23,7 +24,7 @@ pub(super) struct Session {
     /// Requests whose reply matters only if it is an error, which is then shown.
     pub(super) checked: BTreeSet<RequestId>,
     pub(super) delivery: Delivery,
-    /// Whether the UI attached with `--watch`.
+    /// Whether the UI attached with `--watch`, or is a viewer.
     pub(super) is_watcher: bool,
 }
 
@@ -51,6 +52,11 @@ impl Session {
     /// Returns whether this UI shares the session with another.
     pub(super) fn has_company(&self) -> bool {
         self.client.is_sharing() && sharing::uis(self.node().state()).nth(1).is_some()
+    }
+
+    /// Returns whether the daemon has admitted this UI only as a viewer.
+    pub(super) fn is_viewer(&self) -> bool {
+        (self.client.welcome()).is_some_and(|it| it.attachment.is_viewer())
     }
 
     pub(super) fn is_offline(&self) -> bool {
@@ -157,6 +163,9 @@ impl Session {
     }
 
     pub(super) fn watching_message(&self) -> String {
+        if self.is_viewer() {
+            return READ_ONLY.into();
+        }
         // A displaced UI edits through proposals to the leader.
         let keys = if self.is_watcher {
             ""

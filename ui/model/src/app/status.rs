@@ -76,6 +76,9 @@ fn urgent_status(
     if let Some(status) = warning.map(alarm).or(progress.map(plain)) {
         return Some(status);
     }
+    if ws.session.is_viewer() {
+        return copy::is_active(ws).then(|| plain(copy::HINT.into()));
+    }
     if !ws.session.client.can_lead() {
         return Some(alarm(ws.session.watching_message()));
     }

@@ -28,6 +28,7 @@ mod panes;
 mod parts;
 mod patterns;
 mod pending;
+mod presence;
 mod random;
 mod reading;
 mod rows;

@@ -26,6 +26,7 @@ use super::geometry::Geometry;
 use super::geometry::recent::RecentWindows;
 use super::outlines::Outlines;
 use super::placement::history::History;
+use super::presence::peers::Peers;
 use super::session::Session;
 use super::task::Task;
 use super::terminal::activity::Activities;
@@ -58,6 +59,7 @@ pub(super) struct Workspace {
     pub(super) activities: Activities,
     pub(super) causes: Causes,
     pub(super) home: Option<Home>,
+    pub(super) peers: Peers,
     pub(super) now: Millis,
     pub(super) focus: Option<ViewId>,
     /// Increases when the focus moves, so that parts can expire state that is tied to it.
@@ -100,6 +102,7 @@ impl Workspace {
             activities: Activities::default(),
             causes: Causes::default(),
             home: None,
+            peers: Peers::default(),
             now: Millis::new(0),
             focus: None,
             focus_epoch: 0,
@@ -207,6 +210,7 @@ impl Workspace {
             return;
         };
         self.decorations.advance(node);
+        self.peers.advance(node);
         self.outlines.follow(node);
         let views = &self.pending.views;
         for view in self.geometry.visible_windows().map(ViewId::Body) {
@@ -367,8 +371,8 @@ impl Workspace {
     }
 
     /// Returns whether another UI that shares the session may be showing a window.
-    pub(super) fn is_shown_elsewhere(&self, _window: WindowId) -> bool {
-        self.session.has_company()
+    pub(super) fn is_shown_elsewhere(&self, window: WindowId) -> bool {
+        self.session.has_company() && self.peers.may_show(window)
     }
 
     /// Returns a path, or a message with paths, as the user reads it.

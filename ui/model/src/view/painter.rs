@@ -162,7 +162,8 @@ impl Painter<'_> {
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
-            has_several: selections.is_some(),
+            has_several: selections.is_some()
+                || extras.peers.iter().any(|it| it.buffer == buffer_id),
             expected: expected.map(Expected::extent),
         };
         let mut painted = match self.reusable(&key) {

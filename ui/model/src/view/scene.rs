@@ -10,6 +10,7 @@ use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
+use super::cursors::Peer;
 use super::expected::Expected;
 use super::file_row::Segment;
 use super::grid::Looks;
@@ -95,6 +96,8 @@ pub(crate) struct Extras<'a> {
     pub(crate) lefts: BTreeMap<ViewId, u64>,
     /// The search matches in one view, sorted and disjoint.
     pub(crate) matches: Option<(ViewId, &'a [Span])>,
+    /// The selections of other UIs.
+    pub(crate) peers: Vec<Peer<'a>>,
 }
 
 /// Returns the cells that a status takes at the right end of the top row.

@@ -8,6 +8,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::term::{Term, mode};
 use apex_core::text::Span;
 
+use super::cursors::Peer;
 use super::expected::Extent;
 use super::grid::Grid;
 use super::margins::{self, Line};
@@ -43,7 +44,7 @@ pub(super) struct Key {
     pub(super) has_focus: bool,
     pub(super) is_copying: bool,
     pub(super) sweep: Option<Sweep>,
-    /// Whether it has several selections. They can move while the rest of the key stays the same.
+    /// Whether it has several selections, or other UIs'. They can move without a change of key.
     pub(super) has_several: bool,
     /// The predicted echo of its program.
     pub(super) expected: Option<Extent>,
@@ -96,7 +97,7 @@ impl<'a> TextView<'a> {
         let (mut cursor, mut prompt_y) = (None, None);
         let mut place = Rect { height: 1, ..area };
         let mut lines: Vec<Line> = Vec::with_capacity(area.height.into());
-        let mut end = top.start;
+        let (mut end, mut named) = (top.start, Vec::new());
         let (flow, preferences) = (self.flow, self.preferences());
         flow.for_screen_rows(text, top, area.height, &mut |row, line| {
             let at = place;
@@ -107,6 +108,8 @@ impl<'a> TextView<'a> {
             roles.start_row(self.buffer, row.visible());
             let rest = paint_row(grid, at, row, flow.left, &mut roles);
             guides::whitespace(grid, at, text, row, preferences.whitespace);
+            let peers = self.peers().filter(|it| it.mark(grid, at, row, flow));
+            named.extend(peers.map(|peer| (peer, at.y)));
             margins::add_row(&mut lines, text, row, rest, roles.base);
             if has_cursor && flow.shows(row, view.dot.q0) {
                 let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
@@ -117,6 +120,9 @@ impl<'a> TextView<'a> {
             }
         });
         self.paint_margins(grid, &lines, &layers);
+        for (peer, y) in named {
+            peer.label(grid, &lines, y);
+        }
         guides::rulers(grid, area, &preferences.rulers, self.flow.left);
         let (at, program_y) = prompt_y.and_then(|y| self.program_cursor(y)).unzip();
         Painted {
@@ -146,6 +152,11 @@ impl<'a> TextView<'a> {
         } else {
             Preferences::default()
         }
+    }
+
+    fn peers(&self) -> impl Iterator<Item = &'a Peer<'a>> {
+        let (all, buffer) = (self.extras.peers.iter(), self.key.buffer);
+        all.filter(move |peer| peer.buffer == buffer)
     }
 
     fn term(&self) -> Option<&'a Term> {

@@ -12,6 +12,7 @@ use crate::editing::{Selection, Selections};
 use crate::ids::{BufferId, RequestId, Version, ViewId};
 use crate::model::entry::Exec;
 use crate::text::Span;
+use crate::text::edit::{Bias, Mapping};
 
 /// The most selections that a tool can read or set. They must fit into one message.
 pub const SELECTION_COUNT_MAX: usize = 4096;
@@ -84,6 +85,20 @@ impl SelectionList {
         let ranges = self.ranges.iter();
         let list = ranges.map(|&(anchor, head)| Selection::new(anchor, head));
         Selections::new(list, self.primary)
+    }
+
+    /// Returns whether it has at most `count` selections, none of which is beyond `end`.
+    pub(crate) fn fits(&self, count: usize, end: u64) -> bool {
+        let is_inside = |&(anchor, head): &(u64, u64)| anchor.max(head) <= end;
+        self.ranges.len() <= count && self.ranges.iter().all(is_inside)
+    }
+
+    /// Moves the selections through an edit. A cursor goes after text that is inserted at it.
+    pub(crate) fn map(&mut self, mapping: &Mapping<'_>) {
+        for range in &mut self.ranges {
+            let moved = Selection::new(range.0, range.1).map(mapping, Bias::Right);
+            *range = (moved.anchor, moved.head);
+        }
     }
 }
 

@@ -7,6 +7,7 @@ use apex_core::ids::{BufferId, Epoch, RequestId, Shard, Version, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, SaveCause};
 use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::{ClientFrame, Request};
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorMessage, Hello, Query, Run, ServerMessage, SessionName, Takeover,
 };
@@ -121,7 +122,12 @@ impl TestDaemon {
             if let Some((preamble, noise, rest)) = reader.push(&[byte]).unwrap() {
                 assert_eq!((noise, rest), (Vec::new(), Vec::new()));
                 assert!(preamble.build.starts_with("apexd"));
-                return Peer { stream, frames };
+                let received = Vec::new();
+                return Peer {
+                    stream,
+                    frames,
+                    received,
+                };
             }
         }
     }
@@ -141,14 +147,7 @@ impl TestDaemon {
             is_follower: true,
             resume: None,
         });
-        let mut joined = Attachment {
-            peer: self.peer().await,
-            client,
-            replies: Vec::new(),
-        };
-        joined.peer.send(&joined.client.hello()).await;
-        joined.until(|it| it.client.node().is_some()).await;
-        joined
+        Attachment::join(self.peer().await, client).await
     }
 
     pub(super) async fn ui(&self) -> Attachment {
@@ -164,6 +163,8 @@ impl TestDaemon {
 pub(super) struct Peer {
     stream: UnixStream,
     frames: Frames,
+    /// Every byte since the preamble.
+    pub(super) received: Vec<u8>,
 }
 
 impl Peer {
@@ -173,6 +174,11 @@ impl Peer {
 
     pub(super) async fn send(&mut self, message: &ClientMessage) {
         self.write(&wire::encode_client(message)).await;
+    }
+
+    pub(super) async fn send_extension(&mut self, id: RequestId, request: Request) {
+        let frame = ClientFrame::Extension(id, request);
+        self.write(&wire::encode_client_frame(&frame)).await;
     }
 
     /// Skips hash marks, which arrive whenever the session is idle. Returns `None` at the end.
@@ -187,7 +193,10 @@ impl Peer {
             let reading = tokio::time::timeout(HANG, self.stream.read(&mut buffer));
             match reading.await.expect("the daemon answers").unwrap_or(0) {
                 0 => return None,
-                count => self.frames.push(&buffer[..count]),
+                count => {
+                    self.frames.push(&buffer[..count]);
+                    self.received.extend(&buffer[..count]);
+                }
             }
         }
     }
@@ -254,9 +263,23 @@ pub(super) struct Attachment {
     pub(super) peer: Peer,
     pub(super) client: Client,
     replies: Vec<(RequestId, Response)>,
+    /// How often the client has reported an error, such as an entry that does not apply.
+    pub(super) error_count: usize,
 }
 
 impl Attachment {
+    pub(super) async fn join(peer: Peer, client: Client) -> Self {
+        let mut joined = Self {
+            peer,
+            client,
+            replies: Vec::new(),
+            error_count: 0,
+        };
+        joined.peer.send(&joined.client.hello()).await;
+        joined.until(|it| it.client.node().is_some()).await;
+        joined
+    }
+
     pub(super) fn node(&mut self) -> &mut Node {
         self.client.node_mut().unwrap()
     }
@@ -313,6 +336,7 @@ impl Attachment {
         let message = self.peer.receive().await.expect("the connection is open");
         let mut out = Vec::new();
         for event in self.client.receive(message, &mut out) {
+            self.error_count += usize::from(matches!(event, ClientEvent::Error(_)));
             if let ClientEvent::Reply { request, answer } = event {
                 self.replies.push((request, answer));
             }

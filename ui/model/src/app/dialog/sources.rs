@@ -6,10 +6,12 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
+use apex_core::protocol::v2::extension::presence::Participant;
 
 use crate::app::bindings::{Bindings, keys_for};
 use crate::app::command_list::{self, Command};
 use crate::app::editor::complete::{common_prefix, split_path};
+use crate::app::presence;
 use crate::app::terminal::attention;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -170,6 +172,20 @@ fn name_terminal(ws: &Workspace, window: WindowId, item: &mut Item) {
         directory.unwrap_or("./")
     );
     item.label = title + attention::mark(ws, window).unwrap_or_default();
+}
+
+/// Lists the other UIs, to follow one.
+pub(super) fn peers(ws: &Workspace) -> Entries {
+    let entry = |other: &Participant| {
+        let item = Item {
+            label: other.name.clone(),
+            detail: presence::detail(ws, other),
+            location: None,
+        };
+        let (input, arguments) = (Input::command(format!("Follow {}", other.name)), "");
+        (item, Target::Input { input, arguments })
+    };
+    ws.peers.others.iter().map(entry).collect()
 }
 
 /// Lists the sessions with the current one last.

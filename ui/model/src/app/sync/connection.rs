@@ -3,6 +3,7 @@
 use apex_core::ids::Shard;
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::replica::client::Client;
+use apex_core::replica::viewer::READ_ONLY;
 
 use crate::app::events::Effect;
 use crate::app::session::Session;
@@ -30,6 +31,7 @@ impl Connection {
         }
         ws.session.client.lose_connection();
         ws.session.checked.clear();
+        ws.peers.others.clear();
         ws.session.delivery.on_disconnect();
         *self = Self::Down(why);
         self.discard_unsendable(&mut ws.session);
@@ -110,6 +112,10 @@ pub(super) const fn is_snapshot(message: &ServerMessage) -> bool {
 /// Handles a rejected attempt to rejoin. Returns the reason if it is final.
 pub(crate) fn on_rejected(ws: &mut Workspace, error: &ErrorMessage) -> Option<String> {
     match error.code {
+        ErrorCode::NotFound if ws.session.is_viewer() => Some(format!(
+            "session {} no longer exists",
+            ws.state().meta().label
+        )),
         ErrorCode::NotFound => Some(format!(
             "session {} no longer exists: it was deleted or damaged\n`apex` starts another one",
             ws.state().meta().label
@@ -137,7 +143,9 @@ pub(crate) fn on_attach_refused(ws: &mut Workspace, error: &ErrorMessage) {
 
 /// Requests the lead of the session.
 pub(crate) fn take_over(ws: &mut Workspace) {
-    if ws.session.is_leading() {
+    if ws.session.is_viewer() {
+        ws.error(&READ_ONLY);
+    } else if ws.session.is_leading() {
         ws.info("this UI already leads the session");
     } else if ws.require_connection() {
         ws.session.outbox.push(Client::take_over(false));

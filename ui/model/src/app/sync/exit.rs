@@ -51,7 +51,9 @@ impl ExitGuard {
             return ws.error(&format!("Exit again to quit; {}", warnings.join("; ")));
         }
         let label = &ws.state().meta().label;
-        let message = if is_offline {
+        let message = if ws.session.is_viewer() {
+            format!("stopped viewing session {label}")
+        } else if is_offline {
             format!(
                 "apexd was disconnected; `apex --session {label}` opens its copy of the session"
             )

@@ -14,12 +14,14 @@ pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientE
     let panel = focused_panel(&message);
     ws.placement.on_message(&message);
     let leaders_focus = |ws: &Workspace| ws.session.client.node()?.focus_view();
-    let is_following = ws.session.is_watcher && ws.focus == leaders_focus(ws);
+    let is_following =
+        ws.session.is_watcher && ws.focus == leaders_focus(ws) && ws.peers.following.is_none();
     let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
     let events = ws.pending.views.receive(client, ws.focus, message, outbox);
     ws.pending.update(client, ws.now);
     if events.iter().any(|it| matches!(it, ClientEvent::Welcome)) {
         ws.geometry.invalidate();
+        ws.session.is_watcher |= ws.session.is_viewer();
     }
     // A watcher's panes would otherwise never show the files that the leader opens.
     if let Some(view) = leaders_focus(ws).filter(|_| is_following)

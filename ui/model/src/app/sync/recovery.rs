@@ -63,6 +63,10 @@ impl Recovery {
         connection: &Connection,
         message: &ServerMessage,
     ) {
+        // A viewer's copy of a text is not its own to restore or to save.
+        if ws.session.is_viewer() {
+            return;
+        }
         if matches!(connection, Connection::Up) {
             self.sole_copies.observe(message);
         }

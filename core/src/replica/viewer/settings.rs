@@ -1,0 +1,56 @@
+//! The settings and records that a viewer gets: those that decide how a session looks. The others
+//! can hold command lines, tokens and the names of private files, so a new one is withheld.
+
+use crate::editing::language::{self, Property};
+use crate::model::records::{self, Scope};
+
+const SETTINGS: [&str; 14] = [
+    "inlay-hints",
+    "language",
+    "layout",
+    "line-numbers",
+    "preset",
+    "regexp.syntax",
+    "rulers",
+    "scroll-margin",
+    "tab",
+    "theme",
+    "title",
+    "whitespace",
+    "wrap",
+    "wrap-indent",
+];
+
+const BUFFER_RECORDS: [&str; 9] = [
+    records::DOCK.key(),
+    records::ENCODING.key(),
+    records::EOL.key(),
+    records::HELP_TOPIC.key(),
+    records::PANES.key(),
+    records::PANEL_WIDTHS.key(),
+    records::PROJECT_ID.key(),
+    records::USER_DIRECTORY.key(),
+    records::USER_PROJECT.key(),
+];
+
+/// Returns whether viewers get the setting or record with a key.
+#[must_use]
+pub fn is_shown(scope: Scope, key: &str) -> bool {
+    match scope {
+        Scope::Session => {
+            let of_project = records::PROJECT_SETTING.parameter(key);
+            let key = of_project.map_or(key, |(_, key)| key);
+            is_shown_setting(language::split_key(key).map_or(key, |(_, key)| key))
+        }
+        Scope::Buffer => {
+            is_shown_setting(key)
+                || BUFFER_RECORDS.contains(&key)
+                || records::EDITORCONFIG.parameter(key).is_some()
+        }
+        Scope::Window => key == records::SEEN_ALERTS.key(),
+    }
+}
+
+fn is_shown_setting(key: &str) -> bool {
+    SETTINGS.contains(&key) || Property::ALL.iter().any(|it| it.key() == key)
+}

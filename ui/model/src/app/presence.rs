@@ -1,0 +1,129 @@
+//! Tells the session's other UIs where this one is, and describes where they are.
+
+pub(super) mod follow;
+pub(super) mod peers;
+
+use std::collections::BTreeMap;
+
+use apex_core::editing::Selections;
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::protocol::v2::extension::call::SelectionList;
+use apex_core::protocol::v2::extension::presence::{
+    Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
+};
+use unicode_width::UnicodeWidthStr as _;
+
+use super::geometry::catalog::last_component;
+use super::terminal::attention;
+use super::workspace::Workspace;
+use crate::view::Frame;
+use crate::view::cursors::Peer;
+use crate::view::file_row::shortened;
+
+const PLACE_WIDTH_MAX: usize = 20;
+
+/// Reports this UI's position if another UI is connected. `frame` is what the user sees.
+pub(super) fn report(ws: &mut Workspace, frame: &Frame) {
+    if ws.peers.others.is_empty() {
+        return;
+    }
+    let mut position = Position::default();
+    position.window = ws.window_for(ws.command_view());
+    position.following = ws.peers.following;
+    let visible = ws.geometry.visible_windows();
+    position.visible = visible.take(WINDOW_COUNT_MAX).collect();
+    if let Some(window) = position.window.filter(|_| position.following.is_none()) {
+        add_selections(ws, frame, window, &mut position);
+    }
+    ws.peers.report(&mut ws.session, position);
+}
+
+fn add_selections(ws: &Workspace, frame: &Frame, window: WindowId, position: &mut Position) {
+    let view = ViewId::Body(window);
+    // A terminal's text changes without edits, so its positions could not be moved.
+    let Some((id, buffer, shown)) = ws.text(view).filter(|_| ws.terminal(view).is_none()) else {
+        return;
+    };
+    let all = ws.selections(view);
+    let (primary, head) = (all.primary_index(), all.primary().head);
+    let first = primary.saturating_sub(SELECTION_COUNT_MAX / 2);
+    let nearest = all[first..].iter().take(SELECTION_COUNT_MAX).copied();
+    position.selections = Selections::new(nearest, primary - first)
+        .and_then(|nearest| SelectionList::new(id, buffer.version(), &nearest));
+    if let Some(mut viewport) = frame.viewports().find(|it| it.window == window) {
+        viewport.advance(ws.node());
+        let is_away = !(viewport.at.q0..=viewport.at.q1).contains(&head);
+        position.origin = is_away.then_some(shown.origin);
+    }
+}
+
+/// Returns the other UIs' selections. Those for a version that has yet to arrive are left out.
+pub(super) fn cursors(ws: &Workspace) -> Vec<Peer<'_>> {
+    let others = ws.peers.others.iter();
+    let peers = others.filter_map(|other| {
+        let list = other.position.selections.as_ref()?;
+        let is_current = ws.state().buffer(list.buffer)?.version() == list.version;
+        Some(Peer {
+            name: &other.name,
+            number: other.number,
+            buffer: list.buffer,
+            selections: list.selections().filter(|_| is_current)?,
+        })
+    });
+    peers.collect()
+}
+
+/// Says who else is connected, in as much detail as fits in two fifths of the top row.
+pub(super) fn summary(ws: &Workspace) -> Option<String> {
+    if let Some(followed) = ws.peers.followed() {
+        return Some(format!("following {}", followed.name));
+    }
+    let others = &ws.peers.others;
+    // A message needs the room.
+    if others.is_empty() || !ws.message.text.is_empty() {
+        return None;
+    }
+    let mut groups: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for other in others {
+        let group = match place(ws, other) {
+            _ if other.id.is_viewer() => " viewing".into(),
+            Some(place) => format!(" in {}", shortened(&place, PLACE_WIDTH_MAX)),
+            None => String::new(),
+        };
+        groups.entry(group).or_default().push(&other.name);
+    }
+    let groups = groups.iter().map(|(group, names)| names.join(", ") + group);
+    let names = others.iter().map(|other| other.name.as_str());
+    let texts = [
+        Vec::from_iter(groups).join("; "),
+        Vec::from_iter(names).join(", "),
+    ];
+    let room = usize::from(ws.geometry.size.width) * 2 / 5;
+    let fitting = texts.into_iter().find(|text| text.width() <= room);
+    Some(fitting.unwrap_or_else(|| format!("{} UIs", others.len() + 1)))
+}
+
+/// Describes another UI for the list that `Follow` shows.
+pub(super) fn detail(ws: &Workspace, other: &Participant) -> String {
+    let leader = other.position.following;
+    let parts = [
+        place(ws, other).map(|place| format!("in {place}")),
+        leader.map(|id| match ws.peers.get(id) {
+            Some(leader) => format!("follows {}", leader.name),
+            None => "follows you".into(),
+        }),
+        other.id.is_viewer().then(|| "read-only".into()),
+    ];
+    Vec::from_iter(parts.into_iter().flatten()).join(", ")
+}
+
+/// Returns the short name of the window that another UI is in.
+fn place(ws: &Workspace, other: &Participant) -> Option<String> {
+    let window = other.position.window?;
+    let (_, buffer, _) = ws.text(ViewId::Body(window))?;
+    let name = || match last_component(buffer.name()) {
+        "" => "(unnamed)".into(),
+        name => name.into(),
+    };
+    Some(attention::title(ws, window).unwrap_or_else(name))
+}
