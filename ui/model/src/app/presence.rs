@@ -11,6 +11,7 @@ use apex_core::protocol::v2::extension::call::SelectionList;
 use apex_core::protocol::v2::extension::presence::{
     Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
 };
+use apex_core::replica::anchor::{Anchor, Gravity};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::geometry::catalog::last_component;
@@ -41,19 +42,25 @@ pub(super) fn report(ws: &mut Workspace, frame: &Frame) {
 fn add_selections(ws: &Workspace, frame: &Frame, window: WindowId, position: &mut Position) {
     let view = ViewId::Body(window);
     // A terminal's text changes without edits, so its positions could not be moved.
-    let Some((id, buffer, shown)) = ws.text(view).filter(|_| ws.terminal(view).is_none()) else {
+    let Some((id, _, shown)) = ws.text(view).filter(|_| ws.terminal(view).is_none()) else {
         return;
     };
-    let all = ws.selections(view);
-    let (primary, head) = (all.primary_index(), all.primary().head);
-    let first = primary.saturating_sub(SELECTION_COUNT_MAX / 2);
+    let (node, all) = (ws.node(), ws.selections(view));
+    let first = all.primary_index().saturating_sub(SELECTION_COUNT_MAX / 2);
     let nearest = all[first..].iter().take(SELECTION_COUNT_MAX).copied();
-    position.selections = Selections::new(nearest, primary - first)
-        .and_then(|nearest| SelectionList::new(id, buffer.version(), &nearest));
+    let nearest = Selections::new(nearest, all.primary_index() - first);
+    let Some((nearest, logged)) = nearest.zip(ws.state().buffer(id)) else {
+        return;
+    };
+    // Other UIs lack this one's draft.
+    let revision = node.revision(id).logged();
+    let nearest = Anchor::new(revision, nearest, Gravity::Inward).get(node);
+    position.selections = SelectionList::new(id, logged.version(), &nearest);
     if let Some(mut viewport) = frame.viewports().find(|it| it.window == window) {
-        viewport.advance(ws.node());
-        let is_away = !(viewport.at.q0..=viewport.at.q1).contains(&head);
-        position.origin = is_away.then_some(shown.origin);
+        viewport.advance(node);
+        let is_away = !(viewport.at.q0..=viewport.at.q1).contains(&nearest.primary().head);
+        let origin = || Anchor::new(revision, shown.origin, Gravity::Left).get(node);
+        position.origin = is_away.then(origin);
     }
 }
 
@@ -63,11 +70,13 @@ pub(super) fn cursors(ws: &Workspace) -> Vec<Peer<'_>> {
     let peers = others.filter_map(|other| {
         let list = other.position.selections.as_ref()?;
         let is_current = ws.state().buffer(list.buffer)?.version() == list.version;
+        let selections = list.selections().filter(|_| is_current)?;
+        let revision = ws.node().revision(list.buffer).with_version(list.version);
         Some(Peer {
             name: &other.name,
             number: other.number,
             buffer: list.buffer,
-            selections: list.selections().filter(|_| is_current)?,
+            selections: Anchor::new(revision, selections, Gravity::Left).get(ws.node()),
         })
     });
     peers.collect()

@@ -264,7 +264,7 @@ impl Gate {
         let text = self.typed(keymap);
         match target {
             _ if self.is_empty() => {}
-            Target::File { is_private } if !text.is_empty() => {
+            Target::File { is_private } if !text.is_empty() && !ws.session.is_viewer() => {
                 let meant = ("a file that did not open", is_private);
                 let (client, view) = (&ws.session.client, ws.command_view());
                 ws.pending.recover(client, view, meant, text);
@@ -330,6 +330,7 @@ impl Target {
 /// Returns the window that a command fails without.
 fn opened_by(ws: &Workspace, invocation: &Invocation) -> Option<Target> {
     let (line, is_private) = match invocation {
+        _ if ws.session.is_viewer() => return None,
         _ if is_command(ws, invocation, Kind::Terminal) => return Some(Target::Program),
         Invocation::RestartShell { .. } => return Some(Target::Program),
         Invocation::Open {

@@ -152,6 +152,26 @@ fn a_position_is_moved_through_edits_that_its_sender_had_not_seen() {
 }
 
 #[test]
+fn positions_stay_right_while_a_ui_types_ahead_of_the_log() {
+    let mut room = Room::new("a |b c\n", 0);
+    room.world.join_sharing(90, 12);
+    room.act(1, "key Home");
+    room.act(0, "wait 2000\nkey End\nkey Left");
+    room.world.uis[0].is_frozen = true;
+    room.act(1, "type xyz");
+    assert_eq!(room.world.text_of("/t/f").unwrap(), "a b c\n");
+    assert_eq!(room.world.shown(1, room.view), "xyz|a b c\n");
+    assert_eq!(room.marked(1, "reverse"), "c ui1");
+    assert_eq!(room.marked(0, "reverse"), "a ui2");
+    room.world.uis[0].is_frozen = false;
+    room.world.run();
+    room.exchange();
+    assert_eq!(room.world.shown(0, room.view), "xyza b |c\n");
+    assert_eq!(room.marked(0, "reverse"), "a ui2");
+    assert_eq!(room.marked(1, "reverse"), "c ui1");
+}
+
+#[test]
 fn a_ui_that_is_alone_reports_nothing() {
     let mut room = Room::new("|a b\n", 0);
     room.act(0, "key Right\ntype x");
