@@ -240,13 +240,12 @@ impl Authority {
     }
 
     /// Returns whether an author's wait can cost a holder its leases. Tools and the daemon propose
-    /// all the time, so they wait for a slow UI, and for the only UI while it is offline.
+    /// all the time, so they wait for the only UI, which may be slow or offline.
     fn is_impatient(&self, author: AttachmentId, holder: AttachmentId) -> bool {
         let attached = self.node.state().meta().attachments.get(&author);
         let is_user =
             attached.is_some_and(|it| role::Role::of(it.kind, &it.name) != role::Role::Tool);
-        let is_abandoned = || self.connection_of(holder).is_none() && self.has_ui_besides(holder);
-        author != holder && (is_user || is_abandoned()) && self.shares(holder)
+        author != holder && self.shares(holder) && (is_user || self.has_ui_besides(holder))
     }
 
     /// Takes the leases of the UIs that have not answered in time.
