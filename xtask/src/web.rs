@@ -8,11 +8,21 @@ use crate::process::Step;
 use crate::toolchain;
 
 const PAGE: &str = "ui/web/page";
+const MODULE: &str = "apex.wasm";
+const COMPRESSED: &str = "apex.wasm.br";
 const CLIPPY: &str = "xtask/lint/clippy-selected.sh";
 
 /// Builds the assets that users get, and returns their directory.
 pub(crate) fn build() -> Result<PathBuf, ChoreError> {
-    assemble("web", |cargo| cargo)
+    let out = assemble("web", |cargo| cargo)?;
+    // With gzip, the module alone would exceed the 2 MB that the first load may take.
+    if !out.join(COMPRESSED).exists() {
+        let compressed = files::target().join("web-build").join(COMPRESSED);
+        let node = Step::new("node").arg(files::root().join("ui/web/compress.mjs"));
+        node.arg(out.join(MODULE)).arg(&compressed).run()?;
+        files::install(&compressed, &out.join(COMPRESSED))?;
+    }
+    Ok(out)
 }
 
 /// Builds the assets without optimizing the module, and lints its crate.
@@ -44,6 +54,8 @@ fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf,
         files::install(&file, &out.join(file.file_name().unwrap_or_default()))?;
     }
     let module = format!("wasm32-unknown-unknown/{profile}/apex_ui_web.wasm");
-    files::install(&builds.join(module), &out.join("apex.wasm"))?;
+    if files::install(&builds.join(module), &out.join(MODULE))? {
+        files::remove_file(&out.join(COMPRESSED))?;
+    }
     Ok(out)
 }
