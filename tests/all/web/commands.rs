@@ -93,6 +93,20 @@ fn the_browser_gets_a_private_file_in_place_of_the_token() {
 }
 
 #[test]
+fn a_file_is_sent_with_brotli_only_to_a_browser_that_accepts_it() {
+    let user = User::new();
+    for (name, text) in [("apex.wasm", "plain"), ("apex.wasm.br", "packed")] {
+        fs::write(user.0.path().join("page").join(name), text).unwrap();
+    }
+    let host = &user.start(&[]).host;
+    let get = |more: &str| request(host, "GET /apex.wasm", &(own_headers(host) + more), "");
+    let packed = get("Accept-Encoding: gzip, br\r\n");
+    assert_eq!(packed.header("content-encoding"), "br");
+    assert_eq!(packed.body, b"packed");
+    assert_eq!(get("").body, b"plain");
+}
+
+#[test]
 fn files_are_compressed_validated_and_confined() {
     let user = User::new();
     let host = &user.start(&[]).host;

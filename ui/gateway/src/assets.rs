@@ -27,6 +27,8 @@ pub(crate) struct Asset {
     pub(crate) content_type: &'static str,
     pub(crate) plain: Bytes,
     pub(crate) gzipped: Bytes,
+    /// The contents of `NAME.br`, if the build has made one.
+    pub(crate) brotli: Option<Bytes>,
 }
 
 impl Assets {
@@ -64,14 +66,15 @@ impl Assets {
         }
         let version = hasher.finalize().to_hex()[..16].to_owned();
         let mut files = BTreeMap::new();
-        for (name, mut bytes) in contents {
+        while let Some((name, mut bytes)) = contents.pop_first() {
             if name == INDEX {
                 let filled = format!("{VERSION_ELEMENT}{version}");
                 bytes = String::from_utf8_lossy(&bytes)
                     .replace(VERSION_ELEMENT, &filled)
                     .into();
             }
-            let asset = Asset::new(&name, bytes)?;
+            let mut asset = Asset::new(&name, bytes)?;
+            asset.brotli = contents.remove(&format!("{name}.br")).map(Bytes::from);
             files.insert(name, asset);
         }
         Ok(Self { version, files })
@@ -97,6 +100,7 @@ impl Asset {
             content_type,
             plain: bytes.into(),
             gzipped: encoder.finish()?.into(),
+            brotli: None,
         })
     }
 }

@@ -183,11 +183,18 @@ fn asset(request: &Request, gateway: &Gateway) -> Response {
         return response(StatusCode::NOT_MODIFIED, &headers, Bytes::new());
     }
     headers.push((header::CONTENT_TYPE, asset.content_type));
-    if !lists(header::ACCEPT_ENCODING, "gzip") {
+    let forms = [
+        ("br", asset.brotli.as_ref()),
+        ("gzip", Some(&asset.gzipped)),
+    ];
+    let mut accepted = forms
+        .into_iter()
+        .filter(|(name, _)| lists(header::ACCEPT_ENCODING, name));
+    let Some((encoding, body)) = accepted.find_map(|(name, body)| Some((name, body?))) else {
         return response(StatusCode::OK, &headers, asset.plain.clone());
-    }
-    headers.push((header::CONTENT_ENCODING, "gzip"));
-    response(StatusCode::OK, &headers, asset.gzipped.clone())
+    };
+    headers.push((header::CONTENT_ENCODING, encoding));
+    response(StatusCode::OK, &headers, body.clone())
 }
 
 fn error(status: StatusCode, text: &'static str) -> Response {
