@@ -8,6 +8,7 @@ use crate::process::Step;
 use crate::toolchain;
 
 const PAGE: &str = "ui/web/page";
+const PACKAGE: &str = "apex-ui-web";
 const MODULE: &str = "apex.wasm";
 const COMPRESSED: &str = "apex.wasm.br";
 const CLIPPY: &str = "xtask/lint/clippy-selected.sh";
@@ -37,8 +38,12 @@ fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf,
     let (root, out) = (files::root(), files::target().join("web"));
     let builds = files::target().join("web-build");
     toolchain::of("web").arg("setup").run_quietly()?;
-    let cargo = toolchain::of("web").words("build --package apex-ui-web --profile");
-    let cargo = cargo.arg(profile).arg("--target-dir").arg(&builds);
+    let cargo = toolchain::of("web").words("build --package").arg(PACKAGE);
+    let cargo = cargo
+        .arg("--profile")
+        .arg(profile)
+        .arg("--target-dir")
+        .arg(&builds);
     adjust(cargo).folder(&root).run()?;
 
     // A gateway may start at any moment, so each file is replaced in one step.
@@ -53,7 +58,8 @@ fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf,
     for file in files::list(&scripts)?.into_iter().chain(fixed) {
         files::install(&file, &out.join(file.file_name().unwrap_or_default()))?;
     }
-    let module = format!("wasm32-unknown-unknown/{profile}/apex_ui_web.wasm");
+    let name = PACKAGE.replace('-', "_");
+    let module = format!("wasm32-unknown-unknown/{profile}/{name}.wasm");
     if files::install(&builds.join(module), &out.join(MODULE))? {
         files::remove_file(&out.join(COMPRESSED))?;
     }

@@ -16,6 +16,7 @@ pub(super) mod moves;
 mod panels;
 pub(super) mod private;
 pub mod recent;
+pub(super) mod refusals;
 mod revision;
 pub mod rewriting;
 mod splices;

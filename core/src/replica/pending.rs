@@ -34,7 +34,7 @@ pub use self::step::{Role, Task};
 use super::anchor::Anchor;
 use super::client::Client;
 use super::node::Node;
-use super::node::decide::refused;
+use super::node::refusals::refused;
 use super::sharing::{self, Tie};
 use super::views::{Local, Run, Views, leads};
 use crate::editing::{Plan, Selections};

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 
 use super::anchor::{Anchor, Gravity, Revision};
 use super::client::{Client, ClientEvent};
-use super::node::decide::refused;
+use super::node::refusals::refused;
 use super::node::rewriting::Rewrite;
 use super::node::{Node, NodeError};
 use super::sharing;

@@ -8,8 +8,8 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::panels::WRITE_ACCESS;
 use super::recent::CarryError;
+use super::refusals::refused;
 use super::undoing::Direction;
 use super::windows::Placement;
 use super::{Node, NodeError, Transaction};
@@ -712,21 +712,6 @@ impl Node {
 
 fn is_closing(change: &Change) -> bool {
     matches!(change, Change::Close(_))
-}
-
-/// Converts a node's error into the refusal for the proposal's author.
-pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
-    match error {
-        NodeError::Missing(WRITE_ACCESS) => Refusal::Refused(error.to_string()),
-        NodeError::Missing(what) => Refusal::NotFound(what.into()),
-        NodeError::Log(crate::log::LogError::NotLeader { .. }) => {
-            Refusal::Retry(String::from("the leader is changing"))
-        }
-        NodeError::Apply(_, crate::model::state::ApplyError::Op(error)) => {
-            Refusal::OutOfRange(error.to_string())
-        }
-        other => Refusal::Refused(other.to_string()),
-    }
 }
 
 #[cfg(not(apex_without_compat))]

@@ -19,8 +19,8 @@ use triomphe::Arc;
 
 use super::Node;
 use super::bridge::Move;
-use super::decide::refused;
 use super::moves::Revision;
+use super::refusals::refused;
 use super::trail::{Draft, Stroke, Trail};
 use crate::ids::{BufferId, GroupId, Shard, Version};
 use crate::limits;

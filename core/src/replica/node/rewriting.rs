@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::decide::refused;
+use super::refusals::refused;
 use super::{Node, NodeError};
 use crate::ids::{BufferId, GroupId, Shard, Version};
 use crate::model::entry::{BufferKind, BufferOp, Dot};

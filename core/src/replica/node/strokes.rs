@@ -7,7 +7,7 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use super::Node;
-use super::decide::refused;
+use super::refusals::refused;
 use super::trail::Stroke;
 use super::undoing::authors::Author;
 use crate::canary::{self, Canary};

@@ -5,6 +5,7 @@
 
 pub(super) mod authors;
 pub(super) mod branches;
+mod direction;
 pub(in crate::replica) mod formats;
 mod inverses;
 
@@ -12,8 +13,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use self::authors::Author;
+pub use self::direction::Direction;
 use self::inverses::Inverse;
-use super::decide::refused;
+use super::refusals::refused;
 use super::{Node, NodeError};
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Shard, ViewId};
@@ -23,15 +25,6 @@ use crate::model::buffer::timeline::{Branch, Event, Kind, Place, Timeline};
 use crate::model::entry::BufferOp;
 use crate::model::proposal::Refusal;
 use crate::replica::sharing;
-
-/// Which way a step of undo goes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Direction {
-    /// Undo: the latest group is taken back.
-    Back,
-    /// Redo: what was undone last comes again.
-    Forth,
-}
 
 /// What an Undo or Redo did.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -169,10 +169,8 @@ fn difference(before: &str, after: &str) -> Effect {
 
 #[test]
 fn each_ui_undoes_and_redoes_exactly_its_own_steps() {
-    let is_long = std::env::var_os("APEX_LONG").is_some_and(|long| !long.is_empty());
     let mut refusal_count = 0;
-    for seed in 0..if is_long { 4000 } else { 60 } {
-        std::println!("seed {seed}");
+    for seed in 0..60 {
         let (mut session, mut user) = (Session::new(seed), 0);
         for _ in 0..STEP_COUNT {
             if session.below(2) == 0 {

@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Direction;
+use super::direction::Direction;
 use crate::ids::{BufferId, GroupId, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Group;

@@ -3,6 +3,7 @@
 use apex_core::exec::Engine;
 use apex_core::ids::{Seq, Shard};
 use apex_core::model::buffer::Buffer;
+use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
 use super::gate::Gate;
@@ -28,7 +29,10 @@ impl ExitGuard {
         {
             // A Put in progress is awaited on the way out.
             let is_saving = engine.saving().any(|saved| saved == (id, buffer.version()));
-            if !is_saving && (ws.session.client.can_lead() || buffer.is_private()) {
+            // Another UI's user is warned about the files that it holds.
+            let holder = ws.session.leader_of(id);
+            let is_others = holder != ws.node().attachment() && sharing::shares(ws.state(), holder);
+            if !is_saving && (ws.session.client.can_lead() && !is_others || buffer.is_private()) {
                 count += 1;
                 is_new |= engine.warn_once(id, buffer.version());
                 names.extend((!buffer.is_private()).then_some(buffer.name()));
