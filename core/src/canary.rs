@@ -105,7 +105,8 @@ impl Canary {
     ];
 }
 
-/// A known bug in anchors or pending input. [`Canary`] is released, and cannot gain variants.
+/// A known bug in anchors, pending input, or the leases that follow input. [`Canary`] is released,
+/// and cannot gain variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 #[non_exhaustive]
@@ -114,11 +115,29 @@ pub enum InputCanary {
     NeverHidden = 128,
     /// The next step starts where a proposed one started, not where it ended.
     CursorStays,
+    /// A lease moves to a typist although its holder is active.
+    IdleIgnored,
+    /// A lease never moves to a typist.
+    TypistIgnored,
+    /// A sharing UI gets its turn although an exclusive UI leads.
+    ExclusiveIgnored,
+    /// A silent holder is not suspended when a UI waits for it.
+    NeverSuspended,
+    /// A transfer waits twice as long as it may.
+    DeadlineDoubled,
 }
 
 impl InputCanary {
     /// Every such bug.
-    pub const ALL: &[Self] = &[Self::NeverHidden, Self::CursorStays];
+    pub const ALL: &[Self] = &[
+        Self::NeverHidden,
+        Self::CursorStays,
+        Self::IdleIgnored,
+        Self::TypistIgnored,
+        Self::ExclusiveIgnored,
+        Self::NeverSuspended,
+        Self::DeadlineDoubled,
+    ];
 }
 
 #[cfg(not(feature = "canaries"))]
@@ -132,7 +151,7 @@ pub(crate) fn is_input_on(canary: InputCanary) -> bool {
     ON.load(core::sync::atomic::Ordering::Relaxed) == canary as u8
 }
 
-/// Like [`switch`], for a bug in anchors or pending input.
+/// Like [`switch`], for an [`InputCanary`].
 #[cfg(feature = "canaries")]
 pub fn switch_input(canary: InputCanary) {
     ON.store(canary as u8, core::sync::atomic::Ordering::Relaxed);

@@ -14,7 +14,7 @@ pub fn find(canary: Canary, seeds: Range<u64>) -> Option<(u64, Failure)> {
     search(|| switch(Some(canary)), seeds)
 }
 
-/// Like [`find`], for a bug in anchors or pending input.
+/// Like [`find`], for an [`InputCanary`].
 #[must_use]
 pub fn find_input(canary: InputCanary, seeds: Range<u64>) -> Option<(u64, Failure)> {
     search(|| switch_input(canary), seeds)

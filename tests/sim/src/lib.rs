@@ -1,4 +1,4 @@
-//! A simulator of apex: one seed is one world of a daemon, two or three screens and up to two
+//! A simulator of apex: one seed is one world of a daemon, two to four screens and up to two
 //! tools, all of them the real nodes, in virtual time and over streams that have faults.
 //!
 //! The README beside this crate says what is watched, and by whom.

@@ -11,6 +11,7 @@ pub(crate) mod logs;
 pub(crate) mod named;
 pub(crate) mod placed;
 pub(crate) mod told;
+pub(crate) mod turns;
 pub(crate) mod typed;
 pub(crate) mod views;
 
@@ -21,6 +22,7 @@ use self::kept::Disk;
 use self::logs::Logs;
 use self::named::Named;
 use self::told::Told;
+use self::turns::Turns;
 use self::typed::Typed;
 
 /// All oracles of a world, and what the first of them found.
@@ -31,6 +33,7 @@ pub(crate) struct Oracles {
     pub(crate) logs: Logs,
     pub(crate) named: Named,
     pub(crate) told: Told,
+    pub(crate) turns: Turns,
     pub(crate) typed: Typed,
     pub(crate) failure: Option<Failure>,
 }

@@ -129,6 +129,8 @@ kinds! {
     Script "script" 3;
     /// A user sends a part of a text through a command of the shell.
     Pipe "pipe" 3;
+    /// A user types one key of a long run, while others type in the same text.
+    Key "key" 0;
     /// Messages take their time.
     Delay "fault-delay" 0;
     /// A stream stands still for a while.
@@ -173,6 +175,11 @@ kinds! {
     StopClock "fault-stop-clock" 2;
 }
 
+/// The first seed whose world has sharing UIs. All UIs of the worlds before it are exclusive.
+pub const SHARED_SEED: u64 = 1_000_000_000;
+
+/// The index of the first key of a run, above all other decisions.
+const KEY_INDEX: usize = 4000;
 /// The index of the first decision of the further kinds, above the decisions about the disk.
 const FURTHER_INDEX: usize = 2000;
 /// The index of the first decision about scripts, above those of the further kinds.
@@ -197,6 +204,14 @@ impl Kind {
     #[must_use]
     pub fn is_fault(self) -> bool {
         self >= Self::Delay
+    }
+
+    /// Returns whether a sharing UI does it only once it has the lead.
+    pub(crate) fn is_command(self) -> bool {
+        (Self::Undo..=Self::Run).contains(&self)
+            || (Self::NewColumn..=Self::Sort).contains(&self)
+            || (Self::NameTag..=Self::Name).contains(&self)
+            || self.is_scripted()
     }
 
     /// Returns whether it is one of the further kinds, which come at times of their own.
@@ -276,11 +291,11 @@ impl Plan {
         let mut streams = [1, 3, 7, 8].map(|part| Random::of(seed, part));
         let random = &mut streams[0];
         let is_calm = random.percent(10);
-        let ui_count = 2 + random.index(2);
+        let ui_count = 2 + random.index(if seed < SHARED_SEED { 2 } else { 3 });
         let tool_count = random.index(3);
         let (mut kinds, mut further) = (BTreeMap::new(), BTreeMap::new());
         let mut scripted = BTreeMap::new();
-        for kind in Kind::ALL {
+        for kind in Kind::ALL.iter().filter(|kind| **kind != Kind::Key) {
             let random = &mut streams[kind.stream()];
             let (is_on, rate) = (random.percent(60), 1 + random.below(4));
             let is_needed = matches!(kind, Kind::Type | Kind::Join);
@@ -298,7 +313,8 @@ impl Plan {
         let gaps: Vec<u64> = (0..4)
             .map(|i| random.below([40, 30, 10, 2][i]) + 1)
             .collect();
-        let count = 30 + random.index(170);
+        // Each move of the lead makes many messages, and runs of keys are added.
+        let count = 30 + random.index(if seed < SHARED_SEED { 170 } else { 60 });
         let mut steps = Vec::with_capacity(count);
         let mut at_us = 100_000;
         for index in 0..count {
@@ -316,13 +332,13 @@ impl Plan {
         }
         let further_steps = steps_beside(&mut random_of_further, &further, &steps, FURTHER_INDEX);
         let scripts = steps_beside(&mut random_of_scripts, &scripted, &steps, SCRIPTED_INDEX);
-        steps.extend(further_steps);
-        steps.extend(scripts);
-        steps.extend(disk_steps(seed, at_us));
+        let keys = key_steps(seed, &steps);
+        steps.extend([further_steps, scripts, disk_steps(seed, at_us), keys].concat());
         let kinds: BTreeSet<Kind> = kinds
             .into_keys()
             .chain(further.into_keys())
             .chain(scripted.into_keys())
+            .chain([Kind::Key])
             .filter(|kind| !choice.off.contains(kind))
             .collect();
         let is_kept = |index: &usize| choice.kept.as_ref().is_none_or(|kept| kept.contains(index));
@@ -339,6 +355,13 @@ impl Plan {
 
     pub(crate) fn is_on(&self, kind: Kind) -> bool {
         self.kinds.contains(&kind)
+    }
+
+    /// Returns whether a UI process shares. Half of the shared worlds have exclusive UIs too.
+    pub(crate) fn shares(&self, process: u64) -> bool {
+        let is_mixed = Random::of(self.seed, 20).percent(50);
+        let is_exclusive = is_mixed && Random::of(self.seed, (1 << 44) + process).percent(30);
+        self.seed >= SHARED_SEED && !is_exclusive
     }
 
     /// Returns whether the daemon has a journal: where something can happen to it.
@@ -392,6 +415,35 @@ fn disk_steps(seed: u64, until_us: u64) -> Vec<(usize, Step)> {
                 salt: random.next(),
             };
             steps.push((DISK_INDEX + steps.len(), step));
+        }
+    }
+    steps
+}
+
+/// Returns runs of keys by two or three users at once, for up to three seconds, which start at
+/// other decisions.
+fn key_steps(seed: u64, others: &[(usize, Step)]) -> Vec<(usize, Step)> {
+    let (mut random, mut steps) = (Random::of(seed, 21), Vec::new());
+    let Some((_, last)) = others.last().filter(|_| seed >= SHARED_SEED) else {
+        return steps;
+    };
+    for _ in 0..random.range(1, 3) {
+        let from_us = others[random.index(others.len())].1.at_us;
+        let until_us = last.at_us.min(from_us + random.range(500_000, 3_000_000));
+        let first = random.below(4);
+        for slot in first..first + random.range(2, 4) {
+            let mut at_us = from_us + random.below(300_000);
+            while at_us < until_us {
+                let (kind, salt) = (Kind::Key, random.next());
+                let step = Step {
+                    at_us,
+                    kind,
+                    slot,
+                    salt,
+                };
+                steps.push((KEY_INDEX + steps.len(), step));
+                at_us += random.range(20_000, 400_000);
+            }
         }
     }
     steps

@@ -12,18 +12,29 @@ use apex_core::replica::client::Client;
 use apex_core::replica::pending::{Pending, Role, Task};
 
 use crate::clock::Clock;
+use crate::plan::Kind;
 
-/// Typed text, the one kind of task that a simulated user has waiting.
+/// The input that a simulated user has waiting.
 #[derive(Debug)]
-pub(crate) struct Keys(pub(crate) String);
+pub(crate) enum Input {
+    Keys(String),
+    /// A command of a sharing UI, with the seed of its choices.
+    Command(Kind, u64),
+}
 
-impl Task for Keys {
+impl Task for Input {
     fn role(&self) -> Role {
-        Role::Edit
+        match self {
+            Self::Keys(_) => Role::Edit,
+            Self::Command(..) => Role::Command,
+        }
     }
 
     fn text(&self) -> Option<&str> {
-        Some(&self.0)
+        match self {
+            Self::Keys(text) => Some(text),
+            Self::Command(..) => None,
+        }
     }
 
     fn uses_clipboard(&self) -> bool {
@@ -62,11 +73,14 @@ pub(crate) struct Asked {
 
 /// One running process.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Process {
     pub(crate) id: u64,
     pub(crate) slot: usize,
     pub(crate) kind: AttachmentKind,
     pub(crate) is_watcher: bool,
+    /// Whether it offers to share the session. Otherwise it acts like a released UI.
+    pub(crate) shares: bool,
     pub(crate) client: Client,
     pub(crate) link: ConnectionId,
     pub(crate) frozen_us: u64,
@@ -78,7 +92,7 @@ pub(crate) struct Process {
     pub(crate) focus: Option<ViewId>,
     /// The step of undo that typing goes on with: its view, and where.
     pub(crate) typing: Option<(ViewId, GroupId, u64)>,
-    pub(crate) pending: Pending<Keys>,
+    pub(crate) pending: Pending<Input>,
     /// The last character that was queued in each view, unless the cursor has been moved since.
     pub(crate) typed_ahead: BTreeMap<ViewId, char>,
     pub(crate) requests: BTreeMap<RequestId, Request>,
@@ -114,6 +128,7 @@ impl Process {
             slot,
             kind,
             is_watcher: takeover == Takeover::Watch,
+            shares: false,
             client: Client::new(hello),
             link,
             frozen_us: 0,

@@ -5,7 +5,7 @@ use std::panic::{self, AssertUnwindSafe};
 
 pub use crate::oracle::Failure;
 use crate::plan::Plan;
-pub use crate::plan::{Choice, Kind};
+pub use crate::plan::{Choice, Kind, SHARED_SEED};
 use crate::world::World;
 
 /// What came of a world.

@@ -16,6 +16,7 @@ mod links;
 mod restarting;
 mod returning;
 mod scripting;
+mod sharing;
 mod storage;
 mod tagging;
 mod tooling;
@@ -274,6 +275,7 @@ impl World {
         }
         self.oracles.told.end()?;
         self.check_parties()?;
+        self.oracles.turns.end()?;
         let texts = self.texts();
         let state = self.authority.node().state();
         let is_there = |window| state.window(window).is_some();
@@ -316,7 +318,7 @@ impl World {
         }
         let wish = self.last_wish.and_then(|id| self.processes.get(&id));
         hold(
-            wish.is_none_or(|process| process.client.is_leading()),
+            wish.is_none_or(|process| process.client.can_lead()),
             LEADS,
             || format!("process {:?} asked for the session last", self.last_wish),
         )?;

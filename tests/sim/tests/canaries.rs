@@ -3,6 +3,7 @@
 
 use apex_sim::canaries::{Canary, InputCanary, find, find_input};
 use apex_sim::is_long_run;
+use apex_sim::run::SHARED_SEED;
 
 /// Most worlds that a short run has for one of them; a long run (`APEX_LONG`) looks for all.
 const SHORT_COUNT: u64 = 1500;
@@ -53,9 +54,18 @@ fn every_known_bug_is_found() {
         "seed {EPOCH_SEED} no longer finds EpochNotCompared; pin the number of worlds that \
          `cargo xtask sim --canaries --seeds 10000` prints for it"
     );
+    let shared = || SHARED_SEED..SHARED_SEED + SHORT_COUNT;
     for canary in InputCanary::ALL {
-        let found = find_input(*canary, 1..1 + SHORT_COUNT);
+        let found = find_input(*canary, shared());
         assert!(found.is_some(), "{canary:?} was not found");
+    }
+    for canary in [
+        Canary::TailDropped,
+        Canary::DedupeSkipped,
+        Canary::StaleApplied,
+    ] {
+        let found = find(canary, shared());
+        assert!(found.is_some(), "{canary:?} was not found with sharing UIs");
     }
     for (canary, limit) in LIMITS {
         if is_long_run() || limit <= SHORT_COUNT {

@@ -5,16 +5,18 @@ use std::thread;
 
 use apex_sim::cases::Case;
 use apex_sim::is_long_run;
-use apex_sim::run::{Choice, Kind, Report, run};
+use apex_sim::run::{Choice, Kind, Report, SHARED_SEED, run};
 
 /// How many worlds a test run has. They are enough for every kind of fault to occur.
-const SEED_COUNT: u64 = 500;
-/// The same of a long run (`APEX_LONG`).
-const LONG_SEED_COUNT: u64 = 200_000;
+const SEED_COUNT: u64 = 200;
+/// How many more have sharing UIs. Each takes as long as two others.
+const SHARED_COUNT: u64 = 150;
+/// The number of each sort in a long run (`APEX_LONG`).
+const LONG_SEED_COUNT: u64 = 70_000;
 
 #[test]
 fn the_same_seed_is_the_same_world() {
-    for seed in 1..=40 {
+    for seed in (1..=20).chain(SHARED_SEED..SHARED_SEED + 8) {
         let (one, two) = (
             run(seed, &Choice::default(), false),
             run(seed, &Choice::default(), true),
@@ -40,13 +42,17 @@ fn worlds_that_failed_once_hold() {
 
 #[test]
 fn worlds_hold() {
-    let count = if is_long_run() {
-        LONG_SEED_COUNT
-    } else {
-        SEED_COUNT
-    };
+    let counts = [SEED_COUNT, SHARED_COUNT];
+    let [count, shared] = counts.map(|count| {
+        if is_long_run() {
+            LONG_SEED_COUNT
+        } else {
+            count
+        }
+    });
     let part = |from: u64| -> Vec<Report> {
-        let seeds = (1..=count).skip(usize::try_from(from).unwrap());
+        let seeds = (1..=count).chain(SHARED_SEED..SHARED_SEED + shared);
+        let seeds = seeds.skip(usize::try_from(from).unwrap());
         let reports = seeds
             .step_by(2)
             .map(|seed| run(seed, &Choice::default(), false));

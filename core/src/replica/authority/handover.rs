@@ -8,6 +8,7 @@ use super::attachments::Role;
 use super::proposals::Part;
 use super::turns::Turn;
 use super::{Authority, Output};
+use crate::canary::{self, InputCanary};
 use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, SERVER, Shard};
 use crate::model::entry::MetaOp;
 use crate::model::proposal::{Atomicity, Change, Proposal};
@@ -165,12 +166,13 @@ impl Authority {
         let holder = |shard| {
             let holder = node.log().lease(shard)?.holder;
             let shares = |id| sharing::shares(node.state(), id);
-            (shares(holder) && shares(leader)).then_some(holder)
+            let is_forced = canary::is_input_on(InputCanary::ExclusiveIgnored);
+            (is_forced || shares(holder) && shares(leader)).then_some(holder)
         };
         let Some(turn) = self.turns.start(now, holder) else {
             return false;
         };
-        if self.is_shared() {
+        if self.is_shared() || canary::is_input_on(InputCanary::ExclusiveIgnored) {
             self.carry_out_turn(now, &turn);
         }
         true
@@ -245,7 +247,8 @@ impl Authority {
         let attached = self.node.state().meta().attachments.get(&author);
         let is_user =
             attached.is_some_and(|it| role::Role::of(it.kind, &it.name) != role::Role::Tool);
-        author != holder && self.shares(holder) && (is_user || self.has_ui_besides(holder))
+        let is_due = author != holder && !canary::is_input_on(InputCanary::NeverSuspended);
+        is_due && self.shares(holder) && (is_user || self.has_ui_besides(holder))
     }
 
     /// Takes the leases of the UIs that have not answered in time.

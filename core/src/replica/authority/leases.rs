@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 
 use super::attachments::{Attachments, Role};
 use super::reservations::Reservations;
-use crate::canary::{self, Canary};
+use crate::canary::{self, Canary, InputCanary};
 use crate::ids::{AttachmentId, Epoch, Millis, SERVER, Seq, Shard};
 use crate::limits;
 use crate::model::entry::{BufferKind, MetaOp};
@@ -374,6 +374,9 @@ impl LeaseChange<'_> {
     /// Asks the holder to release a shard to a UI. A pending transfer keeps its deadline.
     fn begin_transfer(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
         let mut deadline = now.after(limits::TRANSFER_MS);
+        if canary::is_input_on(InputCanary::DeadlineDoubled) {
+            deadline = deadline.after(limits::TRANSFER_MS);
+        }
         match self.leases.state(shard).waiter() {
             Some((waiter, _)) if waiter == to => return,
             Some((_, earlier)) => deadline = deadline.min(earlier),

@@ -9,6 +9,7 @@
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
+use crate::canary::{self, InputCanary};
 use crate::ids::{AttachmentId, BufferId, Millis, Shard};
 use crate::limits;
 
@@ -125,6 +126,9 @@ impl Turns {
         now: Millis,
         holder: impl Fn(Shard) -> Option<AttachmentId>,
     ) -> Option<Turn> {
+        if canary::is_input_on(InputCanary::TypistIgnored) {
+            return None;
+        }
         let mut seen = BTreeSet::new();
         for activity in self.activities.iter().rev() {
             let mut shards = BTreeSet::new();
@@ -152,6 +156,7 @@ impl Turns {
         let mut activities = self.activities.iter();
         let active = activities.find(|it| it.ui == holder && it.is_in(shard));
         let idle_at = active.map(|activity| activity.at.after(limits::IDLE_MS));
+        let idle_at = idle_at.filter(|_| !canary::is_input_on(InputCanary::IdleIgnored));
         idle_at.max(self.kept_until.get(&shard).copied())
     }
 }

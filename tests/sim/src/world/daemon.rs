@@ -20,21 +20,21 @@ const PIECE_LEN: usize = 700;
 
 impl World {
     /// Passes a replication message to the authority.
-    pub(super) fn hear(&mut self, id: ConnectionId, message: ClientMessage) {
+    pub(super) fn hear(&mut self, id: ConnectionId, message: &ClientMessage) {
         let is_watching = matches!(
-            &message,
+            message,
             ClientMessage::Hello(Hello {
                 takeover: Takeover::Watch,
                 ..
             })
         );
-        let resume = match &message {
+        let resume = match message {
             ClientMessage::Hello(hello) => hello.resume.clone(),
             _ => None,
         };
         let last_wish = self.last_wish;
         let known = self.authority.attachment_of(id);
-        match &message {
+        match message {
             ClientMessage::Append(appends) => {
                 self.oracles.logs.say(id, appends);
             }
@@ -45,12 +45,14 @@ impl World {
             }
             _ => {}
         }
-        self.note_wish(id, &message);
+        self.note_wish(id, message);
         let secret = Secret(uuid::Uuid::from_u128(u128::from(id.raw()) + 77));
         let now = self.clock.at(self.now_us);
         let mut out = Vec::new();
+        let leader = self.authority.leading_ui();
         self.authority
-            .replicate(now, (id, secret), message, &mut out);
+            .replicate(now, (id, secret), message.clone(), &mut out);
+        self.note_turns(id, message, leader);
         let known = self.authority.attachment_of(id);
         if let Some(resume) = resume.filter(|resume| Some(resume.attachment) == known) {
             // Who comes back is what it was, whatever it says.
@@ -60,6 +62,7 @@ impl World {
             self.oracles.logs.watches(watcher, true);
         }
         self.deliver(out);
+        self.oracles.turns.set_taker(None);
     }
 
     /// Notes which screen was the last to ask for the session: in the end it has it.
@@ -138,17 +141,7 @@ impl World {
     fn deliver_one(&mut self, output: Output, written: &mut BTreeSet<ConnectionId>) {
         match output {
             Output::Send(id, message) => {
-                let author = self.authority.attachment_of(id);
-                let found = self.oracles.kept.tell(author, &message);
-                self.oracles.take(found);
-                match &message {
-                    ServerMessage::Acked(marks) => {
-                        let found = self.oracles.logs.ack(id, marks);
-                        self.oracles.take(found);
-                    }
-                    ServerMessage::Error { shards, .. } => self.oracles.logs.refuse(id, shards),
-                    _ => {}
-                }
+                self.observe(id, &message);
                 if let ServerMessage::Resumed(resumed) = &message
                     && resumed.apart.is_empty()
                     && let Some(link) = self.links.get_mut(&id)
@@ -167,6 +160,11 @@ impl World {
                         _ => {}
                     }
                 }
+                let found = self
+                    .oracles
+                    .turns
+                    .publish(self.clock.at(self.now_us), &records);
+                self.oracles.take(found);
                 let found = self.oracles.told.publish(&records);
                 self.oracles.take(found);
                 let entries: Vec<(Shard, Bytes)> =
@@ -198,6 +196,28 @@ impl World {
                     written.insert(id);
                 }
             }
+        }
+    }
+
+    /// Shows the oracles a message for one connection.
+    fn observe(&mut self, id: ConnectionId, message: &ServerMessage) {
+        let to = self.authority.attachment_of(id);
+        let found = self.oracles.kept.tell(to, message);
+        self.oracles.take(found);
+        match (message, to) {
+            (ServerMessage::Acked(marks), _) => {
+                let found = self.oracles.logs.ack(id, marks);
+                self.oracles.take(found);
+            }
+            (ServerMessage::Error { shards, .. }, _) => self.oracles.logs.refuse(id, shards),
+            (ServerMessage::Propose(proposal), Some(holder)) => {
+                let now = self.clock.at(self.now_us);
+                self.oracles.turns.route(now, holder, proposal);
+            }
+            (ServerMessage::ProposeResult { .. }, Some(author)) => {
+                self.oracles.turns.answer(author);
+            }
+            _ => {}
         }
     }
 

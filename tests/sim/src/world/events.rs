@@ -12,6 +12,7 @@ impl World {
     pub(super) fn happen(&mut self, event: Event) {
         let told = format_event(event);
         self.trace.note(self.now_us, &told, || format!("{event:?}"));
+        self.check_waits();
         match event {
             Event::Step(index) => self.step(index),
             Event::Up(link) => self.arrive_up(link),
@@ -74,6 +75,7 @@ impl World {
             | Kind::TypeTag
             | Kind::NameTag
             | Kind::Name
+            | Kind::Key
             | Kind::Script
             | Kind::Pipe => self.user_step(step, &mut random),
             Kind::Propose
@@ -94,6 +96,9 @@ impl World {
             Kind::Disk => self.write_file(&mut random),
             _ => self.fault_step(step, &mut random),
         };
+        if matches!(step.kind, Kind::Jump | Kind::StopClock) {
+            self.oracles.turns.excuse(self.clock.at(self.now_us));
+        }
         if is_done {
             self.fire(step.kind);
         }

@@ -38,6 +38,9 @@ impl World {
 
     /// Serves a client's request if its attachment may make it, as a session does.
     pub(super) fn admit(&mut self, connection: ConnectionId, id: RequestId, request: Request) {
+        if matches!(request, Request::Share) {
+            return self.authority.share(connection);
+        }
         let Some(attachment) = self.authority.attachment_of(connection) else {
             return;
         };
@@ -54,6 +57,13 @@ impl World {
 
     pub(super) fn serve(&mut self, asker: Asker, request: Request) {
         match request {
+            Request::Active(buffer) => {
+                let (now, ui, mut out) = (self.clock.at(self.now_us), asker.attachment, Vec::new());
+                self.oracles.turns.hear(ui);
+                self.oracles.turns.act(now, ui, buffer);
+                self.authority.note_activity(now, ui, buffer, &mut out);
+                self.deliver(out);
+            }
             Request::File(FileRequest::Save(save)) => self.begin_job(Job::Put(Put {
                 asker,
                 buffer: save.buffer,

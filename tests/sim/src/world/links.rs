@@ -1,5 +1,7 @@
 //! Connections: made, carrying bytes, broken.
 
+use std::fmt::Debug;
+
 use apex_core::ids::ConnectionId;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
@@ -27,8 +29,9 @@ impl World {
         let clock = self.clock_of(id);
         let mut process = Process::new((id, slot, clock), link, kind, takeover);
         self.slots[slot] = Some(id);
+        process.shares = kind == AttachmentKind::Ui && self.plan.shares(id);
         let hello = process.client.hello();
-        self.say(&mut process, vec![hello]);
+        self.greet(&mut process, hello);
         self.processes.insert(id, process);
     }
 
@@ -50,15 +53,17 @@ impl World {
             if matches!(&message, ClientMessage::Hello(hello) if hello.resume.is_some()) {
                 self.oracles.told.come_back(process.id);
             }
-            let is_late = self.is_late();
-            let bytes = encode_client(&message);
-            self.trace.note(self.now_us, &bytes, || {
-                format!("process {} says {message:?}", process.id)
-            });
-            let Some(link) = self.links.get_mut(&process.link) else {
-                continue;
-            };
-            let times = link.up.send(self.now_us, &bytes, is_late);
+            self.send_up(process, &encode_client(&message), &message);
+        }
+    }
+
+    pub(super) fn send_up(&mut self, process: &Process, bytes: &[u8], message: &impl Debug) {
+        let is_late = self.is_late();
+        self.trace.note(self.now_us, bytes, || {
+            format!("process {} says {message:?}", process.id)
+        });
+        if let Some(link) = self.links.get_mut(&process.link) {
+            let times = link.up.send(self.now_us, bytes, is_late);
             self.push_pieces(times, Event::Up(process.link));
         }
     }
@@ -123,7 +128,7 @@ impl World {
                 Ok(None) => return,
                 Ok(Some(frame)) => match adapter::decode(frame) {
                     Ok((request_id, request)) => self.admit(id, request_id, request),
-                    Err(message) => self.hear(id, message),
+                    Err(message) => self.hear(id, &message),
                 },
                 Err(error) => {
                     let found = hold(false, WIRE, || error.to_string());
@@ -257,6 +262,9 @@ impl World {
         link.is_daemon_open = false;
         let now = self.clock.at(self.now_us);
         let mut out = Vec::new();
+        if let Some(ui) = self.authority.attachment_of(id) {
+            self.oracles.turns.forget_activity(ui);
+        }
         self.authority.disconnect(now, id, &mut out);
         self.deliver(out);
     }

@@ -196,5 +196,8 @@ impl World {
             .collect();
         let found = self.oracles.logs.publish(None, &records);
         self.oracles.take(found);
+        let logs = &self.oracles.logs;
+        let holder = |shard| Some((shard, logs.lease(shard)?.0));
+        self.oracles.turns.restart(logs.shards().filter_map(holder));
     }
 }

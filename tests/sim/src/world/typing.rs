@@ -5,13 +5,13 @@ use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::replica::node::Node;
-use apex_core::replica::pending::{Due, Notice};
+use apex_core::replica::pending::{Due, Notice, Task};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
 use super::World;
 use crate::oracle::hold;
-use crate::process::{Keys, Process};
+use crate::process::{Input, Process};
 use crate::random::Random;
 
 impl World {
@@ -20,18 +20,21 @@ impl World {
         &mut self,
         process: &mut Process,
         (view, buffer): (ViewId, BufferId),
-        text: String,
+        text: &str,
     ) -> bool {
-        let keys = Keys(text);
+        let keys = Input::Keys(text.into());
+        if process.shares {
+            process.focus = Some(view);
+        }
         if !process.pending.must_wait(&process.client, view, &keys) {
-            self.type_here(process, (view, buffer), &keys.0);
+            self.type_here(process, (view, buffer), text);
             return true;
         }
         if process.is_watcher {
-            self.oracles.typed.untype(&keys.0);
+            self.oracles.typed.untype(text);
             return false;
         }
-        self.note_meant_place(process, (view, buffer), &keys.0);
+        self.note_meant_place(process, (view, buffer), text);
         process.pending.push(&process.client, view, keys);
         self.run_pending(process);
         true
@@ -55,13 +58,24 @@ impl World {
         let (at, text) = (selections.primary().span(), buffer.text());
         let last = typed.chars().rfind(|c| *c != '\n');
         let previous = last.and_then(|last| process.typed_ahead.insert(view, last));
-        let is_queued = |c: &char| process.pending.tasks().any(|(_, keys)| keys.0.contains(*c));
+        let tasks = || process.pending.tasks().map(|(_, task)| task);
+        // The text goes where that command leaves the cursor.
+        if tasks().any(|task| matches!(task, Input::Command(..))) {
+            process.typed_ahead.clear();
+            return;
+        }
+        let is_queued = |c: &char| tasks().filter_map(Task::text).any(|it| it.contains(*c));
         let (first, oracle) = (typed.chars().next(), &mut self.oracles.typed);
         if let Some(previous) = previous.filter(is_queued) {
             return oracle.expect_order(Some(previous), first);
         }
+        let is_drafted = |c: &char| process.pending.unapplied_texts().any(|it| it.contains(*c));
+        oracle.expect_order(previous.filter(is_drafted), first);
         oracle.expect_order(text.chars_before(at.q0).next(), first);
-        oracle.expect_order(last, text.char_at(at.q1));
+        // Overtaken text is reapplied after what others inserted at its place, and this follows it.
+        if !process.client.is_recovering() {
+            oracle.expect_order(last, text.char_at(at.q1));
+        }
     }
 
     /// Moves the cursor in a view that has pending input or another leader.
@@ -80,8 +94,13 @@ impl World {
     pub(super) fn run_pending(&mut self, process: &mut Process) {
         let mut out = Vec::new();
         while let Some(due) = process.pending.next(&mut process.client, &mut out) {
-            if let Due::Ready(view, Keys(text)) = due {
-                self.type_in_turn(process, view, &text);
+            match due {
+                Due::Ready(view, Input::Keys(text)) => self.type_in_turn(process, view, &text),
+                Due::Ready(_, Input::Command(kind, salt)) => {
+                    self.say(process, core::mem::take(&mut out));
+                    self.act(process, kind, &mut Random::new(salt));
+                }
+                _ => {}
             }
             process.pending.end_turn(&process.client);
         }

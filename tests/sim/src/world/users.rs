@@ -41,13 +41,13 @@ impl World {
         self.with(id, |world, process| {
             let is_there = process.client.node().is_some() && process.frozen_us <= world.now_us;
             if is_there {
-                is_done = world.act(process, step.kind, random);
+                is_done = world.act_and_report(process, step.kind, random);
             }
         });
         is_done
     }
 
-    fn act(&mut self, process: &mut Process, kind: Kind, random: &mut Random) -> bool {
+    pub(super) fn act(&mut self, process: &mut Process, kind: Kind, random: &mut Random) -> bool {
         let is_asking = matches!(
             kind,
             Kind::TakeOver
@@ -89,7 +89,7 @@ impl World {
             Kind::Type => {
                 let count = random.range(1, 9);
                 let text = self.oracles.typed.text(process.id, random, count);
-                self.type_text(process, (view, buffer), text)
+                self.type_text(process, (view, buffer), &text)
             }
             Kind::TypeTag => self.type_in_tag(process, window, random),
             Kind::NameTag => self.rename_in_tag(process, (window, buffer), random),
@@ -479,7 +479,7 @@ pub(super) fn windows_of(process: &Process) -> Vec<(WindowId, BufferId)> {
 }
 
 /// Returns the window that the user works in: mostly where he was.
-fn choose(process: &Process, random: &mut Random) -> Option<(WindowId, BufferId)> {
+pub(super) fn choose(process: &Process, random: &mut Random) -> Option<(WindowId, BufferId)> {
     let windows = windows_of(process);
     let here = process.focus.and_then(ViewId::window);
     let here = windows.iter().find(|(id, _)| Some(*id) == here).copied();
