@@ -10,7 +10,7 @@
 use stateright::{Model, Property};
 
 use self::flaw::Flaw;
-use self::session::{Action, BUFFER, LEAD, Lease, Link, SHARDS, Session, Shards, UIS, Ui};
+use self::session::{Action, BUFFER, LEAD, Lease, Link, SHARDS, Session, UIS};
 
 pub mod flaw;
 pub mod session;
