@@ -9,6 +9,8 @@ use apex_sim::run::SHARED_SEED;
 const SHORT_COUNT: u64 = 1500;
 /// A world that finds `EpochNotCompared`, which takes too many worlds to search for in a short run.
 const EPOCH_SEED: u64 = 2753;
+/// A world that finds `NeverHidden`. Drafts keep most positions out of retracted text.
+const HIDDEN_SEED: u64 = SHARED_SEED + 3551;
 /// Within how many worlds each is found.
 const LIMITS: [(Canary, u64); 30] = [
     (Canary::EpochNotCompared, 3000),
@@ -56,7 +58,11 @@ fn every_known_bug_is_found() {
     );
     let shared = || SHARED_SEED..SHARED_SEED + SHORT_COUNT;
     for canary in InputCanary::ALL {
-        let found = find_input(*canary, shared());
+        let seeds = match canary {
+            InputCanary::NeverHidden => HIDDEN_SEED..HIDDEN_SEED + 1,
+            _ => shared(),
+        };
+        let found = find_input(*canary, seeds);
         assert!(found.is_some(), "{canary:?} was not found");
     }
     for canary in [
