@@ -4,8 +4,10 @@
 
 use std::collections::VecDeque;
 
+use apex_core::editing::Plan;
 use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::replica::node::rewriting::Rewrite;
+use apex_core::replica::sharing;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
@@ -37,7 +39,8 @@ pub(super) struct Replace {
     start: u64,
     /// The buffer's length when the matches before `start` were reached.
     len_at_wrap: Option<u64>,
-    version: Version,
+    /// The buffer's version and text after the last answer.
+    last: (Version, Text),
     group: GroupId,
     total: usize,
     replaced: usize,
@@ -69,7 +72,7 @@ impl Replace {
             start: matches.first().map_or(0, |at| at.q0),
             queue: matches.into(),
             len_at_wrap: None,
-            version: buffer.version(),
+            last: (buffer.version(), text.clone()),
             group,
             replaced: 0,
         })
@@ -108,11 +111,17 @@ impl Replace {
         pattern: &Pattern,
         count: usize,
     ) -> Result<(), ReplaceError> {
-        let unchanged = ws
-            .text(self.view)
-            .filter(|(_, buffer, _)| buffer.version() == self.version);
-        let (buffer, ..) = unchanged.ok_or(ReplaceError::Changed)?;
-        if !ws.leads_text(self.view) || ws.is_local(self.view) {
+        let (buffer, shown, _) = ws.text(self.view).ok_or(ReplaceError::Changed)?;
+        // A draft gets another version when its leader accepts it.
+        let base = shown.version();
+        if base != self.last.0 && *shown.text() != self.last.1 {
+            return Err(ReplaceError::Changed);
+        }
+        let is_own = ws.leads_text(self.view) && !ws.is_local(self.view);
+        let is_shared = ws.session.client.is_sharing()
+            && matches!(self.view, ViewId::Body(_))
+            && sharing::shares(ws.state(), ws.session.leader_of(buffer));
+        if !is_own && !is_shared {
             return Err(ReplaceError::NotLeading);
         }
         let splice = |at: &Span| {
@@ -123,10 +132,14 @@ impl Replace {
         let count = splices.len();
         splices.retain(|splice| !splices::is_noop(splice));
         splices.sort_by_key(|splice| splice.at);
-        if !splices.is_empty() {
+        if !splices.is_empty() && !is_own {
+            let plan = Plan::following(splices, &ws.selections(self.view));
+            let applied = (ws.pending).apply(&mut ws.session.client, self.view, plan, self.group);
+            applied.map_err(|refusal| ReplaceError::Refused(refusal.to_string()))?;
+        } else if !splices.is_empty() {
             let rewrite = Rewrite {
                 buffer,
-                base: self.version,
+                base,
                 splices,
                 dot: None,
             };
@@ -134,7 +147,8 @@ impl Replace {
                 .rewrite(vec![rewrite], self.group)
                 .map_err(|refusal| ReplaceError::Refused(refusal.to_string()))?;
         }
-        self.version = ws.text(self.view).ok_or(ReplaceError::Changed)?.1.version();
+        let (_, shown, _) = ws.text(self.view).ok_or(ReplaceError::Changed)?;
+        self.last = (shown.version(), shown.text().clone());
         self.replaced += count;
         self.queue.drain(..count.max(1).min(self.queue.len()));
         if self.queue.front().is_some_and(|at| at.q0 < self.start) {

@@ -145,6 +145,18 @@ fn a_command_does_not_wait_for_the_holder_to_be_idle() {
 }
 
 #[test]
+fn replacing_works_while_another_ui_holds_the_file() {
+    let mut world = World::shared();
+    world.command(1, "New /t/a");
+    world.act(0, "type a a \nkey Ctrl-S");
+    world.act(1, "key Ctrl-R\ntype a\\nb\\nyna");
+    assert_eq!(world.holder_of("/t/a"), Some(0));
+    assert_eq!(world.text_of("/t/a").unwrap(), "b a b\n");
+    world.act(1, "key Ctrl-Z");
+    assert_eq!(world.text_of("/t/a").unwrap(), "a a a\n");
+}
+
+#[test]
 fn simultaneous_commands_all_run() {
     let mut world = World::shared();
     world.join_sharing(80, 24);
