@@ -45,14 +45,16 @@ fn leases(peer: &Peer, buffer: BufferId) -> Vec<(bool, AttachmentId)> {
         .collect()
 }
 
-/// Returns the rows of a window's body, none below its text, without the scroll bar and the gutter.
+/// Returns the rows of a window's body, none below its text, without the scroll bar, the gutter
+/// and the other UI's name.
 fn rows(screen: &Screen, path: &Path) -> Option<Vec<String>> {
     let (_, y) = screen.find(&tag_of(path))?;
     let all = screen.text();
     let body = all.lines().skip(usize::from(y) + 1);
     let mut rows: Vec<String> = body
         .take_while(|row| !row.starts_with('□'))
-        .map(|row| row.chars().skip(6).collect())
+        .map(|row| row.chars().skip(6).collect::<String>())
+        .map(|row| row.split("  ").next().unwrap().to_owned())
         .collect();
     while rows.last().is_some_and(String::is_empty) {
         rows.pop();

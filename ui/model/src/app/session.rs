@@ -6,6 +6,7 @@ use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, TermId,
 };
 use apex_core::model::proposal::Change;
+use apex_core::model::records::SUCCESSOR;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
 use apex_core::replica::client::Client;
@@ -51,7 +52,12 @@ impl Session {
 
     /// Returns whether this UI shares the session with another.
     pub(super) fn has_company(&self) -> bool {
-        self.client.is_sharing() && sharing::uis(self.node().state()).nth(1).is_some()
+        self.client.is_sharing() && {
+            let (state, own) = (self.node().state(), self.node().attachment());
+            // A UI that was killed stays attached for its grace period.
+            let is_replaced = |ui| SUCCESSOR.at(ui).get(state.meta()) == Some(own);
+            sharing::uis(state).any(|ui| ui != own && !is_replaced(ui))
+        }
     }
 
     /// Returns whether the daemon has admitted this UI only as a viewer.
