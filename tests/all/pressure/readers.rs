@@ -104,16 +104,10 @@ fn a_screen_that_is_stopped_delays_nobody_and_edits_again_when_it_goes_on() {
     leading.wait_for("two");
     wait_long(&mut peer, &path, len + 4, "two ");
     stopped.signal(Signal::CONT);
-    wait_caught_up(&home, &stopped);
-    stopped.keys(TO_END);
+    // A command waits for the lease, and so for all the text.
+    stopped.keys("\x1b[19~:$\r");
     stopped.wait_for("two");
     stopped.keys("three");
     wait_long(&mut peer, &path, len + 9, "two three");
     leading.wait_for("three");
-}
-
-/// Waits until a UI has received everything that the session has now.
-fn wait_caught_up(home: &Home, ui: &Pty) {
-    home.ok(&["notify", "caught up"]);
-    ui.wait_for("caught up");
 }

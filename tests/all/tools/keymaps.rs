@@ -49,16 +49,17 @@ fn keys_stay_in_order_on_a_slow_link_and_keymaps_end_with_their_instance() {
 }
 
 #[test]
-fn a_command_gets_the_cursor_of_a_ui_that_does_not_lead_the_buffer() {
+fn a_command_gets_the_cursor_of_the_ui_that_runs_it() {
     let home = Home::new();
     let path = home.file("a.txt", b"abc\n");
     let mut editor = Editor::open(home, "caller", &path);
-    let leader = Pty::apex(&editor.home, &[text(&path)]);
-    leader.wait_for("abc");
-    editor.ui.wait_for("your keys still edit");
+    let mut other = Pty::apex(&editor.home, &[text(&path)]);
+    other.wait_for("abc");
+    other.keys("\x1b[F?");
+    editor.ui.wait_for("abc?");
     editor.ui.keys("\x1b[C\x1b[C");
     editor.command("Call type,!");
-    Peer::follow(&editor.home).wait_buffer(&path, |it| it.text().to_string() == "ab!c\n");
+    Peer::follow(&editor.home).wait_buffer(&path, |it| it.text().to_string() == "ab!c?\n");
 }
 
 #[test]
