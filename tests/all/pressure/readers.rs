@@ -104,6 +104,7 @@ fn a_screen_that_is_stopped_delays_nobody_and_edits_again_when_it_goes_on() {
     leading.wait_for("two");
     wait_long(&mut peer, &path, len + 4, "two ");
     stopped.signal(Signal::CONT);
+    stopped.wait_for("a line of a long text");
     // A command waits for the lease, and so for all the text.
     stopped.keys("\x1b[19~:$\r");
     stopped.wait_for("two");
