@@ -40,8 +40,6 @@ pub enum UiCommand {
     OpenUrl(String),
     /// Show the help for a topic, or the main keys if it is empty.
     Help(String),
-    /// Open or close the preview of the window's file.
-    Preview,
     /// Open the command palette.
     Palette,
     /// Open the window picker.
@@ -50,6 +48,8 @@ pub enum UiCommand {
     Sessions(String),
     /// Follow the named UI, or else the only other one or one that the user picks.
     Follow(String),
+    /// Open or close the preview of the window's file.
+    Preview,
 }
 
 /// An action for the driver. Effects must be applied in order, before any further input.
