@@ -52,6 +52,8 @@ pub mod cursors;
 
 pub mod case;
 
+pub mod vi;
+
 #[cfg(test)]
 mod tests;
 

@@ -7,6 +7,7 @@ use unicode_width::UnicodeWidthChar as _;
 
 use super::context::Context;
 use super::indent;
+use crate::text::reader::Reader;
 use crate::text::{Span, Text, cluster, escaped_byte};
 
 /// How far back a certain cluster boundary is searched for. It is even, to keep flags in pairs.
@@ -62,6 +63,27 @@ pub(super) fn previous(cx: &Context<'_>, q: u64) -> u64 {
     let start = cx.text.align(start);
     let ends = clusters(cx, start).map(|cluster| cluster.end);
     ends.take_while(|end| *end < q).last().unwrap_or(start)
+}
+
+/// Like [`next`], for one of many nearby positions.
+pub(super) fn next_in(cx: &Context<'_>, reader: &Reader<'_>, q: u64) -> u64 {
+    match starts_plainly(reader.chars_from(q)) {
+        true => q + 1,
+        false => next(cx, q),
+    }
+}
+
+/// Like [`previous`], for one of many nearby positions.
+pub(super) fn previous_in(cx: &Context<'_>, reader: &Reader<'_>, q: u64) -> u64 {
+    match starts_plainly(reader.chars_before(q)) {
+        true => q - 1,
+        false => previous(cx, q),
+    }
+}
+
+/// Returns whether the first character is certain to be a cluster of its own, in either direction.
+fn starts_plainly(chars: impl Iterator<Item = char>) -> bool {
+    chars.take(2).filter(|c| c.is_ascii() && *c != '\r').count() == 2
 }
 
 struct Cluster {

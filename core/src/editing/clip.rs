@@ -9,11 +9,11 @@ use super::context::Context;
 use super::motion::{self, Target};
 use super::plan::{Plan, PlanError};
 use super::selection::Selection;
+use crate::text::Span;
 use crate::text::edit::Splice;
-use crate::text::{Span, Text};
 
 /// The most bytes that a paste adds by repeating its text at several selections.
-const REPEATED_LEN_MAX: usize = 16 << 20;
+pub(super) const REPEATED_LEN_MAX: usize = 16 << 20;
 
 /// Copied text, and how it was divided among the selections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,8 +21,20 @@ pub struct Clip {
     text: String,
     /// The byte ranges of the pieces in `text`. Text from another program has none.
     pieces: Vec<(usize, usize)>,
-    /// Whether the pieces are whole lines that were copied with nothing selected.
-    is_lines: bool,
+    shape: Shape,
+}
+
+/// The form of a part of a text, which also decides how a copy of it is pasted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Shape {
+    /// Any run of characters.
+    #[default]
+    Characters,
+    /// Whole lines.
+    Lines,
+    /// The same columns of adjacent lines.
+    Block,
 }
 
 impl From<String> for Clip {
@@ -38,35 +50,56 @@ impl Clip {
     /// Copies the selections. Other programs see them with a line break between each two.
     #[must_use]
     pub fn of_selections(cx: &Context<'_>) -> Self {
-        let ending = cx.ending(cx.selections.primary().head).as_str();
-        let mut clip = Self::default();
-        for span in cx.selections.spans() {
-            if !clip.pieces.is_empty() {
-                clip.text += ending;
-            }
-            clip.push(&cx.text, span, "");
-        }
-        clip
+        let pieces = cx.selections.spans().map(|span| cx.text.chunks_of(span));
+        Self::of_pieces(cx, Shape::Characters, pieces)
     }
 
     /// Copies the line of each cursor, with an ending even if it has none.
     #[must_use]
     pub fn of_lines(cx: &Context<'_>) -> Self {
-        let mut clip = Self {
-            is_lines: true,
-            ..Self::default()
-        };
-        for start in motion::go(cx, Target::LineStart, false).iter() {
+        let starts = motion::go(cx, Target::LineStart, false);
+        let pieces = starts.iter().map(|start| {
             let line = cx.text.line_content(start.head);
-            clip.push(&cx.text, line, cx.ending(line.q0).as_str());
+            (cx.text.chunks_of(line)).chain([cx.ending(line.q0).as_str()])
+        });
+        Self::of_pieces(cx, Shape::Lines, pieces)
+    }
+
+    /// Joins pieces that are each given in parts. Lines must include their endings.
+    pub(super) fn of_pieces(
+        cx: &Context<'_>,
+        shape: Shape,
+        pieces: impl Iterator<Item = impl IntoIterator<Item = impl AsRef<str>>>,
+    ) -> Self {
+        let ending = cx.ending(cx.selections.primary().head).as_str();
+        let mut clip = Self::default().with_shape(shape);
+        for parts in pieces {
+            if shape != Shape::Lines && !clip.pieces.is_empty() {
+                clip.text += ending;
+            }
+            let start = clip.text.len();
+            parts
+                .into_iter()
+                .for_each(|part| clip.text += part.as_ref());
+            clip.pieces.push((start, clip.text.len()));
         }
         clip
     }
 
-    fn push(&mut self, text: &Text, span: Span, ending: &str) {
-        let start = self.text.len();
-        self.text.extend(text.chunks_of(span).chain([ending]));
-        self.pieces.push((start, self.text.len()));
+    /// Returns the same text in another shape.
+    #[must_use]
+    pub fn with_shape(self, shape: Shape) -> Self {
+        Self { shape, ..self }
+    }
+
+    /// Returns the shape. Text from another program is lines if it ends with a line break.
+    #[must_use]
+    pub fn shape(&self) -> Shape {
+        let is_foreign = self.pieces.is_empty() && self.shape == Shape::Characters;
+        match is_foreign && self.text.ends_with('\n') {
+            true => Shape::Lines,
+            false => self.shape,
+        }
     }
 
     /// Returns the whole text, as other programs see it.
@@ -85,7 +118,8 @@ impl Clip {
         let count = cx.selections.len();
         let are_cursors = cx.selections.iter().all(|selection| selection.is_empty());
         // Outside files, the start of the line is a file name or a prompt.
-        let is_above = self.is_lines && are_cursors && !is_selected && cx.is_source();
+        let is_lines = self.shape == Shape::Lines;
+        let is_above = is_lines && are_cursors && !is_selected && cx.is_source();
         let pieces = self.distribute(count);
         let len = self.text.len().saturating_mul(count);
         if pieces.is_none() && count > 1 && len > REPEATED_LEN_MAX {
@@ -126,7 +160,7 @@ impl Clip {
     }
 
     /// Divides the text among several selections, if it has that many pieces or lines.
-    fn distribute(&self, count: usize) -> Option<Vec<&str>> {
+    pub(super) fn distribute(&self, count: usize) -> Option<Vec<&str>> {
         if count == 1 {
             return None;
         }
@@ -136,6 +170,7 @@ impl Clip {
         }
         let lines: Vec<_> = self.text.lines().take(count + 1).collect();
         // A text that starts with a line break is one thing to append, not a list.
-        (lines.len() == count && !self.is_lines && !lines[0].is_empty()).then_some(lines)
+        let is_list = lines.len() == count && self.shape != Shape::Lines && !lines[0].is_empty();
+        is_list.then_some(lines)
     }
 }

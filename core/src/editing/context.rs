@@ -11,6 +11,7 @@ use crate::model::entry::BufferKind;
 use crate::model::state::State;
 use crate::model::{preset, records};
 use crate::text::Text;
+use crate::text::edit::{self, Splice};
 use crate::text::lines::LineEnding;
 use crate::text::reader::Reader;
 
@@ -51,6 +52,19 @@ impl<'a> Context<'a> {
             is_terminal,
             ..self
         }
+    }
+
+    /// Returns the context for other selections in the same text.
+    #[must_use]
+    pub fn with_selections(self, selections: Selections) -> Self {
+        Self { selections, ..self }
+    }
+
+    /// Returns the context after a change. The selections are as before, and need replacing.
+    pub(super) fn after(&self, splices: &[Splice]) -> Self {
+        let mut after = self.clone();
+        edit::apply(&mut after.text, splices);
+        after
     }
 
     /// Returns the text.

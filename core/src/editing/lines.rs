@@ -172,8 +172,7 @@ pub fn delete(cx: &Context<'_>) -> Plan {
     if splices.is_empty() {
         return cx.selections.clone().into();
     }
-    let (mut after, mapping) = (cx.clone(), Mapping::new(&splices));
-    edit::apply(&mut after.text, &splices);
+    let (after, mapping) = (cx.after(&splices), Mapping::new(&splices));
     let (mut old, mut new) = (Ruler::new(cx), Ruler::new(&after));
     let selections = cx.selections.transform(|selection| {
         let q = selection.span().q0;

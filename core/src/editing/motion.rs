@@ -97,14 +97,8 @@ pub(super) fn destinations(cx: &Context<'_>, target: Target) -> Vec<u64> {
         all
     };
     match target {
-        Target::Left => each(&|q| match starts_plainly(reader.chars_before(q)) {
-            true => q - 1,
-            false => cells::previous(cx, q),
-        }),
-        Target::Right => each(&|q| match starts_plainly(reader.chars_from(q)) {
-            true => q + 1,
-            false => cells::next(cx, q),
-        }),
+        Target::Left => each(&|q| cells::previous_in(cx, &reader, q)),
+        Target::Right => each(&|q| cells::next_in(cx, &reader, q)),
         Target::WordLeft => backward(word::previous_start),
         Target::WordRight => forward(word::next_end),
         Target::Home if !cx.is_acme() && !cx.is_terminal => each(&|q| home(text, q)),
@@ -115,11 +109,6 @@ pub(super) fn destinations(cx: &Context<'_>, target: Target) -> Vec<u64> {
         Target::Start => each(&|_| text.content_start()),
         Target::End => each(&|_| text.len()),
     }
-}
-
-/// Returns whether the first character is certain to be a cluster of its own, in either direction.
-fn starts_plainly(chars: impl Iterator<Item = char>) -> bool {
-    chars.take(2).filter(|c| c.is_ascii() && *c != '\r').count() == 2
 }
 
 fn home(text: &Text, q: u64) -> u64 {

@@ -54,6 +54,9 @@ pub enum PlanError {
         /// The total size of the copies.
         mebibytes: usize,
     },
+    /// A count would exceed the limit on repeated text, which is given.
+    #[error("that count would add more than {0} MiB of text; use a smaller one")]
+    CountTooLarge(usize),
 }
 
 impl Plan {

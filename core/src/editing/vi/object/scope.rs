@@ -1,0 +1,87 @@
+//! The arguments and the result of a text object's function.
+
+use crate::editing::context::Context;
+use crate::editing::selection::Selection;
+use crate::editing::vi::lines;
+use crate::editing::vi::region::Reach;
+use crate::editing::vi::walk::Walk;
+use crate::text::Span;
+
+/// The arguments of a text object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Request {
+    /// The number of objects, or of levels of nesting.
+    pub count: u64,
+    /// Whether to include the delimiters, or the blanks on one side.
+    pub is_around: bool,
+    /// The reach of the selection, if it is one of Visual mode.
+    pub visual: Option<Reach>,
+}
+
+/// The text that an object covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Extent {
+    /// The positions of its ends. After a failure, the head is where the cursor goes.
+    pub ends: Selection,
+    /// The text that an operator takes. It is never exclusive in Visual mode.
+    pub reach: Reach,
+    /// Whether there is no such object.
+    pub has_failed: bool,
+}
+
+impl Request {
+    /// Returns the request with these parts.
+    #[must_use]
+    pub fn new(count: u64, is_around: bool, visual: Option<Reach>) -> Self {
+        Self {
+            count: count.max(1),
+            is_around,
+            visual,
+        }
+    }
+}
+
+/// An object that is being selected. Its function sets `extent`, and returns `None` if it fails.
+pub(super) struct Scope<'a> {
+    pub(super) cx: &'a Context<'a>,
+    pub(super) request: Request,
+    pub(super) extent: Extent,
+}
+
+impl<'a> Scope<'a> {
+    pub(super) fn new(cx: &'a Context<'a>, from: Selection, request: Request) -> Self {
+        let extent = Extent {
+            ends: Selection::new(from.anchor, from.head),
+            reach: request.visual.unwrap_or(Reach::Inclusive),
+            has_failed: false,
+        };
+        Self {
+            cx,
+            request,
+            extent,
+        }
+    }
+
+    pub(super) const fn is_visual(&self) -> bool {
+        self.request.visual.is_some()
+    }
+
+    pub(super) fn walk(&self, q: u64) -> Walk<'a> {
+        Walk::new(self.cx, q)
+    }
+
+    pub(super) const fn set(&mut self, anchor: u64, head: u64, reach: Reach) {
+        (self.extent.ends, self.extent.reach) = (Selection::new(anchor, head), reach);
+    }
+
+    /// Selects the characters of a span.
+    pub(super) fn cover(&mut self, span: Span) {
+        if self.is_visual() {
+            self.set(span.q0, lines::before(self.cx, span.q1), Reach::Inclusive);
+        } else {
+            self.set(span.q0, span.q1, Reach::Exclusive);
+        }
+    }
+}
