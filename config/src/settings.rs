@@ -12,6 +12,12 @@ use crate::spelling::nearest;
 
 /// The key of the setting that names the theme. Only a UI knows which themes exist.
 pub const THEME: &str = "theme";
+/// The key of the setting that chooses the keymap.
+pub const KEYS: &str = "keys";
+/// The value of [`KEYS`] for vim keys.
+pub const VIM_KEYS: &str = "vim";
+/// The values of [`KEYS`], the default first.
+pub const KEYMAPS: [&str; 2] = ["standard", VIM_KEYS];
 /// The key of the setting that says how long lines are shown.
 pub const WRAP: &str = "wrap";
 /// The key of the setting that lists the columns of rulers.
@@ -153,6 +159,9 @@ pub const SETTINGS: &[Setting] = &[
     Setting::new("preset", "standard")
         .help("`acme` uses acme's layout, and its Tab, Esc and search.")
         .choices(&["standard", "acme"]),
+    Setting::new(KEYS, KEYMAPS[0])
+        .help("`vim` gives vim's modes, keys and command line. Each UI can choose otherwise.")
+        .choices(&KEYMAPS),
     Setting::new("layout", "panes")
         .help("`columns` tiles all windows, as the acme preset does by default.")
         .choices(&["panes", "columns"])
@@ -234,6 +243,13 @@ pub const SETTINGS: &[Setting] = &[
         .help("`yes` reads the clipboard through your terminal (OSC 52).")
         .choices(&["yes", "no"])
         .also(&["false", "off"]),
+    Setting::new("vim.clipboard", "off")
+        .help("`on` makes vim keys yank to the system clipboard, and put from it.")
+        .switch(),
+    Setting::new("vim.ignore-case", "off")
+        .help("`on` makes vim's searches ignore case, and `smart` unless they have a capital.")
+        .switch()
+        .choices(&["off", "smart", "on"]),
     Setting::new("title", "on")
         .help("`off` leaves the title of your terminal alone.")
         .switch(),

@@ -47,6 +47,17 @@ impl From<String> for Clip {
 }
 
 impl Clip {
+    /// Returns a clip of one piece. Lines must include their endings.
+    #[must_use]
+    pub fn new(text: String, shape: Shape) -> Self {
+        let pieces = alloc::vec![(0, text.len())];
+        Self {
+            text,
+            pieces,
+            shape,
+        }
+    }
+
     /// Copies the selections. Other programs see them with a line break between each two.
     #[must_use]
     pub fn of_selections(cx: &Context<'_>) -> Self {
@@ -72,7 +83,10 @@ impl Clip {
         pieces: impl Iterator<Item = impl IntoIterator<Item = impl AsRef<str>>>,
     ) -> Self {
         let ending = cx.ending(cx.selections.primary().head).as_str();
-        let mut clip = Self::default().with_shape(shape);
+        let mut clip = Self {
+            shape,
+            ..Self::default()
+        };
         for parts in pieces {
             if shape != Shape::Lines && !clip.pieces.is_empty() {
                 clip.text += ending;
@@ -84,12 +98,6 @@ impl Clip {
             clip.pieces.push((start, clip.text.len()));
         }
         clip
-    }
-
-    /// Returns the same text in another shape.
-    #[must_use]
-    pub fn with_shape(self, shape: Shape) -> Self {
-        Self { shape, ..self }
     }
 
     /// Returns the shape. Text from another program is lines if it ends with a line break.

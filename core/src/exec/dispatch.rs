@@ -103,6 +103,20 @@ pub enum Invocation {
         /// The command and its arguments.
         text: String,
     },
+    /// Run a shell command, which a leading `|`, `<` or `>` connects to the selection.
+    Shell {
+        /// The focused view.
+        view: ViewId,
+        /// The command's working directory.
+        directory: String,
+        /// The command.
+        text: String,
+    },
+    /// Reload a window's file, and discard its unsaved changes without a warning.
+    Reload {
+        /// A view of the window.
+        view: ViewId,
+    },
 }
 
 /// A command line and its origin.
@@ -176,6 +190,18 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             tool,
             text,
         } => cx.spawn(view, |cx| tools::run_own(cx, &tool, view, place, text)),
+        Invocation::Shell {
+            view,
+            directory,
+            text,
+        } => cx.spawn(view, |cx| {
+            cx.task().directory = directory;
+            cx.expect_output(cx.env.state().is_private_view(view));
+            cx.with_lead(Vec::new(), move |cx| {
+                edit::shell_command(cx, view, &text, None)
+            })
+        }),
+        Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::Print { directory, text } => cx.spawn(ViewId::Top, |cx| {
             cx.task().directory = directory;
             cx.print(&text, false);

@@ -11,7 +11,8 @@ mod tests;
 
 pub use self::access::{Family, Record, Setting, Store};
 pub use self::codec::{
-    Codec, FilesQuestion, KeyBindings, Offer, PathDigest, Question, ScopedCommand, WinInput, Words,
+    Buffers, Codec, FilesQuestion, KeyBindings, Offer, PathDigest, Question, ScopedCommand,
+    WinInput, Words,
 };
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, GroupId, Version, WindowId};
@@ -38,6 +39,9 @@ macro_rules! registry {
 
 // Each row is `NAME: TYPE = KEY, SCOPE, OWNER, LIFETIME, FLAGS`. `*` is a family's parameter.
 registry! {
+    /// The buffers that an `apex --wait` waits for. Removing the record makes that command fail. A
+    /// killed one leaves it behind.
+    AWAITED: Family<AttachmentId, Buffers> = "awaited.*", Session, Tool, Permanent;
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
     /// The tool that takes a window's commands, and the port on which it receives them.

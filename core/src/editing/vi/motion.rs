@@ -42,7 +42,7 @@ pub struct Request {
     pub purpose: Purpose,
     /// The character that [`FIND`] and its relatives look for.
     pub character: Option<char>,
-    /// Whether such a search is being repeated, and so must get past a character next to the cursor.
+    /// Whether such a search is being repeated, and so must get past an adjacent character.
     pub is_repeat: bool,
 }
 
@@ -77,7 +77,10 @@ motions! {
     /// The next character in the line.
     RIGHT: Exclusive, right;
     /// The previous character, which may be on the line above.
-    BACK: Exclusive, |trip| trip.walk(Walk::previous_character);
+    BACK: Exclusive, |trip| match trip.request.purpose {
+        Purpose::Select => trip.walk(Walk::back),
+        _ => trip.walk(Walk::previous_character),
+    };
     /// The goal column of the line above.
     UP: Lines, |trip| trip.vertically(trip.above(trip.count())?);
     /// The goal column of the line below.
@@ -87,17 +90,18 @@ motions! {
     /// The next character after a blank.
     NEXT_BIG_WORD: Exclusive, |trip| next_word(trip, Size::Big);
     /// The previous start of a word.
-    PREVIOUS_WORD: Exclusive, |trip| trip.words(Size::Small, |it, _| it.previous_start());
+    PREVIOUS_WORD: Exclusive, |trip| trip.words_back(Size::Small, Words::previous_start);
     /// The previous character after a blank.
-    PREVIOUS_BIG_WORD: Exclusive, |trip| trip.words(Size::Big, |it, _| it.previous_start());
+    PREVIOUS_BIG_WORD: Exclusive, |trip| trip.words_back(Size::Big, Words::previous_start);
     /// The next end of a word.
     WORD_END: Inclusive, |trip| trip.words_ahead(Size::Small, |it, _| it.next_end());
     /// The next character before a blank.
     BIG_WORD_END: Inclusive, |trip| trip.words_ahead(Size::Big, |it, _| it.next_end());
     /// The end of the previous word.
-    PREVIOUS_WORD_END: Inclusive, |trip| trip.words(Size::Small, |it, _| it.previous_end(false));
+    PREVIOUS_WORD_END: Inclusive, |trip| trip.words_back(Size::Small, |it| it.previous_end(false));
     /// The previous character before a blank.
-    PREVIOUS_BIG_WORD_END: Inclusive, |trip| trip.words(Size::Big, |it, _| it.previous_end(false));
+    PREVIOUS_BIG_WORD_END: Inclusive,
+        |trip| trip.words_back(Size::Big, |it| it.previous_end(false));
     /// The start of the line.
     LINE_START: Exclusive, |trip| trip.go(lines::content(&trip.cx.text, trip.line()).q0);
     /// The start of the line's text.
@@ -117,7 +121,8 @@ motions! {
     /// The first line, or the one that the count gives.
     FIRST_LINE: Lines jump, |trip| trip.go_to_line(trip.count() - 1);
     /// The last line, or the one that the count gives.
-    LAST_LINE: Lines jump, |trip| trip.go_to_line(trip.request.count.unwrap_or(u64::MAX).max(1) - 1);
+    LAST_LINE: Lines jump,
+        |trip| trip.go_to_line(trip.request.count.unwrap_or(u64::MAX).max(1) - 1);
     /// The next occurrence of a character in the line.
     FIND: Inclusive, |trip| find(trip, Walk::forward, None);
     /// The previous occurrence of a character in the line.
@@ -137,9 +142,9 @@ motions! {
     /// The previous line that starts with a brace.
     PREVIOUS_SECTION: Exclusive jump, |trip| boundary(trip, false, Some('{'));
     /// The start of the next sentence.
-    NEXT_SENTENCE: Exclusive jump, |trip| trip.walk(sentences::next);
+    NEXT_SENTENCE: Exclusive jump, |trip| by_sentences(trip, sentences::next);
     /// The previous start of a sentence.
-    PREVIOUS_SENTENCE: Exclusive jump, |trip| trip.walk(sentences::previous);
+    PREVIOUS_SENTENCE: Exclusive jump, |trip| by_sentences(trip, sentences::previous);
     /// The `(` around the cursor.
     OPEN_PARENTHESIS: Exclusive jump, |trip| enclosing(trip, Search::opening(PARENTHESES));
     /// The `)` around the cursor.
@@ -167,6 +172,12 @@ impl Motion {
     const fn jump(mut self) -> Self {
         self.is_jump = true;
         self
+    }
+
+    /// Returns the name of its constant.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        self.name
     }
 
     /// Returns whether the motion belongs in a history of jumps.
@@ -204,11 +215,22 @@ impl Motion {
         }
     }
 
-    /// Moves every head once, as a modeless keymap does, and the anchors too unless `is_extending`.
+    /// Moves every head once, and the anchors too unless `is_extending`. This is for a cursor
+    /// between characters, which goes past the end of a word.
     #[must_use]
     pub fn apply(self, cx: &Context<'_>, is_extending: bool) -> Selections {
         cx.selections.transform(|from| {
-            let to = self.land(cx, from, Request::new(None, Purpose::Select));
+            let is_end = [WORD_END, BIG_WORD_END, LAST_NON_BLANK].contains(&self);
+            let back = lines::before(cx, from.head).max(lines::around(&cx.text, from.head).q0);
+            let start = if is_end {
+                Selection::cursor(back)
+            } else {
+                from
+            };
+            let mut to = self.land(cx, start, Request::new(None, Purpose::Select));
+            if is_end {
+                to.at = lines::after_character(cx, to.at);
+            }
             let anchor = if is_extending { from.anchor } else { to.at };
             Selection::new(anchor, to.at).with_goal(to.goal)
         })
@@ -272,7 +294,7 @@ impl<'a> Trip<'a> {
         lines::number(&self.cx.text, self.landing.at)
     }
 
-    /// Returns a line further up. Too large a count stops at the first line, unless it starts there.
+    /// Returns a line further up. Too large a count stops at the first line, but fails there.
     fn above(&self, count: u64) -> Option<u64> {
         Some(self.line().checked_sub(1)?.saturating_sub(count - 1))
     }
@@ -318,18 +340,25 @@ impl<'a> Trip<'a> {
     fn words(
         &mut self,
         size: Size,
-        step: impl Fn(&mut Words<'_>, u64) -> Option<()>,
+        step: impl Fn(&mut Words<'a>, u64) -> Option<()>,
     ) -> Option<()> {
         let mut words = Words::new(Walk::new(self.cx, self.landing.at), size);
         let done = (0..self.count()).try_for_each(|index| step(&mut words, index));
         self.go(words.walk.q).and(done)
     }
 
+    /// Like [`Self::words`], but the start of the text is far enough once the cursor has moved.
+    fn words_back(&mut self, size: Size, step: fn(&mut Words<'a>) -> Option<()>) -> Option<()> {
+        let from = self.landing.at;
+        let done = self.words(size, |words, _| step(words));
+        done.or((self.landing.at != from).then_some(()))
+    }
+
     /// Like [`Self::words`], but the end of the text is far enough for an operator.
     fn words_ahead(
         &mut self,
         size: Size,
-        step: impl Fn(&mut Words<'_>, u64) -> Option<()>,
+        step: impl Fn(&mut Words<'a>, u64) -> Option<()>,
     ) -> Option<()> {
         let done = self.words(size, step);
         done.or(self.has_operator().then_some(()))
@@ -364,6 +393,13 @@ fn next_word(trip: &mut Trip<'_>, size: Size) -> Option<()> {
     // An operator does not take the line ending after the last word.
     let last = trip.has_operator().then(|| trip.count() - 1);
     trip.words_ahead(size, |words, index| words.next_start(Some(index) == last))
+}
+
+/// Repeats a step, and stays in place unless all repetitions succeed.
+fn by_sentences<'a>(trip: &mut Trip<'a>, step: Step<'a>) -> Option<()> {
+    let mut walk = Walk::new(trip.cx, trip.landing.at);
+    (0..trip.count().min(trip.cx.text.len() + 1)).try_for_each(|_| step(&mut walk))?;
+    trip.go(walk.q)
 }
 
 fn line_end(trip: &mut Trip<'_>) -> Option<()> {

@@ -1,4 +1,5 @@
-//! The table of text objects. Each is a function from a cursor or a selection to the text around it.
+//! The table of text objects. Each is a function from a cursor or a selection to the text
+//! around it.
 
 mod scope;
 
@@ -29,7 +30,8 @@ pub struct Object {
 /// Declares a constant for each object, and lists them in [`ALL`].
 macro_rules! objects {
     ($($(#[$doc:meta])* $id:ident: $function:expr;)*) => {
-        $($(#[$doc])* pub const $id: Object = Object { name: stringify!($id), function: $function };)*
+        $($(#[$doc])* pub const $id: Object =
+            Object { name: stringify!($id), function: $function };)*
 
         /// Every text object.
         pub const ALL: &[Object] = &[$($id),*];
@@ -64,6 +66,12 @@ objects! {
 }
 
 impl Object {
+    /// Returns the name of its constant.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        self.name
+    }
+
     /// Returns the object at a cursor, or a selection that has grown by one. `from` gives the
     /// characters at the selection's ends.
     #[must_use]

@@ -102,6 +102,15 @@ impl Region {
         Self::new(cx, Span::new(start, end), Shape::Lines)
     }
 
+    /// Returns a block that starts in a column. Its width may be [`END_OF_LINE`].
+    #[must_use]
+    pub fn block(cx: &Context<'_>, lines: RangeInclusive<u64>, left: u64, width: u64) -> Self {
+        let mut region = Self::of_lines(cx, lines);
+        region.span.q0 = lines::at_column(cx, region.first, left);
+        (region.shape, region.columns) = (Shape::Block, (left, left.saturating_add(width.max(1))));
+        region
+    }
+
     /// Returns exactly these characters.
     #[must_use]
     pub fn of_characters(cx: &Context<'_>, span: Span) -> Self {

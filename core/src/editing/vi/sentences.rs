@@ -16,7 +16,7 @@ pub(super) fn is_start(walk: &mut Walk<'_>) -> bool {
     let is_start = if walk.is_empty_line() {
         walk.back().is_none() || !walk.is_empty_line()
     } else {
-        !is_space(walk) && follows_end(walk)
+        walk.is_text_start() || !is_space(walk) && follows_end(walk)
     };
     walk.q = here;
     is_start
@@ -26,7 +26,7 @@ fn follows_end(walk: &mut Walk<'_>) -> bool {
     let mut has_gap = false;
     loop {
         if walk.back().is_none() || walk.is_empty_line() {
-            return true;
+            return walk.is_empty_line();
         }
         if !is_space(walk) {
             break;
@@ -42,7 +42,7 @@ fn follows_end(walk: &mut Walk<'_>) -> bool {
 
 /// Goes to the start of the next sentence, or else to the end of the text.
 pub(super) fn next(walk: &mut Walk<'_>) -> Option<()> {
-    walk.forward()?;
+    walk.forward().or(walk.is_empty_line().then_some(()))?;
     while !is_start(walk) && walk.forward().is_some() {}
     Some(())
 }

@@ -48,6 +48,10 @@ impl<'a> Walk<'a> {
         self.is_line_end() && self.is_line_start()
     }
 
+    pub(super) const fn is_text_start(&self) -> bool {
+        self.q <= self.start
+    }
+
     pub(super) const fn is_text_end(&self) -> bool {
         self.q >= self.end
     }

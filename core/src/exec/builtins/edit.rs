@@ -51,7 +51,7 @@ pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
 
 pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
     if call.argument.is_empty() {
-        return files::get(cx, call.view);
+        return files::get(cx, call.view, false);
     }
     let command = Command::edit_file(&unquote(&call.argument));
     start(cx, call.view, vec![command], Vec::new(), None)

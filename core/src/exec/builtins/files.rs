@@ -108,8 +108,8 @@ pub(crate) fn save(
     })
 }
 
-/// Reloads a window's file, after one warning if it is modified.
-pub(super) fn get(cx: &mut Context<'_>, view: ViewId) -> Result {
+/// Reloads a window's file, after one warning if it is modified and not `is_forced`.
+pub(crate) fn get(cx: &mut Context<'_>, view: ViewId, is_forced: bool) -> Result {
     let body = cx.env.body(view)?;
     cx.with_lease(body, move |cx| {
         let (id, buffer) = cx.env.buffer(body)?;
@@ -118,7 +118,7 @@ pub(super) fn get(cx: &mut Context<'_>, view: ViewId) -> Result {
                 "no file name: press F4, type one before Del, then Get",
             ));
         }
-        if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
+        if !is_forced && buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
             return Err(Error::logged(format!(
                 "{} modified; Get again to discard your edits",
                 buffer.name()

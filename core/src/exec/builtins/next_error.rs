@@ -28,6 +28,8 @@ use crate::text::{Span, Text};
 
 /// How many locations are sent to the daemon at once.
 const BATCH_COUNT: usize = 128;
+/// The argument that passes over the lists.
+const ONLY_DIAGNOSTICS: &str = "diagnostics";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
@@ -48,16 +50,16 @@ struct Step {
 }
 
 pub(crate) fn next(cx: &mut Context<'_>, call: &Call) -> Result {
-    start(cx, call.view, true)
+    start(cx, call, true)
 }
 
 pub(crate) fn previous(cx: &mut Context<'_>, call: &Call) -> Result {
-    start(cx, call.view, false)
+    start(cx, call, false)
 }
 
-fn start(cx: &mut Context<'_>, view: ViewId, is_forward: bool) -> Result {
+fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     cx.env.require_lead()?;
-    let view = cx.env.body(view)?;
+    let view = cx.env.body(call.view)?;
     let is_output = cx.env.buffer(view)?.1.kind() == BufferKind::Scratch;
     let output = &cx.runtime.output;
     let current = output.list.as_ref().map(|list| list.view);
@@ -70,6 +72,7 @@ fn start(cx: &mut Context<'_>, view: ViewId, is_forward: bool) -> Result {
     sources.push_back(Source::Diagnostics);
     sources.extend(current.map(Source::WholeList));
     sources.push_back(Source::List(view));
+    sources.retain(|source| call.argument != ONLY_DIAGNOSTICS || *source == Source::Diagnostics);
     Step {
         view,
         is_forward,

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
 use crate::model::keymap::Keymap;
 use crate::model::panel::{Dock, Side};
 use crate::model::rule::Rule;
@@ -63,7 +63,25 @@ macro_rules! decimal {
     )*};
 }
 
-decimal!(AttachmentId, GroupId, Version, WindowId);
+decimal!(AttachmentId, BufferId, GroupId, Version, WindowId);
+
+/// The ids of buffers, separated by spaces.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Buffers;
+
+impl Codec for Buffers {
+    type Value<'a> = Vec<BufferId>;
+
+    fn encode(value: Self::Value<'_>) -> String {
+        let words: Vec<_> = value.into_iter().map(BufferId::encode).collect();
+        words.join(" ")
+    }
+
+    fn decode(text: &str) -> Option<Self::Value<'_>> {
+        text.split(' ').map(BufferId::decode).collect()
+    }
+}
 
 /// A number and a name, separated by a dot.
 impl<Number: Codec> Codec for (Number, &str) {

@@ -4,8 +4,9 @@
 use crate::editing::language::{self, Property};
 use crate::model::records::{self, Scope};
 
-const SETTINGS: [&str; 14] = [
+const SETTINGS: [&str; 16] = [
     "inlay-hints",
+    "keys",
     "language",
     "layout",
     "line-numbers",
@@ -16,6 +17,7 @@ const SETTINGS: [&str; 14] = [
     "tab",
     "theme",
     "title",
+    "vim.ignore-case",
     "whitespace",
     "wrap",
     "wrap-indent",

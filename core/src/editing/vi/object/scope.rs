@@ -43,6 +43,18 @@ impl Request {
     }
 }
 
+impl Extent {
+    /// Returns the extent of an object that has been found.
+    #[must_use]
+    pub const fn new(ends: Selection, reach: Reach) -> Self {
+        Self {
+            ends,
+            reach,
+            has_failed: false,
+        }
+    }
+}
+
 /// An object that is being selected. Its function sets `extent`, and returns `None` if it fails.
 pub(super) struct Scope<'a> {
     pub(super) cx: &'a Context<'a>,
@@ -52,11 +64,8 @@ pub(super) struct Scope<'a> {
 
 impl<'a> Scope<'a> {
     pub(super) fn new(cx: &'a Context<'a>, from: Selection, request: Request) -> Self {
-        let extent = Extent {
-            ends: Selection::new(from.anchor, from.head),
-            reach: request.visual.unwrap_or(Reach::Inclusive),
-            has_failed: false,
-        };
+        let ends = Selection::new(from.anchor, from.head);
+        let extent = Extent::new(ends, request.visual.unwrap_or(Reach::Inclusive));
         Self {
             cx,
             request,

@@ -84,6 +84,7 @@ pub(super) enum Rule {
     OnCharacter,
     /// On the character before, within the line.
     Before,
+    LineStart,
     FirstNonBlank,
     /// Anywhere, for typing.
     Exact,
@@ -122,6 +123,7 @@ impl Edits {
                 Rule::FirstNonBlank => {
                     lines::first_non_blank(&after, lines::number(&after.text, q))
                 }
+                Rule::LineStart => lines::around(&after.text, q).q0,
                 Rule::Exact => q,
             })
         });

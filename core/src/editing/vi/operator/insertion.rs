@@ -87,6 +87,7 @@ pub fn put(cx: &Context<'_>, clip: &Clip, how: Put) -> Result<Plan, PlanError> {
         };
         let new = text.adapt(q, piece, cx.ending(q));
         match clip.shape() {
+            _ if piece.is_empty() => Place::at(q),
             Shape::Block if cursors.len() == 1 => {
                 put_block(cx, &mut edits, at, (piece, count), how)
             }
@@ -122,7 +123,7 @@ fn put_lines(cx: &Context<'_>, edits: &mut Edits, q: u64, new: &str, how: Put) -
     };
     edits.replace(Span::at(at), [skipped, content].concat());
     match how.advances {
-        true => Place::new(at, count_of(skipped) + count_of(new), Rule::OnCharacter),
+        true => Place::new(at, count_of(skipped) + count_of(new), Rule::LineStart),
         false => Place::new(at, count_of(skipped), Rule::FirstNonBlank),
     }
 }
@@ -143,7 +144,10 @@ fn put_block(
     how: Put,
 ) -> Place {
     let (text, column) = (&cx.text, lines::column(cx, at));
-    let rows: Vec<_> = block.split_inclusive('\n').map(without_ending).collect();
+    let rows: Vec<_> = block
+        .split('\n')
+        .map(|row| row.strip_suffix('\r').unwrap_or(row))
+        .collect();
     let width = rows.iter().map(|row| row.width()).max().unwrap_or(0);
     let (mut end, mut below) = (Place::at(at), String::new());
     for (line, row) in (lines::number(text, at)..).zip(rows) {
@@ -267,6 +271,7 @@ pub fn open_block(cx: &Context<'_>, block: &Region, side: Side) -> Plan {
         let end = lines::content(&cx.text, line).q1;
         let (span, before, after) = match column {
             END_OF_LINE => (Span::at(end), 0, 0),
+            _ if side == Side::Before && line == block.first => (Span::at(block.start()), 0, 0),
             _ => split_at_column(cx, line, column),
         };
         if side == Side::After || span.q0 < end || before == 0 {
