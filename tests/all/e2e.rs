@@ -36,6 +36,7 @@ mod takeover;
 mod term_cli;
 mod term_input;
 pub(super) mod terminals;
+mod vim;
 mod watchers;
 mod win;
 

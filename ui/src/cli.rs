@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use apex_config::settings;
 use apex_core::protocol::v2::Takeover;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser};
 
@@ -142,6 +143,9 @@ struct Arguments {
     /// The name that the session's other UIs see (default: $APEX_NAME, or your user name).
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
+    /// The keys of this UI, in the place of the setting `keys`.
+    #[arg(long, value_name = "KEYS", value_parser = settings::KEYMAPS)]
+    keys: Option<String>,
     /// Opens the files and waits until their windows are closed (for $EDITOR).
     #[arg(long, conflicts_with_all = ["watch", "steal"])]
     wait: bool,
@@ -249,9 +253,10 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
             "--watch, --steal and --wait cannot be used with a command".into(),
         ));
     }
-    if arguments.command.is_some() && (arguments.read_only || arguments.name.is_some()) {
+    let is_for_ui = arguments.read_only || arguments.name.is_some() || arguments.keys.is_some();
+    if arguments.command.is_some() && is_for_ui {
         return Err(CliError::Usage(
-            "--read-only and --name cannot be used before a command".into(),
+            "--read-only, --name and --keys cannot be used before a command".into(),
         ));
     }
     let is_local = matches!(
@@ -283,6 +288,7 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
             options,
             is_read_only: arguments.read_only,
             name: arguments.name,
+            vim_keys: arguments.keys.map(|keys| keys == settings::VIM_KEYS),
             ..screen::Request::new(Vec::new())
         };
         Box::pin(launch::run(&context, request, arguments.files, &mut output)).await?;

@@ -124,7 +124,8 @@ impl Tui {
             ],
             _file_too_large: signal(file_too_large)?,
             bytes: vec![0; READ_LEN].into(),
-            decoder: Decoder::default(),
+            // Keys can arrive before the session says which keymap it has.
+            decoder: Decoder::default().expecting_escapes(true),
             converter: Converter::default(),
             read_at: Instant::now(),
             awaits_frame: false,
@@ -221,6 +222,9 @@ impl Tui {
             Effect::Ring => Terminal::ring()?,
             Effect::Title(title) => self.terminal.set_title(title)?,
             Effect::TrackMotion(is_wanted) => Terminal::track_motion(is_wanted)?,
+            Effect::ExpectEscapes(is_expected) => {
+                self.decoder = std::mem::take(&mut self.decoder).expecting_escapes(is_expected);
+            }
             Effect::Copy(text) if text.len() > TERMINAL_COPY_LEN_MAX => {
                 let message = "copied within apex only: over 100 kB needs wl-copy, xclip or xsel";
                 return Ok(Some(Event::Failed(message.into())));

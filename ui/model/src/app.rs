@@ -56,11 +56,11 @@ mod themes;
 mod tools;
 mod trust;
 mod viewports;
+mod vim;
 mod weights;
 mod windows;
 mod workspace;
 
-use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -88,7 +88,7 @@ pub use self::regions::Region;
 use self::render::{Layers, Renderer};
 use self::router::Router;
 use self::scroll::AutoScroll;
-use self::sync::awaited::Awaited;
+use self::sync::awaited::{self, Awaited};
 use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
@@ -116,16 +116,6 @@ use crate::view::{Frame, Status};
 /// Returns whether a name is that of a built-in command.
 pub fn is_built_in(name: &str) -> bool {
     exec::find(name).is_some_and(|command| command.name == name)
-}
-
-fn spool_error(error: &io::Error) -> String {
-    let advice = match error.kind() {
-        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
-            "the disk is full, free some space: "
-        }
-        _ => "",
-    };
-    format!("{advice}cannot write the local recovery file in {error}")
 }
 
 /// Work that is put off until a typed key has been painted.
@@ -161,11 +151,12 @@ impl App {
     #[must_use]
     pub fn new(hello: Hello, mut opening: Opening, size: Size, seed: u64) -> Self {
         let bindings = Bindings::new(default_keymap(), &opening.keys);
+        let vim_keys = opening.vim_keys.or(bindings.keymap.has_vim_keys());
         let router = Router::new(&opening, bindings, actions::functions());
         opening.complaint = opening.complaint.or_else(|| router.first_problem());
         let mut ws = Workspace::new(hello, size);
         ws.session.delivery.next_stream = seed;
-        ws.peers.name = opening.name.take();
+        (ws.peers.name, ws.own_vim_keys) = (opening.name.take(), vim_keys);
         Self {
             ws,
             awaited: opening.waits.then(Awaited::default),
@@ -227,7 +218,7 @@ impl App {
             Event::Keys(file) => self.router.reload_keys(ws, &file),
             Event::ClipboardProgram(is_present) => self.router.clipboard.has_program = is_present,
             Event::JobDone(result) => self.finish_job(result),
-            Event::SpoolFailed(error) => ws.error(&spool_error(&error)),
+            Event::SpoolFailed(error) => ws.error(&recovery::spool_error(&error)),
             Event::Kept(dump) => self.router.recovery.report_divergence(ws, dump),
             Event::Clipboard(text) => self.router.clipboard.receive(text),
             Event::Failed(error) => ws.error(&error),
@@ -371,7 +362,7 @@ impl App {
             );
             if let Some(awaited) = &mut self.awaited {
                 if was_starting {
-                    awaited.note_opened(&self.ws, &self.router.commands);
+                    awaited.note_opened(&mut self.ws, &self.router.commands);
                 }
                 if self.startup.is_finished() {
                     awaited.exit_if_closed(&mut self.ws);
@@ -588,6 +579,7 @@ impl App {
             status: self.status(),
             sweep: self.router.pointer.sweep(),
             echo: self.router.terminal.echo.shown(),
+            modal: self.router.modal(&self.ws),
         };
         let ws = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
         self.renderer.paint(ws, &layers, is_incremental)
@@ -748,10 +740,11 @@ impl App {
         }
     }
 
-    /// Returns the last message if it is an error.
+    /// Returns the last message if it is an error, or says that the user has aborted.
     #[must_use]
     pub fn complaint(&self) -> Option<String> {
-        self.ws.last_error()
+        let aborted = self.ws.is_aborted.then(|| awaited::ABORTED.into());
+        self.ws.last_error().or(aborted)
     }
 
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.

@@ -7,8 +7,11 @@ pub mod encode;
 pub mod key;
 pub mod keymap;
 mod mouse;
+pub(crate) mod vim;
 
 pub(crate) use action::ToolUse;
 pub use action::{Action, Definition, Direction, Input};
+pub(crate) use edit::ViFunction;
 pub use edit::{Edit, Erase, Motion, TextFunction};
 pub use mouse::{Button, Buttons, Mouse, MouseKind, MouseReport};
+pub use vim::word::VimInput;

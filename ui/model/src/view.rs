@@ -38,8 +38,8 @@ use metrics::Options;
 pub use metrics::{TAB_DEFAULT, shape};
 pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};
 pub(crate) use project::{project, relative};
+pub(crate) use scene::{Caret, CaretShape, Extras, Modal, status_width};
 pub use scene::{Entry, Scene, Status, Sweep, is_dirty, view_of};
-pub(crate) use scene::{Extras, status_width};
 
 /// Lays the session's windows out.
 #[must_use]

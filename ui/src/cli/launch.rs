@@ -39,7 +39,7 @@ pub(super) async fn run(
     files.retain(|file| !has_input || file != "-");
     let places = places(context, &files)?;
     if options.waits {
-        return Box::pin(wait::run(context, places, options, output)).await;
+        return Box::pin(wait::run(context, Request { places, ..request }, output)).await;
     }
     let outer = enclosing_session().filter(|_| !context.route.is_remote());
     let is_nested = takeover == Takeover::Transfer && outer.as_ref() == Some(&context.session);

@@ -8,7 +8,7 @@ use apex_core::text::{Span, Text};
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
-use crate::cli::follow::{Following, Reading};
+use crate::cli::follow::{Following, Opened, Reading};
 use crate::cli::output::Output;
 use crate::cli::place::Place;
 
@@ -56,9 +56,17 @@ pub(super) async fn open(
     place: &Place,
     is_private: bool,
 ) -> Result<BufferId, CliError> {
-    let Place { path, address } = place;
-    let opened = following.open_as(path, is_private).await?;
-    let buffer = opened.buffer;
+    let opened = following.open_as(&place.path, is_private).await?;
+    show(following, place, opened).await
+}
+
+/// Shows a place in a file that has been opened.
+pub(super) async fn show(
+    following: &mut Following,
+    place: &Place,
+    opened: Opened,
+) -> Result<BufferId, CliError> {
+    let (Place { path, address }, buffer) = (place, opened.buffer);
     let show = |address: &str| {
         let address = address.into();
         vec![Change::Show { buffer, address }]

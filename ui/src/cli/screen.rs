@@ -49,6 +49,8 @@ pub(super) struct Request {
     pub(super) is_read_only: bool,
     /// The name that the user chose for the UI.
     pub(super) name: Option<String>,
+    /// Whether the UI has vim keys, if the user chose that for it.
+    pub(super) vim_keys: Option<bool>,
 }
 
 impl Request {
@@ -62,6 +64,7 @@ impl Request {
             shares_environment: false,
             is_read_only: false,
             name: None,
+            vim_keys: None,
         }
     }
 
@@ -95,6 +98,7 @@ pub(super) async fn run(
         has_input: true,
         shares_environment: request.shares_environment,
         name: request.name.clone(),
+        vim_keys: request.vim_keys,
         ..Request::new(Vec::new())
     };
     let directory = context.directory.clone();
@@ -161,6 +165,7 @@ async fn attach(
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
     (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
+    opening.vim_keys = request.vim_keys;
     opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {
         kind: AttachmentKind::Ui,

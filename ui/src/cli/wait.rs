@@ -1,15 +1,15 @@
 //! `apex --wait FILE`: for programs that want a file edited, as `$EDITOR` is called.
 
-use apex_core::ids::ViewId;
+use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::Change;
+use apex_core::model::records::AWAITED;
+use apex_core::replica::node::Node;
 
 use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
-use crate::cli::place::Place;
-use crate::cli::screen::FileOptions;
 use crate::cli::{open, screen};
 
 /// Shows files in the leading UI, or else in a new one, and waits until their windows are closed.
@@ -18,11 +18,10 @@ use crate::cli::{open, screen};
 /// [`CliError`].
 pub(super) async fn run(
     context: &Context,
-    places: Vec<Place>,
-    options: FileOptions,
+    request: screen::Request,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    if places.is_empty() {
+    if request.places.is_empty() {
         return Err(CliError::Usage("--wait needs at least one file".into()));
     }
     let mut asker = Asker::connect(context, Missing::Start).await?;
@@ -33,24 +32,22 @@ pub(super) async fn run(
         parties.any(|(_, kind, _, leads)| *kind == AttachmentKind::Ui && *leads)
     });
     if !has_screen {
-        let request = screen::Request {
-            options,
-            ..screen::Request::new(places)
-        };
         return Box::pin(screen::run(context, request, output)).await;
     }
     let mut following = Following::join(asker, context, "wait").await?;
     let previous = following.node().focus_view().and_then(ViewId::window);
-    let mut buffers = Vec::with_capacity(places.len());
-    for place in &places {
-        buffers.push(open::open(&mut following, place, options.is_private).await?);
+    let mut buffers = Vec::with_capacity(request.places.len());
+    for place in &request.places {
+        let opened = following
+            .open_as(&place.path, request.options.is_private)
+            .await?;
+        buffers.push(opened.buffer);
+        // The UI must know that the file is awaited before the user can close it.
+        let listing = AWAITED.at(following.attachment()).set(buffers.clone());
+        following.request("the setting", listing.into()).await?;
+        open::show(&mut following, place, opened).await?;
     }
-    following
-        .until(|node| {
-            let mut buffers = buffers.iter();
-            buffers.all(|buffer| node.window_of_buffer(*buffer).is_none())
-        })
-        .await?;
+    let is_aborted = until_closed(&mut following, &buffers).await?;
     let node = following.node();
     let unfocused =
         previous.filter(|window| node.focus_view().and_then(ViewId::window) != Some(*window));
@@ -66,5 +63,28 @@ pub(super) async fn run(
                 .await,
         );
     }
-    following.leave().await
+    following.leave().await?;
+    if is_aborted {
+        Err(CliError::from_status(1))
+    } else {
+        Ok(())
+    }
+}
+
+/// Waits until the windows of some buffers are closed. Returns whether the user aborted the edit.
+async fn until_closed(following: &mut Following, buffers: &[BufferId]) -> Result<bool, CliError> {
+    let record = AWAITED.at(following.attachment());
+    let is_listed = |node: &Node| record.get(node.state().meta()).is_some();
+    let is_closed = |node: &Node, buffer: &BufferId| node.window_of_buffer(*buffer).is_none();
+    following
+        .until(|node| match is_listed(node) {
+            true => buffers.iter().all(|buffer| is_closed(node, buffer)),
+            false => buffers.iter().any(|buffer| is_closed(node, buffer)),
+        })
+        .await?;
+    let is_aborted = !is_listed(following.node());
+    following
+        .request("the setting", record.clear().into())
+        .await?;
+    Ok(is_aborted)
 }

@@ -9,6 +9,8 @@ use crossterm::event::{
     MouseEventKind,
 };
 
+use super::decode::AFTER_ESCAPE;
+
 pub(crate) const NAMED_KEYS: [(Code, KeyCode); 15] = [
     (Code::Enter, KeyCode::Enter),
     (Code::Tab, KeyCode::Tab),
@@ -37,6 +39,7 @@ pub fn key(event: KeyEvent) -> Option<Key> {
     });
     key.ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
     key.alt = event.modifiers.contains(KeyModifiers::ALT);
+    key.may_follow_escape = event.modifiers.contains(AFTER_ESCAPE);
     key.shift = event.modifiers.contains(KeyModifiers::SHIFT);
     (event.kind != KeyEventKind::Release).then_some(key)
 }

@@ -20,6 +20,9 @@ const PASTE_END: &[u8] = b"\x1b[201~";
 /// How the terminal's answer with the clipboard begins (OSC 52), behind an escape.
 const CLIPBOARD: &[u8] = b"]52;";
 
+/// The modifiers of a key whose Alt was reported as an escape before it. No other key has Meta.
+pub(super) const AFTER_ESCAPE: KeyModifiers = KeyModifiers::ALT.union(KeyModifiers::META);
+
 /// Turns bytes into events; keeps what is cut for the next bytes.
 #[derive(Clone, Debug, Default)]
 pub struct Decoder {
@@ -30,6 +33,8 @@ pub struct Decoder {
     clipboard: Option<String>,
     /// The latest answer to a query for the background colour (OSC 11).
     background: Option<String>,
+    /// Whether Esc is often typed right before other keys, as it is with vim keys.
+    expects_escapes: bool,
 }
 
 /// What the bytes begin with.
@@ -45,6 +50,22 @@ enum Step {
 }
 
 impl Decoder {
+    /// Marks the keys that follow an escape, and takes rare sequences for such keys, or stops.
+    pub(crate) fn expecting_escapes(self, expects_escapes: bool) -> Self {
+        Self {
+            expects_escapes,
+            ..self
+        }
+    }
+
+    const fn alt(&self) -> KeyModifiers {
+        if self.expects_escapes {
+            AFTER_ESCAPE
+        } else {
+            KeyModifiers::ALT
+        }
+    }
+
     /// Takes bytes; appends the events that are complete.
     pub fn push(&mut self, bytes: &[u8], events: &mut Vec<Event>) {
         self.bytes.extend_from_slice(bytes);
@@ -86,16 +107,26 @@ impl Decoder {
             [0x1b] => events.push(key(KeyCode::Esc, KeyModifiers::NONE)),
             [0x1b, 0x1b] => events.extend([(); 2].map(|()| key(KeyCode::Esc, KeyModifiers::NONE))),
             [0x1b, c @ (b'[' | b'O')] => {
-                events.push(key(KeyCode::Char(char::from(*c)), KeyModifiers::ALT));
+                events.push(key(KeyCode::Char(char::from(*c)), self.alt()));
             }
             // No control string follows: it was typed.
             [0x1b, c @ (b']' | b'P' | b'_' | b'^' | b'X'), rest @ ..] => {
-                events.push(key(KeyCode::Char(char::from(*c)), KeyModifiers::ALT));
+                events.push(key(KeyCode::Char(char::from(*c)), self.alt()));
                 self.push(rest, events);
                 self.flush(events);
             }
             // A sequence that the terminal never ended means nothing.
             _ => {}
+        }
+    }
+
+    fn step(&self, bytes: &[u8]) -> Step {
+        match bytes {
+            _ if !self.expects_escapes => step(bytes, KeyModifiers::ALT),
+            // Only rxvt sends any such sequence, for an arrow with a modifier.
+            [0x1b, c @ b'O', next, ..] if !b"ABCDEFHPQRS1234567890".contains(next) => typed(*c),
+            [0x1b, c @ b'[', b'a'..=b'z' | b'(' | b'{', ..] => typed(*c),
+            _ => step(bytes, AFTER_ESCAPE),
         }
     }
 
@@ -114,7 +145,7 @@ impl Decoder {
                 self.paste = None;
                 at = end + PASTE_END.len();
             }
-            match step(&self.bytes[at..]) {
+            match self.step(&self.bytes[at..]) {
                 Step::Took(len, event) => {
                     if let Some(reply) = self.bytes[at..at + len].strip_prefix(b"\x1b]11;") {
                         let colour = reply.iter().take_while(|byte| byte.is_ascii_graphic());
@@ -148,24 +179,30 @@ fn key(code: KeyCode, modifiers: KeyModifiers) -> Event {
     Event::Key(KeyEvent::new(code, modifiers))
 }
 
-fn step(bytes: &[u8]) -> Step {
+/// Returns the step over an escape and a character that could also have begun a sequence.
+fn typed(c: u8) -> Step {
+    Step::Took(2, Some(key(KeyCode::Char(c.into()), AFTER_ESCAPE)))
+}
+
+/// Decodes the start of some bytes. A key after an escape gets the modifiers `alt`.
+fn step(bytes: &[u8], alt: KeyModifiers) -> Step {
     match bytes {
         [] | [0x1b] => Step::Cut,
         [0x1b, introducer @ (b'[' | b'O'), rest @ ..] => control_sequence(*introducer, rest),
         [0x1b, rest @ ..] if CLIPBOARD.starts_with(&rest[..rest.len().min(CLIPBOARD.len())]) => {
             clipboard(rest)
         }
-        [0x1b, b']' | b'P' | b'_' | b'^' | b'X', ..] => control_string(&bytes[1..]),
-        [0x1b, rest @ ..] => with_alt(step(rest)),
+        [0x1b, b']' | b'P' | b'_' | b'^' | b'X', ..] => control_string(&bytes[1..], alt),
+        [0x1b, rest @ ..] => with_alt(step(rest, alt), alt),
         [first, ..] => plain(*first, bytes),
     }
 }
 
 /// An escape before a key is Alt.
-fn with_alt(step: Step) -> Step {
+fn with_alt(step: Step, alt: KeyModifiers) -> Step {
     match step {
         Step::Took(len, Some(Event::Key(mut event))) => {
-            event.modifiers |= KeyModifiers::ALT;
+            event.modifiers |= alt;
             Step::Took(len + 1, Some(Event::Key(event)))
         }
         Step::Took(len, event) => Step::Took(len + 1, event),
@@ -265,7 +302,7 @@ fn control_sequence(introducer: u8, rest: &[u8]) -> Step {
 
 /// Skips a control string, given the bytes after its escape. Without a terminator, it was a key
 /// pressed with Alt.
-fn control_string(rest: &[u8]) -> Step {
+fn control_string(rest: &[u8], alt: KeyModifiers) -> Step {
     let end = rest
         .iter()
         .position(u8::is_ascii_control)
@@ -275,7 +312,7 @@ fn control_string(rest: &[u8]) -> Step {
         [0x07, ..] => Step::Took(end + 2, None),
         [0x1b, b'\\', ..] => Step::Took(end + 3, None),
         _ if is_unmistakable(rest) => Step::Took(end + 1, None),
-        _ => with_alt(step(rest)),
+        _ => with_alt(step(rest, alt), alt),
     }
 }
 

@@ -21,7 +21,7 @@ use apex_core::ids::ViewId;
 use super::events::Effect;
 use super::router::{Function, Router};
 use super::sync::connection;
-use super::{folding, panes, scroll, terminal, windows};
+use super::{folding, panes, scroll, settings, terminal, windows};
 use crate::input::keymap::Keymap;
 use crate::input::{
     Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction, ToolUse,
@@ -190,6 +190,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.split(ws, Axis::Right)).in_terminal("Alt-|"),
         call("split-down", "Alt-2", "split the pane top and bottom",
             |ui, ws| ui.split(ws, Axis::Down)),
+        call("next-pane", "", "go to the next pane", |_, ws| windows::focus_next(ws)),
         call("close-pane", "Alt-0", "close the pane, but not its file", Router::close_pane),
         call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws)),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
@@ -241,6 +242,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.clipboard.accept_offer(ws)).reserved(),
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
             |_, ws| scroll::sideways::toggle(ws)),
+        call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
+            |_, ws| settings::toggle_vim_keys(ws)),
         call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
         call("redraw", "Ctrl-L", "redraw the screen", |_, ws| ws.effects.push(Effect::Redraw)),
     ]),

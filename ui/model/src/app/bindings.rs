@@ -3,7 +3,7 @@
 pub(super) mod tool_keymaps;
 
 use apex_core::exec;
-use apex_core::ids::ViewId;
+use apex_core::ids::{Millis, ViewId};
 use apex_core::model::records;
 use apex_core::model::state::State;
 
@@ -16,9 +16,15 @@ use super::tools;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Mode, Token, VimInput, Word};
 use crate::input::{Definition, Edit, Input, Mouse, MouseKind};
 use crate::view::Status;
 use crate::view::floating::keys::Hint;
+
+/// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
+/// for the start of a mapping.
+const PAUSE_MS: u64 = 700;
 
 #[derive(Debug, Default)]
 pub(super) struct Bindings {
@@ -29,6 +35,8 @@ pub(super) struct Bindings {
     mode: Option<String>,
     /// The start of a sequence that waits for its next key.
     typed: Sequence,
+    /// When that sequence has paused for [`PAUSE_MS`].
+    paused_at: Option<Millis>,
     /// Whether the next key goes to the focused program even if it is reserved.
     is_quoting: bool,
 }
@@ -40,6 +48,9 @@ pub(super) enum Keyboard {
     /// The window's completion menu or snippet, which has a use for this key.
     Assist,
     Overlay,
+    Vim(Mode),
+    /// A command of vim keys that waits for a character.
+    Literal,
 }
 
 /// The result of an input.
@@ -47,8 +58,8 @@ pub(super) enum Keyboard {
 pub(super) enum Press {
     /// It stands for one input, or is unbound. Lists may still give the key their own meaning.
     Single(Option<Input>),
-    /// It starts or continues a sequence.
-    Prefix(NextKeys),
+    /// It starts or continues a sequence, whose popup may come later.
+    Prefix(Option<NextKeys>),
     /// It is used up, and stands for these inputs.
     Used(Vec<Input>),
 }
@@ -97,6 +108,30 @@ impl Bindings {
         !self.typed.is_empty()
     }
 
+    /// Returns the start of the sequence that waits for its next key.
+    pub(super) fn typed(&self) -> &[Key] {
+        &self.typed
+    }
+
+    pub(super) fn cancel_sequence(&mut self) {
+        (self.typed, self.paused_at) = Default::default();
+    }
+
+    pub(super) const fn deadline(&self) -> Option<Millis> {
+        self.paused_at
+    }
+
+    /// Handles a pause in a sequence of vim keys.
+    pub(super) fn on_deadline(&mut self, ws: &Workspace, to: Option<Keyboard>) -> Option<Press> {
+        self.paused_at.take_if(|at| *at <= ws.now)?;
+        Some(match to? {
+            Keyboard::Vim(mode) if self.keymap.is_ambiguous(mode, &self.typed) => {
+                Press::Used(unmapped(&std::mem::take(&mut self.typed)))
+            }
+            to => Press::Prefix(Some(self.next_keys(ws, to))),
+        })
+    }
+
     pub(super) fn quote_next_key(&mut self, ws: &mut Workspace) {
         self.is_quoting = true;
         ws.info("the next key goes to the program");
@@ -107,12 +142,26 @@ impl Bindings {
         let Input::Key(key) = input else {
             return Some(input);
         };
-        self.lookup(ws, key, to)?.into_input()
+        self.lookup(ws, key, to, true)?.into_input()
     }
 
     /// Applies the keymap to an input, which may continue a sequence or change the mode.
-    pub(super) fn press(&mut self, ws: &mut Workspace, input: &Input, to: Keyboard) -> Press {
+    pub(super) fn press(
+        &mut self,
+        ws: &mut Workspace,
+        input: &Input,
+        to: Keyboard,
+        is_mapped: bool,
+    ) -> Press {
+        self.paused_at = None;
         let &Input::Key(key) = input else {
+            if matches!(to, Keyboard::Vim(Mode::Insert))
+                && self.keymap.is_ambiguous(Mode::Insert, &self.typed)
+                && self.is_in_sequence()
+            {
+                let typed = unmapped(&std::mem::take(&mut self.typed));
+                return Press::Used([typed, vec![input.clone()]].concat());
+            }
             let was_in_sequence = self.is_in_sequence();
             (self.typed, self.is_quoting) = Default::default();
             // A click must not reach text that the popup covers.
@@ -128,17 +177,19 @@ impl Bindings {
             }
             return Press::Single(Some(input.clone()));
         };
-        let found = self.lookup(ws, key, to);
+        let found = self.lookup(ws, key, to, is_mapped);
         let typed = std::mem::take(&mut self.typed);
         self.is_quoting = false;
         let mut target = match found {
             Some(Lookup::Bound(target)) if typed.is_empty() || !target.is_nothing() => target,
             Some(Lookup::Prefix(keys)) => {
                 ws.message = Status::default();
-                self.typed = keys;
-                return Press::Prefix(self.next_keys(ws, to));
+                let is_prompt = keys[0].alt || keys[0].text() == Some(' ');
+                let waits = matches!(to, Keyboard::Vim(mode) if !is_prompt || mode == Mode::Insert);
+                (self.typed, self.paused_at) = (keys, waits.then(|| ws.now.after(PAUSE_MS)));
+                return Press::Prefix((!waits).then(|| self.next_keys(ws, to)));
             }
-            _ => return self.unbound(ws, &typed, key),
+            _ => return self.unbound(ws, &typed, key, to),
         };
         if !ws.session.is_acme() {
             // A key that the user has bound to a clipboard command acts like the default key.
@@ -151,6 +202,10 @@ impl Bindings {
             Some(Switch::Leave) if self.tools.mode_label(ws).is_some() => self.tools.set_mode(None),
             Some(Switch::Leave) => self.mode = None,
             Some(Switch::Tool(tool, mode)) => self.tools.switch(tool, mode),
+            None if matches!(
+                target.inputs[..],
+                [Input::Vim(VimInput(Token::Unmapped(_)))]
+            ) => {}
             None if typed.is_empty() && target.inputs.len() <= 1 => {
                 return Press::Single(target.inputs.pop());
             }
@@ -160,13 +215,23 @@ impl Bindings {
         Press::Used(target.inputs)
     }
 
-    fn unbound(&self, ws: &mut Workspace, typed: &Sequence, key: Key) -> Press {
+    fn unbound(&self, ws: &mut Workspace, typed: &Sequence, key: Key, to: Keyboard) -> Press {
         let name = key.canonical();
         if typed.is_empty() {
             if let Some(mode) = self.mode(ws).filter(|_| key.text().is_some()) {
                 ws.info(format!("{name} is not bound in the mode {mode}"));
             }
             return Press::Single(None);
+        }
+        if let Keyboard::Vim(mode) = to {
+            let keys = [typed, &[key][..]].concat();
+            if self.keymap.is_ambiguous(mode, typed) {
+                return Press::Used(unmapped(&keys));
+            }
+            if key.code != Code::Esc {
+                ws.info(format!("{} is not bound", notation::label(&keys)));
+            }
+            return Press::Used(vec![Token::Word(Word::Unknown).into()]);
         }
         if key.code != Code::Esc {
             ws.info(format!("{typed} {name} is not bound"));
@@ -176,18 +241,26 @@ impl Bindings {
 
     fn next_keys(&self, ws: &Workspace, to: Keyboard) -> NextKeys {
         let layers = self.tools.layers(ws);
-        let (scope, mut tools) = (self.scope(ws, to, &layers), Layer::default());
+        let (scope, mut tools) = (self.scope(ws, to, &layers, true), Layer::default());
         if !matches!(scope, Scope::Terminal) {
             tools = tool_layer(ws.state());
         }
-        let bindings = self.keymap.bindings(scope, &tools);
-        let bindings: Vec<_> = bindings.filter(|it| it.continues(&self.typed)).collect();
+        let bindings: Vec<_> = self
+            .keymap
+            .continuations(scope, &tools, &self.typed)
+            .collect();
         let mut hints: Vec<Hint> = Vec::new();
         for binding in &bindings {
             let (keys, rest) = binding.keys.split_at(self.typed.len() + 1);
-            let key = keys[self.typed.len()].label();
+            let key = match (to, keys[self.typed.len()]) {
+                (Keyboard::Vim(_), key) => notation::label(&[key]),
+                (_, key) => key.label(),
+            };
             if hints.iter().all(|hint| hint.key != key) {
                 let help = match rest {
+                    [] if matches!(to, Keyboard::Vim(_)) && !binding.source.is_empty() => {
+                        binding.source.clone()
+                    }
                     [] => self.describe(binding).into(),
                     _ => self.describe_prefix(&bindings, keys),
                 };
@@ -195,7 +268,10 @@ impl Bindings {
             }
         }
         NextKeys {
-            typed: self.typed.to_string(),
+            typed: match to {
+                Keyboard::Vim(_) => notation::label(&self.typed),
+                _ => self.typed.to_string(),
+            },
             hints,
         }
     }
@@ -223,11 +299,26 @@ impl Bindings {
         action.filter(|_| target.switch.is_none())
     }
 
-    fn scope<'a>(&'a self, ws: &Workspace, to: Keyboard, tools: &'a ToolLayers<'a>) -> Scope<'a> {
+    fn scope<'a>(
+        &'a self,
+        ws: &Workspace,
+        to: Keyboard,
+        tools: &'a ToolLayers<'a>,
+        is_mapped: bool,
+    ) -> Scope<'a> {
         let (has_overlay, mode) = (to == Keyboard::Overlay, self.mode.as_deref());
         if !has_overlay && terminal::has_focus(ws) {
             Scope::Terminal
-        } else if has_overlay || ws.focus.is_some_and(|view| is_for_letters(ws, view)) {
+        } else if let (Keyboard::Vim(vim), None, false) = (to, mode, tools.is_modal) {
+            Scope::Vim {
+                mode: vim,
+                is_mapped,
+                tools,
+            }
+        } else if has_overlay
+            || to == Keyboard::Literal
+            || ws.focus.is_some_and(|view| is_for_letters(ws, view))
+        {
             Scope::Overlay
         } else if to == Keyboard::Assist || tools.layers.is_empty() {
             Scope::Editor(mode)
@@ -237,9 +328,12 @@ impl Bindings {
     }
 
     /// A key that a program should receive is bound to itself.
-    fn lookup(&self, ws: &Workspace, key: Key, to: Keyboard) -> Option<Lookup> {
-        let tools = self.tools.layers(ws);
-        let scope = self.scope(ws, to, &tools);
+    fn lookup(&self, ws: &Workspace, key: Key, to: Keyboard, is_mapped: bool) -> Option<Lookup> {
+        let tools = match to {
+            Keyboard::Vim(Mode::Operator) => ToolLayers::default(),
+            _ => self.tools.layers(ws),
+        };
+        let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();
         let for_program = || Lookup::Bound(Input::Key(key).into());
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
@@ -261,9 +355,33 @@ impl Bindings {
     /// Returns the bindings that apply in a window outside modes, the user's first.
     pub(super) fn in_editor(&self, ws: &Workspace) -> Vec<Binding> {
         let tools = tool_layer(ws.state());
-        let bindings = self.keymap.bindings(Scope::Editor(None), &tools);
-        bindings.cloned().collect()
+        let none = ToolLayers::default();
+        let scope = match ws.has_vim_keys() {
+            true => Scope::Vim {
+                mode: Mode::Normal,
+                is_mapped: true,
+                tools: &none,
+            },
+            false => Scope::Editor(None),
+        };
+        self.keymap.bindings(scope, &tools).cloned().collect()
     }
+}
+
+/// Returns the inputs for keys that have turned out not to be a mapping. Only the first is certain
+/// not to start one.
+fn unmapped(keys: &[Key]) -> Vec<Input> {
+    let keys = notation::parse(&notation::print(keys))
+        .into_iter()
+        .enumerate();
+    keys.map(|(index, key)| {
+        if index == 0 {
+            Token::Unmapped(key).into()
+        } else {
+            key.into()
+        }
+    })
+    .collect()
 }
 
 /// Returns whether a view has a use of its own for letters, which no mode may take from it.
@@ -288,7 +406,7 @@ pub(super) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
     let found = bindings.iter().filter(
         |binding| matches!(&binding.target.inputs[..], [only] if input.is_equivalent(only)),
     );
-    found.map(|binding| binding.keys.to_string()).collect()
+    found.map(Binding::label).collect()
 }
 
 /// Returns the default keys of tools.

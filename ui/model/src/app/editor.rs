@@ -5,7 +5,7 @@
 pub(super) mod complete;
 pub(super) mod find;
 mod history;
-mod motion;
+pub(super) mod motion;
 pub(super) mod mouse;
 mod paging;
 pub(super) mod splices;
@@ -31,6 +31,8 @@ pub(super) struct Editor {
     /// The view and focus epoch for which the fields below are valid.
     scope: Option<(ViewId, u64)>,
     undo_step: Option<OpenStep>,
+    /// The undo step that every edit joins, until it is released.
+    held: Option<GroupId>,
     /// The start of the text typed since the last click or motion.
     typed_from: Option<u64>,
 }
@@ -64,6 +66,16 @@ impl Run {
 impl Editor {
     pub(super) const fn end_undo_step(&mut self) {
         self.undo_step = None;
+    }
+
+    /// Begins an undo step that lasts until it is released, whatever is edited meanwhile.
+    pub(super) fn hold_undo_step(&mut self, ws: &mut Workspace) {
+        self.reset();
+        self.held = Some(ws.node_mut().new_group());
+    }
+
+    pub(super) const fn release_undo_step(&mut self) {
+        self.held = None;
     }
 
     /// Forgets the current run of typing.
@@ -193,17 +205,50 @@ impl Editor {
         plan: Plan,
     ) -> Option<GroupId> {
         self.reset();
-        let (before, after) = (ws.selections(view), plan.selections.clone());
-        let group = ws.node_mut().new_group();
-        ws.apply(view, plan, group).then_some(())?;
-        reveal(ws, view, after.primary().head, Reveal::Cursor);
-        self.history.record(Step {
-            group,
-            view,
-            before,
-            after,
-        });
+        let (before, head) = (ws.selections(view), plan.selections.primary().head);
+        let group = self.commit(ws, view, before, plan)?;
+        reveal(ws, view, head, Reveal::Cursor);
         Some(group)
+    }
+
+    /// Applies a plan as a new undo step, or as part of the held one, and returns that step. Undo
+    /// restores the selections `before`.
+    pub(super) fn commit(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        before: Selections,
+        plan: Plan,
+    ) -> Option<GroupId> {
+        let (after, is_change) = (plan.selections.clone(), !plan.splices.is_empty());
+        let group = self
+            .held_group(ws, view)
+            .unwrap_or_else(|| ws.node_mut().new_group());
+        let note = folding::replacement_note(ws, view, &plan.splices);
+        ws.apply(view, plan, group).then_some(())?;
+        if let Some(note) = note {
+            ws.info(note);
+        }
+        if is_change {
+            self.history.record(Step {
+                group,
+                view,
+                before,
+                after,
+            });
+        }
+        Some(group)
+    }
+
+    /// Returns the held undo step. Another takes its place once any of it has been undone.
+    fn held_group(&mut self, ws: &mut Workspace, view: ViewId) -> Option<GroupId> {
+        let can_redo = ws
+            .text(view)
+            .is_some_and(|(_, it, _)| it.redo_group().is_some());
+        if can_redo && self.history.is_open(self.held?) {
+            self.held = Some(ws.node_mut().new_group());
+        }
+        self.held
     }
 
     /// Makes Undo return to `before` and Redo to the current selections, if `group` is the view's
@@ -226,7 +271,10 @@ impl Editor {
         }
     }
 
-    fn undo_group(&self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
+    fn undo_group(&mut self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {
+        if let Some(held) = self.held_group(ws, view) {
+            return held;
+        }
         let is_continued = |step: &OpenStep| {
             let Some((id, buffer, _)) = ws.text(view) else {
                 return false;

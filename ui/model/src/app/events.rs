@@ -102,6 +102,8 @@ pub enum Effect {
     Send(ClientMessage),
     /// Send an extension request to the daemon. Without a connection, drop it.
     Request(RequestId, Request),
+    /// Expect Esc as a key of its own, with other keys right after it, or stop expecting that.
+    ExpectEscapes(bool),
     /// Close the connection and report [`Event::Lost`].
     HangUp(ErrorMessage),
     /// Try to connect, and report [`Event::Connected`] or [`Event::Lost`].
@@ -227,4 +229,6 @@ pub struct Opening {
     pub snippets: Vec<(String, String)>,
     /// A paragraph of Markdown about the front end's own keys, for the help.
     pub key_note: String,
+    /// Whether this UI has vim keys, if it does not follow the session's setting.
+    pub vim_keys: Option<bool>,
 }

@@ -14,8 +14,14 @@ pub(super) enum Intent {
     Run(Invocation),
     /// Runs a line from the prompt and adds it to the history.
     Submit(String),
+    /// Runs a line from the command line of vim keys.
+    Ex(String),
+    /// Goes on with a command of vim keys, whose search has been accepted or cancelled.
+    Searched(bool),
     /// Completes the last word of the prompt, given the text before its cursor.
     Complete(String),
+    /// The same for the command line of vim keys.
+    CompleteEx(String),
     /// Offers completions of `typed` to the overlays.
     Suggest {
         typed: String,

@@ -5,6 +5,7 @@ use apex_core::exec;
 use super::bindings::{Bindings, keys_for, tool_layer};
 use super::workspace::Workspace;
 use crate::input::keymap::{Binding, Keymap, Layer, Scope};
+use crate::input::vim::table::{Row, TABLE};
 use crate::input::{Definition, Input};
 
 const HEAD: &str = "\
@@ -38,6 +39,15 @@ pub(super) fn text(ws: &Workspace, bindings: &Bindings, problems: &[&str]) -> St
     );
     if !text.is_empty() {
         text = format!("{}\n", text.trim_start());
+    }
+    for (title, rows) in TABLE.iter().filter(|_| ws.has_vim_keys()) {
+        let line = |row: &Row| format!("{:KEYS_WIDTH$} {}\n", row.labels().join(" "), row.help);
+        let lines: String = rows
+            .iter()
+            .filter(|row| !row.help.is_empty())
+            .map(line)
+            .collect();
+        text += &format!("Vim keys: {title}\n{lines}\n");
     }
     text += &(key_table(keymap) + &exec::help());
     let tools = tool_layer(ws.state());

@@ -3,18 +3,23 @@
 //! What is recorded is the meaning of keys, so that playing does not depend on the mode, on timing
 //! or on what a tool offers: a completion is its text, and the command line or the palette is the
 //! command that was chosen. Playing is never recorded, only the steps that it plays, so a macro
-//! cannot call itself.
+//! cannot call itself. Vim keys record their own macros, and play them and much else here.
 
-use std::collections::VecDeque;
+use std::rc::Rc;
 
+use apex_core::exec::Invocation;
 use apex_core::ids::{GroupId, Millis, ViewId};
 
 use super::assist::Choice;
 use super::terminal::win;
 use super::workspace::Workspace;
+use crate::input::vim::command::Command;
+use crate::input::vim::word::Token;
 use crate::input::{Edit, Erase, Input};
 
-const STEP_COUNT_MAX: usize = 10_000;
+pub(super) const STEP_COUNT_MAX: usize = 10_000;
+/// The most macros that can be playing inside one another.
+const DEPTH_MAX: usize = 1000;
 /// The work between two frames. A step costs one for each selection, and [`STEP_COST`].
 const SLICE_COST: usize = 50_000;
 const STEP_COST: usize = 100;
@@ -27,22 +32,45 @@ pub(super) enum Step {
     Input(Input),
     /// What a key did in the completion menu or a snippet.
     Assist(Choice),
+    /// The action with this name, or else a command line.
+    Named(String),
+    Run(Invocation),
+    /// Some steps, a number of times.
+    Repeat(Rc<[Self]>, u64),
+    /// The point from which playing goes on after a failure.
+    Barrier,
+}
+
+impl From<Command> for Step {
+    fn from(command: Command) -> Self {
+        Self::Input(Token::Command(command).into())
+    }
 }
 
 impl Step {
+    /// Returns the step that shows a file.
+    pub(super) const fn open(path: String, address: String) -> Self {
+        Self::Run(Invocation::Open {
+            path,
+            address,
+            placement: None,
+            is_private: false,
+        })
+    }
+
     /// Returns whether the step belongs to one edit with others of its kind.
     const fn is_typing(&self) -> bool {
         match self {
             Self::Input(Input::Edit(Edit::Erase(Erase::Char))) | Self::Assist(_) => true,
             Self::Input(input) => input.is_typing(),
+            _ => false,
         }
     }
 
-    const fn changes_text(&self) -> bool {
+    pub(super) const fn changes_text(&self) -> bool {
         match self {
             Self::Input(Input::Edit(edit)) => edit.changes_text(),
-            Self::Input(_) => false,
-            Self::Assist(_) => true,
+            other => matches!(other, Self::Assist(_)),
         }
     }
 }
@@ -56,12 +84,57 @@ struct Macro {
 
 #[derive(Debug)]
 struct Playback {
-    steps: VecDeque<Step>,
+    /// The innermost steps are last.
+    frames: Vec<Frame>,
+    has_failed: bool,
     /// The one undo step of all changes.
     group: Option<GroupId>,
     started: Millis,
     /// The work done since the last frame.
     cost: usize,
+}
+
+#[derive(Debug)]
+struct Frame {
+    steps: Rc<[Step]>,
+    next: usize,
+    /// The number of times that they are still to be played, including this one.
+    count: u64,
+}
+
+impl Playback {
+    fn push(&mut self, steps: Rc<[Step]>, count: u64) {
+        if !steps.is_empty() && count > 0 {
+            self.frames.push(Frame {
+                steps,
+                next: 0,
+                count,
+            });
+        }
+    }
+
+    /// Takes the next step. A frame ends with its last step, so a macro that ends by playing itself
+    /// does not get deeper.
+    fn pop(&mut self) -> Option<Step> {
+        let frame = self.frames.last_mut()?;
+        let step = frame.steps[frame.next].clone();
+        frame.next = (frame.next + 1) % frame.steps.len();
+        frame.count -= u64::from(frame.next == 0);
+        self.frames.pop_if(|frame| frame.count == 0);
+        Some(step)
+    }
+
+    /// Drops the steps before the next barrier, or else all.
+    fn unwind(&mut self) {
+        while let Some(frame) = self.frames.last_mut() {
+            let rest = &frame.steps[frame.next..];
+            if let Some(offset) = rest.iter().position(|it| matches!(it, Step::Barrier)) {
+                frame.next += offset;
+                return;
+            }
+            self.frames.pop();
+        }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -140,7 +213,12 @@ impl Macros {
         }
     }
 
-    pub(super) const fn after_undo(&mut self) {
+    pub(super) fn after_undo(&mut self, ws: &mut Workspace) {
+        // Later edits cannot join a step that has been undone.
+        if let Some(playback) = self.playback.as_mut().filter(|it| it.group.is_some()) {
+            ws.node_mut().share_group(None);
+            playback.group = Some(ws.node_mut().new_group());
+        }
         if let Some(new) = &mut self.recording {
             new.has_undo = true;
         }
@@ -164,12 +242,42 @@ impl Macros {
         if played.steps.is_empty() {
             return ws.info(missing);
         }
-        self.playback = Some(Playback {
-            steps: played.steps.into(),
-            group: (!played.has_undo).then(|| ws.node_mut().new_group()),
+        self.play_first(ws, played.steps);
+        if let Some(playback) = self.playback.as_mut().filter(|_| played.has_undo) {
+            playback.group = None;
+        }
+    }
+
+    /// Plays steps before any that are being played, and in the same undo step.
+    pub(super) fn play_first(&mut self, ws: &mut Workspace, steps: Vec<Step>) {
+        let playback = self.playback.get_or_insert_with(|| Playback {
+            frames: Vec::new(),
+            has_failed: false,
+            group: Some(ws.node_mut().new_group()),
             started: ws.now,
             cost: 0,
         });
+        playback.push(steps.into(), 1);
+        if playback.frames.len() > DEPTH_MAX {
+            playback.frames.clear();
+            ws.error(&format!(
+                "stopped: macros can be nested at most {DEPTH_MAX} deep"
+            ));
+        }
+    }
+
+    /// Notes that the last step has failed, although no message says so.
+    pub(super) const fn fail(&mut self) {
+        if let Some(playback) = &mut self.playback {
+            playback.has_failed = true;
+        }
+    }
+
+    /// Returns whether any step is left to play.
+    pub(super) fn has_steps(&self) -> bool {
+        self.playback
+            .as_ref()
+            .is_some_and(|it| !it.frames.is_empty())
     }
 
     pub(super) const fn is_playing(&self) -> bool {
@@ -205,7 +313,15 @@ impl Macros {
     /// Returns the step to play, unless the previous one was the last or has failed.
     pub(super) fn next_step(&mut self, ws: &mut Workspace) -> Option<Step> {
         let playback = self.playback.as_mut()?;
-        let step = playback.steps.pop_front().filter(|_| !ws.has_failed())?;
+        if std::mem::take(&mut playback.has_failed) || ws.has_failed() {
+            playback.unwind();
+        }
+        let step = loop {
+            match playback.pop()? {
+                Step::Repeat(steps, count) => playback.push(steps, count),
+                step => break step,
+            }
+        };
         playback.cost += STEP_COST + ws.selections(ws.command_view()).len();
         ws.node_mut().share_group(playback.group);
         Some(step)

@@ -13,7 +13,7 @@ use super::workspace::Workspace;
 use super::{file_row, presence};
 use crate::layout::wrap::Decor;
 use crate::view::grid::{Grid, Looks};
-use crate::view::{Expected, Extras, Frame, Scene, Status, Sweep};
+use crate::view::{Expected, Extras, Frame, Modal, Scene, Status, Sweep};
 
 /// What the parts contribute to a frame.
 #[derive(Debug)]
@@ -22,6 +22,7 @@ pub(super) struct Layers<'a> {
     pub(super) matches: Option<(ViewId, &'a [Span])>,
     pub(super) sweep: Option<Sweep>,
     pub(super) echo: Option<Expected<'a>>,
+    pub(super) modal: Option<Modal>,
 }
 
 #[derive(Debug, Default)]
@@ -69,6 +70,7 @@ impl Renderer {
             lefts: ws.lefts.clone(),
             selections: multiple_selections(ws),
             peers: presence::cursors(ws),
+            modal: layers.modal.as_ref(),
         };
         Frame::paint(
             &scene,

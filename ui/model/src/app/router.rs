@@ -1,21 +1,20 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
 mod held;
+mod messages;
+mod playing;
 mod steps;
+mod vim;
 
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::exec::{self, Engine, Env, Invocation, Kind, UiCommand};
-use apex_core::ids::{AttachmentId, Millis, Shard, ViewId};
-use apex_core::model::entry::MetaOp;
-use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::Update;
+use apex_core::ids::{Millis, ViewId};
 use apex_core::text::Span;
 
 use super::assist::Used;
 use super::assist::library::Library;
-use super::bindings::{Bindings, Press};
-use super::channel::Received;
+use super::bindings::{Bindings, Keyboard, Press};
 use super::clipboard::{Clipboard, Paste};
 use super::commands::{self, Commands};
 use super::dialog;
@@ -30,7 +29,7 @@ use super::jumps::Jumps;
 use super::macros::{Macros, Step};
 use super::media::MediaWindows;
 use super::notices::Notices;
-use super::obstacles::{Failure, Obstacles, Remedy};
+use super::obstacles::Obstacles;
 use super::overlay::Context;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::stack::{Outcome, Overlays};
@@ -47,12 +46,14 @@ use super::sync::recovery::Recovery;
 use super::task::Task;
 use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
+use super::vim::Vim;
 use super::workspace::Workspace;
 use super::{
-    file_row, folding, gutter, key_help, panes, presence, questions, scroll, settings, status,
-    tools, windows,
+    file_row, folding, gutter, key_help, panes, presence, questions, settings, status, tools,
+    windows,
 };
 use crate::input::key::Key;
+use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
 use crate::layout::tree::Axis;
 use crate::view::Status;
@@ -69,7 +70,12 @@ pub(super) struct Router {
     follow_ups: VecDeque<Input>,
     /// Whether a control key in `win` must wait for the text that was typed before it.
     is_behind_edits: bool,
+    /// Whether the last step that was played may have changed more than a text and its selections.
+    must_settle: bool,
+    /// The message of the last failure that playing has gone on after.
+    passed_failure: Option<Status>,
     pub(super) macros: Macros,
+    pub(super) vim: Vim,
     pub(super) media: MediaWindows,
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
@@ -82,6 +88,7 @@ pub(super) struct Router {
     pub(super) clipboard: Clipboard,
     pub(super) overlays: Overlays,
     history: History,
+    ex_history: History,
     pub(super) commands: Commands,
     pub(super) terminal: TerminalInput,
     pub(super) notices: Notices,
@@ -134,6 +141,7 @@ impl Router {
             .as_deref()
             .into_iter()
             .chain(self.macros.state(ws.now))
+            .chain(self.vim.recording().as_deref())
             .chain(marked.as_deref())
             .chain(presence::summary(ws).as_deref())
             .chain(ws.session.is_viewer().then_some("read-only"))
@@ -152,6 +160,7 @@ impl Router {
             self.commands.busy_until(now),
             self.overlays.deadline(now),
             self.macros.deadline(now),
+            self.bindings.deadline(),
             self.gate.deadline(now),
             self.calls.deadline(),
             self.clipboard.deadline(),
@@ -163,6 +172,9 @@ impl Router {
 
     pub(super) fn on_deadline(&mut self, ws: &mut Workspace) {
         self.macros.resume();
+        if let Some(press) = self.bindings.on_deadline(ws, self.vim.keyboard(ws)) {
+            self.route_press(ws, None, press);
+        }
         self.terminal.echo.expire(ws.now);
         self.pointer.tick(ws);
     }
@@ -183,13 +195,37 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
+        let (input, is_mapped) = match input {
+            Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
+            _ => (input, true),
+        };
         self.calls.on_input(self.overlays.dialogs.is_open());
-        let to = self.keyboard(ws, input);
-        match self.bindings.press(ws, input, to) {
-            Press::Single(bound) => self.route_recorded(ws, input, bound),
-            Press::Prefix(popup) => self.overlays.push(popup),
-            Press::Used(inputs) => self.follow_ups.extend(inputs),
+        if !self.overlays.has_keyboard() {
+            self.vim.update(ws, &mut self.editor);
         }
+        let to = self.keyboard(ws, input);
+        if let (Input::Key(key), Keyboard::Vim(_) | Keyboard::Literal) = (input, to) {
+            self.vim.on_key(*key, !self.bindings.is_in_sequence());
+        }
+        let press = self.bindings.press(ws, input, to, is_mapped);
+        self.route_press(ws, Some(input), press);
+    }
+
+    fn route_press(&mut self, ws: &mut Workspace, raw: Option<&Input>, press: Press) {
+        match (press, raw) {
+            (Press::Single(bound), Some(raw)) => self.route_recorded(ws, raw, bound),
+            (Press::Prefix(Some(popup)), _) => self.overlays.push(popup),
+            (Press::Used(inputs), _) => self.follow_with(inputs),
+            (Press::Single(_) | Press::Prefix(None), _) => {}
+        }
+    }
+
+    /// Routes inputs next, before any that follow from an earlier one.
+    fn follow_with(&mut self, inputs: Vec<Input>) {
+        inputs
+            .into_iter()
+            .rev()
+            .for_each(|input| self.follow_ups.push_front(input));
     }
 
     /// Routes an input, and records what it meant.
@@ -200,7 +236,11 @@ impl Router {
         );
         let had_dialog = self.overlays.dialogs.is_open();
         self.route_bound(ws, raw, bound.clone());
-        let step = match (self.overlays.assist.used.take(), bound) {
+        let used = self.overlays.assist.used.take();
+        if let Some(used) = &used {
+            self.note_assist(ws, used);
+        }
+        let step = match (used, bound) {
             (Some(Used::Chose(choice)), _) => Step::Assist(choice),
             (Some(Used::Browsed), _) | (_, None) => return,
             // This paste is routed again when the clipboard has been read.
@@ -261,7 +301,11 @@ impl Router {
         if self.bindings.is_in_sequence() {
             self.overlays.pop();
         }
+        let chosen = self.bindings.keymap.has_vim_keys();
         self.bindings.reload(file);
+        if self.bindings.keymap.has_vim_keys() != chosen {
+            ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
+        }
         self.bindings.load_tools(ws);
         match self.first_problem() {
             Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
@@ -294,6 +338,7 @@ impl Router {
         let input = match self.overlays.handle(&mut cx, raw, bound) {
             Outcome::Used(intent) => return self.route(ws, intent),
             Outcome::Left(None) => {
+                self.vim.cancel();
                 let command = tools::command_for_unbound(ws, raw);
                 return self.route(ws, command.filter(|_| !self.overlays.dialogs.is_open()));
             }
@@ -302,13 +347,22 @@ impl Router {
         if was_searching {
             self.observe_jumps(ws);
         }
+        match self.interpret_for_vim(ws, &input) {
+            Some(parsed) => self.route_parsed(ws, parsed),
+            None => self.route_to_window(ws, input),
+        }
+    }
+
+    fn route_to_window(&mut self, ws: &mut Workspace, input: Input) {
         let repeatable = matches!(
             input,
             Input::Action(_) | Input::Edit(Edit::Newline | Edit::Escape | Edit::Erase(_))
         );
         let (again, was_waiting) = (repeatable.then(|| input.clone()), ws.awaits_lead);
+        let noted = self.vim.is_inserting().then(|| Step::Input(input.clone()));
         follow::on_window_input(ws, &input);
         match input {
+            Input::Vim(VimInput(token)) => return self.route_vim(ws, token),
             Input::Key(key) => self.route_key(ws, key),
             Input::Action(action) => self.call(ws, action),
             Input::Mouse(mouse) => self.route_mouse(ws, mouse),
@@ -318,6 +372,9 @@ impl Router {
                 self.route(ws, Some(intent));
             }
             Input::Edit(edit) => self.route_edit(ws, edit),
+        }
+        if let Some(step) = noted {
+            self.note_for_vim(ws, &step);
         }
         match again {
             _ if was_waiting || !ws.awaits_lead => {}
@@ -361,6 +418,9 @@ impl Router {
                 return self.call_engine(ws, Engine::cancel);
             }
             Edit::Escape if panel::escape(ws) => return,
+            Edit::Escape if ws.has_vim_keys() && matches!(ws.focus, Some(ViewId::Tag(_))) => {
+                return windows::tag_or_body(ws);
+            }
             Edit::Newline if self.find.is_active(ws) => self.find.accept(ws),
             Edit::Newline => terminal::restart(ws).or_else(|| focused_edit(ws, Edit::Newline)),
             edit => focused_edit(ws, edit),
@@ -377,6 +437,7 @@ impl Router {
     }
 
     fn call(&mut self, ws: &mut Workspace, action: Action) {
+        self.must_settle = true;
         match self.functions.get(&action) {
             Some(function) => function(self, ws),
             None => ws.error(&format!("unknown action {}", action.0)),
@@ -471,6 +532,11 @@ impl Router {
             help.on_mouse(ws, config, mouse);
         }
         self.jumps.follow(ws);
+        if matches!(mouse.kind, MouseKind::Drag | MouseKind::Up(Button::First))
+            && self.pointer.sweep().is_none()
+        {
+            self.vim.adopt_selection(ws);
+        }
         self.route(ws, intent);
     }
 
@@ -495,6 +561,9 @@ impl Router {
         self.panel
             .update(ws, &printed, self.overlays.dialogs.awaits_tool());
         panes::update(ws);
+        if !self.overlays.has_keyboard() {
+            self.vim.update(ws, &mut self.editor);
+        }
         self.recent_files.update(ws);
     }
 
@@ -522,6 +591,7 @@ impl Router {
             }
             Intent::Run(it) if tools::closes_tree(ws, &it) && panes::hide_shared_dock(ws) => {}
             Intent::Run(invocation) => {
+                self.must_settle = true;
                 let invocation = self.obstacles.admit(ws, invocation);
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);
@@ -538,16 +608,23 @@ impl Router {
                     .record(ws, Step::Input(Input::command(line.clone())), None);
                 self.route(ws, Some(Intent::command(ws.command_view(), line)));
             }
+            Intent::Ex(line) => self.submit_ex(ws, line),
+            Intent::Searched(is_accepted) => self.after_search(ws, is_accepted),
             Intent::Complete(line) => {
-                let next = (self.themes.complete(&line)).or_else(|| follow::complete(ws, &line));
-                let next = next.or_else(|| self.completer.complete_line(ws, &line));
-                self.route(ws, next);
+                self.complete_line(ws, &line, ws.directory(ws.command_view()));
             }
+            Intent::CompleteEx(line) => self.complete_line(ws, &line, ws.start_directory()),
             Intent::Suggest { typed, candidates } => {
                 self.overlays
                     .suggest(&typed, &candidates, ws.geometry.size.width);
             }
         }
+    }
+
+    fn complete_line(&mut self, ws: &mut Workspace, line: &str, directory: String) {
+        let next = (self.themes.complete(line)).or_else(|| follow::complete(ws, line));
+        let next = next.or_else(|| self.completer.complete_line(ws, line, directory));
+        self.route(ws, next);
     }
 
     fn carry_out(&mut self, ws: &mut Workspace, ready: Ready) {
@@ -576,8 +653,12 @@ impl Router {
                 if edit.changes_text() {
                     self.find.update(ws);
                 }
+                if matches!(edit, Edit::Select(_) | Edit::Extend(_) | Edit::SelectAll) {
+                    self.vim.adopt_selection(ws);
+                }
                 self.route(ws, next);
             }
+            Ready::Vim(view, command) => self.run_vim(ws, view, &command),
             Ready::Command(invocation) => {
                 self.editor.end_undo_step();
                 self.resave.on_command(ws, &invocation);
@@ -629,8 +710,9 @@ impl Router {
                     is_undo,
                 } => {
                     self.overlays.assist.after_undo(group);
-                    self.macros.after_undo();
+                    self.macros.after_undo(ws);
                     self.editor.after_undo(ws, view, group, is_undo);
+                    self.vim.after_undo(ws, view);
                 }
                 exec::Effect::Type { view, term, bytes } => {
                     self.terminal.send(ws, view, term, &bytes);
@@ -705,83 +787,5 @@ impl Router {
         }
         let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
         self.overlays.trust.advance(ws, is_busy);
-    }
-
-    /// Follows up on the end of a tool's command.
-    fn route_result(&mut self, ws: &mut Workspace, tool: AttachmentId, update: &Update) {
-        let next = match update {
-            Update::CommandFinished(name) => {
-                self.obstacles.on_finished(name);
-                self.resave.on_finished(ws, tool, name)
-            }
-            Update::CommandBlocked {
-                name,
-                error,
-                obstacle,
-            } => {
-                let failure = Failure {
-                    error: format!("{}: {error}", tools::name(ws, tool)),
-                    obstacle: obstacle.clone(),
-                };
-                if !self.gate.is_empty() {
-                    self.obstacles.on_input();
-                }
-                match self.obstacles.on_blocked(ws, name, failure) {
-                    Some(Remedy::Ask(question)) => return self.overlays.trust.ask(question),
-                    Some(Remedy::HandOver(invocation)) => {
-                        self.resave.hand_over();
-                        Some(invocation)
-                    }
-                    Some(Remedy::Report(invocation)) => Some(invocation),
-                    None => None,
-                }
-            }
-            _ => None,
-        };
-        self.route(ws, next.map(Intent::Run));
-    }
-
-    pub(super) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
-        let stopped = match received {
-            Received::Reset => {
-                ws.decorations.clear();
-                None
-            }
-            Received::Message(ToUi::Decorations(id, layer)) => {
-                return scroll::set_layer(ws, id, layer);
-            }
-            Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
-            Received::Message(ToUi::Overlay(tool, update)) => {
-                self.route_result(ws, tool, &update);
-                if let Some(update) = self.overlays.assist.on_update(ws, tool, update) {
-                    self.overlays
-                        .dialogs
-                        .on_update(ws, tool, update, !self.gate.is_empty());
-                }
-                return;
-            }
-            Received::Message(message) => return self.calls.on_channel(message),
-        };
-        self.calls.forget(stopped);
-        self.overlays.assist.disconnect(stopped);
-        self.overlays.dialogs.disconnect(ws, stopped);
-    }
-
-    pub(super) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
-        ws.causes.on_meta(&ws.session, ws.now, op);
-        self.notices.on_meta(ws, op);
-        self.panel.on_meta(ws, op);
-        self.calls.on_meta(ws, op);
-        questions::on_meta(ws, op);
-        if let MetaOp::LeaseRefuse {
-            shard: Shard::Buffer(buffer),
-            by,
-        } = op
-            && *by == ws.node().attachment()
-        {
-            for failed in pending::on_refused(ws, *buffer) {
-                self.carry_out(ws, failed);
-            }
-        }
     }
 }

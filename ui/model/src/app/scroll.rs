@@ -235,7 +235,7 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
 }
 
 /// Returns the rows of context that a position should have on each side.
-fn margin(ws: &Workspace, view: ViewId, how: Reveal) -> u16 {
+pub(super) fn margin(ws: &Workspace, view: ViewId, how: Reveal) -> u16 {
     let margin = ws.geometry.options.preferences.scroll_margin;
     match how {
         _ if !matches!(view, ViewId::Body(_)) || ws.terminal(view).is_some() => 0,

@@ -1,9 +1,14 @@
 //! The search bar: incremental search, next and previous match, and replace with confirmation.
 
+mod jump;
 mod matcher;
+mod motion;
 mod pattern;
 mod replace;
 mod syntax;
+pub(super) mod vim;
+
+use std::rc::Rc;
 
 use apex_core::editing::Selections;
 use apex_core::exec::search::word_at;
@@ -12,12 +17,16 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
-use self::pattern::{Pattern, SCAN_COUNT_MAX, Syntax};
+pub(super) use self::pattern::Pattern;
+use self::pattern::{SCAN_COUNT_MAX, Syntax};
+pub(super) use self::replace::MATCH_COUNT_MAX;
 use self::replace::{Replace, ReplaceError};
+use super::intent::Intent;
 use super::overlay::prompt::{History, Prompt};
 use super::overlay::{Context, Overlay, Presence, Response, line};
 use super::scroll::{Reveal, reveal, sideways};
 use super::workspace::{NO_FOCUS, Workspace};
+use crate::input::vim::command::Way;
 use crate::input::{Action, Edit, Input};
 use crate::view::Entry;
 use crate::view::grid::Grid;
@@ -28,8 +37,10 @@ const QUERY_COUNT_MAX: u64 = 1000;
 #[derive(Debug, Default)]
 pub(super) struct Search {
     bar: Option<Bar>,
-    pattern: Option<Pattern>,
+    pattern: Option<Rc<Pattern>>,
     is_regex: bool,
+    /// Whether `n` searches backwards.
+    is_backward: bool,
     history: History,
     /// Matches are highlighted until Esc is pressed or the buffer changes.
     highlighted: Option<(ViewId, Version)>,
@@ -38,7 +49,6 @@ pub(super) struct Search {
 #[derive(Debug)]
 struct Bar {
     view: ViewId,
-    /// The selection and scroll position that Esc restores.
     /// The selections and the origin that cancelling returns to.
     start: (Anchor<Selections>, Anchor<u64>),
     /// The selected lines that a replacement is limited to.
@@ -60,6 +70,14 @@ enum Stage {
     ReplaceWhat,
     ReplaceWith,
     Confirm(Box<Replace>),
+    /// The pattern of `/` or `?`.
+    Motion {
+        way: Way,
+        /// The cursor, if matches are shown while the pattern is typed.
+        from: Option<u64>,
+        /// The pattern that cancelling returns to.
+        previous: Option<Rc<Pattern>>,
+    },
 }
 
 /// What happens to the bar after an input.
@@ -68,6 +86,8 @@ enum Outcome {
     Close,
     /// It closes, and the input goes to the window.
     Pass,
+    /// It closes, and the pattern of a motion is accepted or not.
+    Searched(bool),
 }
 
 impl Search {
@@ -144,7 +164,9 @@ impl Search {
                 dot
             };
             if (1..=QUERY_COUNT_MAX).contains(&dot.len()) {
-                self.pattern = Pattern::new(&text.slice(dot), Syntax::Literal).ok();
+                self.pattern = Pattern::new(&text.slice(dot), Syntax::Literal)
+                    .ok()
+                    .map(Rc::new);
             }
         }
         let Some(pattern) = &self.pattern else {
@@ -170,14 +192,19 @@ impl Search {
         reveal(ws, view, found.q0, Reveal::Quarter);
     }
 
-    /// Offers an input to the bar. Returns whether it was used.
-    fn take_input(&mut self, ws: &mut Workspace, input: &Input, clipboard: &str) -> bool {
+    /// Closes the bar without a result.
+    pub(super) fn dismiss(&mut self, ws: &mut Workspace) {
+        self.take_input(ws, &Input::Edit(Edit::Escape), "");
+    }
+
+    fn take_input(&mut self, ws: &mut Workspace, input: &Input, clipboard: &str) -> Response {
         let Some(mut bar) = self.bar.take() else {
-            return false;
+            return Response::Dismiss;
         };
         let outcome = match (&mut bar.stage, input) {
             _ if ws.text(bar.view).is_none() => Ok(Outcome::Close),
             (Stage::Confirm(replace), _) => self.confirm(ws, bar.view, replace, input),
+            (Stage::Motion { .. }, _) => Ok(self.edit_motion(ws, &mut bar, input, clipboard)),
             (_, Input::Edit(Edit::Escape)) => {
                 self.restore(ws, &bar);
                 Ok(Outcome::Close)
@@ -197,13 +224,16 @@ impl Search {
                     ws.message.text += &format!("; {warning}");
                 }
             }
-            Ok(Outcome::Pass) => return false,
+            Ok(Outcome::Pass) => return Response::Dismiss,
+            Ok(Outcome::Searched(is_accepted)) => {
+                return Response::Keep(Some(Intent::Searched(is_accepted)));
+            }
             Err(error) => {
                 self.deselect(ws, bar.view);
                 ws.error(&error);
             }
         }
-        true
+        Response::Keep(None)
     }
 
     fn edit_query(
@@ -249,7 +279,7 @@ impl Search {
         match Pattern::new(bar.query(), self.syntax(ws)) {
             Ok(pattern) => {
                 bar.warning = pattern.warning.map(String::from);
-                self.pattern = Some(pattern);
+                (self.pattern, self.is_backward) = (Some(pattern.into()), false);
                 true
             }
             Err(error) => {
@@ -357,7 +387,8 @@ impl Search {
             Some(scope) => scope.exact(ws.node()).ok_or(ReplaceError::Changed)?,
             None => Span::new(0, buffer.text().len()),
         };
-        let replace = Replace::new(ws, bar.view, pattern, range, bar.line.entry().text.clone())?;
+        let matches = pattern.all(buffer.text(), range, MATCH_COUNT_MAX + 1);
+        let replace = Replace::new(ws, bar.view, matches, bar.line.entry().text.clone())?;
         let Some(first) = replace.current(ws) else {
             ws.miss(format!("no match for {}", pattern.query));
             self.deselect(ws, bar.view);
@@ -366,6 +397,24 @@ impl Search {
         self.show(ws, bar.view, first);
         bar.stage = Stage::Confirm(Box::new(replace));
         Ok(Outcome::Keep)
+    }
+
+    /// Asks about each of these matches of the last pattern, from the first on.
+    pub(super) fn confirm_each(
+        &mut self,
+        ws: &mut Workspace,
+        matches: Vec<Span>,
+        template: String,
+    ) -> Result<(), String> {
+        self.open(ws, false);
+        if let Some((mut bar, first)) = self.bar.take().zip(matches.first()) {
+            self.show(ws, bar.view, *first);
+            let replace =
+                Replace::new(ws, bar.view, matches, template).map_err(|it| it.to_string())?;
+            bar.stage = Stage::Confirm(replace.into());
+            self.bar = Some(bar);
+        }
+        Ok(())
     }
 
     fn confirm(
@@ -443,6 +492,10 @@ impl Search {
         };
         let (label, hint) = match &bar.stage {
             Stage::Find => (format!("Find{mode}: "), hint),
+            Stage::Motion { way, .. } => {
+                let label = if *way == Way::Forward { "/" } else { "?" };
+                (label.into(), format!("   {}", bar.note))
+            }
             Stage::ReplaceWhat if bar.scope.is_some() => {
                 (format!("Replace{mode} in selection: "), hint)
             }
@@ -477,8 +530,8 @@ impl Overlay for Search {
     fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
         match line::admit(cx.ws, bound) {
             _ if !self.is_open() => Response::Pass,
-            Some(input) if !self.take_input(cx.ws, input, cx.clipboard.text()) => Response::Dismiss,
-            _ => Response::Keep(None),
+            Some(input) => self.take_input(cx.ws, input, cx.clipboard.text()),
+            None => Response::Keep(None),
         }
     }
 

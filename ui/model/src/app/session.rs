@@ -94,6 +94,11 @@ impl Session {
             .map(String::as_str)
     }
 
+    /// Returns whether a switch that is off by default is on.
+    pub(super) fn is_on(&self, key: &str) -> bool {
+        self.setting(key).and_then(apex_core::model::switch::truth) == Some(true)
+    }
+
     /// Queues a message after the entries appended so far. Does nothing while offline.
     pub(super) fn send(&mut self, message: ClientMessage) {
         if !self.is_offline() {

@@ -23,6 +23,10 @@ const KEYS_TEMPLATE: &str = r#"# Your key bindings. Saving this file takes effec
 
 [terminal]
 # "Alt-P" = "palette"
+
+# With keys = "vim"; `Help vim` explains these.
+[vim.insert]
+# "jk" = "<Esc>"
 "#;
 
 /// Sets a setting as `apex set` does. An empty value removes it.
@@ -39,9 +43,21 @@ pub(super) fn set(ws: &mut Workspace, key: &str, value: &str) {
         .session
         .request(|request| ClientMessage::MetaRequest { request, op });
     ws.session.checked.insert(id);
+    if key == settings::KEYS {
+        ws.own_vim_keys = None;
+    }
     ws.info(match value {
         Some(value) => format!("{key} = {value} in this session"),
         None => format!("{key} follows settings.toml again"),
+    });
+}
+
+/// Switches between vim keys and the standard ones, in this UI only.
+pub(super) fn toggle_vim_keys(ws: &mut Workspace) {
+    ws.own_vim_keys = Some(!ws.has_vim_keys());
+    ws.info(match ws.has_vim_keys() {
+        true => r#"vim keys are on in this UI; keys = "vim" in settings.toml keeps them"#,
+        false => "vim keys are off in this UI",
     });
 }
 

@@ -6,11 +6,14 @@ use apex_core::replica::pending::{self, Role};
 use apex_core::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 
+use crate::input::vim::command::Command;
 use crate::input::{Edit, Erase};
 
 #[derive(Debug)]
 pub(super) enum Task {
     Edit(Edit),
+    /// A command of vim keys. Its result decides the meaning of the keys after it.
+    Vim(Command),
     /// A command that has not started, with the text that was clicked unless that is the selection.
     Command(Invocation, Option<Anchor<Span>>),
     /// A running command that needs the buffer's lease.
@@ -21,7 +24,8 @@ impl pending::Task for Task {
     fn role(&self) -> Role {
         match self {
             Self::Edit(edit) if edit.changes_text() => Role::Edit,
-            Self::Edit(_) => Role::Motion,
+            Self::Vim(command) if command.changes_text() => Role::Edit,
+            Self::Edit(_) | Self::Vim(_) => Role::Motion,
             Self::Command(..) => Role::Command,
             Self::Lease(_) => Role::Lease,
         }
@@ -30,12 +34,17 @@ impl pending::Task for Task {
     fn text(&self) -> Option<&str> {
         match self {
             Self::Edit(edit) => edit.text(),
-            Self::Command(..) | Self::Lease(_) => None,
+            Self::Vim(_) | Self::Command(..) | Self::Lease(_) => None,
         }
     }
 
     fn uses_clipboard(&self) -> bool {
-        matches!(self, Self::Edit(edit) if edit.uses_clipboard())
+        match self {
+            Self::Edit(edit) => edit.uses_clipboard(),
+            // The text that it inserts is known only when it runs.
+            Self::Vim(command) => command.changes_text(),
+            Self::Command(..) | Self::Lease(_) => false,
+        }
     }
 
     /// Merges words and the Backspaces within them, so that typing does not take a round trip for

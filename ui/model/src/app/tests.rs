@@ -42,6 +42,7 @@ mod themes;
 mod tool_keys;
 mod trust;
 mod undo;
+mod vim;
 mod windows;
 
 use std::collections::{BTreeMap, VecDeque};

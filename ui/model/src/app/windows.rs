@@ -85,6 +85,17 @@ pub(super) fn focus_towards(ws: &mut Workspace, direction: Direction) {
     }
 }
 
+/// Focuses the next visible window, or the first after the last.
+pub(super) fn focus_next(ws: &mut Workspace) {
+    let visible: Vec<_> = ws.geometry.visible_windows().collect();
+    let own = visible
+        .iter()
+        .position(|it| ws.focus.and_then(ViewId::window) == Some(*it));
+    if let Some(next) = visible.get(own.map_or(0, |own| (own + 1) % visible.len())) {
+        ws.set_focus(ViewId::Body(*next));
+    }
+}
+
 /// Goes to the next or previous open file.
 pub(super) fn step(ws: &mut Workspace, is_forward: bool) {
     match (ws.has_panes(), is_forward) {

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::rc::Rc;
 
+use apex_config::settings;
 use apex_core::editing::{Context, Plan, Selections};
 use apex_core::exec;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
@@ -76,6 +77,12 @@ pub(super) struct Workspace {
     pub(super) lefts: BTreeMap<ViewId, u64>,
     /// The terminal view that is in copy mode.
     pub(super) copying: Option<ViewId>,
+    /// Whether this UI has vim keys, if it does not follow the session's setting.
+    pub(super) own_vim_keys: Option<bool>,
+    /// The buffers that `apex --wait` has started this UI for.
+    pub(super) awaited: BTreeSet<BufferId>,
+    /// Whether the user has given up editing them.
+    pub(super) is_aborted: bool,
     /// Whether input waits for the lead, which this UI has to request.
     pub(super) awaits_lead: bool,
     /// Shown in the top row until the next input.
@@ -112,6 +119,9 @@ impl Workspace {
             copying: None,
             scrolled_back: BTreeSet::new(),
             lefts: BTreeMap::new(),
+            own_vim_keys: None,
+            awaited: BTreeSet::new(),
+            is_aborted: false,
             awaits_lead: false,
             message: Status::default(),
             lease_request: None,
@@ -242,6 +252,17 @@ impl Workspace {
 
     pub(super) fn directory(&self, view: ViewId) -> String {
         exec::directory(self.node(), view, self.last_window)
+    }
+
+    /// Returns the directory that this UI was started in, or else that of the focused window.
+    pub(super) fn start_directory(&self) -> String {
+        let home = self.home.as_ref().map(|home| home.directory.to_string());
+        home.unwrap_or_else(|| self.directory(self.command_view()))
+    }
+
+    pub(super) fn has_vim_keys(&self) -> bool {
+        let of_session = || self.session.setting(settings::KEYS) == Some(settings::VIM_KEYS);
+        self.session.is_attached() && self.own_vim_keys.unwrap_or_else(of_session)
     }
 
     /// Returns the view in which commands from keys and the prompt run.

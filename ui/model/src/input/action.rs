@@ -7,6 +7,7 @@ use apex_core::exec::{Kind, kind_of};
 use super::edit::Edit;
 use super::key::Key;
 use super::mouse::Mouse;
+use super::vim::word::{Token, VimInput};
 
 /// Something the user did. A front end sends keys, the mouse and pasted text, and the keymap turns
 /// keys into the other kinds.
@@ -30,6 +31,8 @@ pub enum Input {
         /// The command and its arguments.
         line: String,
     },
+    /// A part of a command of vim keys, or a whole one.
+    Vim(VimInput),
 }
 
 impl Input {
@@ -91,6 +94,12 @@ impl Input {
 impl From<Key> for Input {
     fn from(key: Key) -> Self {
         Self::Key(key)
+    }
+}
+
+impl From<Token> for Input {
+    fn from(token: Token) -> Self {
+        Self::Vim(VimInput(token))
     }
 }
 

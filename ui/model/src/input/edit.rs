@@ -1,6 +1,7 @@
 //! Operations at a view's selections. They are values, so they can wait in a queue and be repeated.
 
-use apex_core::editing::{Context, Plan, PlanError, Selections};
+use apex_core::editing::vi::object::Object;
+use apex_core::editing::{Context, Plan, PlanError, Selections, vi};
 
 /// An operation at a view's selection.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,32 +49,60 @@ pub enum Edit {
 
 /// An action's function of a text and its selections.
 #[derive(Clone, Debug)]
-pub struct TextFunction<T> {
+pub struct TextFunction<T>(Function<T>);
+
+#[derive(Clone, Debug)]
+enum Function<T> {
     /// The action's name identifies the function, because its address is not unique.
-    name: &'static str,
-    function: fn(&Context<'_>) -> Result<T, PlanError>,
+    Named(&'static str, fn(&Context<'_>) -> Result<T, PlanError>),
+    Vi(ViFunction),
 }
 
-impl<T> TextFunction<T> {
+/// An entry of core's tables of motions and text objects, and the way to use it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ViFunction {
+    Move(vi::motion::Motion),
+    Extend(vi::motion::Motion),
+    Inner(Object),
+    Around(Object),
+}
+
+impl<T: From<Selections>> TextFunction<T> {
     pub(crate) const fn new(
         name: &'static str,
         function: fn(&Context<'_>) -> Result<T, PlanError>,
     ) -> Self {
-        Self { name, function }
+        Self(Function::Named(name, function))
     }
 
     pub(crate) fn call(&self, cx: &Context<'_>) -> Result<T, PlanError> {
-        (self.function)(cx)
+        Ok(T::from(match self.0 {
+            Function::Named(_, function) => return function(cx),
+            Function::Vi(ViFunction::Move(motion)) => motion.apply(cx, false),
+            Function::Vi(ViFunction::Extend(motion)) => motion.apply(cx, true),
+            Function::Vi(ViFunction::Inner(object)) => object.apply(cx, false),
+            Function::Vi(ViFunction::Around(object)) => object.apply(cx, true),
+        }))
     }
 }
 
 impl<T> PartialEq for TextFunction<T> {
     fn eq(&self, other: &Self) -> bool {
-        self.name == other.name
+        match (&self.0, &other.0) {
+            (Function::Named(a, _), Function::Named(b, _)) => a == b,
+            (Function::Vi(a), Function::Vi(b)) => a == b,
+            _ => false,
+        }
     }
 }
 
 impl<T> Eq for TextFunction<T> {}
+
+impl From<ViFunction> for Edit {
+    fn from(function: ViFunction) -> Self {
+        Self::Select(TextFunction(Function::Vi(function)))
+    }
+}
 
 impl Edit {
     /// The paste of mouse chords, of the `Paste` command and of the acme preset.

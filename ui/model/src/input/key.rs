@@ -52,6 +52,7 @@ const NAMES: &[(&str, Code)] = &[
 /// A key press. Convert it to an `Input` to pass it to the UI, which applies the key bindings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a modifier")]
 pub struct Key {
     /// The key.
     pub code: Code,
@@ -61,6 +62,8 @@ pub struct Key {
     pub alt: bool,
     /// Whether Shift is held.
     pub shift: bool,
+    /// Whether the terminal reported Alt as an Esc before it, which may have been a key itself.
+    pub may_follow_escape: bool,
 }
 
 impl Key {
@@ -72,6 +75,16 @@ impl Key {
             ctrl: false,
             alt: false,
             shift: false,
+            may_follow_escape: false,
+        }
+    }
+
+    /// Returns the key that was pressed, if its Alt was really an Esc before it.
+    pub(crate) const fn after_escape(self) -> Self {
+        Self {
+            alt: false,
+            may_follow_escape: false,
+            ..self
         }
     }
 
@@ -99,6 +112,7 @@ impl Key {
             ctrl: name.ctrl,
             alt: name.alt,
             shift: name.shift,
+            may_follow_escape: false,
         };
         Some(key.canonical())
     }
@@ -117,6 +131,7 @@ impl Key {
         Self {
             code,
             shift,
+            may_follow_escape: false,
             ..self
         }
     }

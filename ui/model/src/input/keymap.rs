@@ -6,6 +6,7 @@
 
 mod file;
 mod layer;
+mod vim;
 
 use apex_core::exec::Kind;
 
@@ -14,6 +15,7 @@ use self::layer::Mode;
 pub(crate) use self::layer::{Binding, Layer, Lookup, Switch, Target};
 use super::action::{Definition, Input, ToolUse};
 use super::key::{Code, Key, Sequence};
+use super::vim::word::{self, Token, Word};
 
 /// The default key bindings, and the user's from `keys.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,6 +24,7 @@ pub struct Keymap {
     defaults: Layer,
     terminal_defaults: Layer,
     user: file::Layers,
+    vim: vim::BuiltIn,
 }
 
 /// What has the keyboard, which decides the layers that apply.
@@ -36,6 +39,13 @@ pub(crate) enum Scope<'a> {
     Overlay,
     /// A program in a terminal.
     Terminal,
+    /// A window with vim keys.
+    Vim {
+        mode: word::Mode,
+        /// Whether the user's mappings apply.
+        is_mapped: bool,
+        tools: &'a ToolLayers<'a>,
+    },
 }
 
 /// The keymaps of tools that apply in a window, the highest first.
@@ -56,7 +66,7 @@ impl Keymap {
             actions,
             defaults,
             terminal_defaults,
-            user: file::Layers::default(),
+            ..Self::default()
         }
     }
 
@@ -94,6 +104,11 @@ impl Keymap {
     pub(crate) fn initial_mode(&self) -> Option<&str> {
         let mut modes = self.user.modes.iter();
         modes.find_map(|(name, mode)| mode.is_initial.then_some(name.as_str()))
+    }
+
+    /// Returns whether the user's file chooses vim keys, if it chooses at all.
+    pub(crate) const fn has_vim_keys(&self) -> Option<bool> {
+        self.user.has_vim_keys
     }
 
     pub(crate) fn has_mode(&self, name: &str) -> bool {
@@ -150,6 +165,29 @@ impl Keymap {
         if !typed.is_empty() || is_terminal {
             return found;
         }
+        if let Scope::Vim { mode, tools, .. } = scope
+            && mode != word::Mode::Insert
+        {
+            let is_own = |layer: &&Layer| key.forms().any(|key| layer.lookup(&[key]).is_some());
+            let types = match &found {
+                // Enter and Tab choose and follow in a list.
+                Some(Lookup::Bound(_))
+                    if mode == word::Mode::Panel || tools.layers.iter().any(is_own) =>
+                {
+                    false
+                }
+                Some(Lookup::Bound(target)) => target.inputs.iter().any(Input::is_typing),
+                Some(Lookup::Prefix(_)) => false,
+                None => is_text,
+            };
+            return if types {
+                Some(Lookup::Bound(
+                    Input::from(Token::Word(Word::Unknown)).into(),
+                ))
+            } else {
+                found
+            };
+        }
         let found = found.or_else(|| Some(Lookup::Bound(Input::typed(key.text()?).into())));
         let binds = |layer: &Layer| key.forms().any(|key| layer.lookup(&[key]).is_some());
         match (scope, self.mode(scope)) {
@@ -178,11 +216,21 @@ impl Keymap {
         scope: Scope<'a>,
         tools: &'a Layer,
     ) -> impl Iterator<Item = &'a Binding> {
+        self.continuations(scope, tools, &[])
+    }
+
+    /// Returns those of [`Self::bindings`] that start with `typed`.
+    pub(crate) fn continuations<'a>(
+        &'a self,
+        scope: Scope<'a>,
+        tools: &'a Layer,
+        typed: &'a [Key],
+    ) -> impl Iterator<Item = &'a Binding> {
         let layers: Vec<_> = self.layers(scope).chain([tools]).collect();
         (0..layers.len()).flat_map(move |depth| {
             let above = layers[..depth].to_vec();
             layers[depth].iter().filter(move |binding| {
-                !binding.target.is_nothing() && !above.iter().any(|layer| layer.hides(binding))
+                binding.continues(typed) && !above.iter().any(|layer| layer.hides(binding))
             })
         })
     }
@@ -191,21 +239,58 @@ impl Keymap {
         match scope {
             Scope::Tools(_, tools) if tools.is_modal => None,
             Scope::Editor(name) | Scope::Tools(name, _) => self.user.modes.get(name?),
-            Scope::Overlay | Scope::Terminal => None,
+            Scope::Overlay | Scope::Terminal | Scope::Vim { .. } => None,
         }
     }
 
     fn layers<'a>(&'a self, scope: Scope<'a>) -> impl Iterator<Item = &'a Layer> {
         let tools = match scope {
-            Scope::Tools(_, tools) => tools.layers.as_slice(),
+            Scope::Tools(_, tools) | Scope::Vim { tools, .. } => tools.layers.as_slice(),
             _ => &[],
         };
-        let base = match scope {
-            Scope::Terminal => [&self.user.terminal, &self.terminal_defaults],
-            _ => [&self.user.editor, &self.defaults],
+        let (mode, vim) = match scope {
+            Scope::Vim {
+                mode, is_mapped, ..
+            } => {
+                let mapped = self.user.vim.get(&mode.mapped()).filter(|_| is_mapped);
+                (mapped, self.vim.layer(mode, &self.actions))
+            }
+            _ => (self.mode(scope).map(|mode| &mode.layer), None),
         };
-        let mode = self.mode(scope).map(|mode| &mode.layer);
-        tools.iter().copied().chain(mode).chain(base)
+        let (user, defaults) = match scope {
+            Scope::Terminal => (&self.user.terminal, &self.terminal_defaults),
+            _ => (&self.user.editor, &self.defaults),
+        };
+        (tools.iter().copied().chain(mode))
+            .chain([user])
+            .chain(vim)
+            .chain([defaults])
+    }
+
+    /// Returns whether keys start one of the user's vim mappings, and would mean something else
+    /// without it.
+    pub(crate) fn is_ambiguous(&self, mode: word::Mode, keys: &[Key]) -> bool {
+        let is_prefix = |layer: Option<&Layer>| {
+            matches!(
+                layer.and_then(|it| it.lookup(keys)),
+                Some(Lookup::Prefix(_))
+            )
+        };
+        is_prefix(self.user.vim.get(&mode.mapped()))
+            && !is_prefix(self.vim.layer(mode, &self.actions))
+    }
+
+    /// Returns whether a key with Alt is better taken for Esc and that key, with vim keys. That is
+    /// so while Esc has something to end, and otherwise for letters and for keys that do nothing.
+    pub(crate) fn prefers_escape(&self, key: Key, is_busy: bool) -> bool {
+        let keys = [key.canonical()];
+        let mut users = self.user.vim.values().chain([&self.user.editor]);
+        if users.any(|layer| layer.lookup(&keys).is_some()) || key.code == Code::Backspace {
+            return false;
+        }
+        let is_reserved = || self.reserved().iter().any(|it| *it.keys == keys);
+        let is_letter = matches!(key.code, Code::Char(c) if c.is_alphabetic());
+        is_busy || !is_reserved() && (is_letter || self.defaults.lookup(&keys).is_none())
     }
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.
@@ -227,9 +312,15 @@ impl Keymap {
         ];
         let modes = self.user.modes.iter();
         places.extend(modes.map(|(name, mode)| (&mode.layer, format!("in {name}: "), "nothing")));
+        let vim = word::Mode::NAMED
+            .iter()
+            .filter_map(|(name, mode)| Some((name, self.user.vim.get(mode)?)));
+        places
+            .extend(vim.map(|(name, layer)| (layer, format!("in vim's {name} mode: "), "nothing")));
         let mut text = String::new();
         for (layer, place, unbound) in places {
-            for Binding { keys, source, .. } in layer.iter() {
+            for binding @ Binding { source, .. } in layer.iter() {
+                let keys = binding.label();
                 let meaning = if source.is_empty() { unbound } else { source };
                 text += &format!("{keys:21} {place}{meaning}\n");
             }

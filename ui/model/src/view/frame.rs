@@ -40,6 +40,8 @@ struct Inputs {
     decorations: Option<u64>,
     stale_panels: Vec<ViewId>,
     matches: Option<(ViewId, Vec<Span>)>,
+    /// The mode of vim keys, which may cover a part of its tag.
+    mode: Option<(ViewId, &'static str)>,
 }
 
 impl Frame {
@@ -53,6 +55,7 @@ impl Frame {
             decorations: extras.decorations.map(Store::revision),
             stale_panels: panels::stale(scene),
             matches: extras.matches.map(|(view, spans)| (view, spans.to_vec())),
+            mode: extras.modal.map(|modal| (modal.view, modal.name)),
         };
         // Clusters are numbered per grid, so a grid that has any is not reused.
         let last = last.filter(|last| {

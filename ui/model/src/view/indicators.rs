@@ -7,12 +7,17 @@ use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::Grid;
-use super::scene::{Extras, Scene, view_of};
+use super::scene::{Extras, Modal, Scene, view_of};
 use super::{margins, metrics};
 use crate::layout::{ColumnArea, Rect};
 use crate::theme::{Role, Surface};
 
-const HINT: &str = "F1: help   New here? Run apex tutor ";
+/// The hints for beginners, of which the first that fits is shown.
+const HINTS: [&str; 3] = [
+    "F1: help   New here? Run apex tutor   Vim keys: Alt-P vim ",
+    "F1: help   Run apex tutor   Vim keys: Alt-P vim ",
+    "F1: help   New here? Run apex tutor ",
+];
 
 /// Paints a scroll bar for a text of `len` code points, with a thumb if `shown` is given.
 pub(super) fn scroll_bar(grid: &mut Grid, bar: Rect, shown: Option<Span>, len: u64) {
@@ -45,6 +50,11 @@ pub(super) fn window(
     role: Role,
 ) {
     let view = ViewId::Body(window);
+    let modal = extras.modal_in(view);
+    grid.fill(free, role);
+    if let Some(modal) = modal {
+        mode(grid, &mut free, modal, role);
+    }
     let Some((id, file)) = scene
         .state
         .buffer_of(view)
@@ -52,9 +62,9 @@ pub(super) fn window(
     else {
         return;
     };
-    grid.fill(free, role);
     if extras.options.has_trim && role.surface == Surface::TagFocused {
-        let (text, q) = (file.text(), view_of(scene, file, view).dot.q0);
+        let text = file.text();
+        let q = modal.map_or(view_of(scene, file, view).dot.q0, |it| it.caret.at);
         let line = text.line_of(q);
         let start = if line == 0 {
             text.content_start()
@@ -82,8 +92,25 @@ pub(super) fn window(
     }
 }
 
+/// Paints the mode of vim keys, and the keys of an incomplete command. The mode covers the end of a
+/// tag that leaves no room for it.
+fn mode(grid: &mut Grid, free: &mut Rect, modal: &Modal, role: Role) {
+    let name = format!(" {} ", modal.name);
+    let width = u16::try_from(name.len()).unwrap_or(0);
+    let missing = width.saturating_sub(free.width).min(free.x);
+    (free.x, free.width) = (free.x - missing, free.width + missing);
+    right_align(grid, free, &name, Role::plain(Surface::Status));
+    right_align(grid, free, &format!("{} ", modal.typed), role);
+}
+
 /// Paints the number of hidden windows, or the hint for beginners, into a column's tag.
-pub(super) fn column(grid: &mut Grid, state: &State, column: &ColumnArea, mut free: Rect) {
+pub(super) fn column(
+    grid: &mut Grid,
+    state: &State,
+    extras: &Extras<'_>,
+    column: &ColumnArea,
+    mut free: Rect,
+) {
     let all = state.layout().and_then(|layout| layout.column(column.id));
     let hidden = all
         .map_or(0, |all| all.windows.len())
@@ -93,14 +120,19 @@ pub(super) fn column(grid: &mut Grid, state: &State, column: &ColumnArea, mut fr
     if hidden > 0 {
         right_align(grid, &mut free, &format!("{hidden} more (Alt-W) "), role);
     } else {
-        hint(grid, state, free);
+        hint(grid, state, extras, free);
     }
 }
 
 /// Paints the hint for beginners at the end of `free`, until the user has started working.
-pub(super) fn hint(grid: &mut Grid, state: &State, mut free: Rect) {
-    if is_untouched(state) && state.meta().label != "tutor" {
-        right_align(grid, &mut free, HINT, Role::plain(Surface::Status));
+pub(super) fn hint(grid: &mut Grid, state: &State, extras: &Extras<'_>, mut free: Rect) {
+    let fits = |hint: &&str| hint.len() <= free.width.into();
+    let hint = HINTS
+        .into_iter()
+        .skip(if extras.modal.is_some() { 2 } else { 0 })
+        .find(fits);
+    if let Some(hint) = hint.filter(|_| is_untouched(state) && state.meta().label != "tutor") {
+        right_align(grid, &mut free, hint, Role::plain(Surface::Status));
     }
 }
 

@@ -38,7 +38,7 @@ impl Painter<'_> {
         if let Some(row) = &self.extras.file_row {
             let free = file_row::paint(&mut self.grid, area, row);
             if status.text.is_empty() {
-                indicators::hint(&mut self.grid, self.scene.state, free);
+                indicators::hint(&mut self.grid, self.scene.state, self.extras, free);
             }
         } else {
             self.text(self.extras.top.unwrap_or(ViewId::Top), area, Surface::Tag);
@@ -67,7 +67,13 @@ impl Painter<'_> {
         );
         let tag = self.text(ViewId::Column(column.id), column.tag, Surface::Tag);
         if let Some(tag) = tag.filter(|_| has_trim) {
-            indicators::column(&mut self.grid, self.scene.state, column, tag.free);
+            indicators::column(
+                &mut self.grid,
+                self.scene.state,
+                self.extras,
+                column,
+                tag.free,
+            );
         }
         for window in column
             .windows
@@ -161,6 +167,7 @@ impl Painter<'_> {
             tab: shape(state, (buffer_id, buffer), area).tab,
             has_focus: scene.focus == Some(id),
             is_copying: self.extras.copying == Some(id),
+            caret: extras.modal_in(id).map(|modal| modal.caret),
             sweep: scene.sweep.filter(|sweep| sweep.view == id),
             has_several: selections.is_some()
                 || extras.peers.iter().any(|it| it.buffer == buffer_id),

@@ -50,6 +50,31 @@ pub struct Entry {
     pub hint: String,
 }
 
+/// The mode of vim keys, as the focused window shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Modal {
+    pub(crate) view: ViewId,
+    pub(crate) name: &'static str,
+    /// The keys of an incomplete command.
+    pub(crate) typed: String,
+    pub(crate) caret: Caret,
+}
+
+/// A cursor that has a shape of its own, and is shown inside a selection too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Caret {
+    pub(crate) at: u64,
+    pub(crate) shape: CaretShape,
+}
+
+/// The values are those of the terminal's steady cursors.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CaretShape {
+    Block = 2,
+    Underline = 4,
+    Bar = 6,
+}
+
 /// All that the view shows.
 #[derive(Debug)]
 pub struct Scene<'a> {
@@ -98,6 +123,13 @@ pub(crate) struct Extras<'a> {
     pub(crate) matches: Option<(ViewId, &'a [Span])>,
     /// The selections of other UIs.
     pub(crate) peers: Vec<Peer<'a>>,
+    pub(crate) modal: Option<&'a Modal>,
+}
+
+impl Extras<'_> {
+    pub(super) fn modal_in(&self, view: ViewId) -> Option<&Modal> {
+        self.modal.filter(|modal| modal.view == view)
+    }
 }
 
 /// Returns the cells that a status takes at the right end of the top row.

@@ -14,7 +14,7 @@ use super::grid::Grid;
 use super::margins::{self, Line};
 use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
-use super::scene::{Extras, Scene, Sweep, spans_of};
+use super::scene::{Caret, Extras, Scene, Sweep, spans_of};
 use super::{glyphs, guides, metrics};
 use crate::layout::Rect;
 use crate::layout::wrap::{DecoratedRow, Flow, Glyph, Row, Shown};
@@ -43,11 +43,18 @@ pub(super) struct Key {
     pub(super) tab: u16,
     pub(super) has_focus: bool,
     pub(super) is_copying: bool,
+    pub(super) caret: Option<Caret>,
     pub(super) sweep: Option<Sweep>,
     /// Whether it has several selections, or other UIs'. They can move without a change of key.
     pub(super) has_several: bool,
     /// The predicted echo of its program.
     pub(super) expected: Option<Extent>,
+}
+
+impl Key {
+    fn cursor(&self) -> u64 {
+        self.caret.map_or(self.view.dot.q0, |caret| caret.at)
+    }
 }
 
 /// A view in a grid.
@@ -91,7 +98,8 @@ impl<'a> TextView<'a> {
         let program = self
             .term()
             .filter(|term| term.is_running() && !self.key.is_copying);
-        let has_cursor = has_focus && view.dot.is_empty() && program.is_none();
+        let (caret, q) = (self.key.caret, self.key.cursor());
+        let has_cursor = has_focus && (view.dot.is_empty() || caret.is_some()) && program.is_none();
         let prompt = program.filter(|term| has_focus && term.cursor.2);
         let prompt_row = prompt.map(|term| term.start_of_row(term.cursor.0));
         let (mut cursor, mut prompt_y) = (None, None);
@@ -111,8 +119,8 @@ impl<'a> TextView<'a> {
             let peers = self.peers().filter(|it| it.mark(grid, at, row, flow));
             named.extend(peers.map(|peer| (peer, at.y)));
             margins::add_row(&mut lines, text, row, rest, roles.base);
-            if has_cursor && flow.shows(row, view.dot.q0) {
-                let column = row.column_of(view.dot.q0).min(area.width.saturating_sub(1));
+            if has_cursor && flow.shows(row, q) {
+                let column = row.column_of(q).min(area.width.saturating_sub(1));
                 cursor = Some((area.x + column, at.y));
             }
             if prompt_row == Some(row.start) {
@@ -131,7 +139,9 @@ impl<'a> TextView<'a> {
             free: free_cells(area, &lines),
             cursor: cursor.or(at),
             program_y: program_y.flatten(),
-            cursor_shape: program.map_or(0, |term| mode::cursor_shape(term.modes)),
+            cursor_shape: program.map_or(caret.map_or(0, |it| it.shape as u8), |term| {
+                mode::cursor_shape(term.modes)
+            }),
         }
     }
 
@@ -204,7 +214,7 @@ impl<'a> TextView<'a> {
         let (key, text) = (&self.key, self.buffer.text());
         let Some(first) = lines.first() else { return };
         if key.gutter.width > 0 && matches!(key.id, ViewId::Body(_)) && self.term().is_none() {
-            let current = key.has_focus.then(|| text.line_of(key.view.dot.q0) + 1);
+            let current = key.has_focus.then(|| text.line_of(key.cursor()) + 1);
             margins::numbers(
                 grid,
                 key.gutter,

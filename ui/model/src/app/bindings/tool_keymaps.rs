@@ -204,5 +204,6 @@ fn convert(
             switch: binding.mode.clone().map(|mode| Switch::Tool(tool, mode)),
         },
         source: Vec::from_iter(help.into_iter().chain(change)).join("; "),
+        is_vim: false,
     })
 }

@@ -52,17 +52,32 @@ impl Completer {
         );
     }
 
-    /// Completes the last word of a command line.
-    pub(crate) fn complete_line(&mut self, ws: &mut Workspace, line: &str) -> Option<Intent> {
+    /// Completes the last word of a command line, whose files are in `directory`.
+    pub(crate) fn complete_line(
+        &mut self,
+        ws: &mut Workspace,
+        line: &str,
+        directory: String,
+    ) -> Option<Intent> {
         let typed = name::last_word(line).1.to_string();
         if let Some(candidates) = exec::completions(ws.state(), line) {
             return Some(Intent::Suggest { typed, candidates });
         }
-        self.list(ws, typed, None);
+        self.list_in(ws, directory, typed, None);
         None
     }
 
     fn list(&mut self, ws: &mut Workspace, typed: String, cursor: Option<(ViewId, u64)>) {
+        self.list_in(ws, ws.directory(ws.command_view()), typed, cursor);
+    }
+
+    fn list_in(
+        &mut self,
+        ws: &mut Workspace,
+        directory: String,
+        typed: String,
+        cursor: Option<(ViewId, u64)>,
+    ) {
         if !ws.require_connection() {
             return;
         }
@@ -71,7 +86,6 @@ impl Completer {
             parent => parent,
         }
         .to_owned();
-        let directory = ws.directory(ws.command_view());
         let request = ws.session.request(|request| ClientMessage::FileRead {
             request,
             directory,

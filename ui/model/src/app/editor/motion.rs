@@ -11,7 +11,7 @@ use crate::layout::wrap::Flow;
 const NEAR_COUNT: u64 = 128;
 
 /// Returns the selections after a motion in a view that has this flow and height.
-pub(super) fn go(
+pub(crate) fn go(
     cx: &Context<'_>,
     (flow, height): (Flow<'_>, u16),
     motion: Motion,

@@ -10,6 +10,7 @@ use crate::app::bindings::{Bindings, keys_for, tool_layer};
 use crate::app::geometry::catalog::is_help;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::{Binding, Layer, Scope};
+use crate::input::vim::table::{Row, TABLE};
 use crate::input::{Definition, Input};
 
 /// From this width on, the two lists of main keys are side by side.
@@ -53,6 +54,40 @@ const MAIN_KEYS: [List; 2] = [
             ("build", "build the project"),
             ("command-line", "type a command"),
             ("execute", "run the word or selection"),
+        ],
+    ),
+];
+
+/// The main vim keys, for someone who knows vim's own.
+const MAIN_VIM_KEYS: [List; 2] = [
+    (
+        "Vim keys: files",
+        &[
+            ("<Space>", "open the menu"),
+            ("<Space><Space>", "find any action"),
+            ("<Space>f", "open a file by name"),
+            ("<Space>/", "search all files"),
+            ("<Space>b", "switch to an open file"),
+            ("<Space>e", "show the file tree"),
+            ("<Space>t", "open a terminal"),
+            ("<C-w>v", "split the screen"),
+            (":w", "save"),
+            (":q", "quit; the session stays"),
+        ],
+    ),
+    (
+        "Code",
+        &[
+            ("gd", "go to the definition"),
+            ("gr", "list the references"),
+            ("K", "show documentation"),
+            ("<Space>r", "rename"),
+            ("]d ]c", "next problem, change"),
+            ("gcc", "comment the line"),
+            ("<C-n>", "select the next use"),
+            ("<C-o>", "jump back"),
+            ("<Space>m", "build the project"),
+            ("<Space>g", "open the git menu"),
         ],
     ),
 ];
@@ -104,6 +139,9 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
         config.bindings.keymap.actions(),
     );
     let cells = |(name, help): &(&str, &str)| {
+        if ws.has_vim_keys() {
+            return Some(format!("| {} | {help} ", code(name)));
+        }
         let action = actions.iter().find(|action| action.name == *name);
         let input =
             action.map_or_else(|| Input::command((*name).to_owned()), |it| it.input.clone());
@@ -113,7 +151,12 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
         let key = key.or_else(|| exists.then(|| (*name).into()))?;
         Some(format!("| {} | {help} ", code(&key)))
     };
-    let [left, right] = MAIN_KEYS.map(|(title, rows)| {
+    let lists = if ws.has_vim_keys() {
+        MAIN_VIM_KEYS
+    } else {
+        MAIN_KEYS
+    };
+    let [left, right] = lists.map(|(title, rows)| {
         let mut lines = vec![format!("| Key | {title} "), "|-|-".into()];
         lines.extend(rows.iter().filter_map(cells));
         lines
@@ -131,11 +174,18 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
         page += &format!("\n{}\n", config.key_note);
     }
     let link = |(title, _): &(&str, String)| format!("[{title}](keys.md#{})", anchor(title));
-    let links: Vec<_> = sections(ws, config).iter().map(link).collect();
+    let mut sections = sections(ws, config);
+    // The links to the vim keys would not fit beside those to all other keys.
+    sections.retain(|(title, _)| {
+        !ws.has_vim_keys()
+            || [MISTAKES, OWN].contains(title)
+            || TABLE.iter().any(|it| it.0 == *title)
+    });
+    let links: Vec<_> = sections.iter().map(link).collect();
     page + &format!(
         "\n**All keys:** {}\\\n\
          **Manual:** [Contents](README.md), [Concepts](concepts.md), [Settings](settings.md), \
-         [Changing keys](key-bindings.md#changing-keys)\n\n\
+         [Changing keys](key-bindings.md#changing-keys), [Vim](vim.md)\n\n\
          `Tab` selects a link, `Enter` follows it, `Backspace` goes back, `Esc` closes.\n",
         links.join(", ")
     )
@@ -160,6 +210,14 @@ fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, Str
     let in_terminal: Vec<_> = in_terminal.cloned().collect();
     let item = |problem: &str| format!("- {}\n", escape(problem));
     let mut sections = vec![(MISTAKES, config.problems().into_iter().map(item).collect())];
+    for (title, rows) in TABLE.iter().filter(|_| ws.has_vim_keys()) {
+        let row = |row: &Row| {
+            let keys: Vec<_> = row.labels().iter().map(|keys| code(keys)).collect();
+            [keys.join("<br>"), escape(row.help)]
+        };
+        let rows = rows.iter().filter(|row| !row.help.is_empty()).map(row);
+        sections.push((title, table(["Keys", "Action"], rows)));
+    }
     for group in keymap.actions().chunk_by(|a, b| a.group == b.group) {
         let rows = group.iter().map(|action| {
             let mut keys = keys_for(&active, &action.input);

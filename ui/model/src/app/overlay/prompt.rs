@@ -8,7 +8,7 @@ use super::{Context, Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
 use crate::app::intent::Intent;
 use crate::app::workspace::Workspace;
-use crate::input::{Action, Edit, Input, Motion};
+use crate::input::{Action, Edit, Erase, Input, Motion};
 use crate::view::Entry;
 use crate::view::grid::Grid;
 
@@ -34,6 +34,8 @@ pub(crate) struct Prompt {
     /// The lines that Up and Down recall, nearest last.
     older: Vec<String>,
     newer: Vec<String>,
+    /// Whether it is the command line of vim keys, which shows a colon.
+    is_vim: bool,
 }
 
 impl Prompt {
@@ -46,7 +48,14 @@ impl Prompt {
             entry: Entry::default(),
             older: history.0.clone(),
             newer: Vec::new(),
+            is_vim: false,
         }
+    }
+
+    pub(crate) fn for_vim(history: &History, text: &str) -> Self {
+        let mut prompt = Self::new(history);
+        (prompt.entry.text, prompt.entry.at, prompt.is_vim) = (text.into(), text.len(), true);
+        prompt
     }
 
     fn recall(&mut self, is_older: bool) {
@@ -63,17 +72,32 @@ impl Prompt {
 
     pub(crate) fn edit(&mut self, input: &Input, clipboard: &str) -> Response {
         self.entry.hint.clear();
+        let is_erased =
+            self.entry.text.is_empty() && *input == Input::Edit(Edit::Erase(Erase::Char));
+        if self.is_vim && (is_erased || *input == Input::Edit(Edit::Copy)) {
+            return Response::Close(None);
+        }
         if line::edit(&mut self.entry, input, clipboard) {
             return Response::Keep(None);
         }
         match input {
+            // A blank at the end may be part of a replacement, or a key of `:normal`.
+            Input::Edit(Edit::Newline) if self.is_vim => {
+                let line = Some(self.entry.text.clone()).filter(|line| !line.trim().is_empty());
+                return Response::Close(line.map(Intent::Ex));
+            }
             Input::Edit(Edit::Newline) => {
                 let line = self.entry.text.trim();
                 return Response::Close((!line.is_empty()).then(|| Intent::Submit(line.into())));
             }
             Input::Edit(Edit::Tab) | Input::Action(Action::COMPLETE) => {
                 let before = self.entry.text[..self.entry.at].to_owned();
-                return Response::Keep(Some(Intent::Complete(before)));
+                let intent = if self.is_vim {
+                    Intent::CompleteEx
+                } else {
+                    Intent::Complete
+                };
+                return Response::Keep(Some(intent(before)));
             }
             Input::Edit(Edit::Move(motion @ (Motion::Up | Motion::Down))) => {
                 self.recall(*motion == Motion::Up);
@@ -96,7 +120,12 @@ impl Overlay for Prompt {
     }
 
     fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        line::paint(&self.entry, grid);
+        let mut entry = self.entry.clone();
+        if self.is_vim {
+            entry.text.insert(0, ':');
+            entry.at += 1;
+        }
+        line::paint(&entry, grid);
     }
 
     fn suggest(

@@ -56,6 +56,12 @@ impl Overlays {
         self.pushed.pop();
     }
 
+    /// Closes the command line and the search bar.
+    pub(crate) fn dismiss(&mut self, ws: &mut Workspace) {
+        self.pushed.clear();
+        self.search.dismiss(ws);
+    }
+
     pub(crate) fn has_keyboard(&self) -> bool {
         self.layers()
             .any(|layer| layer.presence() == Presence::Focused)

@@ -1,16 +1,15 @@
 //! Decides whether input is routed now or held, and in which order held input follows.
 
-use apex_core::exec::{Engine, Kind};
+use apex_core::exec::Engine;
 
 use super::Router;
 use crate::app::bindings::Keyboard;
-use crate::app::macros::Step;
 use crate::app::sync::gate::{Target, Verdict, Wait};
 use crate::app::sync::pending;
 use crate::app::sync::startup::Startup;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
-use crate::input::{Edit, Input};
+use crate::input::Input;
 
 impl Router {
     /// Returns why input cannot be routed now.
@@ -26,6 +25,7 @@ impl Router {
         starting
             .or(dialog)
             .or(self.gate.wait())
+            .or(pending::has_vim_command(ws).then_some(Wait::Command))
             .or(self.calls.wait().filter(|_| !has_dialog))
             .or(is_busy.then_some(Wait::Brief))
     }
@@ -41,7 +41,7 @@ impl Router {
         } else if !self.bindings.tools.all().is_empty() && is_claimed() {
             Keyboard::Assist
         } else {
-            Keyboard::Window
+            self.vim.keyboard(ws).unwrap_or(Keyboard::Window)
         }
     }
 
@@ -58,7 +58,12 @@ impl Router {
 
     /// Routes a new input, holds it, or takes it as a request to stop waiting.
     pub(crate) fn accept(&mut self, ws: &mut Workspace, startup: &mut Startup, input: Input) {
-        if self.overlays.trust.on_arrival(ws, &input) || self.interrupts_macro(ws, &input) {
+        // Esc and a letter must not answer the question, whatever the mode is by their turn.
+        let may_be_two = matches!(input, Input::Key(key) if key.may_follow_escape)
+            && ws.has_vim_keys()
+            && !(self.vim.is_idle() && self.gate.is_empty());
+        let is_answer = !may_be_two && self.overlays.trust.on_arrival(ws, &input);
+        if is_answer || self.interrupts_macro(ws, &input) {
             return;
         }
         self.rows.on_arrival(ws, &input, self.gate.is_empty());
@@ -72,7 +77,7 @@ impl Router {
         match self.gate.admit(ws, &self.bindings.keymap, wait, input) {
             Verdict::Held => {}
             Verdict::Pass(input) => {
-                self.route_input(ws, &input);
+                self.route_typed(ws, &input);
                 if secret.is_some() && !self.overlays.dialogs.is_waiting() {
                     self.follow_ups.clear();
                     self.gate.refuse(ws, &self.bindings.keymap, secret);
@@ -96,7 +101,7 @@ impl Router {
             return true;
         }
         let wait = self.wait(ws, startup);
-        if wait.is_none() && self.play_step(ws) {
+        if self.macros.is_playing() && self.play_steps(ws, startup) {
             return true;
         }
         let wait = wait.or(self.macros.is_playing().then_some(Wait::Brief));
@@ -106,8 +111,12 @@ impl Router {
             chosen.or_else(|| self.follow_ups.pop_front())
         };
         let caused = wait.is_none().then(caused).flatten();
-        if let Some(input) = caused.or_else(|| self.gate.pop(&self.bindings.keymap, wait)) {
+        if let Some(input) = caused {
             self.route_input(ws, &input);
+            return true;
+        }
+        if let Some(input) = self.gate.pop(&self.bindings.keymap, wait) {
+            self.route_typed(ws, &input);
             return true;
         }
         // Refused input may have left text to recover.
@@ -118,46 +127,16 @@ impl Router {
         false
     }
 
-    /// Plays the next step of a macro, if the last one has had its effect. Returns whether it did,
-    /// or the macro has ended.
-    fn play_step(&mut self, ws: &mut Workspace) -> bool {
-        let engine = &self.commands.engine;
-        let is_busy = !ws.pending.is_shown() || engine.is_cancellable() || engine.is_opening();
-        if !self.macros.is_playing() || self.macros.is_paused() || is_busy {
-            return false;
+    /// Routes an input that the user has entered, as opposed to one that follows from it.
+    fn route_typed(&mut self, ws: &mut Workspace, input: &Input) {
+        let inputs = self.keys_in(ws, input);
+        if self.may_record(ws) {
+            let typed = inputs.as_deref().unwrap_or(std::slice::from_ref(input));
+            typed.iter().for_each(|input| self.vim.recorder.push(input));
         }
-        self.overlays.assist.is_suspended = true;
-        match self.macros.next_step(ws) {
-            Some(Step::Input(input)) => self.route_input(ws, &input),
-            Some(Step::Assist(choice)) => {
-                self.overlays
-                    .assist
-                    .replay(ws, &mut self.editor, choice.clone());
-                self.macros.record(ws, Step::Assist(choice), ws.focus);
-            }
-            None => self.stop_playing(ws),
+        match inputs {
+            Some(keys) => self.follow_with(keys),
+            None => self.route_input(ws, input),
         }
-        true
-    }
-
-    /// Stops a macro that is taking long if an input asks for that. Returns whether the input is
-    /// used up.
-    fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> bool {
-        if !self.macros.is_slow(ws.now) {
-            return false;
-        }
-        let bound = self.bindings.keymap.resolve(input.clone());
-        let is_cancel = matches!(bound, Some(Input::Edit(Edit::Escape | Edit::Copy)));
-        if is_cancel || bound.is_some_and(|bound| bound.kind() == Kind::Exit) {
-            self.stop_playing(ws);
-            ws.info("the macro was stopped");
-        }
-        is_cancel
-    }
-
-    fn stop_playing(&mut self, ws: &mut Workspace) {
-        self.macros.stop(ws);
-        self.overlays.assist.is_suspended = false;
-        self.editor.end_undo_step();
     }
 }

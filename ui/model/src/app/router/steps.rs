@@ -47,6 +47,7 @@ impl Router {
                         "{tool}: its selections are out of date; try again"
                     ));
                 }
+                self.vim.adopt_selection(ws);
             }
             _ => {}
         }

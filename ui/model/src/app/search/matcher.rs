@@ -22,7 +22,7 @@ pub(super) struct Matcher {
     /// The pattern without its word boundaries, if it has any. Next to text that is not ASCII they
     /// slow the engine down thirtyfold, so this first finds the lines that could match.
     relaxed: Option<Regex>,
-    is_multiline: bool,
+    pub(super) is_multiline: bool,
     keeps_cr: bool,
     /// Whether the pattern has `\z`.
     pub(super) names_end: bool,

@@ -7,6 +7,7 @@ use apex_core::text::{Span, Text};
 
 use super::matcher::{BLOCK_COUNT, Matcher};
 use super::syntax::{self, PatternError};
+use super::vim::{self, Case};
 
 /// How many characters a search reads for each key typed. Larger buffers are not counted.
 pub(super) const SCAN_COUNT_MAX: u64 = 8_000_000;
@@ -18,6 +19,7 @@ pub(super) enum Syntax {
     Literal,
     Grep,
     Sam,
+    Vim(Case),
 }
 
 impl Syntax {
@@ -27,16 +29,17 @@ impl Syntax {
             Self::Literal => text.into(),
             Self::Grep => regex_syntax::escape(text),
             Self::Sam => regexp::escape(text),
+            Self::Vim(_) => vim::escape(text),
         }
     }
 }
 
 #[derive(Debug)]
-pub(super) struct Pattern {
-    pub(super) query: String,
+pub(crate) struct Pattern {
+    pub(crate) query: String,
     /// Names syntax that is valid, but means something else in other editors.
     pub(super) warning: Option<&'static str>,
-    syntax: Syntax,
+    pub(super) syntax: Syntax,
     engine: Engine,
 }
 
@@ -58,6 +61,7 @@ impl Pattern {
             let parsed = match syntax {
                 Syntax::Literal => syntax::parse(&Syntax::Grep.escape(query))?,
                 Syntax::Grep | Syntax::Sam => syntax::parse(query)?,
+                Syntax::Vim(case) => vim::parse(query, case)?,
             };
             let warning = "warning: *+, ++ and ?+ are not possessive; they repeat again";
             let warning = parsed.looks_possessive.then_some(warning);
@@ -89,8 +93,21 @@ impl Pattern {
         all
     }
 
+    /// Returns the first `count_max` matches that start in a range of whole lines, or at its end.
+    pub(crate) fn starting_in(&self, text: &Text, lines: Span, count_max: usize) -> Vec<Span> {
+        let is_multiline = matches!(&self.engine, Engine::Grep(matcher) if matcher.is_multiline);
+        let end = if is_multiline {
+            text.len()
+        } else {
+            text.line_end(lines.q1) + 1
+        };
+        let mut all = self.all(text, Span::new(lines.q0, end), count_max);
+        all.retain(|found| found.q0 <= lines.q1);
+        all
+    }
+
     /// Finds the match after or before the selection, wrapping around.
-    pub(super) fn beside(&self, text: &Text, dot: Span, is_forward: bool) -> Option<Span> {
+    pub(crate) fn beside(&self, text: &Text, dot: Span, is_forward: bool) -> Option<Span> {
         if !is_forward {
             let before = self.last_before(text, dot.q0, Some(dot));
             return before.or_else(|| self.last_before(text, text.len(), None));
@@ -105,7 +122,7 @@ impl Pattern {
     }
 
     /// Finds the last match that ends by `end`, searching forwards from ever further back.
-    fn last_before(&self, text: &Text, end: u64, except: Option<Span>) -> Option<Span> {
+    pub(super) fn last_before(&self, text: &Text, end: u64, except: Option<Span>) -> Option<Span> {
         let mut reach = BLOCK_COUNT;
         loop {
             let start = text.line_start(text.line_of(end.saturating_sub(reach)));
@@ -136,14 +153,20 @@ impl Pattern {
     }
 
     /// Returns a match's replacement. After a regular expression, the template may have escapes.
-    pub(super) fn expand(&self, text: &Text, found: Span, template: &str) -> String {
-        if self.syntax == Syntax::Literal || !template.contains('\\') {
+    pub(crate) fn expand(&self, text: &Text, found: Span, template: &str) -> String {
+        if self.syntax == Syntax::Literal || !template.contains(['\\', '&']) {
             return template.into();
         }
         let groups = match &self.engine {
             Engine::Grep(matcher) => matcher.submatches(text, found),
             Engine::Sam(regexp) => regexp.borrow().submatches(text, found),
         };
+        if let Syntax::Vim(_) = self.syntax {
+            let span = |number: usize| number.checked_sub(1).map_or(Some(found), |it| groups[it]);
+            return vim::expand(template, |number| {
+                text.slice(span(number).unwrap_or_default())
+            });
+        }
         let (mut result, mut chars) = (String::new(), template.chars());
         while let Some(c) = chars.next() {
             match if c == '\\' { chars.next() } else { None } {
@@ -164,9 +187,13 @@ impl Pattern {
     ///
     /// # Errors
     /// The template refers to a group that does not exist, and so would delete text.
-    pub(super) fn check_template(&self, template: &str) -> Result<Option<String>, String> {
-        let (Engine::Grep(matcher), Syntax::Grep) = (&self.engine, self.syntax) else {
-            return Ok(None);
+    pub(crate) fn check_template(&self, template: &str) -> Result<Option<String>, String> {
+        let matcher = match (&self.engine, self.syntax) {
+            (Engine::Grep(matcher), Syntax::Grep) => matcher,
+            (Engine::Grep(matcher), Syntax::Vim(_)) => {
+                return vim::check_template(template, matcher.group_count()).map(|()| None);
+            }
+            _ => return Ok(None),
         };
         let (mut warning, mut chars) = (None, template.chars().peekable());
         while let Some(c) = chars.next() {

@@ -15,7 +15,7 @@ use super::pattern::Pattern;
 use crate::app::editor::splices;
 use crate::app::workspace::Workspace;
 
-const MATCH_COUNT_MAX: usize = 1_000_000;
+pub(crate) const MATCH_COUNT_MAX: usize = 1_000_000;
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum ReplaceError {
@@ -51,14 +51,12 @@ impl Replace {
     pub(super) fn new(
         ws: &mut Workspace,
         view: ViewId,
-        pattern: &Pattern,
-        range: Span,
+        mut matches: Vec<Span>,
         template: String,
     ) -> Result<Self, ReplaceError> {
         let group = ws.node_mut().new_group();
         let (_, buffer, shown) = ws.text(view).ok_or(ReplaceError::Changed)?;
         let text = buffer.text();
-        let mut matches = pattern.all(text, range, MATCH_COUNT_MAX + 1);
         if matches.len() > MATCH_COUNT_MAX {
             return Err(ReplaceError::TooMany);
         }

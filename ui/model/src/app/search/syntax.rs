@@ -47,7 +47,7 @@ pub(super) fn parse(source: &str) -> Result<Parsed, PatternError> {
     })
 }
 
-fn explain(error: &regex_syntax::Error) -> PatternError {
+pub(super) fn explain(error: &regex_syntax::Error) -> PatternError {
     let rejected = |pattern: &str, at: &ast::Span, cause: String| PatternError::Rejected {
         text: match &pattern[at.start.offset..at.end.offset] {
             "" => "invalid pattern".into(),

@@ -1,16 +1,18 @@
-//! Exits a UI that `apex --wait` started, once the windows of its files are closed.
+//! The files that `apex --wait` waits for. It is either this UI, which exits once their windows are
+//! closed, or another process, which lists them in a record.
 
-use std::collections::BTreeSet;
-
-use apex_core::ids::{BufferId, ViewId};
+use apex_core::ids::{AttachmentId, BufferId, ViewId};
+use apex_core::model::records::AWAITED;
+use apex_core::protocol::v2::ClientMessage;
 
 use crate::app::commands::Commands;
 use crate::app::events::Exit;
 use crate::app::workspace::Workspace;
 
+pub(crate) const ABORTED: &str = "the edit was aborted";
+
 #[derive(Debug, Default)]
 pub(crate) struct Awaited {
-    buffers: BTreeSet<BufferId>,
     /// How many files have been shown.
     shown_count: usize,
     /// The focus before the first of them.
@@ -19,27 +21,30 @@ pub(crate) struct Awaited {
 }
 
 impl Awaited {
-    pub(crate) fn note_opened(&mut self, ws: &Workspace, commands: &Commands) {
+    pub(crate) fn note_opened(&mut self, ws: &mut Workspace, commands: &Commands) {
         let count = commands.tally().focused;
         if count == 0 {
             self.previous = ws.focus;
         } else if count > std::mem::replace(&mut self.shown_count, count) {
             // The buffer's name may differ from the argument if the file is open through a link.
-            self.buffers
-                .extend(ws.focus.and_then(|view| ws.state().buffer_of(view)));
+            let buffer = ws.focus.and_then(|view| ws.state().buffer_of(view));
+            ws.awaited.extend(buffer);
         }
     }
 
     pub(crate) fn exit_if_closed(&mut self, ws: &mut Workspace) {
         let is_open = |buffer: &BufferId| ws.node().window_of_buffer(*buffer).is_some();
-        if self.is_done || self.buffers.iter().any(is_open) {
+        if self.is_done
+            || !ws.is_aborted && ws.awaited.iter().any(is_open)
+            || ws.is_aborted && ws.awaited.iter().all(is_open)
+        {
             return;
         }
         self.is_done = true;
         if let Some(view) = self.previous.filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
-        let exit = if self.buffers.is_empty() {
+        let exit = if ws.awaited.is_empty() {
             Exit::Fail(
                 ws.last_error()
                     .unwrap_or_else(|| "the file was not opened".into()),
@@ -49,4 +54,34 @@ impl Awaited {
         };
         ws.exit = Some(exit);
     }
+}
+
+/// Returns whether a program waits for the windows of a buffer to be closed.
+pub(crate) fn is_awaited(ws: &Workspace, buffer: BufferId) -> bool {
+    ws.awaited.contains(&buffer) || waiters(ws, buffer).next().is_some()
+}
+
+/// Makes the programs that wait for a buffer fail.
+pub(crate) fn abort(ws: &mut Workspace, buffer: BufferId) {
+    ws.is_aborted |= ws.awaited.contains(&buffer);
+    for waiter in waiters(ws, buffer).collect::<Vec<_>>() {
+        let op = AWAITED.at(waiter).clear().into();
+        ws.session
+            .request(|request| ClientMessage::MetaRequest { request, op });
+    }
+}
+
+/// Ends this UI with a failure.
+pub(crate) fn fail(ws: &mut Workspace) {
+    ws.is_aborted = true;
+    ws.leave("");
+}
+
+fn waiters(ws: &Workspace, buffer: BufferId) -> impl Iterator<Item = AttachmentId> {
+    let meta = ws.state().meta();
+    let all = AWAITED
+        .members(meta)
+        .filter(move |(_, buffers)| buffers.contains(&buffer));
+    all.map(|(waiter, _)| waiter)
+        .filter(|waiter| meta.attachments.contains_key(waiter))
 }

@@ -4,7 +4,7 @@ use apex_core::exec::search::word_at;
 use apex_core::exec::{Invocation, Kind, Ticket, kind_of};
 use apex_core::ids::{BufferId, SERVER, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
-use apex_core::replica::pending::{Due, Notice};
+use apex_core::replica::pending::{Due, Notice, Role, Task as _};
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 
@@ -12,12 +12,14 @@ use crate::app::task::Task;
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
 use crate::input::Edit;
+use crate::input::vim::command::Command;
 use crate::spool::HeldTexts;
 
 /// A task for the router to carry out.
 #[derive(Debug)]
 pub(crate) enum Ready {
     Edit(ViewId, Edit),
+    Vim(ViewId, Command),
     Command(Invocation),
     Lease(Ticket, Result<(), String>),
 }
@@ -47,6 +49,7 @@ impl Turn {
         };
         let ready = match task {
             Task::Edit(edit) => view.map(|view| Ready::Edit(view, edit)),
+            Task::Vim(command) => view.map(|view| Ready::Vim(view, command)),
             Task::Command(invocation, clicked) => aim(ws, invocation, clicked).map(Ready::Command),
             Task::Lease(ticket) => Some(Ready::Lease(ticket, lease)),
         };
@@ -98,17 +101,37 @@ fn aim(
 
 /// Returns the edit if it can be applied now. Otherwise queues it or shows why it is refused.
 pub(crate) fn admit_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Option<Edit> {
-    let (changes_text, task) = (edit.changes_text(), Task::Edit(edit));
+    match admit(ws, view, Task::Edit(edit))? {
+        Task::Edit(edit) => Some(edit),
+        _ => None,
+    }
+}
+
+/// Like [`admit_edit`], for a command of vim keys.
+pub(crate) fn admit_vim(ws: &mut Workspace, view: ViewId, command: Command) -> Option<Command> {
+    match admit(ws, view, Task::Vim(command))? {
+        Task::Vim(command) => Some(command),
+        _ => None,
+    }
+}
+
+fn admit(ws: &mut Workspace, view: ViewId, task: Task) -> Option<Task> {
     if !ws.pending.must_wait(&ws.session.client, view, &task) {
-        let Task::Edit(edit) = task else { return None };
-        return ws.text(view).map(|_| edit);
+        return ws.text(view).map(|_| task);
     }
     // A displaced UI can still edit bodies, through proposals.
     let may_propose = matches!(view, ViewId::Body(_)) && !ws.session.is_watcher;
-    if !changes_text || ws.leads_text(view) || may_propose || ws.require_full_ui() {
+    if task.role() != Role::Edit || ws.leads_text(view) || may_propose || ws.require_full_ui() {
         push(ws, view, task);
     }
     None
+}
+
+/// Returns whether a command of vim keys is queued.
+pub(crate) fn has_vim_command(ws: &Workspace) -> bool {
+    ws.pending
+        .tasks()
+        .any(|(_, task)| matches!(task, Task::Vim(_)))
 }
 
 /// Returns the invocation if it can start now, and otherwise queues it.
@@ -184,6 +207,7 @@ fn moves_focus(ws: &Workspace, task: &Task) -> bool {
             _,
         ) => true,
         Task::Command(it, _) => kind(ws, it).moves_focus() || ToolCommand::of(ws, it).is_some(),
+        Task::Vim(_) => true,
         Task::Edit(_) | Task::Lease(_) => false,
     }
 }
@@ -195,7 +219,7 @@ pub(crate) fn has_commands(ws: &Workspace) -> bool {
 
 fn command_views(ws: &Workspace) -> impl Iterator<Item = ViewId> {
     let tasks = ws.pending.tasks();
-    tasks.filter_map(|(view, task)| (!matches!(task, Task::Edit(_))).then_some(view))
+    tasks.filter_map(|(view, task)| (!matches!(task, Task::Edit(_) | Task::Vim(_))).then_some(view))
 }
 
 /// Gives up on a buffer whose lease was refused. Returns the commands that waited for it.
@@ -208,7 +232,7 @@ pub(crate) fn on_refused(ws: &mut Workspace, buffer: BufferId) -> Vec<Ready> {
     ws.error(&error);
     let failed = tasks.into_iter().filter_map(|task| match task {
         Task::Lease(ticket) => Some(Ready::Lease(ticket, Err(error.clone()))),
-        Task::Edit(_) | Task::Command(..) => None,
+        Task::Edit(_) | Task::Vim(_) | Task::Command(..) => None,
     });
     failed.collect()
 }
@@ -286,6 +310,8 @@ fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
         | Invocation::Look { view, .. }
         | Invocation::LookBack { view, .. }
         | Invocation::Search { view, .. }
+        | Invocation::Shell { view, .. }
+        | Invocation::Reload { view }
         | Invocation::Tool { view, .. } => Some(*view),
         _ => None,
     }

@@ -264,6 +264,17 @@ fn missing_lines(text: &str, other: &str) -> String {
     missing.map(|line| format!("{line}\n")).collect()
 }
 
+/// Describes a failure to write the spool.
+pub(crate) fn spool_error(error: &std::io::Error) -> String {
+    let advice = match error.kind() {
+        std::io::ErrorKind::StorageFull | std::io::ErrorKind::QuotaExceeded => {
+            "the disk is full, free some space: "
+        }
+        _ => "",
+    };
+    format!("{advice}cannot write the local recovery file in {error}")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

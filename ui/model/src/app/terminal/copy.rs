@@ -6,7 +6,8 @@ use apex_core::text::Span;
 use crate::app::clipboard::Clipboard;
 use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::workspace::Workspace;
-use crate::input::{Action, Edit, Input, Motion};
+use crate::input::vim::table;
+use crate::input::{Action, Edit, Input, ViFunction};
 use crate::view::grid::Grid;
 
 pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";
@@ -53,30 +54,34 @@ impl CopyMode {
             Edit::Tab => Some('\t'),
             _ => None,
         };
-        let motion = match (&edit, typed) {
+        match (&edit, typed) {
             (Edit::Copy | Edit::Newline, _) | (_, Some('y')) => {
                 if !ws.dot(view).is_empty() {
                     clipboard.copy(ws.selection_text(view), &mut ws.effects);
                 }
-                return Some(leave(ws, view));
+                Some(leave(ws, view))
             }
-            (Edit::Escape, _) | (_, Some('q')) => return Some(leave(ws, view)),
+            (Edit::Escape, _) | (_, Some('q')) => Some(leave(ws, view)),
             (_, Some('v' | ' ')) => {
                 self.is_selecting = !self.is_selecting;
-                return None;
+                None
             }
-            (_, Some('/' | '?')) => return Some(Input::Action(Action::FIND)),
-            (_, Some('n')) => return Some(Input::Action(Action::PREVIOUS_MATCH)),
-            (_, Some('N')) => return Some(Input::Action(Action::NEXT_MATCH)),
-            (_, Some(c)) => vi_motion(c)?,
-            (Edit::Move(motion), _) => *motion,
-            _ => return Some(Input::Edit(edit)),
-        };
-        Some(Input::Edit(if self.is_selecting {
-            Edit::Extend(motion)
-        } else {
-            Edit::Move(motion)
-        }))
+            (_, Some('/' | '?')) => Some(Input::Action(Action::FIND)),
+            (_, Some('n')) => Some(Input::Action(Action::PREVIOUS_MATCH)),
+            (_, Some('N')) => Some(Input::Action(Action::NEXT_MATCH)),
+            (_, Some(c)) => {
+                let function = if self.is_selecting {
+                    ViFunction::Extend
+                } else {
+                    ViFunction::Move
+                };
+                Some(Input::Edit(function(table::motion_of(c)?).into()))
+            }
+            (Edit::Move(motion), _) if self.is_selecting => {
+                Some(Input::Edit(Edit::Extend(*motion)))
+            }
+            _ => Some(Input::Edit(edit)),
+        }
     }
 }
 
@@ -88,7 +93,8 @@ impl Overlay for CopyMode {
 
     fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
         match bound {
-            Some(Input::Edit(edit)) if is_active(cx.ws) => self
+            // Vim keys have their own way to do all of this.
+            Some(Input::Edit(edit)) if is_active(cx.ws) && !cx.ws.has_vim_keys() => self
                 .filter(cx.ws, cx.clipboard, edit.clone())
                 .map_or(Response::Keep(None), Response::Replace),
             _ => Response::Pass,
@@ -99,25 +105,9 @@ impl Overlay for CopyMode {
 }
 
 /// Returns the input that clears the search highlights.
-fn leave(ws: &mut Workspace, view: ViewId) -> Input {
+pub(crate) fn leave(ws: &mut Workspace, view: ViewId) -> Input {
     ws.copying = None;
     ws.scrolled_back.remove(&view);
     ws.set_dot(view, Span::at(ws.end_of(view)));
     Input::Edit(Edit::Escape)
-}
-
-const fn vi_motion(key: char) -> Option<Motion> {
-    Some(match key {
-        'h' => Motion::Left,
-        'j' => Motion::Down,
-        'k' => Motion::Up,
-        'l' => Motion::Right,
-        'b' => Motion::WordLeft,
-        'w' | 'e' => Motion::WordRight,
-        '0' | '^' => Motion::LineStart,
-        '$' => Motion::LineEnd,
-        'g' => Motion::Start,
-        'G' => Motion::End,
-        _ => return None,
-    })
 }

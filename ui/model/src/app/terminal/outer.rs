@@ -1,4 +1,5 @@
-//! The state of the terminal in which the UI itself runs: its title and its mouse mode.
+//! The state of the terminal in which the UI itself runs: its title, its mouse mode and the
+//! reading of its keys.
 
 use apex_config::settings::truth;
 use apex_core::ids::ViewId;
@@ -16,6 +17,7 @@ const NAME_COUNT_MAX: usize = 80;
 pub(crate) struct Outer {
     title: Option<String>,
     tracks_motion: bool,
+    expects_escapes: Option<bool>,
 }
 
 impl Outer {
@@ -32,7 +34,12 @@ impl Outer {
         if tracks_motion != self.tracks_motion {
             effects.push(Effect::TrackMotion(tracks_motion));
         }
+        let expects_escapes = Some(ws.has_vim_keys());
+        if expects_escapes != self.expects_escapes {
+            effects.extend(expects_escapes.map(Effect::ExpectEscapes));
+        }
         *self = Self {
+            expects_escapes,
             title,
             tracks_motion,
         };

@@ -165,7 +165,10 @@ fn leaving_waits_for_the_daemon_but_not_for_ever() {
 fn a_full_disk_is_reported_once_and_tried_again_at_the_end() {
     let mut world = editing();
     world.effects(Event::Input(Input::typed('a')));
-    world.update(0, Event::SpoolFailed(io::ErrorKind::StorageFull.into()));
+    world.update(
+        0,
+        Event::SpoolFailed(std::io::ErrorKind::StorageFull.into()),
+    );
     assert!(world.status(0).starts_with("the disk is full"));
     world.update(0, Event::Input(Input::typed('b')));
     assert!(world.uis[0].spool.is_empty());

@@ -6,6 +6,9 @@ mod selections;
 mod session;
 
 use super::*;
+use crate::input::vim::command::Verb;
+use crate::input::vim::notation;
+use crate::input::vim::word::Token;
 
 /// Actions of each seed.
 const COUNT: usize = 10_000;
@@ -86,13 +89,35 @@ fn mouse(dice: &mut Dice) -> Input {
 
 #[test]
 fn whatever_the_user_does_both_ends_agree() {
+    do_anything(0..3, |dice| Input::typed(dice.of(&CHARS)));
+}
+
+#[test]
+fn whatever_a_user_of_vim_keys_does_both_ends_agree() {
+    // The keys that quit are left out.
+    let keys = notation::parse(
+        "<Esc><Esc><Esc><CR><BS><C-v><C-r><C-o><C-w><C-d><C-a><C-n> \"'.*/%{(<lt>>~023$@漢é\
+         aAbcCddefgGhiiIjJklmnoOpPrRsuvVwyz",
+    );
+    do_anything(3..5, |dice| match dice.below(40) {
+        0 => Token::Command(Verb::Ex("set keys=vim".into()).into()).into(),
+        _ => dice.of(&keys).into(),
+    });
+}
+
+/// Mixes the keys that `key` picks with actions, commands and the mouse.
+fn do_anything(seeds: std::ops::Range<u64>, key: impl Fn(&mut Dice) -> Input) {
     // Leaving ends the world, and there is nobody to take it over from.
-    let is_fine =
-        |input: &Input| *input != Input::action("take-over") && input.kind() != Kind::Exit;
+    let is_fine = |input: &Input| {
+        !["take-over", "toggle-vim-keys"]
+            .map(Input::action)
+            .contains(input)
+            && input.kind() != Kind::Exit
+    };
     let keymap = default_keymap();
     let actions = keymap.actions().iter().map(|action| action.input.clone());
     let actions: Vec<_> = actions.filter(is_fine).collect();
-    for seed in 0..3 {
+    for seed in seeds {
         let mut dice = Dice(seed);
         let mut world = World::new(80, 24);
         world.disk.insert("/t/".into(), "a.txt\nsub/\n".into());
@@ -101,7 +126,7 @@ fn whatever_the_user_does_both_ends_agree() {
             .insert("/t/a.txt".into(), "one\ntwo\nthree\n".repeat(20));
         for number in 0..COUNT {
             let input = match dice.below(20) {
-                0..9 => Input::typed(dice.of(&CHARS)),
+                0..9 => key(&mut dice),
                 9..14 => dice.of(&actions),
                 14..19 => mouse(&mut dice),
                 _ => Input::command(dice.of(&COMMANDS).to_owned()),

@@ -39,7 +39,7 @@ impl World {
         self.ui_that_holds(self.shard_named(name))
     }
 
-    fn focused_name(&self, ui: usize) -> &str {
+    pub(super) fn focused_name(&self, ui: usize) -> &str {
         let ws = &self.uis[ui].app.ws;
         ws.text(ws.focus.unwrap()).unwrap().1.name()
     }

@@ -3,13 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use apex_config::settings::{KEYMAPS, KEYS, VIM_KEYS};
 use apex_config::spelling;
 use apex_config::statements::{self, Statement};
+use apex_core::editing::vi::{motion, object};
 use toml::Value;
 
 use super::layer::{Binding, Layer, Lookup, Mode, Switch, Target};
+use super::vim;
 use crate::input::action::{Definition, Input};
+use crate::input::edit::ViFunction;
 use crate::input::key::{Code, Key, Sequence};
+use crate::input::vim::word;
 
 const ENTER_MODE: &str = "enter-mode";
 const LEAVE_MODE: &str = "leave-mode";
@@ -20,6 +25,9 @@ pub(super) struct Layers {
     pub(super) editor: Layer,
     pub(super) terminal: Layer,
     pub(super) modes: BTreeMap<String, Mode>,
+    pub(super) vim: BTreeMap<word::Mode, Layer>,
+    /// Whether the file chooses vim keys, if it overrides the session's setting.
+    pub(super) has_vim_keys: Option<bool>,
 }
 
 /// A line of `keys.toml` that was ignored.
@@ -58,6 +66,7 @@ enum Place {
     Editor,
     Terminal,
     Mode(String),
+    Vim(word::Mode),
 }
 
 /// What the values of a section are. If two sections bind a key, the earlier kind wins.
@@ -66,6 +75,8 @@ enum Kind {
     Actions,
     Same,
     Execute,
+    /// Keys in vim's notation.
+    Mapping,
 }
 
 #[derive(Debug)]
@@ -126,6 +137,14 @@ impl<'a> Reader<'a> {
             value,
         } = statement;
         let name = (!value.is_table()).then(|| path.pop()).flatten();
+        if path.is_empty() && name.as_deref() == Some(KEYS) {
+            let keymap = value.as_str().filter(|it| KEYMAPS.contains(it));
+            self.layers.has_vim_keys = keymap.map(|it| it == VIM_KEYS);
+            let cause = || format!("{KEYS} must be {:?} or {VIM_KEYS:?}", KEYMAPS[0]);
+            self.problems
+                .extend(keymap.is_none().then(|| Problem::new(line, cause())));
+            return None;
+        }
         let Some((place, kind)) = section(&path) else {
             let cause = match &name {
                 Some(name) if path.is_empty() => {
@@ -133,7 +152,8 @@ impl<'a> Reader<'a> {
                 }
                 _ if !self.unknown_sections.insert(path.clone()) => return None,
                 _ => format!(
-                    "unknown section [{}]; use actions, execute, same, terminal or mode.NAME",
+                    "unknown section [{}]; use actions, execute, same, terminal, mode.NAME \
+                     or vim.MODE",
                     path.join(".")
                 ),
             };
@@ -158,9 +178,12 @@ impl<'a> Reader<'a> {
         {
             return Ok(());
         }
-        let keys = Sequence::parse(&entry.name)?;
+        let keys = match entry.place {
+            Place::Vim(_) if !entry.name.is_empty() => vim::sequence(&entry.name),
+            _ => Sequence::parse(&entry.name)?,
+        };
         let types = keys[0].text().is_some() && keys[0].code != Code::Char(' ');
-        if types && !matches!(entry.place, Place::Mode(_)) {
+        if types && !matches!(entry.place, Place::Mode(_) | Place::Vim(_)) {
             return Err(format!(
                 "unknown key {}; outside a mode, start with a key that does not type",
                 entry.name
@@ -173,6 +196,7 @@ impl<'a> Reader<'a> {
             keys: [&*keys, &*rest].concat().into(),
             target,
             source: format!("{source} {rest}").trim_end().into(),
+            is_vim: matches!(entry.place, Place::Vim(_)),
         });
         self.bind(entry, &keys, bindings);
         Ok(())
@@ -207,7 +231,10 @@ impl<'a> Reader<'a> {
                 && (hides((other, earlier), keys) || hides((keys, entry), other))
         }) {
             let is_letter = |key: &Key| key.text().is_some_and(char::is_alphabetic);
-            let hint = if other == keys && keys.iter().any(is_letter) {
+            let hint = if other == keys
+                && !matches!(entry.place, Place::Vim(_))
+                && keys.iter().any(is_letter)
+            {
                 "; write a capital letter as Shift-G"
             } else {
                 ""
@@ -223,6 +250,7 @@ impl<'a> Reader<'a> {
             Place::Editor => &mut self.layers.editor,
             Place::Terminal => &mut self.layers.terminal,
             Place::Mode(name) => &mut self.layers.modes.entry(name.clone()).or_default().layer,
+            Place::Vim(mode) => self.layers.vim.entry(*mode).or_default(),
         };
         layer.extend(bindings);
     }
@@ -243,6 +271,7 @@ impl<'a> Reader<'a> {
             let target = match kind {
                 Kind::Actions => self.action(value)?,
                 Kind::Same => self.default_binding(value)?,
+                Kind::Mapping => vim::pressing(value),
                 Kind::Execute => Input::command((*value).to_owned()).into(),
             };
             all.inputs.extend(target.inputs);
@@ -257,6 +286,9 @@ impl<'a> Reader<'a> {
         let action = self.actions.iter().find(|action| words == [action.name]);
         match (action, &words[..]) {
             (Some(action), _) => Ok(action.input.clone().into()),
+            (_, [verb @ ("move" | "extend" | "inner" | "around"), name]) => {
+                Ok(Input::Edit(vi_function(verb, name)?.into()).into())
+            }
             (_, [LEAVE_MODE]) => Ok(Switch::Leave.into()),
             (_, [ENTER_MODE, mode]) if self.layers.modes.contains_key(*mode) => {
                 Ok(Switch::Enter((*mode).into()).into())
@@ -283,6 +315,39 @@ impl<'a> Reader<'a> {
     }
 }
 
+/// Finds an entry of the tables of motions and text objects, such as `next-word`.
+fn vi_function(verb: &str, name: &str) -> Result<ViFunction, String> {
+    let motions = motion::ALL.iter().filter(|it| it.reversed_find().is_none());
+    let all: Vec<_> = match verb {
+        "move" => motions
+            .map(|it| (it.name(), ViFunction::Move(*it)))
+            .collect(),
+        "extend" => motions
+            .map(|it| (it.name(), ViFunction::Extend(*it)))
+            .collect(),
+        "inner" => object::ALL
+            .iter()
+            .map(|it| (it.name(), ViFunction::Inner(*it)))
+            .collect(),
+        _ => object::ALL
+            .iter()
+            .map(|it| (it.name(), ViFunction::Around(*it)))
+            .collect(),
+    };
+    let names: Vec<_> = all
+        .iter()
+        .map(|it| it.0.to_lowercase().replace('_', "-"))
+        .collect();
+    let index = names
+        .iter()
+        .position(|known| known == name)
+        .ok_or_else(|| {
+            let nearest = spelling::nearest(name, names.iter().map(String::as_str));
+            format!("unknown action {verb} {name}; did you mean {verb} {nearest}?")
+        })?;
+    Ok(all[index].1)
+}
+
 fn section(path: &[String]) -> Option<(Place, Kind)> {
     let path: Vec<_> = path.iter().map(|name| name.to_lowercase()).collect();
     let path: Vec<_> = path.iter().map(String::as_str).collect();
@@ -290,9 +355,15 @@ fn section(path: &[String]) -> Option<(Place, Kind)> {
         [] => return None,
         ["terminal", rest @ ..] => (Place::Terminal, rest),
         ["mode", name, rest @ ..] => (Place::Mode((*name).into()), rest),
+        ["vim", name, rest @ ..] => {
+            let (_, mode) = word::Mode::NAMED.iter().find(|(known, _)| known == name)?;
+            (Place::Vim(*mode), rest)
+        }
         rest => (Place::Editor, rest),
     };
     let kind = match rest {
+        [] if matches!(place, Place::Vim(_)) => Kind::Mapping,
+        ["same"] if matches!(place, Place::Vim(_)) => return None,
         [] | ["actions"] => Kind::Actions,
         ["same"] => Kind::Same,
         ["execute"] => Kind::Execute,

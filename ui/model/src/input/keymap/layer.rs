@@ -4,6 +4,7 @@ use apex_core::ids::AttachmentId;
 
 use crate::input::action::Input;
 use crate::input::key::{Code, Key, Sequence};
+use crate::input::vim::notation;
 
 /// What a complete sequence of keys does. The default is nothing, which disables a lower binding.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -51,6 +52,8 @@ pub(crate) struct Binding {
     pub(crate) target: Target,
     /// The target as the user wrote it, or a description of a tool's. It is empty by default.
     pub(crate) source: String,
+    /// Whether its keys are shown in vim's notation.
+    pub(crate) is_vim: bool,
 }
 
 impl Binding {
@@ -59,6 +62,16 @@ impl Binding {
             keys,
             target: input.into(),
             source: String::new(),
+            is_vim: false,
+        }
+    }
+
+    /// Returns its keys as the user reads them.
+    pub(crate) fn label(&self) -> String {
+        if self.is_vim {
+            notation::label(&self.keys)
+        } else {
+            self.keys.to_string()
         }
     }
 

@@ -269,3 +269,28 @@ fn a_header_shows_hidden_signs_and_the_lines_after_a_long_fold_are_decorated() {
         rig.screen()
     );
 }
+
+#[test]
+fn vim_keys_take_a_closed_fold_for_one_line() {
+    for (keys, text) in [
+        ("jx", "top\nfn a {\n  if b {\n    one\n  }\n}\nast\n"),
+        ("j2kx", "op\nfn a {\n  if b {\n    one\n  }\n}\nlast\n"),
+        ("dd", "top\nlast\n"),
+        ("k3dd", "\n"),
+        (
+            "ox<Esc>",
+            "top\nfn a {\n  if b {\n    one\n  }\n}\nx\nlast\n",
+        ),
+        (
+            "yyp",
+            "top\nfn a {\n  if b {\n    one\n  }\n}\nfn a {\n  if b {\n    one\n  }\n}\nlast\n",
+        ),
+        ("Vd", "top\nlast\n"),
+        ("zajdd", "top\nfn a {\n    one\n  }\n}\nlast\n"),
+    ] {
+        let mut rig = Rig::folded();
+        rig.world.set("keys", "vim");
+        rig.world.vim(0, keys);
+        assert_eq!(rig.text().to_string(), text, "{keys}");
+    }
+}

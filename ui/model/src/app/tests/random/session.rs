@@ -282,6 +282,8 @@ impl Run {
         };
         let input = self.input(name);
         self.world.update(0, Event::Input(input));
+        // Vim keys have a test of their own.
+        self.world.uis[0].app.ws.own_vim_keys = None;
         self.pause(known);
     }
 

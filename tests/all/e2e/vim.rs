@@ -1,0 +1,106 @@
+//! Vim keys in a real terminal: its bytes for Esc, its programs, and git's use of an editor.
+
+use std::fs;
+
+use apex_tests::harness::home::{program, text};
+use apex_tests::harness::{Home, Pty};
+
+use super::term_cli::Terminal;
+
+#[test]
+fn keys_that_arrive_together_with_esc_are_not_alt_keys() {
+    let home = Home::new();
+    let file = home.file("f", b"one\ntwo\nthree\n");
+    let mut pty = Pty::apex(&home, &["--keys", "vim", text(&file)]);
+    pty.keys("A!\x1bjdd\x1bOnew\x1b0~\x1b[{\x1bPu\x1b:wq\r");
+    assert_eq!(pty.end().0, 0);
+    assert_eq!(fs::read_to_string(file).unwrap(), "one!\nNew\nthree\n");
+}
+
+#[test]
+fn a_terminal_gets_esc_and_its_copy_mode_has_vim_motions() {
+    let home = Home::new();
+    Terminal::new(
+        &home,
+        "echo one two three; stty raw -echo; echo ready; exec cat -v",
+    );
+    home.ok(&["set", "keys", "vim"]);
+    let mut pty = Pty::apex(&home, &[]);
+    pty.wait_for("ready");
+    pty.keys("a\x1bjb");
+    pty.wait_for("a^[jb");
+    pty.keys("\x1bC");
+    pty.wait_for("copy mode");
+    pty.keys("?one\rwy2e\x1bV");
+    pty.wait_for("a^[jbtwo three");
+}
+
+/// Returns a repository with a staged change.
+fn repository() -> Home {
+    let home = Home::new();
+    home.file("f", b"one\n");
+    home.commit_files();
+    home.file("f", b"two\n");
+    home.git(&["add", "f"]);
+    home.ok(&["new", "main"]);
+    home.ok(&["set", "keys", "vim"]);
+    home
+}
+
+fn commit_line(home: &Home) -> String {
+    let (apex, directory) = (program("apex"), home.files());
+    let user = "-c user.name=A -c user.email=a@example.com";
+    let editor = format!("GIT_EDITOR='{} --wait'", text(&apex));
+    format!(
+        "cd {}; {editor} git {user} commit; echo status=$?",
+        text(&directory)
+    )
+}
+
+fn abort_and_commit(home: &Home, pty: &mut Pty, start: impl Fn(&mut Pty)) {
+    start(pty);
+    pty.wait_for("Please enter the commit message");
+    pty.keys("iWrong\x1b:w\r:cq\r");
+    pty.wait_for("status=1");
+    start(pty);
+    pty.wait("a fresh message", |screen| {
+        screen
+            .find("Please enter the commit message")
+            .filter(|_| screen.find("Wrong").is_none())
+    });
+    pty.keys("iRight\x1b:wq\r");
+    pty.wait_for("status=0");
+    let log = home.git_output(&["log", "--format=%s"]);
+    assert!(
+        log.starts_with("Right\n") && !log.contains("Wrong"),
+        "{log}"
+    );
+}
+
+#[test]
+fn wq_finishes_a_commit_and_cq_aborts_it_in_a_ui_of_its_own() {
+    let home = repository();
+    let script = format!("while read -r _; do {}; done", commit_line(&home));
+    let mut pty = Pty::program(
+        &home,
+        ("/bin/sh".as_ref(), &["-c", &script]),
+        (100, 30),
+        |_| {},
+    );
+    abort_and_commit(&home, &mut pty, |pty| pty.keys("\r"));
+}
+
+#[test]
+fn wq_finishes_a_commit_and_cq_aborts_it_from_a_terminal_in_apex() {
+    let home = repository();
+    Terminal::new(
+        &home,
+        &format!(
+            "echo ready; while read -r _; do {}; done",
+            commit_line(&home)
+        ),
+    );
+    let mut pty = Pty::apex(&home, &[]);
+    pty.wait_for("ready");
+    abort_and_commit(&home, &mut pty, |pty| pty.keys("\r"));
+}

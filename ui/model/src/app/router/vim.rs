@@ -1,0 +1,271 @@
+//! Routes the inputs of vim keys, and the steps that their commands lead to.
+
+use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
+
+use super::Router;
+use crate::app::assist::Used;
+use crate::app::bindings::Keyboard;
+use crate::app::clipboard::Paste;
+use crate::app::intent::Intent;
+use crate::app::macros::Step;
+use crate::app::overlay::prompt::Prompt;
+use crate::app::sync::pending;
+use crate::app::terminal::{self, copy};
+use crate::app::vim::failure::Failure;
+use crate::app::vim::grammar::Parsed;
+use crate::app::vim::scene::{Next, Parts};
+use crate::app::vim::{Vim, ex};
+use crate::app::workspace::Workspace;
+use crate::input::key::{Code, Key};
+use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb, Way};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Token, Word};
+use crate::input::{Edit, Input};
+use crate::view::Modal;
+
+impl Router {
+    /// Returns the keys that an input stands for with vim keys, if it is not one key itself.
+    ///
+    /// An Alt key may be Esc and another key. Text from an on-screen keyboard or an input method is
+    /// the keys that type it.
+    pub(super) fn keys_in(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
+        let has_overlay = self.overlays.has_keyboard();
+        match input {
+            _ if !ws.has_vim_keys() || terminal::has_focus(ws) && !has_overlay => None,
+            Input::Key(key) if key.may_follow_escape => {
+                let is_busy = !self.vim.is_idle() || self.bindings.is_in_sequence() || has_overlay;
+                let keys = [Key::new(Code::Esc), key.after_escape()].map(Input::Key);
+                self.bindings
+                    .keymap
+                    .prefers_escape(*key, is_busy)
+                    .then(|| keys.into())
+            }
+            Input::Edit(Edit::Type(text)) => Some(
+                text.chars()
+                    .map(|c| notation::of_character(c).into())
+                    .collect(),
+            ),
+            _ => None,
+        }
+    }
+
+    /// Returns what the focused window shows of vim keys.
+    pub(crate) fn modal(&self, ws: &Workspace) -> Option<Modal> {
+        self.vim.modal(ws, self.bindings.typed())
+    }
+
+    pub(super) fn route_vim(&mut self, ws: &mut Workspace, token: Token) {
+        match token {
+            Token::Word(word) => self.route_word(ws, word),
+            Token::Command(command) => self.admit_vim(ws, command),
+            Token::Unmapped(_) => self.follow_with(vec![token.into()]),
+        }
+    }
+
+    fn route_word(&mut self, ws: &mut Workspace, word: Word) {
+        let (view, is_idle) = (ws.command_view(), self.vim.is_idle());
+        let kind = ws.text(view).map(|(_, buffer, _)| buffer.kind());
+        let is_copying = copy::is_active(ws);
+        let parsed = match word {
+            Word::Counted(name) => {
+                let step = Step::Named(name.into());
+                let count = self.vim.cancel().unwrap_or(1);
+                return self.play(ws, vec![Step::Repeat([step].into(), count)]);
+            }
+            Word::Search(way) => {
+                let (from, is_shown) =
+                    (self.vim.cursor(ws).unwrap_or(0), !self.macros.is_playing());
+                return self
+                    .overlays
+                    .search
+                    .open_for_motion(ws, from, way, is_shown);
+            }
+            Word::Reset => {
+                self.overlays.dismiss(ws);
+                self.bindings.cancel_sequence();
+                self.vim.cancel();
+                let act = if self.vim.is_inserting() {
+                    Act::InInsert(Typing::End)
+                } else {
+                    Act::Escape
+                };
+                Parsed::Complete(act.into())
+            }
+            Word::Act(Act::Escape | Act::Record | Act::Insert(_)) if is_copying && is_idle => {
+                return self.leave_copy_mode(ws);
+            }
+            Word::Enter if is_copying => {
+                return self.route_word(ws, Word::Operator(Operator::Yank));
+            }
+            Word::Act(Act::Escape) if is_idle && self.is_plain_escape(ws) => {
+                return self.route_edit(ws, Edit::Escape);
+            }
+            Word::Enter if is_idle && kind == Some(BufferKind::Directory) => {
+                return self.route_edit(ws, Edit::Newline);
+            }
+            Word::Enter if is_idle && kind == Some(BufferKind::Scratch) => {
+                return self.play(ws, vec![Step::Named("look".into())]);
+            }
+            Word::Enter => self.vim.feed(Word::Move(Move::NEXT_LINE)),
+            word => self.vim.feed(word),
+        };
+        self.route_parsed(ws, parsed);
+    }
+
+    /// Returns to Normal mode after a macro was stopped in the middle of a command.
+    pub(super) fn interrupt_vim(&mut self, ws: &mut Workspace) {
+        if ws.has_vim_keys() {
+            self.follow_ups.clear();
+            self.vim.stop_repeating();
+            self.route_word(ws, Word::Reset);
+        }
+    }
+
+    /// Returns whether Esc has no selections to drop, or else stops a running command.
+    fn is_plain_escape(&self, ws: &Workspace) -> bool {
+        let selections = ws.selections(ws.command_view());
+        selections.len() == 1 && selections.primary().is_empty()
+            || self.commands.engine.is_cancellable()
+    }
+
+    fn leave_copy_mode(&mut self, ws: &mut Workspace) {
+        copy::leave(ws, ws.command_view());
+        self.overlays.search.clear_highlights();
+    }
+
+    pub(super) fn route_parsed(&mut self, ws: &mut Workspace, parsed: Parsed) {
+        match parsed {
+            Parsed::Incomplete => {}
+            Parsed::Invalid => self.fail_steps(),
+            Parsed::Complete(command) => self.admit_vim(ws, command),
+        }
+    }
+
+    /// Goes on with the command that a search is the motion of.
+    pub(super) fn after_search(&mut self, ws: &mut Workspace, is_accepted: bool) {
+        let word = if is_accepted {
+            Word::Move(Move::SearchAgain(Way::Forward))
+        } else {
+            Word::Unknown
+        };
+        self.route_word(ws, word);
+    }
+
+    pub(super) fn submit_ex(&mut self, ws: &mut Workspace, line: String) {
+        if !self.macros.is_playing() {
+            self.ex_history.add(&line);
+            self.vim.on_line(&line);
+        }
+        self.admit_vim(ws, Verb::Ex(line).into());
+    }
+
+    fn admit_vim(&mut self, ws: &mut Workspace, command: Command) {
+        let view = ws.command_view();
+        if Vim::reads_clipboard(ws, &command) && self.clipboard.is_stale(ws) {
+            return self
+                .clipboard
+                .read_for(ws, Paste::Key(Token::Command(command).into()));
+        }
+        // Quitting, for one, must work in a UI that cannot edit.
+        let is_direct = matches!(&command.verb, Verb::Ex(line) if !ex::edits(line));
+        let ready = if is_direct {
+            Some(command)
+        } else {
+            pending::admit_vim(ws, view, command)
+        };
+        if let Some(command) = ready {
+            self.run_vim(ws, view, &command);
+        }
+    }
+
+    pub(super) fn run_vim(&mut self, ws: &mut Workspace, view: ViewId, command: &Command) {
+        if command.changes_text() {
+            self.resave.cancel();
+        }
+        self.vim.update(ws, &mut self.editor);
+        let (vim, parts) = self.vim_parts(ws);
+        let result = vim.run(parts, view, command);
+        if !command.is_jump() {
+            self.jumps.follow(ws);
+        }
+        match result {
+            Ok(Next::Nothing)
+                if matches!(command.verb, Verb::Operate(..)) && copy::is_active(ws) =>
+            {
+                self.leave_copy_mode(ws);
+            }
+            Ok(Next::Nothing) => {}
+            Ok(Next::Play(steps)) => self.play(ws, steps),
+            Ok(Next::Prompt(text)) => self.overlays.push(Prompt::for_vim(&self.ex_history, &text)),
+            Err(failure) => {
+                match failure {
+                    Failure::Evident => {}
+                    Failure::Miss(text) => ws.miss(text),
+                    Failure::Error(text) => ws.error(&text),
+                }
+                self.fail_steps();
+            }
+        }
+    }
+
+    /// Returns what an ordinary input means to vim keys, if it means something else than usual.
+    pub(super) fn interpret_for_vim(&mut self, ws: &Workspace, input: &Input) -> Option<Parsed> {
+        let applies = !matches!(input, Input::Vim(_)) && self.vim.keyboard(ws).is_some();
+        applies.then(|| self.vim.interpret(input))?
+    }
+
+    pub(super) fn note_for_vim(&mut self, ws: &mut Workspace, step: &Step) {
+        let (vim, parts) = self.vim_parts(ws);
+        vim.on_step(parts, step);
+    }
+
+    /// Notes what a key did in the completion menu or a snippet.
+    pub(super) fn note_assist(&mut self, ws: &mut Workspace, used: &Used) {
+        let step = match used {
+            Used::Chose(choice) => Some(Step::Assist(choice.clone())),
+            Used::Browsed => None,
+        };
+        if let Some(step) = &step {
+            self.note_for_vim(ws, step);
+        }
+        if !self.macros.is_playing() {
+            self.vim.recorder.amend(step);
+        }
+    }
+
+    fn vim_parts<'a>(&'a mut self, ws: &'a mut Workspace) -> (&'a mut Vim, Parts<'a>) {
+        let parts = Parts {
+            ws,
+            editor: &mut self.editor,
+            search: &mut self.overlays.search,
+            clipboard: &mut self.clipboard,
+            is_playing: self.macros.is_playing(),
+        };
+        (&mut self.vim, parts)
+    }
+
+    /// Performs the action with this name, or else runs it as a command line.
+    pub(super) fn run_named(&mut self, ws: &mut Workspace, name: &str) {
+        let action = self
+            .bindings
+            .keymap
+            .actions()
+            .iter()
+            .find(|it| it.name == name);
+        match action.map(|it| it.input.clone()) {
+            Some(input) => self.route_input(ws, &input),
+            None => self.route(ws, Some(Intent::command(ws.command_view(), name))),
+        }
+    }
+
+    /// Returns whether the keys that the user types now can be part of a macro. Those for a program
+    /// or a tool's dialog may be a password.
+    pub(super) fn may_record(&self, ws: &Workspace) -> bool {
+        let is_in_text = matches!(
+            self.vim.keyboard(ws),
+            Some(Keyboard::Vim(_) | Keyboard::Literal)
+        );
+        is_in_text && !self.overlays.dialogs.is_open()
+    }
+}

@@ -1,0 +1,183 @@
+//! The command line, and vim's patterns.
+
+use super::*;
+
+#[test]
+fn patterns_and_replacements_have_vims_syntax() {
+    for (text, command, expected) in [
+        ("f(a|b)+?{1}", r"s/(a|b)+?{1}/x/", "fx"),
+        ("ab aab", r"s/\(a\+\)\(b\)/\2\1/g", "ba baa"),
+        ("ab aab", r"s/\v(a{2})(b|c)/\2\1/", "ab baa"),
+        ("a.c abc", r"s/\Va.c/x/g", "x abc"),
+        ("<a> <b>", r"s/<.\{-}>/x/", "x <b>"),
+        ("cat cats", r"s/\<cat\>/dog/g", "dog cats"),
+        ("a^b$c*", r"s/a^b$c\*/x/", "x"),
+        ("a/b]c", r"s/[/\]]/-/g", "a-b-c"),
+        ("a1 B2", r"s/[[:upper:]]\d/x/", "a1 x"),
+        ("Ab ab", r"s/\cAB/x/g", "x x"),
+        ("Ab ab", r"s/ab/x/gi", "x x"),
+        ("one two", r"s/\(\w\+\) \(\w\+\)/\u\1 \U\2\E!/", "One TWO!"),
+        ("a,b", r"s#,#\r\t\&&#", "a\n\t&,b"),
+        ("a\nb", r"%s/\n//", "ab"),
+        ("a\n\n\nb", r"%s/\n\{2,}/\r/", "a\nb"),
+        ("a  \nb", r"%s/\s\+$//", "a\nb"),
+        ("a b", "s/a/b /", "b  b"),
+        ("a b", "s/a/x/|s/b/~y/", "x xy"),
+        ("a\na\nb\na", r"2;/b/s/^/#/", "a\n#a\n#b\na"),
+        ("a1\nb2\na3", r"g/a/s/\d/x/", "ax\nb2\nax"),
+        ("a1\nb2\na3", r"g/a/normal A;", "a1;\nb2\na3;"),
+        ("a\nb\nc\nd", r"g/^/j", "a b\nc d"),
+        ("a\nb\na\na", r"g/a/.,+1d", ""),
+        ("b\n10\n9\nb", "sort! nu", "10\n9\nb"),
+    ] {
+        let (mut world, view) = with_file("/t/f", &format!("{text}\n").replace('|', "¦"));
+        world.vim(
+            0,
+            &format!(
+                ":{}<CR>",
+                command.replace('<', "<lt>").replace("(a|b)+", "(a¦b)+")
+            ),
+        );
+        assert_eq!(
+            world.text_in(view),
+            format!("{expected}\n"),
+            "{command}: {}",
+            world.status(0)
+        );
+        world.vim(0, "u");
+        assert_eq!(
+            world.text_in(view).replace('¦', "|"),
+            format!("{text}\n"),
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn a_mistake_is_named_and_changes_nothing() {
+    for (command, complaint) in [
+        (r"s/a\zsb/x/", r"\zs: look-around is not supported"),
+        (r"s/\(a\)\1/x/", r"\1: back-references are not supported"),
+        (
+            r"s/\%Va/x/",
+            r"\%V: this part of vim's syntax is not supported",
+        ),
+        (r"s/a/\=1+1/", "expressions are not supported"),
+        (r"s/(a)/\1/", "the pattern has no such group"),
+        (r"s/\(a/x/", "("),
+        (r"s/a\{x/y/", "a count looks like"),
+        ("s/a/b/z", "z is not a supported flag"),
+        ("s/z/b/", "no match for z"),
+        ("1,9d", "the range is outside the text"),
+        ("'a,'bd", "the mark a is not set"),
+        ("1,2m1", "cannot move lines into themselves"),
+        ("d x y", "unexpected text"),
+        ("g/a/g/b/normal x", "cannot be nested"),
+        ("g/a/rm x", "runs only vim's editing commands"),
+        ("1w", "name a new file"),
+        ("set foo", "foo is not a supported option"),
+        ("nnoremap a b", "keys.toml"),
+    ] {
+        let (mut world, view) = with_file("/t/f", "|ab\ncd\n");
+        world.vim(0, &format!(":{command}<CR>"));
+        assert!(
+            world.status(0).contains(complaint),
+            "{command}: {}",
+            world.status(0)
+        );
+        assert_eq!(
+            (world.text_in(view).as_str(), world.ran.len()),
+            ("ab\ncd\n", 0),
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn a_substitution_can_ask_about_each_match() {
+    check(&[("|a a\na a\n", ":%s/a/&b/gc<CR>ynyq", "ab a\nab |a\n")]);
+}
+
+#[test]
+fn quitting_needs_the_file_saved_or_its_changes_discarded() {
+    for (keys, on_disk, in_session) in [
+        (":q<CR>", "ab\n", Some("ab\n")),
+        ("x:wq<CR>", "b\n", Some("b\n")),
+        ("xZZ", "b\n", Some("b\n")),
+        ("x:w|q<CR>", "b\n", Some("b\n")),
+        ("x:q!<CR>", "ab\n", None),
+        ("x:qa!<CR>", "ab\n", Some("b\n")),
+        ("x:wqa<CR>", "b\n", Some("b\n")),
+    ] {
+        let (mut world, _) = with_file("/t/f", "|ab\n");
+        world.vim(0, keys);
+        assert!(world.uis[0].left.is_some(), "{keys}: {}", world.status(0));
+        assert_eq!(world.disk["/t/f"], on_disk, "{keys}");
+        assert_eq!(world.text_of("/t/f").as_deref(), in_session, "{keys}");
+    }
+    let (mut world, view) = with_file("/t/f", "|ab\n");
+    world.vim(0, "x:q<CR>:q<CR>:bd<CR>:bd<CR>:e<CR>:e<CR>");
+    assert!(world.status(0).contains("unsaved changes"));
+    world.disk.insert("/t/f".into(), "other".into());
+    world.vim(0, ":wq<CR>");
+    assert_eq!(
+        (world.uis[0].left.as_ref(), world.text_in(view).as_str()),
+        (None, "b\n")
+    );
+    assert_eq!(world.disk["/t/f"], "other");
+}
+
+#[test]
+fn files_open_beside_each_other_and_close_again() {
+    let (mut world, _) = with_file("/t/f", "|ab\n");
+    let pane_count = |world: &World| world.uis[0].app.ws.geometry.panes.shown.panes().len();
+    world.vim(0, ":vs sub/g h<CR>");
+    assert_eq!(
+        (world.focused_name(0), pane_count(&world)),
+        ("/t/sub/g h", 2)
+    );
+    world.vim(0, "<C-w>w");
+    assert_eq!(world.focused_name(0), "/t/f");
+    world.vim(0, "x:q<CR>");
+    assert_eq!(
+        (world.focused_name(0), pane_count(&world)),
+        ("/t/sub/g h", 1)
+    );
+    assert_eq!(world.text_of("/t/f").unwrap(), "b\n");
+    world.vim(0, ":e %:h/i<CR>:b g h<CR>:bd<CR>");
+    assert!(world.text_of("/t/sub/i").is_some() && world.text_of("/t/sub/g h").is_none());
+    world.vim(0, ":b f<CR>:sp<CR><Space>wk<C-w>o");
+    assert_eq!((world.focused_name(0), pane_count(&world)), ("/t/f", 1));
+    assert_eq!(world.uis[0].left, None);
+}
+
+#[test]
+fn shell_commands_get_the_files_name_as_one_word() {
+    let (mut world, view) = with_file("/t/a $(b)'s.txt", "|b\nc\nd\n");
+    world.vim(0, r#":!wc % "%" '%:t' \%<CR>"#);
+    let (path, name) = (r"'/t/a $(b)'\''s.txt'", r"'a $(b)'\''s.txt'");
+    assert_eq!(
+        world.ran,
+        [(
+            "/t/".into(),
+            format!("wc {path} \"\"{path}\"\" ''{name}'' %")
+        )]
+    );
+    world.vim(0, "!jupper<CR>");
+    assert_eq!(world.shown(0, view), "|B\nC\nd\n");
+}
+
+#[test]
+fn other_lines_are_actions_and_commands() {
+    check(&[
+        ("|b\na\n", ":sort-lines<CR>", "|a\nb\n"),
+        ("|a\n", ":Edit ,s/a/b/<CR>0", "|b\n"),
+        ("|a\nb\nc\n", "Vj:Cut<CR>", "|c\n"),
+    ]);
+    let (mut world, _) = with_file("/t/f", "|a\n");
+    world.vim(0, ":git status<CR>:go test<CR>");
+    assert_eq!(
+        world.ran.iter().map(|it| &it.1).collect::<Vec<_>>(),
+        ["git status", "go test"]
+    );
+}

@@ -1,0 +1,212 @@
+//! The commands that the vectors leave out, or that apex's own features take part in.
+
+use super::*;
+
+#[test]
+fn objects_cover_sentences_elements_and_nested_brackets() {
+    check(&[
+        ("One. T|wo is. Three.\n", "das", "One. |Three.\n"),
+        ("One. T|wo is. Three.\n", "cisX<Esc>", "One. |X Three.\n"),
+        (
+            "<a><b k={() => 1}>x|y<br></b></a>\n",
+            "dit",
+            "<a><b k={() => 1}>|</b></a>\n",
+        ),
+        ("<a><b>x|y</b><i/></a>\n", "d2at", "|\n"),
+        ("<a><b>x|y</b> z</a>\n", "vitititd", "<a>|</a>\n"),
+        ("f(a, (bb|), c)\n", "vibibd", "f(|)\n"),
+        ("f(\")\", |a)\n", "%", "f|(\")\", a)\n"),
+        ("x = \"a\\\"|b\";\n", "di\"", "x = \"|\";\n"),
+        ("Vec<|u8>\n", "ci<lt>T<Esc>", "Vec<|T>\n"),
+    ]);
+}
+
+#[test]
+fn clusters_endings_and_a_bom_stay_whole() {
+    check(&[
+        ("|e\u{301}👨\u{200d}👩b\n", "2x", "|b\n"),
+        ("|a👨\u{200d}👩b\n", "lrx", "a|xb\n"),
+        ("\u{feff}|a\r\nb\r\n", "ddp", "\u{feff}b\r\n|a\r\n"),
+        ("\u{feff}|a\r\nb\r\n", "Ox<Esc>jJ", "\u{feff}x\r\na| b\r\n"),
+        ("a\n|b", "yyp", "a\nb\n|b"),
+        ("a\n|b", "dd", "|a"),
+        ("|a\nb", ":m$<CR>", "b\n|a"),
+        ("|", "ddxJ~rxia<Esc>", "|a"),
+    ]);
+}
+
+#[test]
+fn registers_append_count_and_discard() {
+    check(&[
+        ("|a\nb\n", "\"ayyj\"Ayy\"ap", "a\nb\n|a\nb\n"),
+        ("|a\nb\nc\nd\n", "dddddd\"1p..", "d\nc\nb\n|a\n"),
+        ("|a b\n", "yiww\"_xP", "a|a \n"),
+        ("|ab cd\n", "yiwwdiw\"0p\"-p", "ab abc|d\n"),
+        ("|ab\n", "yiwA <C-r>\"<C-r>0<Esc>", "ab aba|b\n"),
+        ("|\n", "ixy<Esc>\".p", "xyx|y\n"),
+        ("|a b c\n", "yiwwviwPwviwP", "a a |a\n"),
+    ]);
+}
+
+#[test]
+fn only_the_clipboard_registers_reach_the_desktop() {
+    let (mut world, view) = with_file("/t/f", "|one\ntwo\n");
+    world.vim(0, "yyjdd");
+    assert_eq!(world.uis[0].copied, "");
+    world.vim(0, "\"+yy");
+    assert_eq!(world.uis[0].copied, "one\n");
+    world.event(0, Event::ClipboardProgram(true));
+    world.vim(0, "\"+px");
+    assert_eq!(world.text_in(view), "one\n", "keys wait for the desktop");
+    world.event(0, Event::Clipboard("other\n".into()));
+    assert_eq!(world.shown(0, view), "one\n|ther\n");
+    world.set("vim.clipboard", "on");
+    world.vim(0, "yw");
+    assert_eq!(world.uis[0].copied, "ther");
+}
+
+#[test]
+fn typing_is_one_change_until_the_cursor_moves() {
+    check(&[
+        ("|a\n", "cwx<CR>y<BS>z<Esc>u", "|a\n"),
+        ("|\n", "iab<Left>c<Esc>u", "a|b\n"),
+        ("|\n", "iab<Left>c<Esc>.", "a|ccb\n"),
+        ("|a b\n", "A c<C-o>0x<Esc>", "|xa b c\n"),
+        ("|a b\n", "A<C-o>zzc<Esc>", "a b|c\n"),
+        ("|a\n", "Ab<Esc>0gic<Esc>", "ab|c\n"),
+        ("|abc\n", "Rxyzw<BS><BS><Esc>", "x|yc\n"),
+        ("|a b c\n", "xwxwx2u", " |b c\n"),
+        ("|a\n", "x<lt><lt>u", "|\n"),
+    ]);
+}
+
+#[test]
+fn typing_gets_indentation_pairs_and_completion() {
+    check_in(
+        "/t/f.rs",
+        &[
+            (
+                "|fn a() {\n    b\n}\n",
+                "of(x<Esc>j.",
+                "fn a() {\n    f(x)\n    b\n    f(|x)\n}\n",
+            ),
+            ("fn a() {\n    |b\n}\n", "o<Esc>", "fn a() {\n    b\n|\n}\n"),
+            ("fn a() {\n    |b\n}\n", "ccc<Esc>", "fn a() {\n    |c\n}\n"),
+            ("|a\nb\nc\nd\n", "gcj2j.", "// a\n// b\n// |c\n// d\n"),
+            ("|a\nb\n", "gccgcc", "|a\nb\n"),
+            (
+                "|longword\n\n\n",
+                "jilo<C-n><Tab><Esc>j.",
+                "longword\nlongword\nlongwor|d\n",
+            ),
+            (
+                "|longword\n\n\n",
+                "qajilo<C-n><Tab><Esc>q@a",
+                "longword\nlongword\nlongwor|d\n",
+            ),
+            ("\t|a\n", ">>", "\t\t|a\n"),
+            (
+                "x = |0x0f, 007, -1\n",
+                "<C-a>w<C-a>w5<C-a>",
+                "x = 0x10, 008, |4\n",
+            ),
+            ("|0\n0\n0\n", "VGg<C-a>", "|1\n2\n3\n"),
+        ],
+    );
+}
+
+#[test]
+fn a_macro_is_text_stops_at_a_failure_and_is_undone_at_once() {
+    check(&[
+        ("|a\nb\nc\n", "qaA;<Esc>jq99@a", "a;\nb;\nc|;\n"),
+        ("|a\nb\nc\n", "qaA;<Esc>jq99@au", "a;\n|b\nc\n"),
+        ("|a\nb\nc\n", "qaqqaA;<Esc>j@aq@a", "a;\nb;\nc|;\n"),
+        ("|a\n", "qaA;<Esc>q\"ap", "a;A;<Esc|>\n"),
+        ("|Ab<Esc>\n", "\"ay$@a@@", "Ab<Esc>b|b\n"),
+        ("|a a a\n", ":s/a/b/<CR>@:", "|b b a\n"),
+        ("|a1 a2 a3\n", "qa/a<CR>xq@a", "a1 2 |3\n"),
+    ]);
+}
+
+#[test]
+fn a_long_or_endless_macro_can_be_stopped() {
+    for keys in ["qaA;<Esc>q9999999@a", "qaqqaA;<Esc>@aq@a", "9999999i;<Esc>"] {
+        let (mut world, view) = with_file("/t/f", "|a\n");
+        world.vim(0, keys);
+        world.pass(600);
+        assert!(world.status(0).contains("Esc stops"), "{keys}");
+        world.vim(0, "<C-c>");
+        let text = world.text_in(view);
+        world.pass(600);
+        assert_eq!(
+            (world.mode(0), world.text_in(view)),
+            ("NORMAL", text),
+            "{keys}"
+        );
+        world.vim(0, "u");
+        assert!(world.text_in(view).len() <= 3, "{keys}");
+    }
+}
+
+#[test]
+fn a_huge_count_is_quick_or_refused() {
+    let (mut world, view) = with_file("/t/f", "|a b\nc a\n");
+    for keys in [
+        "w", "b", "j", "G", "fx", "}", "(", "%", "|", "yw", "yy", "yap", "yi(", "*", "gj", "<C-e>",
+    ] {
+        world.vim(0, &format!("gg99999999999{keys}"));
+    }
+    world.vim(0, "ggyy999999999p");
+    assert!(world.status(0).contains("use a smaller one"));
+    assert_eq!(world.text_in(view), "a b\nc a\n");
+}
+
+#[test]
+fn marks_follow_edits_and_lead_to_other_files() {
+    check(&[
+        ("a\n|b\n", "maggOx<Esc>'a", "x\na\n|b\n"),
+        ("|a\nb\nc\n", "G''", "|a\nb\nc\n"),
+        ("|a\nb\nc\n", "jGgg<C-o><C-o><Tab>", "a\nb\n|c\n"),
+        ("|a\nb\nc\n", "jAx<Esc>gg`.", "a\nb|x\nc\n"),
+        ("|a\nb\nc\n", "Vj<Esc>Ggvd", "|c\n"),
+    ]);
+    let (mut world, view) = with_file("/t/f", "a\n|b\n");
+    world.vim(0, "mAgg:e g<CR>");
+    assert_eq!(world.focused_name(0), "/t/g");
+    world.vim(0, "`A");
+    assert_eq!(
+        (world.focused_name(0), world.shown(0, view)),
+        ("/t/f", "a\n|b\n".into())
+    );
+}
+
+#[test]
+fn searches_are_motions_and_cancelling_keeps_the_last_pattern() {
+    check(&[
+        ("|a b c b\n", "d/c<CR>", "|c b\n"),
+        ("|a b c b\n", "v/c<CR>d", "| b\n"),
+        ("|a b c b\n", "/b<CR>/c<Esc>n", "a b c |b\n"),
+        ("|a b c b\n", "d/c<Esc>w", "a |b c b\n"),
+        ("|a.b axb a.b\n", "vll*", "a.b axb |a.b\n"),
+        ("|ab x ab ab\n", "*Ncgnz<Esc>.", "z x |z ab\n"),
+        ("|x Ab ab\n", "/ab<CR>", "x Ab |ab\n"),
+        ("|x Ab ab\n", ":set ic<CR>/ab<CR>", "x |Ab ab\n"),
+        ("|x a/b\n", "/a\\/b<CR>", "x |a/b\n"),
+        ("|ab\ncd\n", "/$<CR>n", "ab\nc|d\n"),
+    ]);
+}
+
+#[test]
+fn every_cursor_takes_part() {
+    check(&[
+        (
+            "|ab x ab y ab\n",
+            "<C-n><C-n><C-n>cz<Esc><Esc>",
+            "z x z y |z\n",
+        ),
+        ("|a 1\nb 2\n", "<C-M-Down>dw$p<Esc>", "1a \n2b| \n"),
+        ("|a 1\nb 2\n", "<C-M-Down>A;<Esc>u<Esc>", "a 1\nb |2\n"),
+        ("|ab ab\nc\n", "<C-n><C-n><Esc>dd", "|c\n"),
+        ("|a\nb\n", "VjA;<Esc><Esc>", "a|;\nb;\n"),
+    ]);
+}

@@ -1,0 +1,473 @@
+//! Vim keys. The keymap turns keys into words, the grammar turns words into a command, and the
+//! command has its turn in the queue of pending input like any edit.
+
+pub(super) mod ex;
+pub(super) mod failure;
+pub(super) mod grammar;
+mod insert;
+mod marks;
+mod mode;
+mod moves;
+mod operate;
+mod recorder;
+mod registers;
+pub(super) mod scene;
+mod selecting;
+mod targets;
+mod undo;
+mod window;
+
+use apex_core::editing::clip::{Clip, Shape};
+use apex_core::editing::vi::lines;
+use apex_core::editing::vi::region::Region;
+use apex_core::ids::ViewId;
+use apex_core::text::Span;
+
+use self::failure::{Failure, Result};
+use self::grammar::{Grammar, Parsed, Situation};
+use self::mode::{State, Visual};
+use self::recorder::Recorder;
+use self::scene::{Memory, Next, Parts, Scene};
+use super::bindings::Keyboard;
+use super::editor::Editor;
+use super::macros::Step;
+use super::scroll::{Reveal, reveal};
+use super::terminal::win;
+use super::workspace::Workspace;
+use crate::input::key::Key;
+use crate::input::vim::command::{Act, Command, Move, Operator, Target, Typing, Verb, Way};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Mode, Token, Word};
+use crate::input::{Edit, Erase, Input};
+use crate::view::{Caret, CaretShape, Modal};
+
+/// The register that holds the last command line.
+const LAST_LINE: char = ':';
+
+#[derive(Debug, Default)]
+pub(super) struct Vim {
+    grammar: Grammar,
+    /// The keys of the incomplete command, to show.
+    typed: Vec<Key>,
+    state: State,
+    memory: Memory,
+    pub(super) recorder: Recorder,
+    /// Where Ctrl-O has left Insert mode for one command.
+    pause: Option<Pause>,
+    /// Whether steps that were played have moved the cursor without scrolling to it.
+    owes_scrolling: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Pause {
+    /// The cursor's line, if the cursor was at its end.
+    line_end: Option<u64>,
+}
+
+/// Reading the state.
+impl Vim {
+    /// Returns the layer of vim keys for the focused view, if they apply there.
+    pub(super) fn keyboard(&self, ws: &Workspace) -> Option<Keyboard> {
+        ws.has_vim_keys().then_some(())?;
+        let mode = match ws.focus {
+            _ if self.grammar.awaits_character() => return Some(Keyboard::Literal),
+            None => Mode::Panel,
+            Some(view @ ViewId::Body(_)) if scene::is_panel(ws, view) => Mode::Panel,
+            Some(view @ ViewId::Body(_)) if !is_for_program(ws, view) => match self.state {
+                _ if self.grammar.has_operator() => Mode::Operator,
+                State::Visual(_) => Mode::Visual,
+                State::Insert(_) if ws.terminal(view).is_none() => Mode::Insert,
+                _ => Mode::Normal,
+            },
+            Some(_) => return None,
+        };
+        Some(Keyboard::Vim(mode))
+    }
+
+    /// Returns whether the mode is Normal, and no command has been begun.
+    pub(super) const fn is_idle(&self) -> bool {
+        matches!(self.state, State::Normal) && self.grammar.is_empty() && self.pause.is_none()
+    }
+
+    pub(super) const fn is_inserting(&self) -> bool {
+        self.state.is_insert()
+    }
+
+    /// Returns the position of the focused view's primary cursor.
+    pub(super) fn cursor(&self, ws: &Workspace) -> Option<u64> {
+        let cx = scene::context(ws, ws.focus?, &self.state).ok()?;
+        Some(cx.selections().primary().head)
+    }
+
+    /// Returns what the focused window shows of the mode.
+    pub(super) fn modal(&self, ws: &Workspace, sequence: &[Key]) -> Option<Modal> {
+        self.keyboard(ws)
+            .filter(|it| *it != Keyboard::Vim(Mode::Panel))?;
+        let (name, shape) = match &self.state {
+            State::Normal if self.pause.is_some() => ("(INSERT)", CaretShape::Block),
+            State::Normal => ("NORMAL", CaretShape::Block),
+            State::Visual(visual) if visual.shape == Shape::Lines => ("V-LINE", CaretShape::Block),
+            State::Visual(visual) if visual.shape == Shape::Block => ("V-BLOCK", CaretShape::Block),
+            State::Visual(_) => ("VISUAL", CaretShape::Block),
+            state if state.is_replace() => ("REPLACE", CaretShape::Underline),
+            State::Insert(_) => ("INSERT", CaretShape::Bar),
+        };
+        let is_waiting = self.grammar.has_operator() || self.grammar.awaits_character();
+        let typed = if self.grammar.is_empty() {
+            sequence
+        } else {
+            &self.typed
+        };
+        Some(Modal {
+            view: ws.focus?,
+            name,
+            typed: notation::label(typed),
+            caret: Caret {
+                at: self.cursor(ws)?,
+                shape: if is_waiting {
+                    CaretShape::Underline
+                } else {
+                    shape
+                },
+            },
+        })
+    }
+
+    /// Returns the text for the status while a macro is recorded.
+    pub(super) fn recording(&self) -> Option<String> {
+        self.recorder
+            .register()
+            .map(|name| format!("recording @{name}"))
+    }
+
+    /// Returns whether a command reads the system clipboard.
+    pub(super) fn reads_clipboard(ws: &Workspace, command: &Command) -> bool {
+        command
+            .source()
+            .is_some_and(|name| scene::uses_clipboard(ws, name))
+    }
+}
+
+/// Reading keys.
+impl Vim {
+    pub(super) fn feed(&mut self, word: Word) -> Parsed {
+        let situation = Situation {
+            is_visual: self.state.visual().is_some(),
+            is_recording: self.recorder.register().is_some(),
+        };
+        self.grammar.feed(word, situation)
+    }
+
+    /// Drops the incomplete command, and returns its count.
+    pub(super) fn cancel(&mut self) -> Option<u64> {
+        self.grammar.reset()
+    }
+
+    /// Notes a key before the keymap has it. `is_first` is whether it starts a sequence.
+    pub(super) fn on_key(&mut self, key: Key, is_first: bool) {
+        if is_first && self.grammar.is_empty() {
+            self.typed.clear();
+        }
+        self.typed.push(key);
+    }
+
+    /// Returns what an ordinary input means if it is the argument of a command, or typing in
+    /// Replace mode.
+    pub(super) fn interpret(&mut self, input: &Input) -> Option<Parsed> {
+        let text = match input {
+            Input::Edit(edit) if input.is_typing() => edit.text(),
+            _ => None,
+        };
+        let character = text.and_then(|text| text.chars().next());
+        if self.grammar.awaits_character() {
+            return Some(match character {
+                Some(c) => self.grammar.feed_character(c),
+                None => self.feed(Word::Unknown),
+            });
+        }
+        self.grammar.reset();
+        self.state.is_replace().then_some(())?;
+        let typing = match input {
+            Input::Edit(Edit::Erase(Erase::Char)) => Typing::Restore,
+            _ => character.map(|_| Typing::Overwrite)?,
+        };
+        Some(Parsed::Complete(Command {
+            character,
+            ..Act::InInsert(typing).into()
+        }))
+    }
+
+    /// Notes an ordinary input in Insert mode. Typing becomes part of the last change, and moving
+    /// the cursor begins another.
+    pub(super) fn on_step(&mut self, parts: Parts<'_>, step: &Step) {
+        let view = parts.ws.command_view();
+        let Some(insertion) = self.state.insertion().filter(|it| !it.is_repeating) else {
+            return;
+        };
+        match step {
+            _ if !matches!(view, ViewId::Body(_)) || is_for_program(parts.ws, view) => {}
+            _ if step.changes_text() => insertion.steps.push(step.clone()),
+            Step::Input(Input::Edit(_) | Input::Mouse(_)) => {
+                let (is_replacing, done) =
+                    (insertion.overwritten.is_some(), std::mem::take(insertion));
+                let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
+                let end = scene.ws.dot(view).q1;
+                insert::remember(&mut scene, done, end);
+                insert::resume(&mut scene, is_replacing);
+            }
+            _ => {}
+        }
+    }
+
+    /// Keeps a command line for `@:` and `":`.
+    pub(super) fn on_line(&mut self, line: &str) {
+        let clip = Clip::new(line.into(), Shape::Characters);
+        self.memory.registers.set(LAST_LINE, clip.into());
+    }
+}
+
+/// Following the session.
+impl Vim {
+    /// Follows changes to the text, and to the selections and the focus that no command has made.
+    pub(super) fn update(&mut self, ws: &mut Workspace, editor: &mut Editor) {
+        if !ws.has_vim_keys() {
+            if !self.is_idle() {
+                (self.state, self.grammar, self.pause) = Default::default();
+                editor.release_undo_step();
+            }
+            return;
+        }
+        self.memory.marks.update(ws);
+        if let Some(last) = &mut self.memory.last_visual {
+            last.update(ws);
+        }
+        if let State::Visual(visual) = &mut self.state {
+            visual.update(ws);
+            if ws.focus != Some(visual.view) {
+                self.state = State::Normal;
+            } else if !visual.is_shown(ws) {
+                self.state = Visual::adopt(ws, visual.view).map_or(State::Normal, State::Visual);
+            }
+        }
+    }
+
+    /// Enters Visual mode after the user has selected text by other means.
+    pub(super) fn adopt_selection(&mut self, ws: &Workspace) {
+        if self.keyboard(ws) == Some(Keyboard::Vim(Mode::Normal))
+            && let Some(visual) = ws.focus.and_then(|view| Visual::adopt(ws, view))
+        {
+            self.state = State::Visual(visual);
+        }
+    }
+
+    /// Leaves no text selected after Undo or Redo.
+    pub(super) fn after_undo(&mut self, ws: &mut Workspace, view: ViewId) {
+        if ws.has_vim_keys() && !self.is_inserting() {
+            self.state = State::Normal;
+            if let Ok(cursors) =
+                scene::context(ws, view, &self.state).map(|cx| cx.selections().clone())
+            {
+                ws.set_selections(view, cursors);
+            }
+        }
+    }
+
+    /// Forgets the work of the steps that were played. Returns the cursor, if they may have left it
+    /// out of view.
+    pub(super) fn after_playing(&mut self, ws: &Workspace) -> Option<u64> {
+        self.memory.marked = None;
+        std::mem::take(&mut self.owes_scrolling).then(|| self.cursor(ws))?
+    }
+
+    pub(super) const fn stop_repeating(&mut self) {
+        if let Some(insertion) = self.state.insertion() {
+            insertion.repeat_count = 0;
+        }
+    }
+}
+
+/// Running commands.
+impl Vim {
+    pub(super) fn run(
+        &mut self,
+        parts: Parts<'_>,
+        view: ViewId,
+        command: &Command,
+    ) -> Result<Next> {
+        let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
+        let is_pausing = command.verb == Verb::Act(Act::InInsert(Typing::Pause));
+        if !scene.state.is_insert() {
+            scene.editor.hold_undo_step(scene.ws);
+        }
+        scene.ws.follow_decorations();
+        if self.owes_scrolling && command.needs_window() {
+            let q = scene.cursor()?;
+            reveal(scene.ws, view, q, Reveal::Cursor);
+        }
+        let next = dispatch(&mut scene, &mut self.recorder, command);
+        if is_pausing && !scene.state.is_insert() {
+            let (q, text) = (scene.ws.dot(view).q0, scene.cx()?.text().clone());
+            let line_end = (lines::around(&text, q).q1 == q).then(|| lines::number(&text, q));
+            self.pause = Some(Pause { line_end });
+        } else if !matches!(next, Ok(Next::Prompt(_)))
+            && let Some(pause) = self.pause.take_if(|_| scene.state.visual().is_none())
+            && !scene.state.is_insert()
+            && command.verb != Verb::Act(Act::Escape)
+        {
+            let resume = Step::from(Command::from(Act::InInsert(Typing::Resume(pause.line_end))));
+            scene.editor.release_undo_step();
+            let steps = match next {
+                Ok(Next::Play(steps)) => steps,
+                _ => Vec::new(),
+            };
+            return Ok(Next::Play([steps, vec![Step::Barrier, resume]].concat()));
+        }
+        if !scene.state.is_insert() {
+            scene.editor.release_undo_step();
+        }
+        let is_scrolling = matches!(
+            command.verb,
+            Verb::Move(Move::Scroll(..)) | Verb::Act(Act::Align(_))
+        );
+        self.owes_scrolling =
+            scene.is_playing && !is_scrolling && (self.owes_scrolling || moves_cursor(command));
+        if !is_scrolling && !scene.is_playing && moves_cursor(command) {
+            let how = if command.is_jump() {
+                Reveal::Quarter
+            } else {
+                Reveal::Cursor
+            };
+            let q = scene.cursor()?;
+            reveal(scene.ws, view, q, how);
+        }
+        next
+    }
+}
+
+fn moves_cursor(command: &Command) -> bool {
+    !matches!(
+        command.verb,
+        Verb::Act(Act::CommandLine | Act::Record | Act::Describe | Act::SetMark | Act::History(_))
+    )
+}
+
+/// Returns whether the keys in a view go to a program.
+fn is_for_program(ws: &Workspace, view: ViewId) -> bool {
+    ws.terminal(view).is_some() && ws.copying != Some(view) || win::has_program(ws, view)
+}
+
+fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -> Result<Next> {
+    let (character, count) = (
+        command.character.ok_or(Failure::Evident),
+        command.count.unwrap_or(1),
+    );
+    match command.verb {
+        Verb::Move(to) => return moves::go(scene, to, command),
+        Verb::Operate(operator, target) => return operate::run(scene, (operator, target), command),
+        Verb::Ex(ref line) => return scene.leave_visual().and_then(|()| ex::run(scene, line)),
+        Verb::Select(object) => moves::select(scene, object, count)?,
+        Verb::Act(Act::InInsert(typing)) => return insert::run(scene, typing, command),
+        Verb::Act(Act::NextMarkedLine) => return ex::next_marked_line(scene),
+        Verb::Act(Act::History(way)) => return Ok(step(scene, way, count)),
+        Verb::Act(Act::Repeat) => return repeat(scene, command),
+        Verb::Act(Act::Play) => return play(scene, recorder, character?, count),
+        Verb::Act(Act::CommandLine) => return prompt(scene, command.count),
+        Verb::Act(Act::Insert(entrance)) => insert::enter(scene, entrance, command)?,
+        Verb::Act(Act::Visual(shape)) => selecting::toggle(scene, shape, count)?,
+        Verb::Act(Act::Reselect) => selecting::reselect(scene)?,
+        Verb::Act(Act::SwapEnds { keeps_lines }) => selecting::swap_ends(scene, keeps_lines)?,
+        Verb::Act(Act::Escape) => selecting::escape(scene)?,
+        Verb::Act(Act::Record) => match command.character {
+            Some(name) => recorder.start(name)?,
+            None => recorder.finish(&mut scene.memory.registers)?,
+        },
+        Verb::Act(Act::SetMark) => match character? {
+            name if name.is_ascii_alphabetic() || "'`[]<>".contains(name) => {
+                scene.mark([name], [scene.cursor()?]);
+            }
+            name => return Err(format!("cannot set the mark {name}; use a letter").into()),
+        },
+        Verb::Act(Act::Align(edge)) => {
+            let q = scene.cursor()?;
+            window::align(scene.ws, scene.view, q, edge);
+        }
+        Verb::Act(Act::Describe) => describe(scene)?,
+    }
+    Ok(Next::Nothing)
+}
+
+/// Undoes or redoes `count` commands.
+fn step(scene: &mut Scene<'_>, way: Way, count: u64) -> Next {
+    let one = Command::from(Act::History(way)).into();
+    Next::Play(vec![match way {
+        _ if count > 1 => Step::Repeat([one].into(), count),
+        _ if scene.memory.empty_steps.step(scene.ws, scene.view, way) => return Next::Nothing,
+        Way::Back => Step::Input(Input::command("Undo")),
+        Way::Forward => Step::Input(Input::command("Redo")),
+    }])
+}
+
+/// Plays the last change again, with a new count if one is given.
+fn repeat(scene: &Scene<'_>, command: &Command) -> Result<Next> {
+    let mut steps = scene.memory.last_change.clone();
+    let Some(Step::Input(Input::Vim(first))) = steps.first_mut() else {
+        return Err(Failure::Miss("there is no change to repeat".into()));
+    };
+    if let Token::Command(first) = &mut first.0 {
+        let is_sized = matches!(first.verb, Verb::Operate(_, Target::Size(_)));
+        first.count = command.count.filter(|_| !is_sized).or(first.count);
+        // Repeating `"1p` goes through the earlier deletions.
+        if let (Verb::Operate(Operator::Put { .. }, _), Some(number @ '1'..='8')) =
+            (&first.verb, first.register)
+        {
+            first.register = (number..).nth(1);
+        }
+    }
+    Ok(Next::Play(steps))
+}
+
+fn play(scene: &Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> Result<Next> {
+    let name = match name {
+        '@' => recorder
+            .last_played
+            .ok_or_else(|| Failure::Miss("no macro has been played yet".into()))?,
+        name => name.to_ascii_lowercase(),
+    };
+    let clip = scene.register(name)?;
+    recorder.last_played = Some(name);
+    let steps = match name {
+        LAST_LINE => [Command::from(Verb::Ex(clip.text().into())).into()].into(),
+        _ => recorder.steps(name, clip.text()),
+    };
+    Ok(Next::Play(vec![Step::Repeat(steps, count)]))
+}
+
+fn prompt(scene: &mut Scene<'_>, count: Option<u64>) -> Result<Next> {
+    if let Some(shape) = scene.state.visual().map(|it| it.shape) {
+        let cx = scene.cx()?;
+        let start = Region::selected(&cx, cx.selections().primary(), shape).start();
+        scene.leave_visual()?;
+        scene.go(Span::at(start).into());
+        return Ok(Next::Prompt("'<,'>".into()));
+    }
+    let range = match count {
+        None => String::new(),
+        Some(1) => ".".into(),
+        Some(count) => format!(".,.+{}", count - 1),
+    };
+    Ok(Next::Prompt(range))
+}
+
+fn describe(scene: &mut Scene<'_>) -> Result {
+    let (cx, (_, buffer, _)) = (
+        scene.cx()?,
+        scene.ws.text(scene.view).ok_or(Failure::Evident)?,
+    );
+    let line = lines::number(cx.text(), cx.selections().primary().head) + 1;
+    let (name, count) = (scene.ws.relative(buffer.name()), lines::last(cx.text()) + 1);
+    let state = if buffer.is_unsaved() { ", unsaved" } else { "" };
+    scene
+        .ws
+        .info(format!("{name}: line {line} of {count}{state}"));
+    Ok(())
+}

@@ -1,0 +1,220 @@
+//! The command line of vim keys. A line that is not in its table runs as an apex command.
+
+mod call;
+mod files;
+mod global;
+mod line;
+mod lines;
+mod options;
+mod substitute;
+
+use apex_core::editing::vi::lines::{last, number};
+
+use self::call::{Call, apex, play};
+pub(super) use self::global::next as next_marked_line;
+use self::line::Line;
+use super::failure::{Failure, Result};
+use super::scene::{Next, Scene};
+use crate::app::macros::Step;
+use crate::app::search::vim::split;
+use crate::input::Input;
+use crate::input::vim::command::Way;
+
+type Function = fn(&mut Scene<'_>, &mut Call<'_>) -> Result<Next>;
+
+#[derive(Clone, Copy)]
+enum Work {
+    /// A function that may change the text.
+    Edit(Function),
+    Other(Function),
+    /// The apex command of this name, with the same argument.
+    Command(&'static str),
+    Action(&'static str),
+    /// Advice in the place of a feature that apex lacks.
+    Advice(&'static str),
+}
+
+use Work::{Action, Advice, Command, Edit, Other};
+
+/// Each name has a `[` after its shortest form.
+#[rustfmt::skip]
+const TABLE: &[(&str, Work)] = &[
+    ("s[ubstitute] &", Edit(substitute::run)),
+    ("g[lobal]", Edit(|scene, call| for_lines(scene, call, call.is_forced))),
+    ("v[global]", Edit(|scene, call| for_lines(scene, call, true))),
+    ("norm[al]", Other(global::normal)),
+    ("d[elete]", Edit(lines::delete)),
+    ("y[ank]", Other(lines::yank)),
+    ("pu[t]", Edit(lines::put)),
+    ("m[ove]", Edit(lines::relocate)),
+    ("co[py] t", Edit(lines::copy)),
+    ("j[oin]", Edit(lines::join)),
+    (">", Edit(|scene, call| lines::shift(scene, call, Way::Forward))),
+    ("<", Edit(|scene, call| lines::shift(scene, call, Way::Back))),
+    ("sor[t]", Edit(lines::sort)),
+    ("!", Other(files::bang)),
+    ("r[ead]", Edit(files::read)),
+    ("w[rite] W", Other(files::write)),
+    ("up[date]", Other(files::update)),
+    ("wa[ll]", Command("Putall")),
+    ("wq Wq", Other(files::write_and_quit)),
+    ("x[it] exi[t]", Other(files::exit)),
+    ("wqa[ll] xa[ll]", Other(|_, _| play([apex("Putall"), apex("Exit")]))),
+    ("q[uit] Q", Other(files::quit)),
+    ("qa[ll] quita[ll]", Other(files::quit_all)),
+    ("cq[uit]", Other(files::abort)),
+    ("e[dit] tabe[dit] tabnew", Other(files::edit)),
+    ("ene[w] new vne[w]", Command("New")),
+    ("sp[lit]", Other(|scene, call| files::split(scene, call, "split-down"))),
+    ("vs[plit]", Other(|scene, call| files::split(scene, call, "split-right"))),
+    ("clo[se]", Action("close-pane")),
+    ("on[ly]", Action("close-other-panes")),
+    ("b[uffer]", Other(files::switch)),
+    ("bn[ext] n[ext] tabn[ext]", Action("next-window")),
+    ("bp[revious] bN[ext] prev[ious] N[ext] tabp[revious]", Action("previous-window")),
+    ("bd[elete] bw[ipeout] tabc[lose]", Other(files::close)),
+    ("ls buffers", Command("Windows")),
+    ("noh[lsearch]", Other(|scene, _| { scene.search.clear_highlights(); Ok(Next::Nothing) })),
+    ("u[ndo]", Other(|_, call| without_argument(call, "Undo"))),
+    ("red[o]", Other(|_, call| without_argument(call, "Redo"))),
+    ("se[t] setl[ocal]", Other(options::set)),
+    ("reg[isters] di[splay]", Other(options::list_registers)),
+    ("marks", Other(options::list_marks)),
+    ("h[elp]", Command("Help")),
+    ("ter[minal]", Command("Term")),
+    ("colo[rscheme]", Command("Theme")),
+    ("cn[ext]", Command("NextError")),
+    ("cp[revious] cN[ext]", Command("PrevError")),
+    ("cope[n] ccl[ose]", Action("toggle-panel")),
+    ("Ex[plore] Lex[plore]", Command("Tree")),
+    ("map nm[ap] nn[oremap] no[remap] vm[ap] vn[oremap] xn[oremap] im[ap] ino[remap]",
+        Advice("mappings go in keys.toml; see Help vim")),
+    ("let cal[l] exe[cute] so[urce] au[tocmd] lua", Advice("Vim script and Lua are not supported")),
+    ("cd lcd", Advice("the directory cannot be changed; start apex in the other one")),
+];
+
+fn find(line: &Line<'_>) -> Option<Work> {
+    let is_named = |full: &str| {
+        let (short, rest) = full.split_once('[').unwrap_or((full, ""));
+        line.name
+            .strip_prefix(short)
+            .is_some_and(|typed| rest.starts_with(typed))
+    };
+    // A name such as `close-pane` is not `close`.
+    let goes_on = |c: char| c == '_' || c == '-' && line.name.len() > 2;
+    let found = TABLE
+        .iter()
+        .find(|(names, _)| names.split(' ').any(is_named));
+    found
+        .filter(|_| !line.rest.starts_with(goes_on) || line.name == "s")
+        .map(|(_, work)| *work)
+}
+
+/// Returns whether a line can change the text by itself, and so must wait for its turn.
+pub(crate) fn edits(text: &str) -> bool {
+    Line::parse(text).is_ok_and(|line| matches!(find(&line), Some(Edit(_))))
+}
+
+pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
+    let line = Line::parse(text)?;
+    let range = call::resolve(scene, &line.range)?;
+    let (cx, work) = (scene.cx()?, find(&line));
+    let (current, end) = (
+        number(cx.text(), cx.selections().primary().head) + 1,
+        last(cx.text()) + 1,
+    );
+    let (first, last) = range.unwrap_or((current, current));
+    if line.command.is_empty() {
+        return range
+            .map_or(Ok(()), |_| lines::go(scene, last.saturating_sub(1)))
+            .map(|()| Next::Nothing);
+    }
+    if last > end {
+        return Err(Failure::Miss(format!(
+            "the range is outside the text, which has {end} lines"
+        )));
+    }
+    let rest = line
+        .rest
+        .strip_prefix('!')
+        .filter(|_| !matches!(line.name, "!" | "s"));
+    let (argument, following) = split_at_bar(line.name, rest.unwrap_or(line.rest).trim_start());
+    if following.is_some() && !scene.is_playing {
+        // The steps that are played together are undone together.
+        return play([files::ex(text)]);
+    }
+    let mut call = Call {
+        range,
+        lines: vec![first.saturating_sub(1)..=last.saturating_sub(1)],
+        is_forced: rest.is_some(),
+        argument,
+    };
+    let next = match work {
+        Some(Edit(function) | Other(function)) => function(scene, &mut call)?,
+        Some(Command(name)) => Next::Play(vec![apex(format!("{name} {argument}"))]),
+        Some(Action(name)) => Next::Play(vec![Step::Input(Input::action(name))]),
+        Some(Advice(advice)) => return Err(format!(":{}: {advice}", line.name).into()),
+        None => {
+            range.map(|_| files::select(scene, &call)).transpose()?;
+            return play([Step::Named(line.command.trim().into())]);
+        }
+    };
+    Ok(match (next, following.map(files::ex)) {
+        (Next::Play(steps), following) => Next::Play(steps.into_iter().chain(following).collect()),
+        (_, Some(following)) => Next::Play(vec![following]),
+        (next, None) => next,
+    })
+}
+
+/// Splits an argument from the command that follows a `|`, unless the `|` is part of it.
+fn split_at_bar<'a>(name: &str, argument: &'a str) -> (&'a str, Option<&'a str>) {
+    let is_short_for = |full: &str, len| name.len() >= len && full.starts_with(name);
+    let takes_all = [("global", 1), ("vglobal", 1), ("normal", 4), ("!", 1)]
+        .iter()
+        .any(|(full, len)| is_short_for(full, *len));
+    if takes_all || argument.starts_with('!') && !is_short_for("substitute", 1) {
+        return (argument, None);
+    }
+    let start = if is_short_for("substitute", 1) {
+        substitute::delimited_len(argument)
+    } else {
+        0
+    };
+    let following = split(&argument[start..], '|', false).1;
+    let end = following.map_or(argument.len(), |rest| argument.len() - rest.len() - 1);
+    (
+        &argument[..start + argument[start..end].trim_end().len()],
+        following,
+    )
+}
+
+fn without_argument(call: &Call<'_>, name: &str) -> Result<Next> {
+    match call.argument {
+        "" => play([apex(name)]),
+        _ => Err(format!("{name} takes no argument; there is no undo tree").into()),
+    }
+}
+
+/// Runs `:global`. Deleting and substituting act on all its lines at once.
+fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> Result<Next> {
+    let (selected, text) = global::select(scene, call, is_inverted)?;
+    let line = Line::parse(text)?;
+    let is_plain = line.range.is_empty() && !line.rest.contains('|');
+    match (line.name, line.rest.trim()) {
+        ("" | "p" | "print", "") if is_plain => {
+            Err("name a command, as in g/old/d; Grep lists matches".into())
+        }
+        ("d" | "delete", argument @ ("" | "_")) if is_plain => {
+            (call.lines, call.argument) = (selected, argument);
+            lines::delete(scene, call)
+        }
+        ("s" | "substitute", _) if is_plain => {
+            (call.lines, call.argument) = (selected, line.rest);
+            substitute::run(scene, call)
+        }
+        _ if matches!(find(&line), Some(Edit(_) | Other(_))) => {
+            global::begin(scene, &selected, vec![files::ex(text)])
+        }
+        _ => Err(format!("{}: :global runs only vim's editing commands", line.command).into()),
+    }
+}

@@ -1,0 +1,118 @@
+//! The arguments of a command, with its addresses resolved.
+
+use std::ops::RangeInclusive;
+
+use apex_core::editing::Context;
+use apex_core::editing::vi::lines;
+use apex_core::editing::vi::operator::Regions;
+use apex_core::editing::vi::region::Region;
+use apex_core::text::Span;
+
+use super::line::{self, Address, Base};
+use crate::app::macros::Step;
+use crate::app::vim::failure::{Failure, Result};
+use crate::app::vim::scene::{Next, Scene, context};
+use crate::input::Input;
+use crate::input::vim::command::Way;
+
+#[derive(Debug)]
+pub(super) struct Call<'a> {
+    /// The numbers, from 1, of the range's first and last lines. 0 is before the first line.
+    pub(super) range: Option<(u64, u64)>,
+    /// The lines to act on, from 0 and in order. The default is the cursor's.
+    pub(super) lines: Vec<RangeInclusive<u64>>,
+    pub(super) is_forced: bool,
+    pub(super) argument: &'a str,
+}
+
+impl Call<'_> {
+    pub(super) fn regions(&self, cx: &Context<'_>) -> Regions {
+        let regions = self
+            .lines
+            .iter()
+            .map(|lines| Region::of_lines(cx, lines.clone()));
+        Regions::new(regions.collect(), self.lines.len().saturating_sub(1))
+    }
+
+    /// Returns the first and last of the lines.
+    pub(super) fn ends(&self) -> (u64, u64) {
+        let first = self.lines.first().map_or(0, |it| *it.start());
+        (first, self.lines.last().map_or(first, |it| *it.end()))
+    }
+
+    /// Returns the lines with their endings.
+    pub(super) fn span(&self, cx: &Context<'_>) -> Span {
+        let (first, last) = self.ends();
+        lines::span(cx.text(), first, last)
+    }
+
+    /// Makes the whole text the default range.
+    pub(super) fn or_whole(&mut self, cx: &Context<'_>) {
+        if self.range.is_none() {
+            self.lines = vec![0..=lines::last(cx.text())];
+        }
+    }
+
+    /// Reads a count, which replaces the lines by that many from the last one on.
+    pub(super) fn take_count(&mut self, cx: &Context<'_>, text: &str) -> Result {
+        match line::number(text.trim()) {
+            (None, "") => {}
+            (Some(count @ 1..), "") => {
+                let first = self.ends().1;
+                self.lines =
+                    vec![first..=first.saturating_add(count - 1).min(lines::last(cx.text()))];
+            }
+            _ => return Err(format!("unexpected text: {}", text.trim()).into()),
+        }
+        Ok(())
+    }
+}
+
+/// Returns the numbers, from 1, of the last two addresses in order. They may be past the end.
+pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option<(u64, u64)>> {
+    let cx = context(scene.ws, scene.view, scene.state)?;
+    let text = cx.text();
+    let (mut current, mut found) = (
+        lines::number(text, cx.selections().primary().head) + 1,
+        None,
+    );
+    for address in range {
+        let base = match &address.base {
+            Base::Current => current,
+            Base::Last => lines::last(text) + 1,
+            Base::Number(number) => *number,
+            Base::Mark(name) => {
+                lines::number(text, scene.memory.marks.get(scene.ws, scene.view, *name)?) + 1
+            }
+            Base::Search(way, query) => {
+                let pattern = scene.search.use_query(scene.ws, query, None)?;
+                let line = lines::content(text, current.saturating_sub(1));
+                let found =
+                    pattern.beside(text, Span::new(line.q0, line.q1 + 1), *way == Way::Forward);
+                let found = found
+                    .ok_or_else(|| Failure::Miss(format!("no match for {}", pattern.query)))?;
+                lines::number(text, found.q0) + 1
+            }
+        };
+        let number = base
+            .checked_add_signed(address.offset)
+            .ok_or("the range is outside the text")?;
+        current = if address.is_origin { number } else { current };
+        found = Some((found.map_or(number, |(_, previous)| previous), number));
+    }
+    Ok(found.map(|(a, b): (u64, u64)| (a.min(b), a.max(b))))
+}
+
+/// Returns the work of playing inputs.
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "it ends the functions of commands"
+)]
+pub(super) fn play<const N: usize>(steps: [Step; N]) -> Result<Next> {
+    Ok(Next::Play(steps.into()))
+}
+
+/// Returns the step that runs an apex command.
+pub(super) fn apex(line: impl Into<String>) -> Step {
+    Step::Input(Input::command(line.into().trim().to_owned()))
+}

@@ -1,0 +1,320 @@
+//! The commands for files and windows. Names are relative to the directory that the UI started in.
+
+use apex_core::editing::typing;
+use apex_core::editing::vi::lines;
+use apex_core::exec::{Invocation, path};
+use apex_core::ids::{BufferId, ViewId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::text::{Span, name};
+
+use super::call::{Call, apex, play};
+use crate::app::macros::Step;
+use crate::app::sync::awaited;
+use crate::app::vim::failure::{Failure, Result};
+use crate::app::vim::scene::{Next, Scene, is_panel};
+use crate::app::windows;
+use crate::input::vim::command::{Command, Verb};
+use crate::input::{Edit, Input};
+
+const UNSAVED: &str = "the file has unsaved changes; save with :w, or add ! to discard them";
+
+fn buffer<'a>(scene: &'a Scene<'_>) -> Option<(BufferId, &'a Buffer)> {
+    let (id, buffer, _) = scene.ws.text(ViewId::Body(scene.view.window()?))?;
+    Some((id, buffer))
+}
+
+/// Returns whether closing the window would lose changes.
+fn is_last_copy(scene: &Scene<'_>) -> bool {
+    buffer(scene)
+        .is_some_and(|(id, it)| it.is_unsaved() && scene.ws.state().windows_of(id).count() == 1)
+}
+
+pub(super) fn ex(line: &str) -> Step {
+    Command::from(Verb::Ex(line.into())).into()
+}
+
+/// Returns the part of the current file's name that `%` and the modifiers at the start of a text
+/// stand for, and the rest of that text.
+fn own_name<'a>(scene: &Scene<'_>, mut rest: &'a str) -> Result<(String, &'a str)> {
+    let name = buffer(scene)
+        .map(|(_, it)| it.name())
+        .filter(|it| !it.is_empty());
+    let mut name = name.ok_or("% stands for the file's name, but it has none")?;
+    while let [b':', modifier @ (b'p' | b'h' | b't' | b'r'), ..] = rest.as_bytes() {
+        let (directory, file) = name.rsplit_once('/').unwrap_or((".", name));
+        name = match modifier {
+            b'h' => directory,
+            b't' => file,
+            b'r' => &name[..name.len() - file.rfind('.').map_or(0, |dot| file.len() - dot)],
+            _ => name,
+        };
+        rest = &rest[2..];
+    }
+    Ok((name.into(), rest))
+}
+
+/// Returns the absolute path that an argument names.
+fn file(scene: &Scene<'_>, argument: &str) -> Result<String> {
+    let name = match argument.strip_prefix('%') {
+        Some(rest) => own_name(scene, rest).map(|(name, rest)| name + rest)?,
+        None => name::unquote(argument).replace(r"\ ", " "),
+    };
+    Ok(path::join(&scene.ws.start_directory(), &name))
+}
+
+/// Returns a shell command in which `%` is the file's name, quoted to suit its place.
+fn shell_line(scene: &Scene<'_>, mut line: &str) -> Result<String> {
+    let (mut out, mut quote) = (String::new(), None);
+    while let Some(c) = line.chars().next() {
+        line = &line[c.len_utf8()..];
+        match (c, line.chars().next()) {
+            ('\\', Some(next)) if next == '%' || quote != Some('\'') => {
+                out.extend((next != '%').then_some(c).into_iter().chain([next]));
+                line = &line[next.len_utf8()..];
+            }
+            ('%', _) => {
+                let (name, rest) = own_name(scene, line)?;
+                let around = String::from_iter(quote);
+                out += &format!("{around}{}{around}", name::quote(&name));
+                line = rest;
+            }
+            _ => {
+                if matches!(c, '"' | '\'') && quote.is_none_or(|open| open == c) {
+                    quote = quote.xor(Some(c));
+                }
+                out.push(c);
+            }
+        }
+    }
+    Ok(out)
+}
+
+/// Runs a shell command. A leading `|`, `<` or `>` connects it to the selection.
+fn shell(scene: &Scene<'_>, sign: &str, line: &str) -> Result<Step> {
+    let line = Some(line.trim())
+        .filter(|line| !line.is_empty())
+        .ok_or("name a shell command after the !")?;
+    Ok(Step::Run(Invocation::Shell {
+        view: scene.view,
+        directory: scene.ws.start_directory(),
+        text: format!("{sign} {}", shell_line(scene, line)?),
+    }))
+}
+
+pub(super) fn select(scene: &mut Scene<'_>, call: &Call<'_>) -> Result {
+    let span = call.span(&scene.cx()?);
+    scene.go(span.into());
+    Ok(())
+}
+
+pub(super) fn bang(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    if call.range.is_none() {
+        return play([shell(scene, "", call.argument)?]);
+    }
+    scene.check_writable()?;
+    let filter = shell(scene, "|", call.argument)?;
+    select(scene, call)?;
+    play([filter, ex(&(call.ends().0 + 1).to_string())])
+}
+
+pub(super) fn read(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let step = match call
+        .argument
+        .strip_prefix('!')
+        .or(call.is_forced.then_some(call.argument))
+    {
+        Some(line) => shell(scene, "<", line)?,
+        None if call.argument.is_empty() => {
+            return Err("name a file, or a shell command after a !".into());
+        }
+        None => apex(format!(
+            "Edit r {}",
+            name::quote(&file(scene, call.argument)?)
+        )),
+    };
+    let (cx, is_first) = (scene.cx()?, call.range.is_some_and(|range| range.1 == 0));
+    let at = if is_first {
+        cx.text().content_start()
+    } else {
+        call.span(&cx).q1
+    };
+    let cx = cx.with_selections(Span::at(at).into());
+    let lacks_ending =
+        at > lines::around(cx.text(), at).q0 && cx.text().chars_before(at).next() != Some('\n');
+    let plan = if lacks_ending {
+        typing::newline(&cx)
+    } else {
+        cx.selections().clone().into()
+    };
+    scene.apply(cx.selections().clone(), plan)?;
+    play([step])
+}
+
+fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Step> {
+    if let Some(line) = call.argument.strip_prefix('!') {
+        call.or_whole(&scene.cx()?);
+        select(scene, call)?;
+        return shell(scene, ">", line);
+    }
+    if call.argument.starts_with(['>', '+']) {
+        return Err(":w takes a file's name; to append, use :w !cat >>FILE".into());
+    }
+    let path = (!call.argument.is_empty())
+        .then(|| file(scene, call.argument))
+        .transpose()?;
+    let path = path.map(|path| name::quote(&path).into_owned());
+    Ok(apex(match (call.range, path) {
+        (Some(_), None) => return Err("name a new file to write those lines to".into()),
+        (Some((first, last)), Some(path)) => format!("Edit {first},{last}w {path}"),
+        (None, path) => format!(
+            "Put{} {}",
+            if call.is_forced { "!" } else { "" },
+            path.unwrap_or_default()
+        ),
+    }))
+}
+
+pub(super) fn write(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    play([put(scene, call)?])
+}
+
+pub(super) fn write_and_quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    play([put(scene, call)?, ex("quit")])
+}
+
+pub(super) fn update(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    match buffer(scene).is_some_and(|(_, it)| it.is_unsaved()) {
+        true => write(scene, call),
+        false => Ok(Next::Nothing),
+    }
+}
+
+pub(super) fn exit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    match buffer(scene).is_some_and(|(_, it)| it.is_unsaved()) {
+        true => write_and_quit(scene, call),
+        false => play([ex("quit")]),
+    }
+}
+
+/// Closes a pane, or a file that another program waits for. Otherwise it ends the UI.
+pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (ws, window) = (&*scene.ws, scene.view.window());
+    let is_awaited = buffer(scene).is_some_and(|(id, _)| awaited::is_awaited(ws, id));
+    let shown = &ws.geometry.panes.shown;
+    let is_one_of_several = match ws.has_panes() {
+        true => shown.panes().len() > 1 || window.is_some_and(|it| !shown.panes().contains(&it)),
+        false => ws.state().windows().count() > 1,
+    };
+    if is_panel(ws, scene.view) {
+        return play([Step::Input(Input::Edit(Edit::Escape))]);
+    }
+    let is_changed = is_last_copy(scene) && ws.session.client.can_lead();
+    let close = match (is_changed, call.is_forced) {
+        (true, true) => Some(apex("Delete")),
+        (true, false) if is_awaited || !is_one_of_several || !ws.has_panes() => {
+            return Err(UNSAVED.into());
+        }
+        _ if is_awaited || is_one_of_several && !ws.has_panes() => Some(apex("Del")),
+        _ => is_one_of_several.then(|| Step::Input(Input::action("close-pane"))),
+    };
+    let leave = (!is_awaited && !is_one_of_several).then(|| apex("Exit"));
+    Ok(Next::Play(close.into_iter().chain(leave).collect()))
+}
+
+/// Ends the UI. The second `Exit` confirms the warning about unsaved files.
+pub(super) fn quit_all(_: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    match call.is_forced {
+        true => play([apex("Exit"), Step::Barrier, apex("Exit")]),
+        false => play([apex("Exit")]),
+    }
+}
+
+/// Discards the file that a program waits for, and tells that program. Otherwise the UI fails.
+pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
+    match buffer(scene)
+        .map(|(id, _)| id)
+        .filter(|id| awaited::is_awaited(scene.ws, *id))
+    {
+        Some(id) if scene.ws.require_connection() => {
+            awaited::abort(scene.ws, id);
+            let windows = scene.ws.state().windows_of(id).map(ViewId::Body);
+            let delete = |view| {
+                Step::Run(Invocation::Command {
+                    view,
+                    text: "Delete".into(),
+                })
+            };
+            Ok(Next::Play(windows.map(delete).collect()))
+        }
+        Some(_) => Err(Failure::Evident),
+        None => {
+            awaited::fail(scene.ws);
+            Ok(Next::Nothing)
+        }
+    }
+}
+
+pub(super) fn close(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    match (call.is_forced, is_last_copy(scene)) {
+        _ if !call.argument.is_empty() => Err(":bd closes only the current file".into()),
+        (false, true) => Err(UNSAVED.into()),
+        (true, true) => play([apex("Delete")]),
+        (_, false) => play([apex("Del")]),
+    }
+}
+
+pub(super) fn edit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let is_unsaved = buffer(scene).is_some_and(|(_, it)| it.is_unsaved());
+    match call.argument {
+        "" if is_unsaved && !call.is_forced => Err(UNSAVED.into()),
+        "" if call.is_forced => play([Step::Run(Invocation::Reload { view: scene.view })]),
+        "" => play([apex("Get")]),
+        "#" => play([Step::Input(Input::action("previous-file"))]),
+        name => play([Step::open(file(scene, name)?, String::new())]),
+    }
+}
+
+/// Performs the action that splits the pane, and opens the named file in the new one.
+pub(super) fn split(scene: &Scene<'_>, call: &Call<'_>, action: &'static str) -> Result<Next> {
+    let path = (!call.argument.is_empty())
+        .then(|| file(scene, call.argument))
+        .transpose()?;
+    let open = path.map(|path| Step::open(path, String::new()));
+    Ok(Next::Play(
+        [Step::Input(Input::action(action))]
+            .into_iter()
+            .chain(open)
+            .collect(),
+    ))
+}
+
+/// Shows the open file whose name contains the argument.
+pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (ws, part) = (&*scene.ws, call.argument);
+    if matches!(part, "" | "#") {
+        return play([if part.is_empty() {
+            apex("Windows")
+        } else {
+            Step::Input(Input::action("previous-file"))
+        }]);
+    }
+    let files = ws
+        .state()
+        .buffers()
+        .filter(|(_, it)| it.kind() == BufferKind::File);
+    let mut found: Vec<_> = files
+        .filter(|(_, it)| ws.relative(it.name()).contains(part))
+        .collect();
+    if found.len() > 1 {
+        found.retain(|(_, it)| it.name().ends_with(part));
+    }
+    let window = match found[..] {
+        [(id, _)] => ws.node().window_of_buffer(id),
+        _ => None,
+    };
+    let window =
+        window.ok_or_else(|| format!("{part} does not name one open file; :ls lists them"))?;
+    windows::show(scene.ws, window);
+    Ok(Next::Nothing)
+}

@@ -1,0 +1,136 @@
+//! `:global` and `:normal`, which mark lines and then play steps on each one that still exists.
+
+use std::ops::RangeInclusive;
+
+use apex_core::editing::vi::lines;
+use apex_core::replica::anchor::Gravity;
+use apex_core::text::Span;
+
+use super::call::{Call, play};
+use crate::app::macros::Step;
+use crate::app::search::vim::split;
+use crate::app::vim::failure::{Failure, Result};
+use crate::app::vim::scene::{Marked, Next, Scene};
+use crate::input::Input;
+use crate::input::vim::command::{Act, Command};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Token, Word};
+
+/// The most lines that steps are played on. Each edit has to move the marks of the remaining ones.
+const LINE_COUNT_MAX: usize = 100_000;
+
+/// Returns the lines that `:global` selects, and its command.
+pub(super) fn select<'a>(
+    scene: &mut Scene<'_>,
+    call: &mut Call<'a>,
+    is_inverted: bool,
+) -> Result<(Vec<RangeInclusive<u64>>, &'a str)> {
+    let mut chars = call.argument.chars();
+    let delimiter = chars.next().filter(char::is_ascii_punctuation);
+    let (query, command) = split(
+        chars.as_str(),
+        delimiter.ok_or("write a pattern and a command, as in g/old/d")?,
+        true,
+    );
+    let (pattern, cx) = (scene.search.use_query(scene.ws, &query, None)?, scene.cx()?);
+    call.or_whole(&cx);
+    let (text, (first, last)) = (cx.text(), call.ends());
+    let starts = Span::new(
+        lines::content(text, first).q0,
+        lines::content(text, last).q1,
+    );
+    let found = pattern.starting_in(text, starts, usize::MAX);
+    let mut found = found.iter().map(|it| text.line_of(it.q0)).peekable();
+    let mut selected: Vec<RangeInclusive<u64>> = Vec::new();
+    for line in first..=last {
+        let has_match = std::iter::from_fn(|| found.next_if_eq(&line)).count() > 0;
+        if has_match != is_inverted {
+            let above = selected.pop_if(|above| above.end() + 1 == line);
+            selected.push(above.map_or(line, |above| *above.start())..=line);
+        }
+    }
+    match selected.is_empty() {
+        true => Err(Failure::Miss(format!(
+            "no line is selected by {}",
+            pattern.query
+        ))),
+        false => Ok((selected, command.unwrap_or_default())),
+    }
+}
+
+/// Marks lines, and begins to play steps on each.
+pub(super) fn begin(
+    scene: &mut Scene<'_>,
+    lines: &[RangeInclusive<u64>],
+    steps: Vec<Step>,
+) -> Result<Next> {
+    if scene.is_playing && scene.memory.marked.is_some() {
+        return Err(":global and :normal with a range cannot be nested".into());
+    }
+    let cx = scene.cx()?;
+    let numbers = lines.iter().cloned().flatten().take(LINE_COUNT_MAX + 1);
+    let spans: Vec<Span> = numbers
+        .map(|line| lines::span(cx.text(), line, line))
+        .collect();
+    if spans.len() > LINE_COUNT_MAX {
+        return Err(format!("over {LINE_COUNT_MAX} lines; name fewer, or use :s or Edit").into());
+    }
+    let marked = Marked {
+        view: scene.view,
+        lines: scene
+            .ws
+            .anchor(scene.view, spans, Gravity::Inward)
+            .ok_or(Failure::Evident)?,
+        done_count: 0,
+        steps: steps.into(),
+    };
+    scene.memory.marked = Some(marked);
+    next(scene)
+}
+
+/// Goes to the next marked line, and plays the steps there. A failure ends only that line's.
+pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
+    let Some(mut marked) = scene
+        .memory
+        .marked
+        .take()
+        .filter(|it| it.view == scene.view)
+    else {
+        return Ok(Next::Nothing);
+    };
+    marked.lines.update(scene.ws.node());
+    let (cx, rest) = (scene.cx()?, &marked.lines.last_known()[marked.done_count..]);
+    // A line that has been deleted, or joined to the one before, has no start any more.
+    let exists = |it: &Span| {
+        (!it.is_empty() || cx.text().is_empty()) && it.q0 == lines::around(cx.text(), it.q0).q0
+    };
+    let Some(skipped) = rest.iter().position(exists) else {
+        return Ok(Next::Nothing);
+    };
+    scene.go(Span::at(rest[skipped].q0).into());
+    marked.done_count += skipped + 1;
+    let steps = Step::Repeat(marked.steps.clone(), 1);
+    scene.memory.marked = Some(marked);
+    play([
+        steps,
+        Step::Barrier,
+        Command::from(Act::NextMarkedLine).into(),
+    ])
+}
+
+pub(super) fn normal(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let step = |key| match call.is_forced {
+        true => Step::Input(Token::Unmapped(key).into()),
+        false => Step::Input(Input::Key(key)),
+    };
+    let mut steps: Vec<_> = notation::parse(call.argument)
+        .into_iter()
+        .map(step)
+        .collect();
+    // An incomplete command is cancelled, and typing is ended.
+    steps.extend([Step::Barrier, Step::Input(Token::Word(Word::Reset).into())]);
+    match call.range {
+        Some(_) => begin(scene, &call.lines, steps),
+        None => Ok(Next::Play(steps)),
+    }
+}

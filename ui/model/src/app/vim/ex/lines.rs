@@ -1,0 +1,208 @@
+//! The commands that edit whole lines.
+
+use apex_core::editing::clip::{Clip, Shape};
+use apex_core::editing::vi::lines;
+use apex_core::editing::vi::operator::{self, Put, Side};
+use apex_core::editing::{Plan, Selections};
+use apex_core::text::Span;
+use apex_core::text::edit::Splice;
+
+use super::call::{self, Call};
+use super::line;
+use crate::app::vim::failure::{Failure, Result};
+use crate::app::vim::registers::{self, UNNAMED};
+use crate::app::vim::scene::{Next, Scene};
+use crate::app::vim::{marks, operate};
+use crate::input::vim::command::Way;
+
+/// Runs a line that has only a range.
+pub(super) fn go(scene: &mut Scene<'_>, line: u64) -> Result {
+    let (from, to) = (scene.cursor()?, lines::first_non_blank(&scene.cx()?, line));
+    scene.mark([marks::PREVIOUS], [from]);
+    scene.go(Span::at(to).into());
+    Ok(())
+}
+
+fn stay(scene: &mut Scene<'_>, line: u64) -> Result<Next> {
+    let to = lines::first_non_blank(&scene.cx()?, line);
+    scene.go(Span::at(to).into());
+    Ok(Next::Nothing)
+}
+
+/// Reads the arguments `[register] [count]`.
+fn register(scene: &Scene<'_>, call: &mut Call<'_>) -> Result<Option<char>> {
+    let name = call.argument.chars().next().filter(|c| !c.is_ascii_digit());
+    registers::check_writable(name)?;
+    call.take_count(
+        &scene.cx()?,
+        &call.argument[name.map_or(0, char::len_utf8)..],
+    )?;
+    Ok(name)
+}
+
+/// Keeps only the primary cursor of a plan.
+fn single(plan: Plan) -> Plan {
+    let cursor = plan.selections.primary().into();
+    Plan::new(plan.splices, cursor)
+}
+
+pub(super) fn delete(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (register, cx) = (register(scene, call)?, scene.cx()?);
+    let regions = call.regions(&cx);
+    let plan = single(operator::delete(&cx, &regions));
+    operate::remove(scene, &regions, plan, register).map(|()| Next::Nothing)
+}
+
+pub(super) fn yank(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (register, cx) = (register(scene, call)?, scene.cx()?);
+    let (regions, cursors) = (call.regions(&cx), cx.selections().clone());
+    operate::yank(scene, &regions, register)?;
+    scene.go(cursors);
+    Ok(Next::Nothing)
+}
+
+pub(super) fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let clip = scene.register(call.argument.chars().next().unwrap_or(UNNAMED))?;
+    let ending = if clip.shape() == Shape::Lines {
+        ""
+    } else {
+        "\n"
+    };
+    let after = call.range.map_or(call.ends().1 + 1, |range| range.1);
+    insert(
+        scene,
+        after.saturating_sub(call.is_forced.into()),
+        [clip.text(), ending].concat(),
+    )
+}
+
+/// Inserts lines after the line with a number from 1, and goes to the last of them.
+fn insert(scene: &mut Scene<'_>, after: u64, text: String) -> Result<Next> {
+    let (cx, count) = (scene.cx()?, text.matches('\n').count() as u64);
+    let at: Selections = Span::at(lines::content(cx.text(), after.saturating_sub(1)).q0).into();
+    let how = Put::new(
+        if after == 0 {
+            Side::Before
+        } else {
+            Side::After
+        },
+        1,
+        false,
+    );
+    let plan = operator::put(
+        &cx.clone().with_selections(at),
+        &Clip::new(text, Shape::Lines),
+        how,
+    )?;
+    scene.apply(cx.selections().clone(), plan)?;
+    stay(scene, after + count - 1)
+}
+
+/// Returns the number, from 1, of the line that `:move` or `:copy` puts lines after.
+fn destination(scene: &mut Scene<'_>, argument: &str) -> Result<u64> {
+    let (range, rest) = line::range(argument)?;
+    let found = call::resolve(scene, &range)?.filter(|_| rest.trim().is_empty());
+    let (_, number) = found.ok_or("name the line to put the text after, as in 0, $ or +1")?;
+    let is_inside = number <= lines::last(scene.cx()?.text()) + 1;
+    is_inside
+        .then_some(number)
+        .ok_or_else(|| Failure::Miss("the destination is outside the text".into()))
+}
+
+pub(super) fn copy(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (after, cx) = (destination(scene, call.argument)?, scene.cx()?);
+    let text = operator::copy(&cx, &call.regions(&cx)).text().to_owned();
+    insert(scene, after, text)
+}
+
+pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (after, (first, last)) = (destination(scene, call.argument)?, call.ends());
+    if (first + 1..=last).contains(&after) {
+        return Err("cannot move lines into themselves".into());
+    }
+    if after == first || after == last + 1 {
+        return stay(scene, last);
+    }
+    let cx = scene.cx()?;
+    let (regions, count) = (call.regions(&cx), last - first + 1);
+    let (text, plan) = (
+        operator::copy(&cx, &regions).text().to_owned(),
+        operator::delete(&cx, &regions),
+    );
+    scene.apply(cx.selections().clone(), plan)?;
+    let after = if after > last { after - count } else { after };
+    let next = insert(scene, after, text)?;
+    // The marks of a selection go with its lines, so that `gv` selects them again.
+    let (cx, selected) = (scene.cx()?, [after, after + count - 1]);
+    let ends = selected.map(|line| lines::content(cx.text(), line).q0);
+    if count > 1 || call.range.is_some() {
+        scene.remember_lines(ends);
+    }
+    Ok(next)
+}
+
+pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let cx = scene.cx()?;
+    call.take_count(&cx, call.argument)?;
+    let plan = operator::join(&cx, &call.regions(&cx), !call.is_forced).ok_or(Failure::Evident)?;
+    scene.apply(cx.selections().clone(), plan)?;
+    stay(scene, call.ends().0)
+}
+
+pub(super) fn shift(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Result<Next> {
+    let (cx, rest) = (scene.cx()?, call.argument.trim_start_matches(['<', '>']));
+    let levels = 1 + (call.argument.len() - rest.len()) as u64;
+    call.take_count(&cx, rest)?;
+    let plan = single(operator::shift(&cx, &call.regions(&cx), way.signed(levels)));
+    scene.apply(cx.selections().clone(), plan)?;
+    stay(scene, call.ends().1)
+}
+
+/// Sorts by the characters' codes. The flags ignore case, use the first number, and drop repeats.
+pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (cx, flags) = (scene.cx()?, call.argument);
+    if flags.contains(|c| !"inu ".contains(c)) {
+        return Err(format!("sort {flags}: only the flags i, n and u are supported").into());
+    }
+    call.or_whole(&cx);
+    let (text, (first, last)) = (cx.text(), call.ends());
+    let at = Span::new(
+        lines::content(text, first).q0,
+        lines::content(text, last).q1,
+    );
+    let mut all: Vec<String> = (first..=last)
+        .map(|it| text.slice(lines::content(text, it)))
+        .collect();
+    let folded = |line: &String| {
+        if flags.contains('i') {
+            line.to_lowercase()
+        } else {
+            line.clone()
+        }
+    };
+    match flags.contains('n') {
+        true => all.sort_by_cached_key(|line| first_number(line)),
+        false => all.sort_by_cached_key(folded),
+    }
+    if call.is_forced {
+        all.reverse();
+    }
+    all.dedup_by(|a, b| flags.contains('u') && folded(a) == folded(b));
+    let sorted = all.join(text.line_ending_at(at.q0).map_or("\n", |it| it.as_str()));
+    let splices = (sorted != text.slice(at)).then(|| Splice::new(at, sorted));
+    scene.apply(
+        cx.selections().clone(),
+        Plan::new(Vec::from_iter(splices), Span::at(at.q0).into()),
+    )?;
+    stay(scene, first)
+}
+
+fn first_number(line: &str) -> Option<i128> {
+    let start = line.find(|c: char| c.is_ascii_digit())?;
+    let number = i128::from(line::number(&line[start..]).0?);
+    Some(if line[..start].ends_with('-') {
+        -number
+    } else {
+        number
+    })
+}

@@ -1,0 +1,142 @@
+//! `:substitute`.
+
+use apex_core::editing::Plan;
+use apex_core::editing::vi::lines;
+use apex_core::text::edit::Splice;
+use apex_core::text::{Span, Text};
+
+use super::call::Call;
+use crate::app::editor::splices;
+use crate::app::search::vim::{Case, split};
+use crate::app::search::{MATCH_COUNT_MAX, Pattern};
+use crate::app::vim::failure::{Failure, Result};
+use crate::app::vim::marks;
+use crate::app::vim::scene::{Next, Scene, Substitution};
+
+/// Returns the length of the pattern and the replacement, with their delimiters, at the start of an
+/// argument.
+pub(super) fn delimited_len(argument: &str) -> usize {
+    read(argument).map_or(0, |(_, _, flags)| argument.len() - flags.len())
+}
+
+/// Returns the pattern, the replacement and the rest, or `None` if there is no delimiter.
+fn read(argument: &str) -> Option<(String, String, &str)> {
+    let mut chars = argument.chars();
+    let delimiter = chars
+        .next()
+        .filter(|c| c.is_ascii_punctuation() && !r#"\"|&"#.contains(*c))?;
+    let (query, rest) = split(chars.as_str(), delimiter, true);
+    let (template, flags) = split(rest.unwrap_or_default(), delimiter, false);
+    Some((query, template, flags.unwrap_or_default()))
+}
+
+pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let last = scene.memory.substitution.clone();
+    let (query, template, rest) = match read(call.argument) {
+        Some((query, template, rest)) => (query, with_previous(&template, last.as_ref()), rest),
+        None => {
+            let last = last.clone().ok_or("there is no previous substitution")?;
+            (last.query, last.template, call.argument)
+        }
+    };
+    let count = rest.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == '&');
+    let mut flags = rest[..rest.len() - count.len()].to_owned();
+    if let Some(unknown) = flags.chars().find(|c| !"&gciIen".contains(*c)) {
+        return Err(format!("{unknown} is not a supported flag; use g, c, i, I, e, n or &").into());
+    }
+    flags.extend(last.filter(|_| flags.contains('&')).map(|last| last.flags));
+    call.take_count(&scene.cx()?, count)?;
+    let case = [('I', Case::Match), ('i', Case::Ignore)]
+        .into_iter()
+        .find(|it| flags.contains(it.0));
+    let pattern = scene
+        .search
+        .use_query(scene.ws, &query, case.map(|it| it.1))?;
+    pattern.check_template(&template)?;
+    let found = matches(&pattern, scene.cx()?.text(), call, flags.contains('g'))?;
+    scene.memory.substitution = Some(Substitution {
+        query: pattern.query.clone(),
+        template: template.clone(),
+        flags: flags.clone(),
+    });
+    match found.len() {
+        0 if flags.contains('e') => {}
+        0 => return Err(Failure::Miss(format!("no match for {}", pattern.query))),
+        count if flags.contains('n') => scene.ws.info(format!("{count} matches")),
+        _ if flags.contains('c') => {
+            scene.check_writable()?;
+            scene.search.confirm_each(scene.ws, found, template)?;
+        }
+        _ => replace(scene, &pattern, &found, &template)?,
+    }
+    Ok(Next::Nothing)
+}
+
+/// Returns a replacement in which each `~` is the previous one.
+fn with_previous(template: &str, last: Option<&Substitution>) -> String {
+    let (mut out, mut chars) = (String::new(), template.chars());
+    while let Some(c) = chars.next() {
+        match c {
+            '~' => out.extend(last.map(|last| last.template.as_str())),
+            '\\' => out.extend([c].into_iter().chain(chars.next())),
+            _ => out.push(c),
+        }
+    }
+    out
+}
+
+/// Returns the matches that start in the call's lines, or only the first in each line.
+fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>, is_global: bool) -> Result<Vec<Span>> {
+    let mut found: Vec<Span> = Vec::new();
+    for range in &call.lines {
+        let from = lines::content(text, *range.start())
+            .q0
+            .max(found.last().map_or(0, |it| it.q1));
+        let starts = Span::new(from, lines::content(text, *range.end()).q1);
+        found.extend(pattern.starting_in(text, starts, MATCH_COUNT_MAX + 1));
+        if found.len() > MATCH_COUNT_MAX {
+            return Err(
+                format!("over {MATCH_COUNT_MAX} matches; name fewer lines, or use Edit").into(),
+            );
+        }
+    }
+    // An empty match right after another is not one.
+    found.dedup_by(|next, last| {
+        next.is_empty() && next.q0 == last.q1 && text.line_of(last.q0) == text.line_of(next.q0)
+    });
+    if !is_global {
+        found.dedup_by_key(|it| text.line_of(it.q0));
+    }
+    Ok(found)
+}
+
+fn replace(scene: &mut Scene<'_>, pattern: &Pattern, found: &[Span], template: &str) -> Result {
+    let cx = scene.cx()?;
+    let (text, from) = (cx.text(), cx.selections().primary().head);
+    // The last line keeps its ending.
+    let end = lines::around(text, text.len()).q1;
+    let splice = |at: &Span| {
+        let new = pattern.expand(text, *at, template);
+        let new = new
+            .strip_suffix('\n')
+            .filter(|_| at.q1 > end)
+            .unwrap_or(&new);
+        splices::replacement(scene.ws, scene.view, at.clamped(end), new)
+    };
+    let mut all: Vec<Splice> = found.iter().map(splice).collect();
+    let last = Span::at(all.last().map_or(from, |it| it.at.q1)).into();
+    all.retain(|splice| !splices::is_noop(splice));
+    let first = Span::at(lines::around(text, found[0].q0).q0).into();
+    scene.apply(first, Plan::following(all, &last))?;
+    let cx = scene.cx()?;
+    let to = lines::first_non_blank(
+        &cx,
+        lines::number(cx.text(), cx.selections().primary().head),
+    );
+    scene.mark([marks::PREVIOUS], [from]);
+    scene.go(Span::at(to).into());
+    if found.len() > 2 {
+        scene.ws.info(format!("{} substitutions", found.len()));
+    }
+    Ok(())
+}

@@ -1,0 +1,305 @@
+//! Insert and Replace mode. The editor does the typing; this begins, repeats and ends it.
+
+use apex_core::editing::clip::{Clip, Shape};
+use apex_core::editing::vi::lines;
+use apex_core::editing::vi::motion::{self, Purpose, Request};
+use apex_core::editing::vi::operator::Side;
+use apex_core::editing::vi::region::END_OF_LINE;
+use apex_core::editing::{Context, Plan, Selection, Selections, typing};
+use apex_core::replica::anchor::Gravity;
+use apex_core::text::Span;
+use apex_core::text::edit::{Bias, Splice};
+
+use super::failure::{Failure, Result};
+use super::mode::{Afterwards, Insertion, State};
+use super::scene::{Next, Scene};
+use super::{marks, window};
+use crate::app::macros::Step;
+use crate::input::vim::command::{Act, Command, Entrance, Typing};
+use crate::input::{Edit, Erase, Input};
+
+/// The register that holds the last typed text.
+const TYPED: char = '.';
+
+pub(super) fn enter(scene: &mut Scene<'_>, entrance: Entrance, command: &Command) -> Result {
+    scene.check_writable()?;
+    let cx = scene.cx()?;
+    let text = cx.text();
+    let each = |place: &dyn Fn(u64) -> u64| {
+        cx.selections()
+            .transform(|it| Selection::cursor(place(it.head)))
+            .into()
+    };
+    let plan = match entrance {
+        Entrance::Character(Side::After) => each(&|q| lines::after_character(&cx, q)),
+        Entrance::Character(_) | Entrance::Replace => each(&|q| q),
+        Entrance::Line(Side::After) => each(&|q| lines::around(text, q).q1),
+        Entrance::Line(_) => each(&|q| lines::indent_end(text, lines::number(text, q))),
+        Entrance::FirstColumn => each(&|q| lines::around(text, q).q0),
+        Entrance::Last => {
+            let last = scene
+                .memory
+                .marks
+                .get(scene.ws, scene.view, marks::LAST_INSERT)
+                .ok();
+            each(&|q| last.unwrap_or(q))
+        }
+        Entrance::NewLine(Side::After) => {
+            typing::open_below(&window::below_folds(scene.ws, scene.view, &cx))
+        }
+        Entrance::NewLine(_) => typing::open_above(&cx),
+    };
+    scene.apply(cx.selections().clone(), plan)?;
+    let insertion = begin(scene, command.clone(), command.count);
+    insertion.has_own_line = matches!(entrance, Entrance::NewLine(_));
+    insertion.overwritten = (entrance == Entrance::Replace).then(Vec::new);
+    Ok(())
+}
+
+/// Enters Insert mode at the view's cursors. The typing is entered `count` times.
+pub(super) fn begin<'a>(
+    scene: &'a mut Scene<'_>,
+    command: Command,
+    count: Option<u64>,
+) -> &'a mut Insertion {
+    let start = scene.ws.selections(scene.view).primary().head;
+    *scene.state = State::Insert(Insertion {
+        steps: vec![command.into()],
+        repeat_count: count.unwrap_or(1) - 1,
+        start: scene.ws.anchor(scene.view, start, Gravity::Left),
+        ..Insertion::default()
+    });
+    scene.state.insertion().expect("the state was just set")
+}
+
+/// Goes on typing as another change, after the cursor has moved or a command has run.
+pub(super) fn resume(scene: &mut Scene<'_>, is_replacing: bool) {
+    scene.editor.hold_undo_step(scene.ws);
+    let entrance = if is_replacing {
+        Entrance::Replace
+    } else {
+        Entrance::Character(Side::Before)
+    };
+    let insertion = begin(scene, Act::Insert(entrance).into(), None);
+    (insertion.is_resumed, insertion.overwritten) = (true, is_replacing.then(Vec::new));
+}
+
+/// Returns to the end of a line after one command, if the cursor was there or has gone there.
+fn resume_after_command(scene: &mut Scene<'_>, line_end: Option<u64>) -> Result {
+    let cx = scene.cx()?;
+    let cursors = cx.selections().transform(|it| {
+        let (line, next) = (
+            lines::number(cx.text(), it.head),
+            lines::after_character(&cx, it.head),
+        );
+        let wants_end = Some(line) == line_end || it.goal == Some(END_OF_LINE);
+        let is_last = next == lines::content(cx.text(), line).q1;
+        Selection::cursor(if wants_end && is_last { next } else { it.head })
+    });
+    scene.go(cursors);
+    resume(scene, false);
+    Ok(())
+}
+
+/// Returns the ending in which the cursor goes back to the corner of a block.
+pub(super) fn return_to(scene: &Scene<'_>, corner: u64) -> Afterwards {
+    let anchor = scene.ws.anchor(scene.view, corner, Gravity::Left);
+    anchor.map_or(Afterwards::First, Afterwards::At)
+}
+
+pub(super) fn run(scene: &mut Scene<'_>, typing: Typing, command: &Command) -> Result<Next> {
+    match typing {
+        Typing::End | Typing::Pause => return end(scene, typing),
+        Typing::Resume(line_end) => {
+            return resume_after_command(scene, line_end).map(|()| Next::Nothing);
+        }
+        Typing::Register => {
+            let clip = scene.register(command.character.ok_or(Failure::Evident)?)?;
+            let insert = Input::Edit(Edit::Insert(clip.text().into()));
+            return Ok(Next::Play(vec![Step::Input(insert)]));
+        }
+        Typing::EraseWord | Typing::EraseLine => erase(scene, typing)?,
+        Typing::Overwrite => overwrite(scene, command.character.ok_or(Failure::Evident)?)?,
+        Typing::Restore => restore(scene)?,
+    }
+    if let Some(insertion) = scene.state.insertion().filter(|it| !it.is_repeating) {
+        insertion.steps.push(command.clone().into());
+    }
+    Ok(Next::Nothing)
+}
+
+fn end(scene: &mut Scene<'_>, typing: Typing) -> Result<Next> {
+    let insertion = scene.state.insertion().ok_or(Failure::Evident)?;
+    if let count @ 1.. = std::mem::take(&mut insertion.repeat_count)
+        && (insertion.steps.len() > 1 || insertion.has_own_line)
+    {
+        insertion.is_repeating = true;
+        let newline = insertion
+            .has_own_line
+            .then_some(Step::Input(Input::Edit(Edit::Newline)));
+        let typed = newline
+            .into_iter()
+            .chain(insertion.steps[1..].iter().cloned());
+        let again = Command::from(Act::InInsert(typing)).into();
+        return Ok(Next::Play(vec![
+            Step::Repeat(typed.collect(), count),
+            Step::Barrier,
+            again,
+        ]));
+    }
+    let is_untouched = match insertion.steps[1..].last() {
+        Some(last) => matches!(last, Step::Input(Input::Edit(Edit::Newline))),
+        None => insertion.has_own_line,
+    };
+    if is_untouched && typing == Typing::End && !scene.ws.session.is_watcher {
+        // The mode must end even if the text cannot be changed.
+        drop(remove_indentation(scene));
+    }
+    let cx = scene.cx()?;
+    let (head, text) = (cx.selections().primary().head, cx.text());
+    let mut cursors = cx.selections().transform(|it| match typing {
+        Typing::End => {
+            Selection::cursor(lines::before(&cx, it.head).max(lines::around(text, it.head).q0))
+        }
+        _ => Selection::cursor(it.head),
+    });
+    let State::Insert(insertion) = std::mem::take(scene.state) else {
+        return Err(Failure::Evident);
+    };
+    match &insertion.afterwards {
+        Afterwards::All => {}
+        Afterwards::First => cursors = cursors[0].into(),
+        Afterwards::At(corner) => cursors = Span::at(corner.get(scene.ws.node())).into(),
+    }
+    scene.mark([marks::LAST_INSERT], [head]);
+    remember(scene, insertion, head);
+    scene.go(cursors);
+    Ok(Next::Nothing)
+}
+
+/// Keeps the typing that has ended at `end` for `.`, and sets the marks and the register for it.
+pub(super) fn remember(scene: &mut Scene<'_>, insertion: Insertion, end: u64) {
+    let Insertion {
+        mut steps, start, ..
+    } = insertion;
+    if steps.len() > 1 {
+        let start = start.map_or(end, |it| it.get(scene.ws.node())).min(end);
+        scene.mark(marks::CHANGED, [start, end]);
+        scene.mark([marks::LAST_CHANGE], [end.saturating_sub(1).max(start)]);
+        let clip = Clip::new(typed_text(&steps), Shape::Characters);
+        scene.memory.registers.set(TYPED, clip.into());
+    }
+    if steps.len() > 1 || !insertion.is_resumed {
+        steps.push(Command::from(Act::InInsert(Typing::End)).into());
+        scene.memory.last_change = steps;
+    }
+}
+
+fn typed_text(steps: &[Step]) -> String {
+    let mut text = String::new();
+    for step in steps {
+        match step {
+            Step::Input(Input::Edit(Edit::Erase(Erase::Char))) => drop(text.pop()),
+            Step::Input(Input::Edit(edit)) => text.extend(edit.text()),
+            _ => {}
+        }
+    }
+    text
+}
+
+/// Empties the lines that have nothing but their automatic indentation.
+fn remove_indentation(scene: &mut Scene<'_>) -> Result {
+    let cx = scene.cx()?;
+    let blank = cx.selections().iter().filter_map(|it| {
+        let line = cx.text().line_content(it.head);
+        let is_blank = lines::indent_end(cx.text(), lines::number(cx.text(), it.head)) == line.q1;
+        (is_blank && it.head == line.q1 && !line.is_empty()).then(|| Splice::new(line, ""))
+    });
+    let plan = Plan::following(blank.collect(), cx.selections());
+    scene.apply(cx.selections().clone(), plan)
+}
+
+/// Erases back to the start of a word or of the line's text, but first to where the typing began.
+fn erase(scene: &mut Scene<'_>, typing: Typing) -> Result {
+    let start = scene.state.insertion().and_then(|it| it.start.clone());
+    let (start, cx) = (start.map(|it| it.get(scene.ws.node())), scene.cx()?);
+    let text = cx.text();
+    let erased = cx.selections().transform(|it| {
+        let (q, line) = (it.head, text.line_content(it.head));
+        let indent_end = lines::indent_end(text, lines::number(text, q));
+        let to = match typing {
+            _ if !it.is_empty() => return it,
+            _ if q == line.q0 => lines::before(&cx, q),
+            Typing::EraseLine => {
+                if indent_end < q {
+                    indent_end
+                } else {
+                    line.q0
+                }
+            }
+            _ => motion::PREVIOUS_WORD
+                .land(&cx, it, Request::new(None, Purpose::Select))
+                .at
+                .max(line.q0),
+        };
+        Selection::new(start.filter(|it| (to..q).contains(it)).unwrap_or(to), q)
+    });
+    if scene.state.is_replace() {
+        let count = erased.primary().span().len();
+        return (0..count).try_for_each(|_| restore(scene));
+    }
+    let plan = typing::erase(
+        &cx.clone().with_selections(erased),
+        typing::Extent::Selection,
+    );
+    scene.apply(cx.selections().clone(), plan)
+}
+
+fn overwrite(scene: &mut Scene<'_>, new: char) -> Result {
+    let cx = scene.cx()?;
+    let old = |it: &Selection| match new {
+        '\n' => Span::at(it.head),
+        _ => Span::new(it.head, lines::after_character(&cx, it.head)),
+    };
+    let spans: Vec<Span> = cx.selections().iter().map(old).collect();
+    let overwritten = spans.iter().map(|span| cx.text().slice(*span)).collect();
+    let plan = match new {
+        '\n' => typing::newline(&cx),
+        _ => {
+            let splices = spans
+                .iter()
+                .map(|span| Splice::new(*span, String::from(new)));
+            Plan::following(splices.collect(), &heads(&cx))
+        }
+    };
+    scene.apply(cx.selections().clone(), plan)?;
+    let stack = scene
+        .state
+        .insertion()
+        .and_then(|it| it.overwritten.as_mut());
+    stack.ok_or(Failure::Evident)?.push(overwritten);
+    Ok(())
+}
+
+fn heads(cx: &Context<'_>) -> Selections {
+    cx.selections().transform(|it| Selection::cursor(it.head))
+}
+
+/// Moves left, and brings back what the last key has overwritten.
+fn restore(scene: &mut Scene<'_>) -> Result {
+    let old = scene
+        .state
+        .insertion()
+        .and_then(|it| it.overwritten.as_mut()?.pop());
+    let cx = scene.cx()?;
+    let typed = heads(&cx).transform(|it| Selection::new(it.head, lines::before(&cx, it.head)));
+    let splices = typed
+        .spans()
+        .zip(old.into_iter().flatten())
+        .map(|(at, old)| Splice::new(at, old));
+    let splices: Vec<_> = splices.filter(|it| !it.at.is_empty()).collect();
+    let cursors = typed
+        .transform(|it| Selection::cursor(it.head))
+        .map(&splices, Bias::Left);
+    scene.apply(cx.selections().clone(), Plan::new(splices, cursors))
+}

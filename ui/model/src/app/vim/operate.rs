@@ -1,0 +1,251 @@
+//! Carries out operators.
+
+use apex_core::editing::clip::Shape;
+use apex_core::editing::vi::operator::{self, Put, Regions, Side};
+use apex_core::editing::vi::region::Region;
+use apex_core::editing::vi::{lines, motion};
+use apex_core::editing::{
+    Context, Plan, PlanError, Selection, Selections, comment, reflow, typing,
+};
+
+use super::failure::{Failure, Result};
+use super::mode::Afterwards;
+use super::registers::{self, Cause, UNNAMED};
+use super::scene::{Next, Scene};
+use super::{insert, marks, targets, window};
+use crate::app::macros::Step;
+use crate::input::Input;
+use crate::input::vim::command::{Command, Move, Operator, Target, Verb};
+
+pub(super) fn run(
+    scene: &mut Scene<'_>,
+    (operator, target): (Operator, Target),
+    command: &Command,
+) -> Result<Next> {
+    if operator != Operator::Yank {
+        scene.check_writable()?;
+    }
+    if matches!(
+        operator,
+        Operator::Delete | Operator::Change | Operator::Yank
+    ) {
+        registers::check_writable(command.register)?;
+    }
+    let regions = targets::regions(scene, (operator, target), command)?;
+    let mut repeated = command.clone();
+    if scene.state.visual().is_some() {
+        let cx = scene.cx()?;
+        let size = targets::size_of(&cx, cx.selections()[0], &regions[0]);
+        repeated.verb = Verb::Operate(operator, Target::Size(size));
+        scene.leave_visual()?;
+    }
+    match operator {
+        Operator::Yank => yank(scene, &regions, command.register)?,
+        Operator::Change | Operator::Open(_) => begin_typing(scene, operator, &regions, repeated)?,
+        Operator::Format => {
+            let cx = scene.cx()?;
+            let selections = whole_lines(&cx, &regions);
+            scene.go(selections);
+            return Ok(Next::Play(vec![Step::Input(Input::command("Format"))]));
+        }
+        Operator::Filter => {
+            let (first, last) = regions[0].lines().into_inner();
+            return Ok(Next::Prompt(format!("{},{}!", first + 1, last + 1)));
+        }
+        _ => {
+            scene.memory.last_change = vec![repeated.into()];
+            change_as_step(scene, (operator, target), &regions, command)?;
+        }
+    }
+    Ok(Next::Nothing)
+}
+
+pub(super) fn yank(scene: &mut Scene<'_>, regions: &Regions, register: Option<char>) -> Result {
+    let cx = scene.cx()?;
+    let (clip, starts) = (operator::copy(&cx, regions), regions.starts(&cx));
+    let spans = regions[0].spans(&cx);
+    let (first, end) = (spans[0].q0, spans[spans.len() - 1].q1);
+    let last = lines::before(&cx, end).max(first);
+    scene.store(register, clip, Cause::Yank);
+    scene.mark(marks::CHANGED, [first, last]);
+    scene.go(starts);
+    if let count @ 3.. = regions[0].lines().count() {
+        scene.ws.info(format!("{count} lines yanked"));
+    }
+    Ok(())
+}
+
+/// Applies a plan that removes the regions, and keeps their text in a register.
+pub(super) fn remove(
+    scene: &mut Scene<'_>,
+    regions: &Regions,
+    plan: Plan,
+    register: Option<char>,
+) -> Result {
+    let cx = scene.cx()?;
+    let clip = (!regions.iter().all(Region::is_empty)).then(|| operator::copy(&cx, regions));
+    scene.apply(regions.starts(&cx), plan)?;
+    if let Some(clip) = clip {
+        scene.store(register, clip, Cause::Delete);
+    }
+    Ok(())
+}
+
+fn begin_typing(
+    scene: &mut Scene<'_>,
+    operator: Operator,
+    regions: &Regions,
+    command: Command,
+) -> Result {
+    let (cx, shape) = (scene.cx()?, regions[0].shape());
+    let mut afterwards = if shape == Shape::Block {
+        Afterwards::First
+    } else {
+        Afterwards::All
+    };
+    let count = match operator {
+        Operator::Open(side) => {
+            let plan = open(&cx, regions, side);
+            scene.apply(regions.starts(&cx), plan)?;
+            if shape == Shape::Block {
+                afterwards = insert::return_to(scene, regions[0].start());
+            }
+            command.count
+        }
+        _ => {
+            let plan = operator::change(&cx, regions);
+            remove(scene, regions, plan, command.register)?;
+            None
+        }
+    };
+    let has_own_line = operator == Operator::Change && shape == Shape::Lines;
+    let insertion = insert::begin(scene, command, count);
+    (insertion.afterwards, insertion.has_own_line) = (afterwards, has_own_line);
+    Ok(())
+}
+
+/// Returns the plan that puts cursors beside the regions. Lines get one each.
+fn open(cx: &Context<'_>, regions: &Regions, side: Side) -> Plan {
+    let text = cx.text();
+    let cursors = |region: &Region| match (region.shape(), side) {
+        (Shape::Lines, Side::Before) => region
+            .lines()
+            .map(|it| lines::indent_end(text, it))
+            .collect(),
+        (Shape::Lines, _) => region
+            .lines()
+            .map(|it| lines::content(text, it).q1)
+            .collect(),
+        (_, Side::Before) => vec![region.start()],
+        _ => vec![
+            region.spans(cx)[0]
+                .q1
+                .min(lines::content(text, *region.lines().end()).q1),
+        ],
+    };
+    match &regions[..] {
+        [block] if block.shape() == Shape::Block => operator::open_block(cx, block, side),
+        _ => {
+            let all = Selections::new(regions.iter().flat_map(cursors).map(Selection::cursor), 0);
+            all.unwrap_or_else(|| cx.selections().clone()).into()
+        }
+    }
+}
+
+/// Carries out a change, which is an undo step even if it leaves the text as it is.
+fn change_as_step(
+    scene: &mut Scene<'_>,
+    (operator, target): (Operator, Target),
+    regions: &Regions,
+    command: &Command,
+) -> Result {
+    let version = |scene: &Scene<'_>| scene.ws.text(scene.view).map(|it| it.1.version());
+    let (before, result) = (
+        version(scene),
+        change(scene, (operator, target), regions, command),
+    );
+    if result.is_err() && target == Target::Selection {
+        scene.go(regions.starts(&scene.cx()?));
+    }
+    // These are vim's exceptions.
+    let is_step = match (operator, target) {
+        (Operator::Add { .. }, _) => true,
+        (Operator::Delete, Target::Motion(Move::Text(motion), _)) => motion != motion::LINE_END,
+        _ => result.is_ok(),
+    };
+    if is_step && version(scene) == before && !scene.is_playing {
+        scene.memory.empty_steps.record(scene.ws, scene.view);
+    }
+    result
+}
+
+fn change(
+    scene: &mut Scene<'_>,
+    (operator, target): (Operator, Target),
+    regions: &Regions,
+    command: &Command,
+) -> Result {
+    let (cx, count) = (scene.cx()?, command.count.unwrap_or(1));
+    let is_selection = matches!(target, Target::Selection | Target::Size(_));
+    let advances = target == Target::Characters;
+    let plan = match operator {
+        Operator::Shift(way) => operator::shift(
+            &cx,
+            regions,
+            way.signed(if is_selection { count } else { 1 }),
+        ),
+        Operator::Case(case) => operator::convert(&cx, regions, case, advances),
+        Operator::Join { is_spaced } => match operator::join(&cx, regions, is_spaced) {
+            Some(plan) => plan,
+            // A larger count joins as many lines as there are, even if that is one.
+            None if count > 2 && !is_selection => motion::LINE_START.apply(&cx, false).into(),
+            None => return Err(Failure::Evident),
+        },
+        Operator::Overwrite => match command.character.ok_or(Failure::Evident)? {
+            '\n' => typing::newline(&cx.clone().with_selections(regions.selections(&cx))),
+            new => operator::overwrite(&cx, regions, new, advances),
+        },
+        Operator::Add { way, is_series } => {
+            let amount = i128::from(way.signed(count));
+            let plan = operator::add(&cx, regions, amount, if is_series { amount } else { 0 });
+            plan.ok_or(Failure::Evident)?
+        }
+        Operator::Comment => on_lines(&cx, regions, comment::toggle)?,
+        Operator::Reflow => on_lines(&cx, regions, reflow::reflow)?,
+        Operator::Put { side, advances } => {
+            let clip = scene.register(command.register.unwrap_or(UNNAMED))?;
+            let how = Put::new(side, count, advances);
+            match (is_selection, side) {
+                (false, Side::After) if clip.shape() == Shape::Lines => {
+                    operator::put(&window::below_folds(scene.ws, scene.view, &cx), &clip, how)?
+                }
+                (false, _) => operator::put(&cx, &clip, how)?,
+                (true, Side::Before) => operator::put_over(&cx, regions, &clip, how)?,
+                (true, _) => {
+                    let plan = operator::put_over(&cx, regions, &clip, how)?;
+                    return remove(scene, regions, plan, None);
+                }
+            }
+        }
+        _ => {
+            let plan = operator::delete(&cx, regions);
+            return remove(scene, regions, plan, command.register);
+        }
+    };
+    scene.apply(regions.starts(&cx), plan)
+}
+
+/// Runs one of apex's own functions on the lines of the regions.
+fn on_lines(
+    cx: &Context<'_>,
+    regions: &Regions,
+    function: fn(&Context<'_>) -> std::result::Result<Plan, PlanError>,
+) -> Result<Plan> {
+    let plan = function(&cx.clone().with_selections(whole_lines(cx, regions)))?;
+    Ok(Plan::following(plan.splices, &regions.starts(cx)))
+}
+
+fn whole_lines(cx: &Context<'_>, regions: &Regions) -> Selections {
+    let whole = regions.iter().map(|it| Region::of_lines(cx, it.lines()));
+    Regions::new(whole.collect(), 0).selections(cx)
+}

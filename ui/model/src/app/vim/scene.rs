@@ -1,0 +1,255 @@
+//! The things that a command acts on, and the operations that all commands share.
+
+use std::rc::Rc;
+
+use apex_core::editing::clip::{Clip, Shape};
+use apex_core::editing::vi::lines;
+use apex_core::editing::vi::motion::Motion;
+use apex_core::editing::{Context, Plan, Selection, Selections};
+use apex_core::ids::ViewId;
+use apex_core::replica::anchor::Anchor;
+use apex_core::text::Span;
+
+use super::failure::{Failure, Result};
+use super::marks::{self, Marks};
+use super::mode::{State, Visual};
+use super::registers::{self, Cause, Registers, UNNAMED};
+use super::undo::EmptySteps;
+use crate::app::clipboard::Clipboard;
+use crate::app::editor::Editor;
+use crate::app::geometry::catalog::is_help;
+use crate::app::macros::Step;
+use crate::app::search::Search;
+use crate::app::workspace::Workspace;
+
+const CLIPBOARD_SETTING: &str = "vim.clipboard";
+
+/// The parts of the UI that a command can use.
+#[derive(Debug)]
+pub(crate) struct Parts<'a> {
+    pub(crate) ws: &'a mut Workspace,
+    pub(crate) editor: &'a mut Editor,
+    pub(crate) search: &'a mut Search,
+    pub(crate) clipboard: &'a mut Clipboard,
+    /// Whether a macro is playing, so that nobody reads reports.
+    pub(crate) is_playing: bool,
+}
+
+/// The results of earlier commands.
+#[derive(Debug, Default)]
+pub(super) struct Memory {
+    pub(super) registers: Registers,
+    pub(super) marks: Marks,
+    pub(super) last_find: Option<(Motion, char)>,
+    pub(super) last_visual: Option<Visual>,
+    /// The steps that `.` plays. The first is a command.
+    pub(super) last_change: Vec<Step>,
+    pub(super) substitution: Option<Substitution>,
+    pub(super) marked: Option<Marked>,
+    pub(super) empty_steps: EmptySteps,
+}
+
+/// The arguments of the last `:substitute`.
+#[derive(Clone, Debug)]
+pub(super) struct Substitution {
+    pub(super) query: String,
+    pub(super) template: String,
+    pub(super) flags: String,
+}
+
+/// The lines on which `:global` or `:normal` is playing steps.
+#[derive(Debug)]
+pub(super) struct Marked {
+    pub(super) view: ViewId,
+    pub(super) lines: Anchor<Vec<Span>>,
+    pub(super) done_count: usize,
+    pub(super) steps: Rc<[Step]>,
+}
+
+/// The work that a command leaves to the router.
+#[derive(Debug)]
+pub(crate) enum Next {
+    Nothing,
+    Play(Vec<Step>),
+    /// Opens the command line with this text.
+    Prompt(String),
+}
+
+#[derive(Debug)]
+pub(super) struct Scene<'a> {
+    pub(super) ws: &'a mut Workspace,
+    pub(super) editor: &'a mut Editor,
+    pub(super) search: &'a mut Search,
+    pub(super) clipboard: &'a mut Clipboard,
+    pub(super) is_playing: bool,
+    pub(super) view: ViewId,
+    pub(super) state: &'a mut State,
+    pub(super) memory: &'a mut Memory,
+}
+
+/// Returns whether a register stands for the system clipboard.
+pub(super) fn uses_clipboard(ws: &Workspace, name: char) -> bool {
+    registers::is_clipboard(name) || name == UNNAMED && ws.session.is_on(CLIPBOARD_SETTING)
+}
+
+/// Returns whether a view is a list, a tree or the help.
+pub(super) fn is_panel(ws: &Workspace, view: ViewId) -> bool {
+    ws.state().dock_of(view).is_some() || view.window().is_some_and(|id| is_help(ws.state(), id))
+}
+
+/// Returns the context whose selections are the cursors of Normal mode, the ends of Visual mode's
+/// selections, or else the view's own.
+pub(super) fn context<'a>(ws: &'a Workspace, view: ViewId, state: &State) -> Result<Context<'a>> {
+    let cx = ws.editing(view).ok_or(Failure::Evident)?;
+    let selections = match state {
+        State::Insert(_) => return Ok(cx),
+        State::Visual(visual) => {
+            let end = lines::around(cx.text(), u64::MAX).q1;
+            let ends = visual.ends(ws).aligned(cx.text());
+            ends.transform(|it| it.with_span(it.span().clamped(end)))
+        }
+        State::Normal => cx.selections().transform(|it| {
+            Selection::cursor(lines::on_character(&cx, it.span().q0)).with_goal(it.goal)
+        }),
+    };
+    Ok(cx.with_selections(selections))
+}
+
+impl<'a> Scene<'a> {
+    pub(super) const fn new(
+        parts: Parts<'a>,
+        view: ViewId,
+        state: &'a mut State,
+        memory: &'a mut Memory,
+    ) -> Self {
+        let Parts {
+            ws,
+            editor,
+            search,
+            clipboard,
+            is_playing,
+        } = parts;
+        Self {
+            ws,
+            editor,
+            search,
+            clipboard,
+            is_playing,
+            view,
+            state,
+            memory,
+        }
+    }
+
+    pub(super) fn cx(&self) -> Result<Context<'_>> {
+        context(self.ws, self.view, self.state)
+    }
+
+    /// Returns the position of the primary cursor.
+    pub(super) fn cursor(&self) -> Result<u64> {
+        Ok(self.cx()?.selections().primary().head)
+    }
+
+    /// Moves the cursors, or in Visual mode the ends of the selections.
+    pub(super) fn go(&mut self, to: Selections) {
+        match self.state.visual() {
+            Some(visual) => self.select(visual.shape, &to),
+            None => self.ws.set_selections(self.view, to),
+        }
+        self.ws.selected = Some(self.view);
+    }
+
+    pub(super) fn select(&mut self, shape: Shape, ends: &Selections) {
+        let visual = Visual::show(self.ws, self.view, shape, ends);
+        *self.state = visual.map_or(State::Normal, State::Visual);
+    }
+
+    /// Ends Visual mode, if that is the mode, and leaves the cursors at the heads.
+    pub(super) fn leave_visual(&mut self) -> Result {
+        let Some(visual) = self.state.visual().cloned() else {
+            return Ok(());
+        };
+        let cx = self.cx()?;
+        let (ends, span) = (cx.selections(), cx.selections().primary().span());
+        let heads = ends.transform(|it| Selection::cursor(lines::on_character(&cx, it.head)));
+        self.mark(marks::SELECTED, [span.q0, span.q1]);
+        (*self.state, self.memory.last_visual) = (State::Normal, Some(visual));
+        self.go(heads);
+        Ok(())
+    }
+
+    /// Makes two lines, and those between them, the last selection.
+    pub(super) fn remember_lines(&mut self, [first, last]: [u64; 2]) {
+        let ends = Selection::new(first, last).into();
+        self.memory.last_visual = Visual::new(self.ws, self.view, Shape::Lines, ends);
+        self.mark(marks::SELECTED, [first, last]);
+    }
+
+    pub(super) fn mark<const N: usize>(&mut self, names: [char; N], positions: [u64; N]) {
+        for (name, q) in names.into_iter().zip(positions) {
+            self.memory.marks.set(self.ws, self.view, name, q);
+        }
+    }
+
+    /// Fails in a view whose text the user cannot change.
+    pub(super) fn check_writable(&self) -> Result {
+        let is_text = matches!(self.view, ViewId::Body(_)) && self.ws.terminal(self.view).is_none();
+        match is_text && !is_panel(self.ws, self.view) {
+            true => Ok(()),
+            false => Err(Failure::Miss("this window is read-only".into())),
+        }
+    }
+
+    /// Applies a plan. Undo returns the cursors to `before`.
+    pub(super) fn apply(&mut self, before: Selections, plan: Plan) -> Result {
+        self.check_writable()?;
+        let changed = plan
+            .splices
+            .first()
+            .zip(plan.splices.last())
+            .map(|(first, last)| {
+                let (old_len, start) = (self.ws.end_of(self.view), first.at.q0);
+                (start, old_len - last.at.q1)
+            });
+        self.editor
+            .commit(self.ws, self.view, before, plan)
+            .ok_or(Failure::Evident)?;
+        if let Some((start, rest)) = changed {
+            let last = (self.ws.end_of(self.view) - rest)
+                .saturating_sub(1)
+                .max(start);
+            self.mark(marks::CHANGED, [start, last]);
+            self.mark([marks::LAST_CHANGE], [start]);
+        }
+        Ok(())
+    }
+
+    /// Returns the contents of a register.
+    pub(super) fn register(&self, name: char) -> Result<Rc<Clip>> {
+        let characters = |text: &str| Rc::new(Clip::new(text.into(), Shape::Characters));
+        let found = match name {
+            _ if uses_clipboard(self.ws, name) => {
+                let clip = self.clipboard.clip();
+                (!clip.text().is_empty()).then(|| clip.clone().into())
+            }
+            '/' => self.search.query().map(characters),
+            '%' => {
+                (self.ws.text(self.view)).map(|(_, it, _)| characters(&self.ws.relative(it.name())))
+            }
+            '=' => return Err("the expression register is not supported".into()),
+            _ => self.memory.registers.get(name),
+        };
+        found.ok_or_else(|| Failure::Miss(format!("the register {name} is empty")))
+    }
+
+    pub(super) fn store(&mut self, name: Option<char>, clip: Clip, cause: Cause) {
+        let clip = Rc::new(clip);
+        self.memory.registers.has_private |= self.ws.state().is_private_view(self.view);
+        // A terminal's output is copied in order to paste it elsewhere.
+        let is_shared = uses_clipboard(self.ws, name.unwrap_or(UNNAMED))
+            || name.is_none() && self.ws.terminal(self.view).is_some();
+        if self.memory.registers.store(name, &clip, cause) && is_shared {
+            self.clipboard.copy((*clip).clone(), &mut self.ws.effects);
+        }
+    }
+}

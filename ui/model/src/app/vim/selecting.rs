@@ -1,0 +1,72 @@
+//! Entering, reshaping and leaving Visual mode.
+
+use apex_core::editing::Selection;
+use apex_core::editing::clip::Shape;
+use apex_core::editing::vi::lines;
+use apex_core::editing::vi::motion::{self, Purpose, Request};
+
+use super::failure::{Failure, Result};
+use super::scene::Scene;
+
+/// Selects `count` characters or lines, changes the selection's shape, or leaves the mode.
+pub(super) fn toggle(scene: &mut Scene<'_>, shape: Shape, count: u64) -> Result {
+    let (cx, old) = (scene.cx()?, scene.state.visual().map(|it| it.shape));
+    if old == Some(shape) {
+        return scene.leave_visual();
+    }
+    let motion = if shape == Shape::Lines {
+        motion::DOWN
+    } else {
+        motion::RIGHT
+    };
+    let ends = cx.selections().transform(|it| match count {
+        2.. if old.is_none() => {
+            let to = motion.land(&cx, it, Request::new(Some(count - 1), Purpose::Select));
+            Selection::new(it.anchor, to.at).with_goal(to.goal)
+        }
+        _ => it,
+    });
+    scene.select(shape, &ends);
+    Ok(())
+}
+
+pub(super) fn reselect(scene: &mut Scene<'_>) -> Result {
+    let last = scene
+        .memory
+        .last_visual
+        .clone()
+        .filter(|it| it.view == scene.view);
+    let last =
+        last.ok_or_else(|| Failure::Miss("nothing has been selected in this window".into()))?;
+    scene.leave_visual()?;
+    scene.select(last.shape, &last.ends(scene.ws));
+    Ok(())
+}
+
+/// Swaps the ends of each selection, or in a block only their columns if `keeps_lines`.
+pub(super) fn swap_ends(scene: &mut Scene<'_>, keeps_lines: bool) -> Result {
+    let (cx, visual) = (scene.cx()?, scene.state.visual().ok_or(Failure::Evident)?);
+    let with_column_of =
+        |q, other| lines::at_column(&cx, lines::number(cx.text(), q), lines::column(&cx, other));
+    let ends = cx
+        .selections()
+        .transform(|it| match keeps_lines && visual.shape == Shape::Block {
+            true => Selection::new(
+                with_column_of(it.anchor, it.head),
+                with_column_of(it.head, it.anchor),
+            ),
+            false => Selection::new(it.head, it.anchor),
+        });
+    scene.go(ends);
+    Ok(())
+}
+
+/// Leaves Visual mode, or else keeps only the primary cursor.
+pub(super) fn escape(scene: &mut Scene<'_>) -> Result {
+    if scene.state.visual().is_some() {
+        return scene.leave_visual();
+    }
+    let primary = scene.cx()?.selections().primary();
+    scene.go(primary.into());
+    Ok(())
+}

@@ -1,0 +1,276 @@
+//! Complete commands, such as `"a2dw`. They are values, so they can wait and be repeated.
+
+use apex_core::editing::clip::Shape;
+use apex_core::editing::vi::motion::{self, Motion};
+use apex_core::editing::vi::object::Object;
+use apex_core::editing::vi::operator::{Case, Side};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Command {
+    pub(crate) verb: Verb,
+    pub(crate) count: Option<u64>,
+    pub(crate) register: Option<char>,
+    /// The argument of `f`, `r`, `m` and the like.
+    pub(crate) character: Option<char>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Verb {
+    Move(Move),
+    /// Selects an object in Visual mode.
+    Select(Textual),
+    Operate(Operator, Target),
+    Act(Act),
+    /// A line for the command line, without its colon.
+    Ex(String),
+}
+
+/// A motion of core, or one that depends on the UI's state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Move {
+    Text(Motion),
+    /// The last `f`, `F`, `t` or `T`.
+    FindAgain(Way),
+    ToMark(Shape),
+    /// The last search.
+    SearchAgain(Way),
+    /// The word at the cursor, or the selection.
+    SearchWord {
+        way: Way,
+        is_whole: bool,
+    },
+    /// A row of the screen, of which a wrapped line has several.
+    Row(Way),
+    Window(Edge),
+    Scroll(Way, Distance),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Way {
+    Forward,
+    Back,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Edge {
+    Top,
+    Middle,
+    Bottom,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Distance {
+    Row,
+    HalfPage,
+    Page,
+}
+
+/// A text object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Textual {
+    Inner(Object),
+    Around(Object),
+    /// The match of the last search that is at the cursor, or else the next one.
+    Match(Way),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Operator {
+    Delete,
+    Change,
+    Yank,
+    Shift(Way),
+    Case(Case),
+    Comment,
+    Reflow,
+    Format,
+    Filter,
+    Join {
+        is_spaced: bool,
+    },
+    Overwrite,
+    Add {
+        way: Way,
+        is_series: bool,
+    },
+    Put {
+        side: Side,
+        advances: bool,
+    },
+    /// Starts typing beside the selection.
+    Open(Side),
+}
+
+/// The text that an operator acts on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Target {
+    /// The text that a motion passes, in its usual shape or the given one.
+    Motion(Move, Option<Shape>),
+    Object(Textual),
+    /// As many lines as the count gives.
+    Lines,
+    /// As many characters of the line as the count gives.
+    Characters,
+    Cursor,
+    Selection,
+    /// The lines of the selection, or a block up to the ends of its lines.
+    SelectedLines,
+    /// As much text at the cursor as an earlier selection had.
+    Size(Size),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Size {
+    pub(crate) shape: Shape,
+    /// The number of lines after the first.
+    pub(crate) height: u64,
+    /// The number of columns, but the last column for characters on several lines.
+    pub(crate) width: u64,
+}
+
+/// A command that takes no motion.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Act {
+    Insert(Entrance),
+    Visual(Shape),
+    Reselect,
+    SwapEnds {
+        keeps_lines: bool,
+    },
+    Escape,
+    /// Undo, or going forward Redo.
+    History(Way),
+    Repeat,
+    Record,
+    Play,
+    SetMark,
+    /// Scrolls the cursor's line to an edge.
+    Align(Edge),
+    CommandLine,
+    Describe,
+    /// Goes on with `:global`.
+    NextMarkedLine,
+    InInsert(Typing),
+}
+
+/// The place at which typing starts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Entrance {
+    Character(Side),
+    Line(Side),
+    FirstColumn,
+    NewLine(Side),
+    /// Where it last ended.
+    Last,
+    Replace,
+}
+
+/// A command of Insert or Replace mode.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Typing {
+    End,
+    /// Ends it for one command.
+    Pause,
+    /// Goes on after that command. The line is the one at whose end the cursor was, if any.
+    Resume(Option<u64>),
+    EraseWord,
+    EraseLine,
+    Register,
+    Overwrite,
+    /// Brings back the last overwritten character.
+    Restore,
+}
+
+impl Command {
+    pub(crate) fn changes_text(&self) -> bool {
+        match self.verb {
+            Verb::Operate(operator, _) => operator != Operator::Yank,
+            Verb::Act(Act::InInsert(typing)) => {
+                !matches!(typing, Typing::End | Typing::Pause | Typing::Resume(_))
+            }
+            Verb::Act(Act::Insert(_)) | Verb::Ex(_) => true,
+            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) => false,
+        }
+    }
+
+    pub(crate) fn is_jump(&self) -> bool {
+        match &self.verb {
+            Verb::Move(to) => to.is_jump(),
+            verb => matches!(verb, Verb::Ex(_)),
+        }
+    }
+
+    /// Returns whether the command depends on what the window shows.
+    pub(crate) const fn needs_window(&self) -> bool {
+        let (Verb::Move(to) | Verb::Operate(_, Target::Motion(to, _))) = self.verb else {
+            return false;
+        };
+        matches!(to, Move::Window(_) | Move::Scroll(..))
+    }
+
+    /// Returns the register that the command reads, if it does. `"` is the unnamed one.
+    pub(crate) fn source(&self) -> Option<char> {
+        match self.verb {
+            Verb::Operate(Operator::Put { .. }, _) => self.register.or(Some('"')),
+            Verb::Act(Act::Play | Act::InInsert(Typing::Register)) => self.character,
+            _ => None,
+        }
+    }
+}
+
+impl From<Verb> for Command {
+    fn from(verb: Verb) -> Self {
+        Self {
+            verb,
+            count: None,
+            register: None,
+            character: None,
+        }
+    }
+}
+
+impl From<Act> for Command {
+    fn from(act: Act) -> Self {
+        Verb::Act(act).into()
+    }
+}
+
+impl Verb {
+    pub(crate) fn takes_character(&self) -> bool {
+        match self {
+            Self::Move(to) | Self::Operate(_, Target::Motion(to, _)) => match to {
+                Move::Text(motion) => motion.reversed_find().is_some(),
+                other => matches!(other, Move::ToMark(_)),
+            },
+            Self::Operate(operator, _) => *operator == Operator::Overwrite,
+            Self::Act(act) => matches!(
+                act,
+                Act::Record | Act::Play | Act::SetMark | Act::InInsert(Typing::Register)
+            ),
+            Self::Select(_) | Self::Ex(_) => false,
+        }
+    }
+}
+
+impl Move {
+    pub(crate) const LINE_START: Self = Self::Text(motion::LINE_START);
+    pub(crate) const NEXT_LINE: Self = Self::Text(motion::NEXT_LINE);
+
+    pub(crate) const fn is_jump(self) -> bool {
+        match self {
+            Self::Text(motion) => motion.is_jump(),
+            Self::ToMark(_) | Self::SearchAgain(_) | Self::SearchWord { .. } | Self::Window(_) => {
+                true
+            }
+            Self::FindAgain(_) | Self::Row(_) | Self::Scroll(..) => false,
+        }
+    }
+}
+
+impl Way {
+    /// Returns a number that is negative for going back.
+    pub(crate) fn signed(self, count: u64) -> i64 {
+        let count = i64::try_from(count).unwrap_or(i64::MAX);
+        if self == Self::Forward { count } else { -count }
+    }
+}

@@ -1,0 +1,428 @@
+//! The table of vim keys. The built-in layers and the help follow from it.
+
+use apex_core::editing::clip::Shape;
+use apex_core::editing::vi::motion::{self as m, Motion};
+use apex_core::editing::vi::object::{self, Object};
+use apex_core::editing::vi::operator::Case;
+use apex_core::editing::vi::operator::Side::{After, Before};
+
+use super::command::Way::{Back, Forward};
+use super::command::{Act, Distance, Edge, Entrance, Move, Operator, Target, Textual, Typing};
+use super::word::{Mode, Word};
+
+#[derive(Debug)]
+pub(crate) struct Row {
+    pub(crate) modes: &'static [Mode],
+    /// Alternatives in vim's notation, separated by spaces.
+    pub(crate) keys: &'static str,
+    pub(crate) help: &'static str,
+    pub(crate) meaning: Meaning,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Meaning {
+    Word(Word),
+    /// Each key is the digit that it types.
+    Digits,
+    /// The keys follow `i` or `a`.
+    Object(Object),
+    /// The action with this name.
+    Action(&'static str),
+    /// An apex command line.
+    Command(&'static str),
+    /// Other vim keys.
+    Keys(&'static str),
+}
+
+const N: &[Mode] = &[Mode::Normal];
+const V: &[Mode] = &[Mode::Visual];
+const O: &[Mode] = &[Mode::Operator];
+const I: &[Mode] = &[Mode::Insert];
+const P: &[Mode] = &[Mode::Panel];
+const NV: &[Mode] = &[Mode::Normal, Mode::Visual];
+const NP: &[Mode] = &[Mode::Normal, Mode::Panel];
+const VO: &[Mode] = &[Mode::Visual, Mode::Operator];
+const NVO: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Operator];
+const NVP: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Panel];
+
+const RIGHT: Target = Target::Motion(Move::Text(m::RIGHT), None);
+const LEFT: Target = Target::Motion(Move::Text(m::LEFT), None);
+const REST: Target = Target::Motion(Move::Text(m::LINE_END), None);
+
+#[rustfmt::skip]
+pub(crate) const TABLE: &[(&str, &[Row])] = &[
+    ("Space menu", &[
+        action(NVP, "<Space><Space> <Space>?", "find a command or action", "palette"),
+        command(NVP, "<Space>f", "open a file of the project", "Files"),
+        action(NVP, "<Space>b", "switch to an open file", "windows"),
+        action(NVP, "<Space>o", "reopen a recent file", "recent-files"),
+        command(NVP, "<Space>/", "search the project", "Grep"),
+        command(NVP, "<Space>e", "show the file tree", "Tree"),
+        command(NV, "<Space>s", "list the file's symbols", "Symbols"),
+        command(NVP, "<Space>S", "list the project's symbols", "AllSymbols"),
+        command(NVP, "<Space>d", "list the diagnostics", "Diagnostics"),
+        command(NV, "<Space>a", "choose a fix or refactoring", "Actions"),
+        command(NV, "<Space>r", "rename the symbol", "Rename"),
+        command(NV, "<Space>=", "format the file", "Format"),
+        command(NVP, "<Space>g", "open the git menu", "Git"),
+        action(NVP, "<Space>m", "build the project", "build"),
+        command(NVP, "<Space>t", "open a terminal", "Term"),
+        action(NVP, "<Space>j", "show or hide the output panel", "toggle-panel"),
+        action(NV, "<Space>x", "execute the selection or word", "execute"),
+        keys(NVP, "<Space>w", "the keys for windows, like Ctrl-W", "<C-w>"),
+        action(NVP, "<Space>c", "close the file", "close-window"),
+        keys(NV, "<Space>y", "yank to the system clipboard", "\"+y"),
+        keys(NV, "<Space>p", "put the system clipboard", "\"+p"),
+        action(NVP, "<Space>h", "show the help", "help"),
+    ]),
+    ("Code", &[
+        command(N, "gd <C-]>", "go to the definition", "Def"),
+        command(N, "gy", "go to the type", "Type"),
+        command(N, "gD", "go to the implementations", "Impl"),
+        command(N, "gr", "list the references", "Refs"),
+        command(N, "K", "show the documentation", "Hover"),
+        action(NV, "gf gx", "open the file or link at the cursor", "look"),
+        command(N, "]d", "go to the next diagnostic", "NextError diagnostics"),
+        command(N, "[d", "go to the previous diagnostic", "PrevError diagnostics"),
+        counted(N, "]q", "go to the next error or match", "next-error"),
+        counted(N, "[q", "go to the previous error or match", "previous-error"),
+        command(N, "]c", "go to the next change in git", "NextHunk"),
+        command(N, "[c", "go to the previous change in git", "PrevHunk"),
+        action(N, "za", "fold or unfold the block", "toggle-fold"),
+        action(N, "zc", "fold the block", "fold"),
+        action(N, "zo", "unfold the block", "unfold"),
+        action(N, "zM", "fold all blocks", "fold-all"),
+        action(N, "zR", "unfold all blocks", "unfold-all"),
+        action(NV, "<C-n> gb", "select the word, then add its next occurrence", "select-next"),
+    ]),
+    ("Panes and files", &[
+        action(NVP, "<C-w>s <C-w><C-s>", "split top and bottom", "split-down"),
+        action(NVP, "<C-w>v <C-w><C-v>", "split side by side", "split-right"),
+        action(NVP, "<C-w>h <C-w><C-h> <C-w><Left> <C-w><BS>", "go left", "focus-left"),
+        action(NVP, "<C-w>j <C-w><C-j> <C-w><Down>", "go down", "focus-down"),
+        action(NVP, "<C-w>k <C-w><C-k> <C-w><Up>", "go up", "focus-up"),
+        action(NVP, "<C-w>l <C-w><C-l> <C-w><Right>", "go right", "focus-right"),
+        action(NVP, "<C-w>w <C-w><C-w>", "go to the next pane", "next-pane"),
+        action(NVP, "<C-w>c", "close the pane", "close-pane"),
+        keys(NP, "<C-w>q <C-w><C-q>", "close the pane, or quit", ":q<CR>"),
+        action(NVP, "<C-w>o <C-w><C-o>", "keep only this pane", "close-other-panes"),
+        action(NVP, "<C-w>z <C-w>_ <C-w>|", "fill the screen, or stop", "zoom-window"),
+        counted(NVP, "<C-w>>", "make the pane wider", "wider"),
+        counted(NVP, "<C-w><lt>", "make the pane narrower", "narrower"),
+        counted(NVP, "<C-w>+", "make the pane taller", "grow-window"),
+        counted(NVP, "<C-w>-", "make the pane shorter", "shrink-window"),
+        action(NVP, "<C-w>H", "move the pane left", "move-window-left"),
+        action(NVP, "<C-w>J", "move the pane down", "move-window-down"),
+        action(NVP, "<C-w>K", "move the pane up", "move-window-up"),
+        action(NVP, "<C-w>L", "move the pane right", "move-window-right"),
+        action(NVP, "<C-w>t", "go to the tag", "focus-tag"),
+        counted(NP, "gt ]b", "go to the next open file", "next-window"),
+        counted(NP, "gT [b", "go to the previous open file", "previous-window"),
+        act(NVP, ":", "open the command line", Act::CommandLine),
+        keys(N, "ZZ", "save if changed, and quit", ":x<CR>"),
+        keys(N, "ZQ", "discard the file's changes, and quit", ":q!<CR>"),
+        act(NV, "<C-g>", "show the file's name and size", Act::Describe),
+    ]),
+    ("Motions", &[
+        row(NVO, "0 1 2 3 4 5 6 7 8 9", "a count; 0 alone is the line's start", Meaning::Digits),
+        motion("h <Left>", "left", m::LEFT),
+        motion("j <Down> <C-j>", "down", m::DOWN),
+        motion("k <Up>", "up", m::UP),
+        motion("l <Right>", "right", m::RIGHT),
+        motion("<BS> <C-h>", "left, across lines", m::BACK),
+        to("gj g<Down>", "a row down", Move::Row(Forward)),
+        to("gk g<Up>", "a row up", Move::Row(Back)),
+        motion("w <C-Right>", "the next word", m::NEXT_WORD),
+        motion("W", "the next WORD", m::NEXT_BIG_WORD),
+        motion("b <C-Left>", "the start of a word", m::PREVIOUS_WORD),
+        motion("B", "the start of a WORD", m::PREVIOUS_BIG_WORD),
+        motion("e", "the end of a word", m::WORD_END),
+        motion("E", "the end of a WORD", m::BIG_WORD_END),
+        motion("ge", "the end of the previous word", m::PREVIOUS_WORD_END),
+        motion("gE", "the end of the previous WORD", m::PREVIOUS_BIG_WORD_END),
+        motion("<Home>", "the line's start", m::LINE_START),
+        motion("^", "the start of the line's text", m::FIRST_NON_BLANK),
+        motion("$ <End>", "the line's end", m::LINE_END),
+        motion("g_", "the end of the line's text", m::LAST_NON_BLANK),
+        motion("|", "a column", m::COLUMN),
+        motion("+", "the next line's text", m::NEXT_LINE),
+        word(NVO, "<CR>", "like +, but opens the entry of a listing or an output", Word::Enter),
+        motion("-", "the previous line's text", m::PREVIOUS_LINE),
+        motion("_", "this line's text", m::LINE),
+        motion("gg <C-Home>", "the first line", m::FIRST_LINE),
+        motion("G <C-End>", "the last line", m::LAST_LINE),
+        motion("f", "the next such character", m::FIND),
+        motion("F", "the previous such character", m::FIND_BACK),
+        motion("t", "before the next such character", m::TILL),
+        motion("T", "after the previous such character", m::TILL_BACK),
+        to(";", "repeat f, F, t or T", Move::FindAgain(Forward)),
+        to(",", "repeat it in the other direction", Move::FindAgain(Back)),
+        motion("%", "the matching bracket", m::MATCH),
+        motion("}", "the next paragraph", m::NEXT_PARAGRAPH),
+        motion("{", "the previous paragraph", m::PREVIOUS_PARAGRAPH),
+        motion(")", "the next sentence", m::NEXT_SENTENCE),
+        motion("(", "the previous sentence", m::PREVIOUS_SENTENCE),
+        motion("]]", "the next brace in the first column", m::NEXT_SECTION),
+        motion("[[", "the previous brace in the first column", m::PREVIOUS_SECTION),
+        motion("[(", "the enclosing (", m::OPEN_PARENTHESIS),
+        motion("])", "the enclosing )", m::CLOSE_PARENTHESIS),
+        motion("[{", "the enclosing {", m::OPEN_BRACE),
+        motion("]}", "the enclosing }", m::CLOSE_BRACE),
+        to("H", "the top of the window", Move::Window(Edge::Top)),
+        to("M", "the middle of the window", Move::Window(Edge::Middle)),
+        to("L", "the bottom of the window", Move::Window(Edge::Bottom)),
+    ]),
+    ("Searches, marks and scrolling", &[
+        word(NVO, "/", "search forward", Word::Search(Forward)),
+        word(NVO, "?", "search backward", Word::Search(Back)),
+        to("n", "repeat the search", Move::SearchAgain(Forward)),
+        to("N", "repeat it in the other direction", Move::SearchAgain(Back)),
+        to("*", "the next such word", Move::SearchWord { way: Forward, is_whole: true }),
+        to("#", "the previous such word", Move::SearchWord { way: Back, is_whole: true }),
+        to("g*", "like *, within words too", Move::SearchWord { way: Forward, is_whole: false }),
+        to("g#", "like #, within words too", Move::SearchWord { way: Back, is_whole: false }),
+        word(NVO, "gn", "select the next match", Word::Object(Textual::Match(Forward))),
+        word(NVO, "gN", "select the previous match", Word::Object(Textual::Match(Back))),
+        act(NV, "m", "set a mark", Act::SetMark),
+        to("`", "a mark", Move::ToMark(Shape::Characters)),
+        to("'", "a mark's line", Move::ToMark(Shape::Lines)),
+        keys(N, "g;", "the last change", "`."),
+        counted(N, "<C-o> <C-t>", "go back to before a jump", "jump-back"),
+        counted(N, "<Tab> <C-i>", "go forward again", "jump-forward"),
+        scroll("<C-d>", "half a page down", Move::Scroll(Forward, Distance::HalfPage)),
+        scroll("<C-u>", "half a page up", Move::Scroll(Back, Distance::HalfPage)),
+        scroll("<C-f> <PageDown>", "a page down", Move::Scroll(Forward, Distance::Page)),
+        scroll("<C-b> <PageUp>", "a page up", Move::Scroll(Back, Distance::Page)),
+        scroll("<C-e>", "scroll a row down", Move::Scroll(Forward, Distance::Row)),
+        scroll("<C-y>", "scroll a row up", Move::Scroll(Back, Distance::Row)),
+        act(NV, "zt z<CR>", "scroll the line to the top", Act::Align(Edge::Top)),
+        act(NV, "zz z.", "scroll the line to the middle", Act::Align(Edge::Middle)),
+        act(NV, "zb z-", "scroll the line to the bottom", Act::Align(Edge::Bottom)),
+    ]),
+    ("Operators", &[
+        operator(NVO, "d", "delete", Operator::Delete),
+        operator(NVO, "c", "change", Operator::Change),
+        operator(NVO, "y", "yank", Operator::Yank),
+        operator(NVO, ">", "indent", Operator::Shift(Forward)),
+        operator(NVO, "<lt>", "unindent", Operator::Shift(Back)),
+        operator(NVO, "gU", "change to upper case", Operator::Case(Case::Upper)),
+        operator(NVO, "gu", "change to lower case", Operator::Case(Case::Lower)),
+        operator(NVO, "g~", "swap the case", Operator::Case(Case::Opposite)),
+        operator(NVO, "gc", "comment or uncomment", Operator::Comment),
+        operator(NVO, "gq gw", "reflow", Operator::Reflow),
+        operator(NVO, "=", "format", Operator::Format),
+        operator(NVO, "!", "filter through a shell command", Operator::Filter),
+        operator(O, "q", "", Operator::Reflow),
+        word(NV, "\"", "name the register for the next command", Word::Register),
+    ]),
+    ("Text objects, after i or a", &[
+        row(VO, "w", "a word", Meaning::Object(object::WORD)),
+        row(VO, "W", "a WORD", Meaning::Object(object::BIG_WORD)),
+        row(VO, "s", "a sentence", Meaning::Object(object::SENTENCE)),
+        row(VO, "p", "a paragraph", Meaning::Object(object::PARAGRAPH)),
+        row(VO, "( ) b", "parentheses", Meaning::Object(object::PARENTHESES)),
+        row(VO, "[ ]", "brackets", Meaning::Object(object::BRACKETS)),
+        row(VO, "{ } B", "braces", Meaning::Object(object::BRACES)),
+        row(VO, "<lt> >", "angle brackets", Meaning::Object(object::ANGLE_BRACKETS)),
+        row(VO, "t", "an HTML element", Meaning::Object(object::TAG)),
+        row(VO, "\"", "double quotes", Meaning::Object(object::DOUBLE_QUOTES)),
+        row(VO, "'", "single quotes", Meaning::Object(object::SINGLE_QUOTES)),
+        row(VO, "`", "backticks", Meaning::Object(object::BACKTICKS)),
+    ]),
+    ("Changes", &[
+        insert("i <Insert>", "insert before the cursor", Entrance::Character(Before)),
+        insert("a", "insert after the cursor", Entrance::Character(After)),
+        insert("I", "insert before the line's text", Entrance::Line(Before)),
+        insert("A", "insert at the line's end", Entrance::Line(After)),
+        insert("gI", "insert in the first column", Entrance::FirstColumn),
+        insert("gi", "insert where typing last ended", Entrance::Last),
+        insert("o", "open a line below", Entrance::NewLine(After)),
+        insert("O", "open a line above", Entrance::NewLine(Before)),
+        insert("R", "replace as you type", Entrance::Replace),
+        whole(NV, "x <Del>", "delete the character", Operator::Delete, RIGHT),
+        whole(N, "X", "delete the previous character", Operator::Delete, LEFT),
+        whole(N, "D", "delete the rest of the line", Operator::Delete, REST),
+        whole(NV, "s", "change the character", Operator::Change, RIGHT),
+        whole(N, "C", "change the rest of the line", Operator::Change, REST),
+        whole(N, "S", "change the line", Operator::Change, Target::Lines),
+        whole(N, "Y", "yank the line", Operator::Yank, Target::Lines),
+        whole(NV, "r", "replace the character", Operator::Overwrite, Target::Characters),
+        whole(N, "~", "swap the case", Operator::Case(Case::Opposite), Target::Characters),
+        whole(NV, "J", "join lines", Operator::Join { is_spaced: true }, Target::Lines),
+        whole(NV, "gJ", "join without spaces", Operator::Join { is_spaced: false }, Target::Lines),
+        at_cursor("p", "put after", Operator::Put { side: After, advances: false }),
+        at_cursor("P", "put before", Operator::Put { side: Before, advances: false }),
+        at_cursor("gp", "put after, and go past", Operator::Put { side: After, advances: true }),
+        at_cursor("gP", "put before, and go past", Operator::Put { side: Before, advances: true }),
+        at_cursor("<C-a>", "add to a number", Operator::Add { way: Forward, is_series: false }),
+        at_cursor("<C-x>", "subtract from it", Operator::Add { way: Back, is_series: false }),
+        act(N, "u", "undo", Act::History(Back)),
+        act(N, "<C-r>", "redo", Act::History(Forward)),
+        act(N, ".", "repeat the last change", Act::Repeat),
+        keys(N, "&", "repeat the last :s on this line", ":&<CR>"),
+        act(NV, "q", "record a macro, or stop", Act::Record),
+        act(NV, "@", "play a macro", Act::Play),
+    ]),
+    ("Visual mode", &[
+        act(NVO, "v", "select characters", Act::Visual(Shape::Characters)),
+        act(NVO, "V", "select lines", Act::Visual(Shape::Lines)),
+        act(NVO, "<C-v>", "select a block", Act::Visual(Shape::Block)),
+        act(NV, "gv", "select the last selection again", Act::Reselect),
+        act(V, "o", "go to the other end", Act::SwapEnds { keeps_lines: false }),
+        act(V, "O", "go to the other side of a block", Act::SwapEnds { keeps_lines: true }),
+        operator(V, "I", "insert before the selection", Operator::Open(Before)),
+        operator(V, "A", "insert after the selection", Operator::Open(After)),
+        operator(VO, "U", "change to upper case", Operator::Case(Case::Upper)),
+        operator(VO, "u", "change to lower case", Operator::Case(Case::Lower)),
+        operator(VO, "~", "swap the case", Operator::Case(Case::Opposite)),
+        whole(V, "D X", "delete the lines", Operator::Delete, Target::SelectedLines),
+        whole(V, "C S R", "change the lines", Operator::Change, Target::SelectedLines),
+        whole(V, "Y", "yank the lines", Operator::Yank, Target::SelectedLines),
+        operator(V, "g<C-a>", "count up", Operator::Add { way: Forward, is_series: true }),
+        operator(V, "g<C-x>", "count down", Operator::Add { way: Back, is_series: true }),
+        act(NVO, "<Esc> <C-[> <C-c>", "cancel", Act::Escape),
+    ]),
+    ("Insert mode", &[
+        typing("<Esc> <C-[> <C-c>", "return to Normal mode", Typing::End),
+        typing("<C-o>", "run one command of Normal mode", Typing::Pause),
+        typing("<C-w>", "delete the previous word", Typing::EraseWord),
+        typing("<C-u>", "delete to the start of the line", Typing::EraseLine),
+        typing("<C-r>", "insert a register", Typing::Register),
+        action(I, "<C-t>", "indent the line", "indent"),
+        action(I, "<C-d>", "unindent the line", "outdent"),
+        action(I, "<C-n> <C-p> <C-x><C-o> <C-x><C-n> <C-x><C-f>", "complete", "complete"),
+    ]),
+    ("Lists and the help", &[
+        action(P, "j", "go down", "cursor-down"),
+        action(P, "k", "go up", "cursor-up"),
+        action(P, "h", "go left, or collapse", "cursor-left"),
+        action(P, "l", "go right, or expand", "cursor-right"),
+        action(P, "gg", "go to the start", "cursor-start"),
+        action(P, "G", "go to the end", "cursor-end"),
+        action(P, "<C-d> <C-f>", "go a page down", "cursor-page-down"),
+        action(P, "<C-u> <C-b>", "go a page up", "cursor-page-up"),
+        action(P, "/", "search", "find"),
+        action(P, "n", "go to the next match", "next-match"),
+        action(P, "N", "go to the previous match", "previous-match"),
+        action(P, "q", "return to the text", "escape"),
+    ]),
+];
+
+impl Row {
+    /// Returns the keys to list in the help. A text object shows its inner form.
+    pub(crate) fn labels(&self) -> Vec<String> {
+        let label = |keys: &str| match self.meaning {
+            Meaning::Object(_) => format!("i{keys}"),
+            _ => keys.into(),
+        };
+        match self.meaning {
+            Meaning::Digits => vec!["0-9".into()],
+            _ => self
+                .keys
+                .split(' ')
+                .take(3)
+                .map(|keys| label(keys).replace("<lt>", "<"))
+                .collect(),
+        }
+    }
+
+    /// Returns each sequence of keys, with its meaning. That is never a group of keys.
+    pub(crate) fn bindings(&self) -> Vec<(String, Meaning)> {
+        let word = |keys: String, word| (keys, Meaning::Word(word));
+        let bind = |keys: &str| match self.meaning {
+            Meaning::Digits => vec![word(keys.into(), Word::Digit(keys.parse().unwrap_or(0)))],
+            Meaning::Object(object) => vec![
+                word(format!("i{keys}"), Word::Object(Textual::Inner(object))),
+                word(format!("a{keys}"), Word::Object(Textual::Around(object))),
+            ],
+            other => vec![(keys.into(), other)],
+        };
+        self.keys.split(' ').flat_map(bind).collect()
+    }
+}
+
+/// Returns the motion that one character stands for, without a count or an argument.
+pub(crate) fn motion_of(key: char) -> Option<Motion> {
+    let keys = match key {
+        '0' => "<Home>".into(),
+        'g' => "gg".into(),
+        key => key.to_string(),
+    };
+    let mut rows = TABLE.iter().flat_map(|(_, rows)| *rows);
+    rows.find_map(|row| match row.meaning {
+        Meaning::Word(Word::Move(Move::Text(motion)))
+            if row.keys.split(' ').any(|it| it == keys) =>
+        {
+            Some(motion)
+        }
+        _ => None,
+    })
+}
+
+type Str = &'static str;
+type Modes = &'static [Mode];
+
+const fn row(modes: Modes, keys: Str, help: Str, meaning: Meaning) -> Row {
+    Row {
+        modes,
+        keys,
+        help,
+        meaning,
+    }
+}
+
+const fn word(modes: Modes, keys: Str, help: Str, word: Word) -> Row {
+    row(modes, keys, help, Meaning::Word(word))
+}
+
+const fn action(modes: Modes, keys: Str, help: Str, name: Str) -> Row {
+    row(modes, keys, help, Meaning::Action(name))
+}
+
+const fn counted(modes: Modes, keys: Str, help: Str, name: Str) -> Row {
+    word(modes, keys, help, Word::Counted(name))
+}
+
+const fn command(modes: Modes, keys: Str, help: Str, line: Str) -> Row {
+    row(modes, keys, help, Meaning::Command(line))
+}
+
+const fn keys(modes: Modes, keys: Str, help: Str, others: Str) -> Row {
+    row(modes, keys, help, Meaning::Keys(others))
+}
+
+const fn act(modes: Modes, keys: Str, help: Str, act: Act) -> Row {
+    word(modes, keys, help, Word::Act(act))
+}
+
+const fn to(keys: Str, help: Str, to: Move) -> Row {
+    word(NVO, keys, help, Word::Move(to))
+}
+
+const fn scroll(keys: Str, help: Str, to: Move) -> Row {
+    word(NV, keys, help, Word::Move(to))
+}
+
+const fn motion(keys: Str, help: Str, motion: Motion) -> Row {
+    to(keys, help, Move::Text(motion))
+}
+
+const fn operator(modes: Modes, keys: Str, help: Str, operator: Operator) -> Row {
+    word(modes, keys, help, Word::Operator(operator))
+}
+
+const fn whole(modes: Modes, keys: Str, help: Str, operator: Operator, target: Target) -> Row {
+    word(modes, keys, help, Word::Complete(operator, target))
+}
+
+const fn at_cursor(keys: Str, help: Str, operator: Operator) -> Row {
+    whole(NV, keys, help, operator, Target::Cursor)
+}
+
+const fn insert(keys: Str, help: Str, entrance: Entrance) -> Row {
+    act(N, keys, help, Act::Insert(entrance))
+}
+
+const fn typing(keys: Str, help: Str, typing: Typing) -> Row {
+    act(I, keys, help, Act::InInsert(typing))
+}
