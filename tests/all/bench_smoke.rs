@@ -9,6 +9,7 @@ use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
 use apex_tests::bench::{
     edit, entries, followers, idle, journal, open, recovery, run, selections, terminals, typists,
+    vim,
 };
 
 #[test]
@@ -58,6 +59,17 @@ fn the_typists_bench_finds_the_text_of_both_typists_whole() {
     };
     let table = typists::run(amount).unwrap().to_string();
     assert!(table.contains("a typist in the same buffer"), "{table}");
+}
+
+#[test]
+fn the_vim_bench_gets_vims_texts_from_macros() {
+    let amount = vim::Amount {
+        rounds: 1,
+        key_count: 3,
+        play_count: 5,
+    };
+    let table = vim::run(amount).unwrap().to_string();
+    assert!(table.contains("stopped an endless macro"), "{table}");
 }
 
 #[test]
@@ -163,9 +175,9 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 #[test]
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
-    let known = "edit, scale, snapshot, regexp, keys, typists, selections, highlight, colours, \
-                 lsp, terminals, tools, entries, beside, languages, journal, followers, attach, \
-                 open, find, diff, tree, idle, memory, scripts, recovery";
+    let known = "edit, scale, snapshot, regexp, keys, vim, typists, selections, highlight, \
+                 colours, lsp, terminals, tools, entries, beside, languages, journal, followers, \
+                 attach, open, find, diff, tree, idle, memory, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 

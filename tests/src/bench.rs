@@ -18,6 +18,8 @@ pub mod keys;
 
 pub mod typists;
 
+pub mod vim;
+
 pub mod selections;
 
 pub mod helix;
@@ -74,12 +76,13 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 26] = [
+pub const NAMES: [&str; 27] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "keys",
+    "vim",
     "typists",
     "selections",
     "highlight",
@@ -133,6 +136,11 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             ];
             keys::run(&all, 200)?
         }
+        "vim" => vim::run(vim::Amount {
+            rounds: 3,
+            key_count: 200,
+            play_count: 10_000,
+        })?,
         "typists" => typists::run(typists::Amount::FULL)?,
         "selections" => selections::run(1000, 3)?,
         "terminals" => terminals::run(3, 500, 10_000_000)?,
