@@ -43,6 +43,8 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
     let context = Context::new(context.route.clone(), SESSION.into(), directory);
     create_session(&context).await?;
     let mut request = screen::Request::new(vec![context.place(LESSON.as_ref())?]);
+    // The lesson teaches the standard keys.
+    request.vim_keys = Some(false);
     request.inputs = vec![
         Input::action("split-down"),
         Input::command(format!("New {PRACTICE}")),

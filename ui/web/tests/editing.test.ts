@@ -34,6 +34,25 @@ scenario("the keyboard types, completes, composes, saves and reaches a terminal"
   await tab.waitFor("42th");
 });
 
+scenario("vim keys edit, and use the system clipboard", async (user) => {
+  user.write("notes", "one two\nthree\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("three");
+  await user.apex("set", "keys", "vim");
+  await tab.waitFor("NORMAL");
+  await tab.type("cwfirst");
+  await tab.waitFor("INSERT");
+  await tab.press("Escape", "0", "Control+v");
+  await tab.type("jI# ");
+  await tab.press("Escape");
+  await tab.type('"+yy');
+  const clipboard = () => tab.page.evaluate(() => navigator.clipboard.readText());
+  await until("the yanked line", async () => (await clipboard()) === "# first two\n");
+  await tab.page.evaluate(() => navigator.clipboard.writeText("pasted"));
+  await tab.type('G$"+p:%s/t/T/\n:w\n');
+  await user.waitForFile("notes", "# firsT two\n# Threepasted\n");
+});
+
 scenario("the three buttons, the chords and the system clipboard work", async (user) => {
   user.write("notes", "one two three\n日本語😀 wide\nabcdefgh narrow\nother\n");
   user.write("other", "the other file\n");

@@ -88,6 +88,27 @@ fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
 }
 
 #[test]
+fn vim_keys_write_a_message_of_several_lines_and_commit_it() {
+    for finish in [":w\r", ":wq\r", "ZZ"] {
+        let mut editor = open_trusted("a.txt", "old\n", "new\n");
+        set_identity(&editor.home);
+        editor.home.git(&["add", "a.txt"]);
+        editor.home.ok(&["set", "keys", "vim"]);
+        editor.ui.wait_for("NORMAL");
+        editor.ui.keys(":Commit\r");
+        editor.ui.wait_for("Ctrl-S commits");
+        editor
+            .ui
+            .keys(&format!("iTitle\r\rbody\x1bgg\r\r~{finish}"));
+        wait_status(&editor, "");
+        let log = editor.home.git_output(&["log", "-1", "--format=%B"]);
+        assert_eq!(log, "Title\n\nBody\n\n");
+        editor.ui.wait_gone("Ctrl-S commits");
+        editor.ui.wait_for("NORMAL");
+    }
+}
+
+#[test]
 fn a_diff_of_an_older_index_stages_nothing() {
     let mut editor = open_trusted("a.txt", "same\nold\n", "same\nnew\n");
     menu(&mut editor, "g");

@@ -12,7 +12,7 @@ use crate::app::geometry::catalog::last_component;
 use crate::app::tools;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::Sequence;
+use crate::input::key::{Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Switch, Target, ToolLayers};
 
 #[derive(Debug, Default)]
@@ -120,6 +120,13 @@ impl ToolKeymaps {
         let (tool, _) = self.mode.as_ref()?;
         let mode = self.at_focus(ws).into_iter().find_map(ToolKeymap::mode)?;
         Some(format!("{}: {mode}", tools::name(ws, *tool)))
+    }
+
+    /// Returns the input that a tool binds to the key for saving in a view.
+    pub(crate) fn in_place_of_saving(&self, ws: &Workspace, view: ViewId) -> Option<Input> {
+        let keys = [Key::parse("Ctrl-S").ok()?];
+        let mut found = self.at(ws, view).into_iter();
+        found.find_map(|it| it.layer.lookup(&keys))?.into_input()
     }
 
     pub(crate) fn has_keys_in(&self, ws: &Workspace, view: ViewId, tool: AttachmentId) -> bool {

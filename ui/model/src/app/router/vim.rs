@@ -67,6 +67,8 @@ impl Router {
         let (view, is_idle) = (ws.command_view(), self.vim.is_idle());
         let kind = ws.text(view).map(|(_, buffer, _)| buffer.kind());
         let is_copying = copy::is_active(ws);
+        let tools = &self.bindings.tools;
+        let is_form = || tools.in_place_of_saving(ws, view).is_some();
         let parsed = match word {
             Word::Counted(name) => {
                 let step = Step::Named(name.into());
@@ -104,7 +106,7 @@ impl Router {
             Word::Enter if is_idle && kind == Some(BufferKind::Directory) => {
                 return self.route_edit(ws, Edit::Newline);
             }
-            Word::Enter if is_idle && kind == Some(BufferKind::Scratch) => {
+            Word::Enter if is_idle && kind == Some(BufferKind::Scratch) && !is_form() => {
                 return self.play(ws, vec![Step::Named("look".into())]);
             }
             Word::Enter => self.vim.feed(Word::Move(Move::NEXT_LINE)),
@@ -240,6 +242,7 @@ impl Router {
             editor: &mut self.editor,
             search: &mut self.overlays.search,
             clipboard: &mut self.clipboard,
+            tools: &self.bindings.tools,
             is_playing: self.macros.is_playing(),
         };
         (&mut self.vim, parts)

@@ -210,8 +210,11 @@ fn change(
             let plan = operator::add(&cx, regions, amount, if is_series { amount } else { 0 });
             plan.ok_or(Failure::Evident)?
         }
-        Operator::Comment => on_lines(&cx, regions, comment::toggle)?,
-        Operator::Reflow => on_lines(&cx, regions, reflow::reflow)?,
+        Operator::Comment => on_lines(&cx, regions, comment::toggle, &regions.starts(&cx))?,
+        Operator::Reflow { advances: false } => {
+            on_lines(&cx, regions, reflow::reflow, cx.selections())?
+        }
+        Operator::Reflow { advances: true } => return reflow_and_advance(scene, regions),
         Operator::Put { side, advances } => {
             let clip = scene.register(command.register.unwrap_or(UNNAMED))?;
             let how = Put::new(side, count, advances);
@@ -235,14 +238,26 @@ fn change(
     scene.apply(regions.starts(&cx), plan)
 }
 
-/// Runs one of apex's own functions on the lines of the regions.
+/// Reflows, and leaves the cursors on the last lines.
+fn reflow_and_advance(scene: &mut Scene<'_>, regions: &Regions) -> Result {
+    let cx = scene.cx()?;
+    let end = |it: &Region| Selection::cursor(lines::content(cx.text(), *it.lines().end()).q1);
+    let ends = Selections::new(regions.iter().map(end), 0).ok_or(Failure::Evident)?;
+    let plan = on_lines(&cx, regions, reflow::reflow, &ends)?;
+    scene.apply(regions.starts(&cx), plan)?;
+    scene.go(motion::FIRST_NON_BLANK.apply(&scene.cx()?, false));
+    Ok(())
+}
+
+/// Runs one of apex's own functions on the lines of the regions. `cursors` follow their text.
 fn on_lines(
     cx: &Context<'_>,
     regions: &Regions,
     function: fn(&Context<'_>) -> std::result::Result<Plan, PlanError>,
+    cursors: &Selections,
 ) -> Result<Plan> {
     let plan = function(&cx.clone().with_selections(whole_lines(cx, regions)))?;
-    Ok(Plan::following(plan.splices, &regions.starts(cx)))
+    Ok(Plan::following(plan.splices, cursors))
 }
 
 fn whole_lines(cx: &Context<'_>, regions: &Regions) -> Selections {

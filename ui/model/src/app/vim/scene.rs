@@ -15,6 +15,7 @@ use super::marks::{self, Marks};
 use super::mode::{State, Visual};
 use super::registers::{self, Cause, Registers, UNNAMED};
 use super::undo::EmptySteps;
+use crate::app::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::clipboard::Clipboard;
 use crate::app::editor::Editor;
 use crate::app::geometry::catalog::is_help;
@@ -31,6 +32,7 @@ pub(crate) struct Parts<'a> {
     pub(crate) editor: &'a mut Editor,
     pub(crate) search: &'a mut Search,
     pub(crate) clipboard: &'a mut Clipboard,
+    pub(crate) tools: &'a ToolKeymaps,
     /// Whether a macro is playing, so that nobody reads reports.
     pub(crate) is_playing: bool,
 }
@@ -81,6 +83,7 @@ pub(super) struct Scene<'a> {
     pub(super) editor: &'a mut Editor,
     pub(super) search: &'a mut Search,
     pub(super) clipboard: &'a mut Clipboard,
+    pub(super) tools: &'a ToolKeymaps,
     pub(super) is_playing: bool,
     pub(super) view: ViewId,
     pub(super) state: &'a mut State,
@@ -127,6 +130,7 @@ impl<'a> Scene<'a> {
             editor,
             search,
             clipboard,
+            tools,
             is_playing,
         } = parts;
         Self {
@@ -134,6 +138,7 @@ impl<'a> Scene<'a> {
             editor,
             search,
             clipboard,
+            tools,
             is_playing,
             view,
             state,

@@ -82,7 +82,10 @@ pub(crate) enum Operator {
     Shift(Way),
     Case(Case),
     Comment,
-    Reflow,
+    Reflow {
+        /// Whether the cursor ends on the last line.
+        advances: bool,
+    },
     Format,
     Filter,
     Join {

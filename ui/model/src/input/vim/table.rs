@@ -172,7 +172,7 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         to("M", "the middle of the window", Move::Window(Edge::Middle)),
         to("L", "the bottom of the window", Move::Window(Edge::Bottom)),
     ]),
-    ("Searches, marks and scrolling", &[
+    ("Jumps and scrolling", &[
         word(NVO, "/", "search forward", Word::Search(Forward)),
         word(NVO, "?", "search backward", Word::Search(Back)),
         to("n", "repeat the search", Move::SearchAgain(Forward)),
@@ -209,13 +209,14 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         operator(NVO, "gu", "change to lower case", Operator::Case(Case::Lower)),
         operator(NVO, "g~", "swap the case", Operator::Case(Case::Opposite)),
         operator(NVO, "gc", "comment or uncomment", Operator::Comment),
-        operator(NVO, "gq gw", "reflow", Operator::Reflow),
+        operator(NVO, "gq", "reflow", Operator::Reflow { advances: true }),
+        operator(NVO, "gw", "reflow, and stay", Operator::Reflow { advances: false }),
         operator(NVO, "=", "format", Operator::Format),
         operator(NVO, "!", "filter through a shell command", Operator::Filter),
-        operator(O, "q", "", Operator::Reflow),
+        operator(O, "q", "", Operator::Reflow { advances: true }),
         word(NV, "\"", "name the register for the next command", Word::Register),
     ]),
-    ("Text objects, after i or a", &[
+    ("Objects after i or a", &[
         row(VO, "w", "a word", Meaning::Object(object::WORD)),
         row(VO, "W", "a WORD", Meaning::Object(object::BIG_WORD)),
         row(VO, "s", "a sentence", Meaning::Object(object::SENTENCE)),

@@ -22,6 +22,15 @@ fn objects_cover_sentences_elements_and_nested_brackets() {
 }
 
 #[test]
+fn gq_ends_on_the_last_line_and_gw_stays() {
+    check(&[
+        ("a\n\n  b\n  |c\n\nd\n", "gqip", "a\n\n  |b c\n\nd\n"),
+        ("|a\nb\n\nc\nd\n", "gqjjj.", "a b\n\n|c d\n"),
+        ("a\nb |c\n", "gwip", "a b |c\n"),
+    ]);
+}
+
+#[test]
 fn clusters_endings_and_a_bom_stay_whole() {
     check(&[
         ("|e\u{301}👨\u{200d}👩b\n", "2x", "|b\n"),

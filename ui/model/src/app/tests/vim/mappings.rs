@@ -4,26 +4,7 @@ use super::*;
 use crate::input::vim::table::{Meaning, TABLE};
 use crate::input::vim::word::Word;
 
-const KEYS: &str = r#"
-[actions]
-"Ctrl-E" = "cursor-end"
-[vim.normal]
-Y = "y$"
-j = "k"
-k = "j"
-",d" = "dd"
-"<Space>w" = ":w<CR>"
-[vim.normal.actions]
-U = "redo"
-[vim.normal.execute]
-gS = "Edit ,s/a/z/g"
-[vim.visual]
-">" = ">gv"
-[vim.operator]
-L = "$"
-[vim.insert]
-jk = "<Esc>"
-"#;
+const KEYS: &str = include_str!("../../../../../../tests/data/vim/keys-1.toml");
 
 fn with_mappings(source: &str) -> (World, ViewId) {
     let (mut world, view) = with_file("/t/f", source);

@@ -175,23 +175,38 @@ fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Step> {
     }))
 }
 
+/// Returns the step that finishes a tool's form, such as a commit message. The tool closes it.
+fn submit(scene: &Scene<'_>, call: &Call<'_>) -> Option<Step> {
+    let is_form = buffer(scene)?.1.kind() == BufferKind::Scratch;
+    (is_form && call.argument.is_empty()).then_some(())?;
+    let input = scene.tools.in_place_of_saving(scene.ws, scene.view)?;
+    Some(Step::Input(input))
+}
+
 pub(super) fn write(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    play([put(scene, call)?])
+    play([submit(scene, call).map_or_else(|| put(scene, call), Ok)?])
 }
 
 pub(super) fn write_and_quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    play([put(scene, call)?, ex("quit")])
+    match submit(scene, call) {
+        Some(step) => play([step]),
+        None => play([put(scene, call)?, ex("quit")]),
+    }
+}
+
+fn needs_writing(scene: &Scene<'_>, call: &Call<'_>) -> bool {
+    buffer(scene).is_some_and(|(_, it)| it.is_unsaved()) || submit(scene, call).is_some()
 }
 
 pub(super) fn update(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    match buffer(scene).is_some_and(|(_, it)| it.is_unsaved()) {
+    match needs_writing(scene, call) {
         true => write(scene, call),
         false => Ok(Next::Nothing),
     }
 }
 
 pub(super) fn exit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    match buffer(scene).is_some_and(|(_, it)| it.is_unsaved()) {
+    match needs_writing(scene, call) {
         true => write_and_quit(scene, call),
         false => play([ex("quit")]),
     }
