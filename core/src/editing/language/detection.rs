@@ -51,7 +51,10 @@ fn by_name<'a>(languages: &Languages<'a>, path: &str, text: &Text) -> Option<&'a
             .trim_start_matches('.')
             .eq_ignore_ascii_case(extension)
     };
-    let is_file = |pattern: &str| wildcard::matches_file(pattern, path);
+    // This runs for every typed key, and the last character rules out most patterns.
+    let endings = ['*', '?', file.chars().next_back().unwrap_or('/')];
+    let is_file =
+        |pattern: &str| pattern.ends_with(endings) && wildcard::matches_file(pattern, path);
     let configured = |list, matches: &dyn Fn(&str) -> bool| {
         let mut all = languages.configured(list);
         Some(

@@ -154,6 +154,13 @@ impl Assist {
         }
     }
 
+    /// Returns whether the user has selected a row of the menu.
+    pub(super) fn has_choice(&self) -> bool {
+        self.menu
+            .as_ref()
+            .is_some_and(|menu| menu.is_visible() && menu.is_active())
+    }
+
     /// Returns whether Tab accepts a row that is not selected. In a snippet it means the next stop.
     fn is_tab_free(&self, ws: &Workspace) -> bool {
         !ws.session.is_acme() && self.stops.is_none()

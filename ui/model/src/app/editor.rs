@@ -35,6 +35,8 @@ pub(super) struct Editor {
     held: Option<GroupId>,
     /// The start of the text typed since the last click or motion.
     typed_from: Option<u64>,
+    /// Whether a macro will scroll to the cursor when it ends, so that its typing need not.
+    pub(super) defers_scrolling: bool,
 }
 
 /// An undo step that the next edit joins, if it is of the same run and at the same position.
@@ -193,6 +195,7 @@ impl Editor {
         match edit {
             Edit::Paste { selects: true } => reveal(ws, view, primary.anchor, Reveal::Near),
             Edit::Cut => reveal(ws, view, primary.head, Reveal::Near),
+            _ if self.defers_scrolling => {}
             _ => reveal(ws, view, primary.head, Reveal::Cursor),
         }
     }

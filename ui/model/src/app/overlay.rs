@@ -56,6 +56,11 @@ pub(super) trait Overlay: Debug {
         Presence::Focused
     }
 
+    /// Returns whether it is the command line or the search line of vim keys.
+    fn is_vim_line(&self) -> bool {
+        false
+    }
+
     /// Offers an input. `bound` is what the keymap has made of `raw`, or `None` for an unbound key.
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response;
 

@@ -55,7 +55,12 @@ pub(super) fn reminder(ws: &Workspace) -> Option<String> {
 fn trust_reminder(ws: &Workspace) -> Option<String> {
     let mut questions = TRUST_QUESTION.members(ws.state().meta());
     let is_due = !ws.session.is_acme() && questions.any(|(_, question)| is_here(ws, question.root));
-    is_due.then(|| "project not trusted (Alt-X Trust)".into())
+    is_due.then(|| format!("project not trusted ({}Trust)", command_key(ws)))
+}
+
+/// Returns what the user types before the name of a command.
+fn command_key(ws: &Workspace) -> &'static str {
+    if ws.has_vim_keys() { ":" } else { "Alt-X " }
 }
 
 /// Returns whether the current window is in a project.
@@ -76,7 +81,7 @@ fn grants_reminder(ws: &Workspace) -> Option<String> {
         count => format!("{count} tools need"),
     };
     let is_closed = ws.state().buffer_named(GRANTS_WINDOW).is_none();
-    is_closed.then(|| format!("{tools} permission (Alt-X Grants)"))
+    is_closed.then(|| format!("{tools} permission ({}Grants)", command_key(ws)))
 }
 
 fn update_grants(ws: &mut Workspace) {

@@ -5,6 +5,7 @@ mod messages;
 mod playing;
 mod steps;
 mod vim;
+mod vim_line;
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -68,6 +69,8 @@ pub(super) struct Router {
     functions: BTreeMap<Action, Function>,
     /// The remaining inputs of a key that stands for several. They precede any later key.
     follow_ups: VecDeque<Input>,
+    /// The remaining keys of a typed input that was several. A failure does not drop them.
+    typed_ahead: VecDeque<Input>,
     /// Whether a control key in `win` must wait for the text that was typed before it.
     is_behind_edits: bool,
     /// Whether the last step that was played may have changed more than a text and its selections.
@@ -199,6 +202,9 @@ impl Router {
             Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
             _ => (input, true),
         };
+        if let Some(inputs) = self.in_vim_line(ws, input) {
+            return self.follow_with(inputs);
+        }
         self.calls.on_input(self.overlays.dialogs.is_open());
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);

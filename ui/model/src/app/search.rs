@@ -519,6 +519,12 @@ impl Search {
 }
 
 impl Overlay for Search {
+    fn is_vim_line(&self) -> bool {
+        self.bar
+            .as_ref()
+            .is_some_and(|bar| matches!(bar.stage, Stage::Motion { .. }))
+    }
+
     fn presence(&self) -> Presence {
         if self.is_open() {
             Presence::Focused

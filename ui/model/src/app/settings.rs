@@ -56,7 +56,7 @@ pub(super) fn set(ws: &mut Workspace, key: &str, value: &str) {
 pub(super) fn toggle_vim_keys(ws: &mut Workspace) {
     ws.own_vim_keys = Some(!ws.has_vim_keys());
     ws.info(match ws.has_vim_keys() {
-        true => r#"vim keys are on in this UI; keys = "vim" in settings.toml keeps them"#,
+        true => r#"vim keys are on: Space opens a menu; keys = "vim" in settings.toml keeps them"#,
         false => "vim keys are off in this UI",
     });
 }

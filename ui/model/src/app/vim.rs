@@ -13,6 +13,7 @@ mod recorder;
 mod registers;
 pub(super) mod scene;
 mod selecting;
+mod spot;
 mod targets;
 mod undo;
 mod window;
@@ -20,6 +21,7 @@ mod window;
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::region::Region;
+use apex_core::editing::word::is_word;
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
@@ -34,7 +36,7 @@ use super::macros::Step;
 use super::scroll::{Reveal, reveal};
 use super::terminal::win;
 use super::workspace::Workspace;
-use crate::input::key::Key;
+use crate::input::key::{Code, Key};
 use crate::input::vim::command::{Act, Command, Move, Operator, Target, Typing, Verb, Way};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, Word};
@@ -55,7 +57,9 @@ pub(super) struct Vim {
     /// Where Ctrl-O has left Insert mode for one command.
     pause: Option<Pause>,
     /// Whether steps that were played have moved the cursor without scrolling to it.
-    owes_scrolling: bool,
+    pub(super) owes_scrolling: bool,
+    /// Whether the last key was Ctrl-R in the command line or the search line.
+    pub(super) line_awaits_register: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -140,11 +144,15 @@ impl Vim {
             .map(|name| format!("recording @{name}"))
     }
 
+    pub(super) fn is_clipboard(ws: &Workspace, register: char) -> bool {
+        scene::uses_clipboard(ws, register)
+    }
+
     /// Returns whether a command reads the system clipboard.
     pub(super) fn reads_clipboard(ws: &Workspace, command: &Command) -> bool {
         command
             .source()
-            .is_some_and(|name| scene::uses_clipboard(ws, name))
+            .is_some_and(|name| Self::is_clipboard(ws, name))
     }
 }
 
@@ -219,6 +227,34 @@ impl Vim {
         }
     }
 
+    /// Returns the text that Ctrl-R and a key insert into a line: a register, or for Ctrl-W and
+    /// Ctrl-A the word or the WORD at the cursor.
+    pub(super) fn text_for_line(&mut self, parts: Parts<'_>, key: Key) -> Option<String> {
+        let view = parts.ws.command_view();
+        let scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
+        let belongs: fn(char) -> bool = match (key.text(), key.code) {
+            (Some(name), _) => return Some(scene.register(name).ok()?.text().into()),
+            (_, Code::Char('w')) => is_word,
+            (_, Code::Char('a')) => |c| !c.is_whitespace(),
+            _ => return None,
+        };
+        let (cx, q) = (scene.cx().ok()?, scene.cursor().ok()?);
+        let is_inside = cx.text().char_at(q).is_some_and(belongs);
+        let before = cx
+            .text()
+            .chars_before(q)
+            .take_while(|c| is_inside && belongs(*c));
+        let rest = cx
+            .text()
+            .chars_from(q - before.count() as u64)
+            .take_while(|c| *c != '\n');
+        Some(
+            rest.skip_while(|c| !belongs(*c))
+                .take_while(|c| belongs(*c))
+                .collect(),
+        )
+    }
+
     /// Keeps a command line for `@:` and `":`.
     pub(super) fn on_line(&mut self, line: &str) {
         let clip = Clip::new(line.into(), Shape::Characters);
@@ -238,9 +274,6 @@ impl Vim {
             return;
         }
         self.memory.marks.update(ws);
-        if let Some(last) = &mut self.memory.last_visual {
-            last.update(ws);
-        }
         if let State::Visual(visual) = &mut self.state {
             visual.update(ws);
             if ws.focus != Some(visual.view) {

@@ -281,16 +281,14 @@ impl Keymap {
     }
 
     /// Returns whether a key with Alt is better taken for Esc and that key, with vim keys. That is
-    /// so while Esc has something to end, and otherwise for letters and for keys that do nothing.
+    /// so while Esc has something to end, and otherwise for characters and for unbound keys.
     pub(crate) fn prefers_escape(&self, key: Key, is_busy: bool) -> bool {
         let keys = [key.canonical()];
         let mut users = self.user.vim.values().chain([&self.user.editor]);
         if users.any(|layer| layer.lookup(&keys).is_some()) || key.code == Code::Backspace {
             return false;
         }
-        let is_reserved = || self.reserved().iter().any(|it| *it.keys == keys);
-        let is_letter = matches!(key.code, Code::Char(c) if c.is_alphabetic());
-        is_busy || !is_reserved() && (is_letter || self.defaults.lookup(&keys).is_none())
+        is_busy || matches!(key.code, Code::Char(_)) || self.defaults.lookup(&keys).is_none()
     }
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.

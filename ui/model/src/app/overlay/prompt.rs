@@ -112,6 +112,10 @@ impl Prompt {
 }
 
 impl Overlay for Prompt {
+    fn is_vim_line(&self) -> bool {
+        self.is_vim
+    }
+
     fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
         match line::admit(cx.ws, bound) {
             Some(input) => self.edit(input, cx.clipboard.text()),

@@ -67,6 +67,14 @@ impl Overlays {
             .any(|layer| layer.presence() == Presence::Focused)
     }
 
+    /// Returns whether the keyboard is with the command line or the search line of vim keys.
+    pub(crate) fn has_vim_line(&self) -> bool {
+        let focused = self
+            .layers()
+            .filter(|it| it.presence() == Presence::Focused);
+        focused.last().is_some_and(Overlay::is_vim_line)
+    }
+
     /// Returns whether the keyboard is with an overlay that does not act on the focused window.
     pub(crate) fn is_modal(&self) -> bool {
         !self.pushed.is_empty() || self.dialogs.is_open()

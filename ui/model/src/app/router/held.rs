@@ -48,6 +48,7 @@ impl Router {
     /// Gives up on what the held input waits for, so that it cannot take the focus later.
     fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
         self.follow_ups.clear();
+        self.typed_ahead.clear();
         self.calls.forget(None);
         self.stop_playing(ws);
         pending::cancel_focus_moves(ws);
@@ -70,7 +71,8 @@ impl Router {
         let is_direct = ws.session.has_company()
             && matches!(input, Input::Key(key) if win::control_key(ws, key).is_some());
         self.is_behind_edits = is_direct || self.is_behind_edits && !self.gate.is_empty();
-        let is_behind = !self.follow_ups.is_empty() || self.macros.is_playing();
+        let is_behind =
+            !self.follow_ups.is_empty() || !self.typed_ahead.is_empty() || self.macros.is_playing();
         let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
         // Keys for a tool's dialog may be a password.
         let secret = (wait == Some(Wait::Dialog)).then_some(Target::Program);
@@ -115,7 +117,11 @@ impl Router {
             self.route_input(ws, &input);
             return true;
         }
-        if let Some(input) = self.gate.pop(&self.bindings.keymap, wait) {
+        let typed = wait
+            .is_none()
+            .then(|| self.typed_ahead.pop_front())
+            .flatten();
+        if let Some(input) = typed.or_else(|| self.gate.pop(&self.bindings.keymap, wait)) {
             self.route_typed(ws, &input);
             return true;
         }
@@ -129,14 +135,15 @@ impl Router {
 
     /// Routes an input that the user has entered, as opposed to one that follows from it.
     fn route_typed(&mut self, ws: &mut Workspace, input: &Input) {
-        let inputs = self.keys_in(ws, input);
+        if let Some(keys) = self.keys_in(ws, input) {
+            return keys
+                .into_iter()
+                .rev()
+                .for_each(|key| self.typed_ahead.push_front(key));
+        }
         if self.may_record(ws) {
-            let typed = inputs.as_deref().unwrap_or(std::slice::from_ref(input));
-            typed.iter().for_each(|input| self.vim.recorder.push(input));
+            self.vim.recorder.push(input);
         }
-        match inputs {
-            Some(keys) => self.follow_with(keys),
-            None => self.route_input(ws, input),
-        }
+        self.route_input(ws, input);
     }
 }

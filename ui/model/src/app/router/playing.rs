@@ -50,6 +50,7 @@ impl Router {
             return false;
         }
         self.overlays.assist.is_suspended = true;
+        self.editor.defers_scrolling = self.vim.owes_scrolling;
         match self.macros.next_step(ws) {
             Some(Step::Input(input)) => self.route_input(ws, &input),
             Some(Step::Assist(choice)) => {
@@ -89,6 +90,7 @@ impl Router {
     pub(super) fn stop_playing(&mut self, ws: &mut Workspace) {
         self.macros.stop(ws);
         self.overlays.assist.is_suspended = false;
+        self.editor.defers_scrolling = false;
         self.editor.end_undo_step();
         self.must_settle = true;
         if let Some(passed) = self

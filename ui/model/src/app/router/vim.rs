@@ -1,5 +1,6 @@
 //! Routes the inputs of vim keys, and the steps that their commands lead to.
 
+use apex_core::editing::word::is_word;
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 
@@ -28,7 +29,7 @@ impl Router {
     /// Returns the keys that an input stands for with vim keys, if it is not one key itself.
     ///
     /// An Alt key may be Esc and another key. Text from an on-screen keyboard or an input method is
-    /// the keys that type it.
+    /// the keys that type it. A key that ends a word first accepts the completion that was chosen.
     pub(super) fn keys_in(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
         let has_overlay = self.overlays.has_keyboard();
         match input {
@@ -40,6 +41,15 @@ impl Router {
                     .keymap
                     .prefers_escape(*key, is_busy)
                     .then(|| keys.into())
+            }
+            Input::Key(key) if self.vim.is_inserting() && self.overlays.assist.has_choice() => {
+                let accept = Input::Edit(Edit::Newline);
+                match (key.text(), key.code) {
+                    (Some(c), _) => (!is_word(c)).then(|| vec![accept, input.clone()]),
+                    (_, Code::Esc) => Some(vec![accept, input.clone()]),
+                    (_, Code::Char('y')) if key.ctrl => Some(vec![accept]),
+                    _ => None,
+                }
             }
             Input::Edit(Edit::Type(text)) => Some(
                 text.chars()
@@ -236,7 +246,7 @@ impl Router {
         }
     }
 
-    fn vim_parts<'a>(&'a mut self, ws: &'a mut Workspace) -> (&'a mut Vim, Parts<'a>) {
+    pub(super) fn vim_parts<'a>(&'a mut self, ws: &'a mut Workspace) -> (&'a mut Vim, Parts<'a>) {
         let parts = Parts {
             ws,
             editor: &mut self.editor,

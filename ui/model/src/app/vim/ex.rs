@@ -90,6 +90,9 @@ const TABLE: &[(&str, Work)] = &[
     ("map nm[ap] nn[oremap] no[remap] vm[ap] vn[oremap] xn[oremap] im[ap] ino[remap]",
         Advice("mappings go in keys.toml; see Help vim")),
     ("let cal[l] exe[cute] so[urce] au[tocmd] lua", Advice("Vim script and Lua are not supported")),
+    ("sav[eas]", Advice("write the copy with :w FILE, and open it with :e FILE")),
+    ("ret[ab]", Advice("use :%!expand or :%!unexpand")),
+    ("sy[ntax] filet[ype]", Advice("the language is detected; change it with :set ft=NAME")),
     ("cd lcd", Advice("the directory cannot be changed; start apex in the other one")),
 ];
 

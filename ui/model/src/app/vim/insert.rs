@@ -6,6 +6,8 @@ use apex_core::editing::vi::motion::{self, Purpose, Request};
 use apex_core::editing::vi::operator::Side;
 use apex_core::editing::vi::region::END_OF_LINE;
 use apex_core::editing::{Context, Plan, Selection, Selections, typing};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Gravity;
 use apex_core::text::Span;
 use apex_core::text::edit::{Bias, Splice};
@@ -14,8 +16,9 @@ use super::failure::{Failure, Result};
 use super::mode::{Afterwards, Insertion, State};
 use super::scene::{Next, Scene};
 use super::{marks, window};
+use crate::app::editor::splices;
 use crate::app::macros::Step;
-use crate::input::vim::command::{Act, Command, Entrance, Typing};
+use crate::input::vim::command::{Act, Command, Entrance, Typing, Way};
 use crate::input::{Edit, Erase, Input};
 
 /// The register that holds the last typed text.
@@ -49,7 +52,10 @@ pub(super) fn enter(scene: &mut Scene<'_>, entrance: Entrance, command: &Command
         }
         Entrance::NewLine(_) => typing::open_above(&cx),
     };
+    let is_file = |it: &Buffer| it.kind() == BufferKind::File;
+    let is_filling = text.is_empty() && scene.ws.text(scene.view).is_some_and(|it| is_file(it.1));
     scene.apply(cx.selections().clone(), plan)?;
+    scene.memory.filling = is_filling.then_some(scene.view);
     let insertion = begin(scene, command.clone(), command.count);
     insertion.has_own_line = matches!(entrance, Entrance::NewLine(_));
     insertion.overwritten = (entrance == Entrance::Replace).then(Vec::new);
@@ -115,17 +121,66 @@ pub(super) fn run(scene: &mut Scene<'_>, typing: Typing, command: &Command) -> R
         }
         Typing::Register => {
             let clip = scene.register(command.character.ok_or(Failure::Evident)?)?;
-            let insert = Input::Edit(Edit::Insert(clip.text().into()));
-            return Ok(Next::Play(vec![Step::Input(insert)]));
+            return Ok(inserting(clip.text().into()));
+        }
+        Typing::Literal => return Ok(inserting(command.character.ok_or(Failure::Evident)?.into())),
+        Typing::Copy(way) => {
+            return neighbour(&scene.cx()?, way)
+                .map(inserting)
+                .ok_or(Failure::Evident);
         }
         Typing::EraseWord | Typing::EraseLine => erase(scene, typing)?,
         Typing::Overwrite => overwrite(scene, command.character.ok_or(Failure::Evident)?)?,
         Typing::Restore => restore(scene)?,
+        Typing::BreakUndo => {
+            scene.editor.release_undo_step();
+            scene.editor.hold_undo_step(scene.ws);
+        }
     }
     if let Some(insertion) = scene.state.insertion().filter(|it| !it.is_repeating) {
         insertion.steps.push(command.clone().into());
     }
     Ok(Next::Nothing)
+}
+
+fn inserting(text: String) -> Next {
+    Next::Play(vec![Step::Input(Input::Edit(Edit::Insert(text)))])
+}
+
+/// Returns the character in the cursor's column of the next or the previous line.
+fn neighbour(cx: &Context<'_>, way: Way) -> Option<String> {
+    let (text, q) = (cx.text(), cx.selections().primary().head);
+    let line = lines::number(text, q).checked_add_signed(way.signed(1));
+    let line = line.filter(|line| *line <= lines::last(text))?;
+    let (at, end) = (
+        lines::at_column(cx, line, lines::column(cx, q)),
+        lines::content(text, line).q1,
+    );
+    (at < end).then(|| text.slice(Span::new(at, lines::after_character(cx, at))))
+}
+
+/// Ends the last line of a file that was empty, because vim's files always have that ending.
+fn end_last_line(scene: &mut Scene<'_>) -> Result {
+    let cx = scene.cx()?;
+    let end = cx.text().len();
+    if cx
+        .text()
+        .chars_before(end)
+        .next()
+        .is_none_or(|last| last == '\n')
+    {
+        return Ok(());
+    }
+    let splices = vec![splices::replacement(
+        scene.ws,
+        scene.view,
+        Span::at(end),
+        "\n",
+    )];
+    scene.apply(
+        cx.selections().clone(),
+        Plan::new(splices, cx.selections().clone()),
+    )
 }
 
 fn end(scene: &mut Scene<'_>, typing: Typing) -> Result<Next> {
@@ -154,6 +209,9 @@ fn end(scene: &mut Scene<'_>, typing: Typing) -> Result<Next> {
     if is_untouched && typing == Typing::End && !scene.ws.session.is_watcher {
         // The mode must end even if the text cannot be changed.
         drop(remove_indentation(scene));
+    }
+    if typing == Typing::End && scene.memory.filling.take() == Some(scene.view) {
+        drop(end_last_line(scene));
     }
     let cx = scene.cx()?;
     let (head, text) = (cx.selections().primary().head, cx.text());

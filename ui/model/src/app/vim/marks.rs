@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{BufferId, ViewId};
-use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_core::model::buffer::Buffer;
 
 use super::failure::{Failure, Result};
+use super::spot::Spot;
 use crate::app::workspace::Workspace;
 
 /// The place before the last jump.
@@ -22,14 +23,14 @@ pub(super) struct Marks(BTreeMap<(Option<BufferId>, char), Mark>);
 
 #[derive(Debug)]
 struct Mark {
-    at: Anchor<u64>,
+    at: Spot,
     /// The file of a capital letter, which outlasts its buffer.
     path: Option<String>,
 }
 
 impl Marks {
     pub(super) fn set(&mut self, ws: &Workspace, view: ViewId, name: char, q: u64) {
-        let at = ws.anchor(view, q, Gravity::Right);
+        let at = Spot::new(ws, view, q);
         let file = ws.text(view).filter(|_| name.is_ascii_uppercase());
         let path = file.map(|(_, buffer, _)| buffer.name().into());
         self.0
@@ -42,7 +43,7 @@ impl Marks {
             _ if self.elsewhere(ws, view, name).is_some() => {
                 Err(Failure::Miss(format!("the mark {name} is in another file")))
             }
-            Some(mark) => Ok(mark.at.get(ws.node())),
+            Some(mark) => Ok(mark.at.get(ws)),
             None => Err(Failure::Miss(format!("the mark {name} is not set"))),
         }
     }
@@ -56,11 +57,12 @@ impl Marks {
     ) -> Option<(String, u64)> {
         let Mark { at, path } = self.0.get(&(None, name))?;
         let (id, own, _) = ws.text(view)?;
-        let (path, q) = match ws.node().shown(at.revision().buffer()) {
-            Some(buffer) => (buffer.name(), at.get(ws.node())),
-            None => (path.as_deref()?, *at.last_known()),
-        };
-        (id != at.revision().buffer() || own.name() != path).then(|| (path.into(), q))
+        let path = ws
+            .node()
+            .shown(at.buffer())
+            .map(Buffer::name)
+            .or(path.as_deref())?;
+        (id != at.buffer() || own.name() != path).then(|| (path.into(), at.get(ws)))
     }
 
     /// Returns the names of the marks that apply in a view.
@@ -76,11 +78,8 @@ impl Marks {
     /// Follows the changes to all buffers, and forgets the marks of closed ones.
     pub(super) fn update(&mut self, ws: &Workspace) {
         self.0.retain(|_, mark| {
-            let is_open = ws.state().buffer(mark.at.revision().buffer()).is_some();
-            if is_open {
-                mark.at.update(ws.node());
-            }
-            is_open || mark.path.is_some()
+            mark.at.update(ws);
+            ws.state().buffer(mark.at.buffer()).is_some() || mark.path.is_some()
         });
     }
 }

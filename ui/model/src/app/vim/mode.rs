@@ -24,7 +24,7 @@ pub(super) enum State {
 ///
 /// The view's selections cover its text, so the mouse, tools and commands see it as any other.
 /// They cannot tell its shape or where the cursor is.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Visual {
     pub(super) view: ViewId,
     pub(super) shape: Shape,
@@ -99,12 +99,7 @@ impl Visual {
         Self::new(ws, view, Shape::Characters, ends)
     }
 
-    pub(super) fn new(
-        ws: &Workspace,
-        view: ViewId,
-        shape: Shape,
-        ends: Selections,
-    ) -> Option<Self> {
+    fn new(ws: &Workspace, view: ViewId, shape: Shape, ends: Selections) -> Option<Self> {
         Some(Self {
             view,
             shape,

@@ -45,7 +45,10 @@ impl Recorder {
     pub(crate) fn push(&mut self, input: &Input) {
         if let Some((_, steps)) = &mut self.recording
             && steps.len() <= STEP_COUNT_MAX
-            && matches!(input, Input::Key(_) | Input::Edit(Edit::Insert(_)))
+            && matches!(
+                input,
+                Input::Key(_) | Input::Edit(Edit::Insert(_) | Edit::Newline)
+            )
         {
             steps.push(Step::Input(input.clone()));
         }

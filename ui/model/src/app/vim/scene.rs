@@ -43,12 +43,23 @@ pub(super) struct Memory {
     pub(super) registers: Registers,
     pub(super) marks: Marks,
     pub(super) last_find: Option<(Motion, char)>,
-    pub(super) last_visual: Option<Visual>,
+    pub(super) last_visual: Option<LastVisual>,
+    /// The view whose file was empty when the typing began.
+    pub(super) filling: Option<ViewId>,
     /// The steps that `.` plays. The first is a command.
     pub(super) last_change: Vec<Step>,
     pub(super) substitution: Option<Substitution>,
     pub(super) marked: Option<Marked>,
     pub(super) empty_steps: EmptySteps,
+}
+
+/// The last selection, whose ends are two marks.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LastVisual {
+    pub(super) view: ViewId,
+    pub(super) shape: Shape,
+    /// The direction of the selection, and its goal column.
+    pub(super) model: Selection,
 }
 
 /// The arguments of the last `:substitute`.
@@ -171,23 +182,26 @@ impl<'a> Scene<'a> {
 
     /// Ends Visual mode, if that is the mode, and leaves the cursors at the heads.
     pub(super) fn leave_visual(&mut self) -> Result {
-        let Some(visual) = self.state.visual().cloned() else {
+        let Some(shape) = self.state.visual().map(|it| it.shape) else {
             return Ok(());
         };
         let cx = self.cx()?;
-        let (ends, span) = (cx.selections(), cx.selections().primary().span());
+        let (ends, primary) = (cx.selections(), cx.selections().primary());
         let heads = ends.transform(|it| Selection::cursor(lines::on_character(&cx, it.head)));
-        self.mark(marks::SELECTED, [span.q0, span.q1]);
-        (*self.state, self.memory.last_visual) = (State::Normal, Some(visual));
+        self.remember_selection(shape, primary);
+        *self.state = State::Normal;
         self.go(heads);
         Ok(())
     }
 
-    /// Makes two lines, and those between them, the last selection.
-    pub(super) fn remember_lines(&mut self, [first, last]: [u64; 2]) {
-        let ends = Selection::new(first, last).into();
-        self.memory.last_visual = Visual::new(self.ws, self.view, Shape::Lines, ends);
-        self.mark(marks::SELECTED, [first, last]);
+    /// Makes the text between the characters at `ends` the last selection.
+    pub(super) fn remember_selection(&mut self, shape: Shape, ends: Selection) {
+        self.memory.last_visual = Some(LastVisual {
+            view: self.view,
+            shape,
+            model: ends,
+        });
+        self.mark(marks::SELECTED, [ends.span().q0, ends.span().q1]);
     }
 
     pub(super) fn mark<const N: usize>(&mut self, names: [char; N], positions: [u64; N]) {

@@ -4,8 +4,10 @@ use apex_core::editing::Selection;
 use apex_core::editing::clip::Shape;
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::{self, Purpose, Request};
+use apex_core::text::Span;
 
 use super::failure::{Failure, Result};
+use super::marks;
 use super::scene::Scene;
 
 /// Selects `count` characters or lines, changes the selection's shape, or leaves the mode.
@@ -31,15 +33,18 @@ pub(super) fn toggle(scene: &mut Scene<'_>, shape: Shape, count: u64) -> Result 
 }
 
 pub(super) fn reselect(scene: &mut Scene<'_>) -> Result {
-    let last = scene
-        .memory
-        .last_visual
-        .clone()
-        .filter(|it| it.view == scene.view);
+    let last = scene.memory.last_visual.filter(|it| it.view == scene.view);
     let last =
         last.ok_or_else(|| Failure::Miss("nothing has been selected in this window".into()))?;
+    let [start, end] =
+        marks::SELECTED.map(|name| scene.memory.marks.get(scene.ws, scene.view, name));
+    let (start, end) = (start?, end?);
     scene.leave_visual()?;
-    scene.select(last.shape, &last.ends(scene.ws));
+    let span = Span::new(start.min(end), start.max(end));
+    scene.select(
+        last.shape,
+        &last.model.with_span(span).with_goal(last.model.goal).into(),
+    );
     Ok(())
 }
 

@@ -179,6 +179,11 @@ pub(crate) enum Typing {
     EraseWord,
     EraseLine,
     Register,
+    /// Inserts the next key's character, without indentation or pairs.
+    Literal,
+    /// Inserts the character of the next or the previous line.
+    Copy(Way),
+    BreakUndo,
     Overwrite,
     /// Brings back the last overwritten character.
     Restore,
@@ -248,7 +253,10 @@ impl Verb {
             Self::Operate(operator, _) => *operator == Operator::Overwrite,
             Self::Act(act) => matches!(
                 act,
-                Act::Record | Act::Play | Act::SetMark | Act::InInsert(Typing::Register)
+                Act::Record
+                    | Act::Play
+                    | Act::SetMark
+                    | Act::InInsert(Typing::Register | Typing::Literal)
             ),
             Self::Select(_) | Self::Ex(_) => false,
         }

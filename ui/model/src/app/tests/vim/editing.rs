@@ -22,6 +22,56 @@ fn objects_cover_sentences_elements_and_nested_brackets() {
 }
 
 #[test]
+fn marks_and_the_last_selection_stay_in_place_when_their_text_is_replaced() {
+    let cases = [
+        ("jVjUgvd", "1a\n|4d\n"),
+        ("jVj~:'<,'>d<CR>", "1a\n|4d\n"),
+        ("jveUgvd", "1a\n|\n3c\n4d\n"),
+        ("Vjdugvd", "|3c\n4d\n"),
+        ("jVj:sort!<CR>gvd", "1a\n|4d\n"),
+        ("j<C-v>jrxgvd", "1a\n|b\nc\n4d\n"),
+        ("Vj:m'>+1<CR>gvd", "3c\n|4d\n"),
+        ("jlmaddu`ax", "1a\n|2\n3c\n4d\n"),
+        ("jlmakgUip`ax", "1A\n|2\n3C\n4D\n"),
+        ("jlmakgUipu`ax", "1a\n|2\n3c\n4d\n"),
+        ("jlma:2m$<CR>gg`ax", "1a\n3c\n4d\n|2\n"),
+        ("jmaOnew<Esc>`ax", "1a\nnew\n|b\n3c\n4d\n"),
+    ];
+    check(&cases.map(|(keys, after)| ("|1a\n2b\n3c\n4d\n", keys, after)));
+}
+
+#[test]
+fn control_keys_in_insert_mode_are_vims() {
+    check(&[
+        ("|foobar\n", "ofoo<C-n> x<Esc>", "foobar\nfoobar |x\n"),
+        ("|foobar\n", "ofoo<C-p><Esc>.", "foobar\nfoobar\nfooba|r\n"),
+        (
+            "|foobar\n",
+            "qaofoo<C-n><C-y>!<Esc>q@a",
+            "foobar\nfoobar!\nfoobar|!\n",
+        ),
+        ("|foobar\n", "ofoo<C-n><C-e><Esc>", "foobar\nfo|o\n"),
+        ("|a\n", "Ab<Esc>uA<C-y><Esc>", "|a\n"),
+        ("ab\n|\ncd\n", "i<C-y><C-e><C-e><Esc>", "ab\na|d\ncd\n"),
+        ("|a\n", "Ab<Esc>A<C-a><C-g>u<C-k>c<Esc>", "abb|c\n"),
+        ("|a\n", "Ab<C-g>uc<Esc>u0", "|ab\n"),
+        ("|a\n", "A<C-v><Tab><C-v>(<Esc>", "a\t|(\n"),
+    ]);
+}
+
+#[test]
+fn the_command_line_and_the_search_line_insert_registers_and_words() {
+    check(&[
+        ("o|ne two one\n", ":s/<C-r><C-w>/x/g<CR>", "|x two x\n"),
+        ("|a.b c\n", ":s/c/<C-r><C-a><CR>", "|a.b a.b\n"),
+        ("|ab cd ab\n", "yiw/<C-r>0<CR>", "ab cd |ab\n"),
+        ("|ab\n", ":/b/c<C-f><C-b>s<CR>", "|ac\n"),
+        ("|aa\n", ":s/a/b<CR>:<C-p><CR>", "|bb\n"),
+        ("|aa\na\n", ":s/a/b<CR>g&", "bb\n|b\n"),
+    ]);
+}
+
+#[test]
 fn gq_ends_on_the_last_line_and_gw_stays() {
     check(&[
         ("a\n\n  b\n  |c\n\nd\n", "gqip", "a\n\n  |b c\n\nd\n"),
@@ -40,7 +90,10 @@ fn clusters_endings_and_a_bom_stay_whole() {
         ("a\n|b", "yyp", "a\nb\n|b"),
         ("a\n|b", "dd", "|a"),
         ("|a\nb", ":m$<CR>", "b\n|a"),
-        ("|", "ddxJ~rxia<Esc>", "|a"),
+        ("|", "ddxJ~rxia<Esc>", "|a\n"),
+        ("|", "ia<CR>b<Esc>u", "|"),
+        ("|", "i<Esc>", "|"),
+        ("|a\r\nb\nc\r\n", r":%s/\r//<CR>", "a\nb\n|c\n"),
     ]);
 }
 

@@ -90,11 +90,37 @@ fn esc_and_a_quick_key_are_two_keys() {
     world.press_after_escape(':');
     world.vim(0, "1<CR>");
     assert_eq!(world.shown(0, view), "|xa\n\n");
-    world.press_after_escape('p');
-    assert!(
-        world.uis[0].app.router.overlays.dialogs.is_open(),
-        "Alt-P stays in Normal mode"
-    );
+}
+
+#[test]
+fn the_key_after_esc_counts_whatever_esc_has_ended() {
+    for (before, key, rest, after) in [
+        ("", 'x', "", "|b\nc\n"),
+        ("yl", 'p', "", "a|ab\nc\n"),
+        ("", '2', "x", "|\nc\n"),
+        ("x", '.', "", "|\nc\n"),
+        ("/c", 'x', "", "|b\nc\n"),
+        (":2", 'x', "", "|b\nc\n"),
+        ("d", 'x', "", "|b\nc\n"),
+        ("f", 'x', "", "|b\nc\n"),
+        ("3iz", 'x', "", "zz|ab\nc\n"),
+        ("qaiz", 'j', "q@a", "zab\n|zc\n"),
+    ] {
+        let (mut world, view) = with_file("/t/f", "|ab\nc\n");
+        world.vim(0, before);
+        world.press_after_escape(key);
+        world.vim(0, rest);
+        assert_eq!(world.shown(0, view), after, "{before} {key}");
+    }
+}
+
+#[test]
+fn a_macro_keeps_pasted_text() {
+    let (mut world, view) = with_file("/t/f", "|a\nb\nc\n");
+    world.vim(0, "qaA");
+    world.input(0, Input::Edit(Edit::Insert("P".into())));
+    world.vim(0, "<Esc>jq@a");
+    assert_eq!(world.shown(0, view), "aP\nbP\n|c\n");
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The commands that edit whole lines.
 
+use std::ops::RangeInclusive;
+
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::{self, Put, Side};
@@ -129,16 +131,30 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
         operator::copy(&cx, &regions).text().to_owned(),
         operator::delete(&cx, &regions),
     );
+    let carried = marks_in(scene, first..=last)?;
     scene.apply(cx.selections().clone(), plan)?;
     let after = if after > last { after - count } else { after };
     let next = insert(scene, after, text)?;
-    // The marks of a selection go with its lines, so that `gv` selects them again.
-    let (cx, selected) = (scene.cx()?, [after, after + count - 1]);
-    let ends = selected.map(|line| lines::content(cx.text(), line).q0);
-    if count > 1 || call.range.is_some() {
-        scene.remember_lines(ends);
+    let start = lines::content(scene.cx()?.text(), after).q0;
+    for (name, offset) in carried {
+        scene.mark([name], [start + offset]);
     }
     Ok(next)
+}
+
+/// Returns the marks in some lines, with their distances from the start of those.
+fn marks_in(scene: &Scene<'_>, range: RangeInclusive<u64>) -> Result<Vec<(char, u64)>> {
+    let (cx, marks) = (scene.cx()?, &scene.memory.marks);
+    let start = lines::content(cx.text(), *range.start()).q0;
+    let inside = start..=lines::content(cx.text(), *range.end()).q1;
+    let names = marks
+        .names(scene.ws, scene.view)
+        .filter(|name| name.is_ascii_alphabetic() || marks::SELECTED.contains(name));
+    let found = names.filter_map(|name| {
+        let q = marks.get(scene.ws, scene.view, name).ok()?;
+        inside.contains(&q).then(|| (name, q - start))
+    });
+    Ok(found.collect())
 }
 
 pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {

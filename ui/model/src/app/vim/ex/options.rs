@@ -3,6 +3,8 @@
 use std::fmt::Write as _;
 
 use apex_config::settings::SETTINGS;
+use apex_core::editing::BufferSettings;
+use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::vi::lines;
 use apex_core::exec::Invocation;
 use apex_core::text::name::one_line;
@@ -23,6 +25,16 @@ const SWITCHES: [(&str, &str, [&str; 2]); 8] = [
     ("smartcase scs", "vim.ignore-case", ["smart", "on"]),
     ("autoindent ai", "indent", ["on", "off"]),
     ("title", "title", ["on", "off"]),
+];
+/// The switches that describe what apex does anyway.
+const ALWAYS_ON: [&str; 7] = [
+    "hlsearch",
+    "hls",
+    "incsearch",
+    "is",
+    "hidden",
+    "paste",
+    "nopaste",
 ];
 /// The characters of a register or a line that are listed.
 const LISTED_COUNT_MAX: usize = 200;
@@ -47,7 +59,10 @@ fn set_one(scene: &mut Scene<'_>, word: &str) -> Result<Option<Step>> {
     };
     let (key, value) = match word.split_once('=') {
         Some(("tabstop" | "ts", width)) => return Ok(Some(apex(format!("Tab {width}")))),
-        Some(("shiftwidth" | "sw", width)) => return Ok(Some(apex(format!("Indent {width}")))),
+        Some(("textwidth" | "tw", width)) => ("reflow.width", width),
+        Some(("shiftwidth" | "sw" | "softtabstop" | "sts", width)) => {
+            return Ok(Some(apex(format!("Indent {width}"))));
+        }
         Some(("filetype" | "ft", name)) => return Ok(Some(apex(format!("Language {name}")))),
         Some(("fileformat" | "ff", "unix")) => return Ok(Some(apex("Eol lf"))),
         Some(("fileformat" | "ff", "dos")) => return Ok(Some(apex("Eol crlf"))),
@@ -57,6 +72,8 @@ fn set_one(scene: &mut Scene<'_>, word: &str) -> Result<Option<Step>> {
         }
         Some((key, value)) if SETTINGS.iter().any(|it| it.key == key) => (key, value),
         None if matches!(word, "noexpandtab" | "noet") => return Ok(Some(apex("Indent tabs"))),
+        None if matches!(word, "expandtab" | "et") => return Ok(expand_tabs(scene)),
+        None if ALWAYS_ON.contains(&word) => return Ok(None),
         _ => match (switch(word), word.strip_prefix("no").and_then(switch)) {
             (Some((_, key, [on, _])), _) => (*key, *on),
             (_, Some((_, key, [_, off]))) => (*key, *off),
@@ -65,6 +82,13 @@ fn set_one(scene: &mut Scene<'_>, word: &str) -> Result<Option<Step>> {
     };
     settings::set(scene.ws, key, value);
     Ok(None)
+}
+
+/// Returns the step that indents by as many spaces as a tab is wide, unless the file has spaces.
+fn expand_tabs(scene: &Scene<'_>) -> Option<Step> {
+    let settings = BufferSettings::new(scene.ws.state(), scene.ws.text(scene.view)?.1);
+    let has_tabs = indent::unit(&settings) == Indent::Tab;
+    has_tabs.then(|| apex(format!("Indent {}", indent::tab_stop(&settings))))
 }
 
 pub(super) fn list_registers(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {

@@ -116,6 +116,7 @@ fn replace(scene: &mut Scene<'_>, pattern: &Pattern, found: &[Span], template: &
     // The last line keeps its ending.
     let end = lines::around(text, text.len()).q1;
     let splice = |at: &Span| {
+        let end = if at.q1 < text.len() { at.q1 } else { end };
         let new = pattern.expand(text, *at, template);
         let new = new
             .strip_suffix('\n')

@@ -1,0 +1,97 @@
+//! A position that follows its character, and keeps its line and column when that is replaced.
+//!
+//! An anchor in replaced text goes to an end of the new text. `gv` after `U`, a filter or an undone
+//! deletion would then select lines that the user never chose.
+
+use apex_core::editing::vi::lines;
+use apex_core::ids::{BufferId, ViewId};
+use apex_core::model::buffer::Buffer;
+use apex_core::replica::anchor::{Anchor, Gravity, Revision};
+use apex_core::text::{Span, Text};
+
+use crate::app::workspace::Workspace;
+
+#[derive(Clone, Debug)]
+pub(super) struct Spot {
+    character: Anchor<Span>,
+    /// The character, or all that has taken its place.
+    successor: Anchor<Span>,
+    origin: Origin,
+}
+
+#[derive(Clone, Debug)]
+enum Origin {
+    /// The text in which `character` was last found.
+    Present(Text),
+    /// The character was deleted from this many lines below the start of `successor`.
+    Deleted { depth: u64, column: u64 },
+}
+
+impl Spot {
+    pub(super) fn new(ws: &Workspace, view: ViewId, q: u64) -> Option<Self> {
+        Self::in_buffer(ws, ws.anchor(view, q, Gravity::Left)?.revision(), q)
+    }
+
+    fn in_buffer(ws: &Workspace, revision: Revision, q: u64) -> Option<Self> {
+        let text = ws.node().shown(revision.buffer())?.text();
+        let span = Span::new(q, q + 1).clamped(text.len());
+        Some(Self {
+            character: Anchor::new(revision, span, Gravity::Inward),
+            successor: Anchor::new(revision, span, Gravity::Outward),
+            origin: Origin::Present(text.clone()),
+        })
+    }
+
+    pub(super) const fn buffer(&self) -> BufferId {
+        self.character.revision().buffer()
+    }
+
+    /// Returns the position, or the last known one if the buffer is closed.
+    pub(super) fn get(&self, ws: &Workspace) -> u64 {
+        let mut spot = self.clone();
+        spot.update(ws);
+        match (spot.origin, ws.node().shown(self.buffer())) {
+            (Origin::Deleted { column, .. }, Some(buffer)) => {
+                let line = lines::around(buffer.text(), spot.successor.last_known().q0);
+                (line.q0 + column).min(line.q1)
+            }
+            _ => spot.character.last_known().q0,
+        }
+    }
+
+    /// Follows the buffer's changes.
+    pub(super) fn update(&mut self, ws: &Workspace) {
+        let Some(text) = ws.node().shown(self.buffer()).map(Buffer::text) else {
+            return;
+        };
+        let (old, revision) = (self.character.last_known().q0, self.character.revision());
+        self.character.update(ws.node());
+        if self.character.revision() == revision {
+            return;
+        }
+        let (character, successor) = (self.character.get(ws.node()), self.successor.get(ws.node()));
+        let first = || lines::number(text, successor.q0);
+        let (depth, column) = match &self.origin {
+            Origin::Present(_) if !character.is_empty() => return self.move_to(ws, character.q0),
+            Origin::Present(before) => (
+                lines::number(before, old).saturating_sub(first()),
+                old.saturating_sub(lines::around(before, old).q0),
+            ),
+            Origin::Deleted { depth, column } => (*depth, *column),
+        };
+        if successor.is_empty() {
+            self.successor.update(ws.node());
+            self.origin = Origin::Deleted { depth, column };
+        } else {
+            let last = lines::number(text, successor.q1 - 1);
+            let line = lines::content(text, (first() + depth).min(last));
+            self.move_to(ws, (line.q0 + column).min(line.q1));
+        }
+    }
+
+    fn move_to(&mut self, ws: &Workspace, q: u64) {
+        if let Some(spot) = Self::in_buffer(ws, self.character.revision(), q) {
+            *self = spot;
+        }
+    }
+}
