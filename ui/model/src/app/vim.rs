@@ -76,7 +76,9 @@ impl Vim {
         let mode = match ws.focus {
             _ if self.grammar.awaits_character() => return Some(Keyboard::Literal),
             None => Mode::Panel,
-            Some(view @ ViewId::Body(_)) if scene::is_panel(ws, view) => Mode::Panel,
+            Some(view @ ViewId::Body(_)) if scene::is_panel(ws, view) || has_ended(ws, view) => {
+                Mode::Panel
+            }
             Some(view @ ViewId::Body(_)) if !is_for_program(ws, view) => match self.state {
                 _ if self.grammar.has_operator() => Mode::Operator,
                 State::Visual(_) => Mode::Visual,
@@ -382,6 +384,11 @@ fn moves_cursor(command: &Command) -> bool {
         command.verb,
         Verb::Act(Act::CommandLine | Act::Record | Act::Describe | Act::SetMark | Act::History(_))
     )
+}
+
+/// Returns whether a view shows a terminal whose program has exited, outside copy mode.
+fn has_ended(ws: &Workspace, view: ViewId) -> bool {
+    ws.copying != Some(view) && ws.terminal(view).is_some_and(|(_, it)| !it.is_running())
 }
 
 /// Returns whether the keys in a view go to a program.

@@ -290,6 +290,18 @@ fn enter_restarts_a_shell_in_its_window_and_later_keys_wait_for_it() {
 }
 
 #[test]
+fn vim_keys_close_a_terminal_whose_program_has_exited() {
+    let mut rig = Rig::new("/bin/bash");
+    rig.world.set("keys", "vim");
+    rig.world.vim(0, ":");
+    assert_eq!(rig.input(rig.term), ":");
+    rig.apply(TermOp::Exit { code: 0 });
+    rig.world.vim(0, ":bd<CR>");
+    let state = rig.world.uis[0].app.ws.state();
+    assert!(state.window(rig.window).is_none());
+}
+
+#[test]
 fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
     let mut rig = Rig::new("sh");
     rig.world.join_sharing(60, 20);
