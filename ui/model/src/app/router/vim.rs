@@ -42,7 +42,7 @@ impl Router {
                     .prefers_escape(*key, is_busy)
                     .then(|| keys.into())
             }
-            Input::Key(key) if self.vim.is_inserting() && self.overlays.assist.has_choice() => {
+            Input::Key(key) if !has_overlay && self.has_completion_to_accept() => {
                 let accept = Input::Edit(Edit::Newline);
                 match (key.text(), key.code) {
                     (Some(c), _) => (!is_word(c)).then(|| vec![accept, input.clone()]),
@@ -58,6 +58,13 @@ impl Router {
             ),
             _ => None,
         }
+    }
+
+    /// Keys that wait to become a mapping would be typed first, and could close the menu.
+    fn has_completion_to_accept(&self) -> bool {
+        self.vim.is_inserting()
+            && !self.bindings.is_in_sequence()
+            && self.overlays.assist.has_choice()
     }
 
     /// Returns what the focused window shows of vim keys.

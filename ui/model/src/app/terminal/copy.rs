@@ -7,7 +7,7 @@ use crate::app::clipboard::Clipboard;
 use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::workspace::Workspace;
 use crate::input::vim::table;
-use crate::input::{Action, Edit, Input, ViFunction};
+use crate::input::{Action, Edit, Input, Motion, ViFunction};
 use crate::view::grid::Grid;
 
 pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";
@@ -69,6 +69,9 @@ impl CopyMode {
             (_, Some('/' | '?')) => Some(Input::Action(Action::FIND)),
             (_, Some('n')) => Some(Input::Action(Action::PREVIOUS_MATCH)),
             (_, Some('N')) => Some(Input::Action(Action::NEXT_MATCH)),
+            // These go to an end of a selected match first.
+            (_, Some('h')) if !self.is_selecting => Some(Input::Edit(Edit::Move(Motion::Left))),
+            (_, Some('l')) if !self.is_selecting => Some(Input::Edit(Edit::Move(Motion::Right))),
             (_, Some(c)) => {
                 let function = if self.is_selecting {
                     ViFunction::Extend

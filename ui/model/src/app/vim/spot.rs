@@ -62,6 +62,11 @@ impl Spot {
     /// Follows the buffer's changes.
     pub(super) fn update(&mut self, ws: &Workspace) {
         let Some(text) = ws.node().shown(self.buffer()).map(Buffer::text) else {
+            // A mark that outlasts its buffer must not keep the text in memory.
+            self.origin = Origin::Deleted {
+                depth: 0,
+                column: 0,
+            };
             return;
         };
         let (old, revision) = (self.character.last_known().q0, self.character.revision());

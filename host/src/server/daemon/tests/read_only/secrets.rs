@@ -197,8 +197,9 @@ async fn a_buffer_that_becomes_private_is_taken_back() {
 fn viewers_get_only_the_settings_that_they_need() {
     let keys = SETTINGS.iter().map(|setting| setting.key);
     let shown = Vec::from_iter(keys.filter(|key| is_shown(Scope::Session, key))).join(" ");
-    let expected = "preset layout theme line-numbers wrap wrap-indent whitespace rulers \
-                    scroll-margin indent.unit tab reflow.width inlay-hints title regexp.syntax";
+    let expected = "preset keys layout theme line-numbers wrap wrap-indent whitespace rulers \
+                    scroll-margin indent.unit tab reflow.width inlay-hints vim.ignore-case title \
+                    regexp.syntax";
     assert_eq!(shown, expected);
     assert!(is_shown(Scope::Session, "language.go.tab"));
     assert!(!is_shown(Scope::Session, "language.go.build.command"));

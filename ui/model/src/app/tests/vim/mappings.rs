@@ -25,6 +25,7 @@ fn mappings_apply_once_and_fall_back_to_the_keys_that_they_start_with() {
         ("a|bc\n", "dL", "|a\n"),
         ("|a\n", "V>><Esc>u", "|\ta\n"),
         ("|\n", "ijJjjk.", "jJjJ|jj\n"),
+        ("|abc\n", "oa<C-n>j <Esc>", "abc\naj| \n"),
         ("|a\nb\n", "<C-e>x", "a\n|\n"),
         ("|a\nb\n", "fj:normal! j<CR>", "a\n|b\n"),
     ] {
