@@ -146,15 +146,11 @@ impl Vim {
             .map(|name| format!("recording @{name}"))
     }
 
-    pub(super) fn is_clipboard(ws: &Workspace, register: char) -> bool {
-        scene::uses_clipboard(ws, register)
-    }
-
     /// Returns whether a command reads the system clipboard.
     pub(super) fn reads_clipboard(ws: &Workspace, command: &Command) -> bool {
         command
             .source()
-            .is_some_and(|name| Self::is_clipboard(ws, name))
+            .is_some_and(|name| scene::uses_clipboard(ws, name))
     }
 }
 

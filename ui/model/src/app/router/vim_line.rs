@@ -1,7 +1,7 @@
 //! The control keys in vim's command line and search line.
 
 use super::Router;
-use crate::app::vim::Vim;
+use crate::app::vim::scene::uses_clipboard;
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
 use crate::input::{Edit, Input, Motion};
@@ -39,7 +39,7 @@ impl Router {
 
     /// Returns the edit that Ctrl-R and a key stand for.
     fn insertion_for(&mut self, ws: &mut Workspace, key: Key) -> Option<Edit> {
-        if key.text().is_some_and(|name| Vim::is_clipboard(ws, name)) {
+        if key.text().is_some_and(|name| uses_clipboard(ws, name)) {
             return Some(Edit::Paste { selects: false });
         }
         let (vim, parts) = self.vim_parts(ws);

@@ -128,9 +128,9 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     );
     let (first, last) = range.unwrap_or((current, current));
     if line.command.is_empty() {
-        return range
-            .map_or(Ok(()), |_| lines::go(scene, last.saturating_sub(1)))
-            .map(|()| Next::Nothing);
+        return range.map_or(Ok(Next::Nothing), |_| {
+            lines::go(scene, last.saturating_sub(1))
+        });
     }
     if last > end {
         return Err(Failure::Miss(format!(

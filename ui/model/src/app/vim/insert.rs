@@ -132,10 +132,7 @@ pub(super) fn run(scene: &mut Scene<'_>, typing: Typing, command: &Command) -> R
         Typing::EraseWord | Typing::EraseLine => erase(scene, typing)?,
         Typing::Overwrite => overwrite(scene, command.character.ok_or(Failure::Evident)?)?,
         Typing::Restore => restore(scene)?,
-        Typing::BreakUndo => {
-            scene.editor.release_undo_step();
-            scene.editor.hold_undo_step(scene.ws);
-        }
+        Typing::BreakUndo => scene.editor.hold_undo_step(scene.ws),
     }
     if let Some(insertion) = scene.state.insertion().filter(|it| !it.is_repeating) {
         insertion.steps.push(command.clone().into());

@@ -102,7 +102,7 @@ pub(super) struct Scene<'a> {
 }
 
 /// Returns whether a register stands for the system clipboard.
-pub(super) fn uses_clipboard(ws: &Workspace, name: char) -> bool {
+pub(crate) fn uses_clipboard(ws: &Workspace, name: char) -> bool {
     registers::is_clipboard(name) || name == UNNAMED && ws.session.is_on(CLIPBOARD_SETTING)
 }
 
@@ -195,7 +195,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Makes the text between the characters at `ends` the last selection.
-    pub(super) fn remember_selection(&mut self, shape: Shape, ends: Selection) {
+    fn remember_selection(&mut self, shape: Shape, ends: Selection) {
         self.memory.last_visual = Some(LastVisual {
             view: self.view,
             shape,

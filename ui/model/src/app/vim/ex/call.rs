@@ -46,6 +46,15 @@ impl Call<'_> {
         lines::span(cx.text(), first, last)
     }
 
+    /// Returns the lines without the last one's ending.
+    pub(super) fn content(&self, cx: &Context<'_>) -> Span {
+        let (text, (first, last)) = (cx.text(), self.ends());
+        Span::new(
+            lines::content(text, first).q0,
+            lines::content(text, last).q1,
+        )
+    }
+
     /// Makes the whole text the default range.
     pub(super) fn or_whole(&mut self, cx: &Context<'_>) {
         if self.range.is_none() {

@@ -35,11 +35,7 @@ pub(super) fn select<'a>(
     let (pattern, cx) = (scene.search.use_query(scene.ws, &query, None)?, scene.cx()?);
     call.or_whole(&cx);
     let (text, (first, last)) = (cx.text(), call.ends());
-    let starts = Span::new(
-        lines::content(text, first).q0,
-        lines::content(text, last).q1,
-    );
-    let found = pattern.starting_in(text, starts, usize::MAX);
+    let found = pattern.starting_in(text, call.content(&cx), usize::MAX);
     let mut found = found.iter().map(|it| text.line_of(it.q0)).peekable();
     let mut selected: Vec<RangeInclusive<u64>> = Vec::new();
     for line in first..=last {

@@ -1,7 +1,5 @@
 //! The commands that edit whole lines.
 
-use std::ops::RangeInclusive;
-
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::{self, Put, Side};
@@ -18,14 +16,13 @@ use crate::app::vim::{marks, operate};
 use crate::input::vim::command::Way;
 
 /// Runs a line that has only a range.
-pub(super) fn go(scene: &mut Scene<'_>, line: u64) -> Result {
-    let (from, to) = (scene.cursor()?, lines::first_non_blank(&scene.cx()?, line));
-    scene.mark([marks::PREVIOUS], [from]);
-    scene.go(Span::at(to).into());
-    Ok(())
+pub(super) fn go(scene: &mut Scene<'_>, line: u64) -> Result<Next> {
+    scene.mark([marks::PREVIOUS], [scene.cursor()?]);
+    stay(scene, line)
 }
 
-fn stay(scene: &mut Scene<'_>, line: u64) -> Result<Next> {
+/// Ends a command with the cursor on a line's text.
+pub(super) fn stay(scene: &mut Scene<'_>, line: u64) -> Result<Next> {
     let to = lines::first_non_blank(&scene.cx()?, line);
     scene.go(Span::at(to).into());
     Ok(Next::Nothing)
@@ -131,7 +128,7 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
         operator::copy(&cx, &regions).text().to_owned(),
         operator::delete(&cx, &regions),
     );
-    let carried = marks_in(scene, first..=last)?;
+    let carried = marks_in(scene, call.content(&cx));
     scene.apply(cx.selections().clone(), plan)?;
     let after = if after > last { after - count } else { after };
     let next = insert(scene, after, text)?;
@@ -142,19 +139,19 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     Ok(next)
 }
 
-/// Returns the marks in some lines, with their distances from the start of those.
-fn marks_in(scene: &Scene<'_>, range: RangeInclusive<u64>) -> Result<Vec<(char, u64)>> {
-    let (cx, marks) = (scene.cx()?, &scene.memory.marks);
-    let start = lines::content(cx.text(), *range.start()).q0;
-    let inside = start..=lines::content(cx.text(), *range.end()).q1;
+/// Returns the marks in a span or at its end, with their distances from its start.
+fn marks_in(scene: &Scene<'_>, span: Span) -> Vec<(char, u64)> {
+    let marks = &scene.memory.marks;
     let names = marks
         .names(scene.ws, scene.view)
         .filter(|name| name.is_ascii_alphabetic() || marks::SELECTED.contains(name));
     let found = names.filter_map(|name| {
         let q = marks.get(scene.ws, scene.view, name).ok()?;
-        inside.contains(&q).then(|| (name, q - start))
+        (span.q0..=span.q1)
+            .contains(&q)
+            .then(|| (name, q - span.q0))
     });
-    Ok(found.collect())
+    found.collect()
 }
 
 pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
@@ -182,10 +179,7 @@ pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     }
     call.or_whole(&cx);
     let (text, (first, last)) = (cx.text(), call.ends());
-    let at = Span::new(
-        lines::content(text, first).q0,
-        lines::content(text, last).q1,
-    );
+    let at = call.content(&cx);
     let mut all: Vec<String> = (first..=last)
         .map(|it| text.slice(lines::content(text, it)))
         .collect();

@@ -6,6 +6,7 @@ use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
 use super::call::Call;
+use super::lines::stay;
 use crate::app::editor::splices;
 use crate::app::search::vim::{Case, split};
 use crate::app::search::{MATCH_COUNT_MAX, Pattern};
@@ -130,12 +131,9 @@ fn replace(scene: &mut Scene<'_>, pattern: &Pattern, found: &[Span], template: &
     let first = Span::at(lines::around(text, found[0].q0).q0).into();
     scene.apply(first, Plan::following(all, &last))?;
     let cx = scene.cx()?;
-    let to = lines::first_non_blank(
-        &cx,
-        lines::number(cx.text(), cx.selections().primary().head),
-    );
+    let line = lines::number(cx.text(), cx.selections().primary().head);
     scene.mark([marks::PREVIOUS], [from]);
-    scene.go(Span::at(to).into());
+    stay(scene, line)?;
     if found.len() > 2 {
         scene.ws.info(format!("{} substitutions", found.len()));
     }
