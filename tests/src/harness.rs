@@ -15,6 +15,10 @@
 
 pub mod agent;
 
+mod artifacts;
+
+mod cache;
+
 pub mod home;
 
 pub mod servers;

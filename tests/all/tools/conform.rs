@@ -36,6 +36,7 @@ fn check(component: &str) {
 #[track_caller]
 fn check_component(name: &str, bytes: &[u8], expected: &str) {
     let home = Home::new();
+    home.precompile(bytes);
     home.use_acme_preset();
     let path = home.file("a.txt", "one\r\ntwo 🦀 é\nConform\n".as_bytes());
     home.file("b.txt", b"one\ntwo\n");

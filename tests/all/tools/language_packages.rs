@@ -23,7 +23,9 @@ fn add_package(home: &Home) {
     let manifest = include_str!("../../../plugins/syntax/package/manifest.toml");
     let head = "id = 'org.example.snake'\nversion = '1'\nsummary = 'S'\nlanguages = ['Python']\n";
     home.file("snake.toml", format!("{head}{manifest}").as_bytes());
-    home.file("snake.wasm", &built("syntax", "wasm"));
+    let component = built("syntax", "wasm");
+    home.precompile(&component);
+    home.file("snake.wasm", &component);
     home.ok(&["language", "add", "snake.wasm"]);
     home.ok(&["tool", "grant", "snake"]);
 }

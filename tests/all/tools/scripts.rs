@@ -27,6 +27,7 @@ impl Author {
     /// Opens a file without a UI.
     fn new(contents: &str) -> Self {
         let home = Home::new();
+        home.precompile_script_engine();
         home.ok(&["new", "main"]);
         home.ok(&["open", text(&home.file("a.txt", contents.as_bytes()))]);
         let script = home.plugins().canonicalize().unwrap().join("t.js");

@@ -10,7 +10,8 @@ use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::text::Span;
 use rustix::process::{Signal, kill_process};
 
-use super::home::{Ended, Home, Patience, extensions, program, text};
+use super::artifacts::extensions;
+use super::home::{Ended, Home, Patience, program, text};
 use super::peer::Peer;
 use super::proxy::Proxy;
 use super::pty::Pty;

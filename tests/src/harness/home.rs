@@ -4,22 +4,26 @@ use std::ffi::OsStr;
 use std::fs::{self, DirBuilder};
 use std::io::{BufRead, BufReader, Write as _};
 use std::os::fd::OwnedFd;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt as _, symlink};
+use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::Once;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Once, OnceLock};
 use std::time::{Duration, Instant};
 
-/// The directory of the one-file tools that come with apex.
-const EXAMPLES: &str = "plugins/script/examples";
+use super::artifacts::extensions;
+pub use super::artifacts::{built, program, target};
+use super::cache;
+
 /// The directory of a user's mock programs.
 const PROGRAMS: &str = "mocks";
 
 /// How long nothing may happen before a test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 const COMPONENT_CACHE: &str = "cache/apex/components";
+/// A smaller component compiles within a second or two.
+const SLOW_COMPONENT_LEN: usize = 1 << 20;
 
 /// The directories; gone when dropped, and the daemon with them.
 #[derive(Debug)]
@@ -72,7 +76,7 @@ impl Home {
         }
         // Some tests rerun themselves as a user who cannot write to the target directory.
         if rustix::process::geteuid().as_raw() != super::ordinary::NOBODY {
-            symlink(shared_cache(), path.join(COMPONENT_CACHE)).unwrap();
+            symlink(cache::directory(), path.join(COMPONENT_CACHE)).unwrap();
         }
         Self(path)
     }
@@ -261,9 +265,41 @@ impl Home {
     #[track_caller]
     pub fn install(&self, tool: &str) {
         for end in extensions(tool) {
-            let file = format!("{tool}.{end}");
-            fs::write(self.plugins().join(&file), built(tool, end)).unwrap();
+            let (file, bytes) = (format!("{tool}.{end}"), built(tool, end));
+            match *end {
+                "js" => self.precompile_script_engine(),
+                "wasm" => self.precompile(&bytes),
+                _ => {}
+            }
+            fs::write(self.plugins().join(&file), bytes).unwrap();
         }
+    }
+
+    /// Compiles a large component into the shared cache, so that no timed wait includes that work.
+    pub fn precompile(&self, component: &[u8]) {
+        if component.len() >= SLOW_COMPONENT_LEN {
+            self.check_once("tool.wasm", component);
+        }
+    }
+
+    /// Does the same for the engine that all one-file tools share.
+    pub fn precompile_script_engine(&self) {
+        self.check_once("tool.js", b"// apex-tool\n// summary = 'A test.'\n");
+    }
+
+    /// Runs `apex tool check`, which compiles a tool, unless this user has a cache of their own.
+    fn check_once(&self, name: &str, bytes: &[u8]) {
+        if !self.0.join(COMPONENT_CACHE).is_symlink() {
+            return;
+        }
+        cache::compile_once(bytes, || {
+            let home = Self::new();
+            home.file(name, bytes);
+            if name.ends_with(".wasm") {
+                home.file("tool.toml", &built("trap", "toml"));
+            }
+            home.ok(&["tool", "check", name]);
+        });
     }
 
     /// Installs a built tool and grants what it asks for.
@@ -429,82 +465,6 @@ fn report_panics_at_once() {
             usual(failure);
         }));
     });
-}
-
-/// Returns cargo's target directory.
-#[must_use]
-pub fn target() -> PathBuf {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
-}
-
-/// Returns the cache of compiled components that all tests share.
-fn shared_cache() -> &'static Path {
-    static CACHE: OnceLock<PathBuf> = OnceLock::new();
-    CACHE.get_or_init(|| {
-        let cache = target().join("test-components");
-        let mut builder = DirBuilder::new();
-        builder.mode(0o700).recursive(true).create(&cache).unwrap();
-        // Daemons that start together would each create a key, and reject each other's images.
-        let mut options = fs::OpenOptions::new();
-        options.write(true).create(true).truncate(false).mode(0o600);
-        let mut key = options.open(cache.join("key")).unwrap();
-        key.write_all(&[0; 32]).unwrap();
-        cache
-    })
-}
-
-/// A built program: in `$APEX_BIN`, beside this executable, or in its parent directory.
-///
-/// # Panics
-/// When it is not built.
-#[must_use]
-pub fn program(name: &str) -> PathBuf {
-    let here = std::env::current_exe().unwrap();
-    let chosen = std::env::var_os("APEX_BIN").map(PathBuf::from);
-    let nearby = here.ancestors().skip(1).take(2);
-    let mut programs = chosen
-        .as_deref()
-        .into_iter()
-        .chain(nearby)
-        .map(|at| at.join(name));
-    let program = programs.find(|program| program.is_file());
-    program.unwrap_or_else(|| panic!("{name} is not built; run `cargo xtask test`"))
-}
-
-/// Returns the extensions of a tool's files, the manifest first.
-pub(super) fn extensions(tool: &str) -> &'static [&'static str] {
-    let examples = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("..")
-        .join(EXAMPLES);
-    if examples.join(format!("{tool}.js")).exists() {
-        &["js"]
-    } else {
-        &["toml", "wasm"]
-    }
-}
-
-/// A file of a tool as `cargo xtask plugins` or `cargo xtask test` built it.
-///
-/// # Panics
-/// When it is not built.
-#[must_use]
-#[track_caller]
-pub fn built(tool: &str, end: &str) -> Vec<u8> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let file = format!("{tool}.{end}");
-    let mut programs = program("apexd");
-    programs.pop();
-    let dirs = [
-        root.join("plugins"),
-        root.join("target/guests"),
-        root.join(EXAMPLES),
-        // Where a target folder of another place has them.
-        programs.join("../guests"),
-        programs.join("../../guests"),
-    ];
-    let found = dirs.iter().find_map(|dir| fs::read(dir.join(&file)).ok());
-    found.unwrap_or_else(|| panic!("{file} is not built; run `cargo xtask test`"))
 }
 
 /// How long something that is asked for again and again may take before a test has failed.

@@ -5,6 +5,8 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 
 use apex_tests::harness::{Ended, Home};
 
+use crate::TOOLS;
+
 /// Runs the command with only the user's own directory on `PATH`. Checks the exit code, and that
 /// the report has each expected text, ignoring alignment and line breaks.
 #[track_caller]
@@ -45,9 +47,7 @@ fn a_complete_installation_has_no_problems() {
     let _daemon = home.daemon_of(|daemon| {
         daemon.env("PATH", home.files());
     });
-    for tool in [
-        "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
-    ] {
+    for tool in TOOLS {
         home.add_tool(tool);
     }
     let expected = [

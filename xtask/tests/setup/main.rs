@@ -11,6 +11,11 @@ use std::process::Command;
 
 use apex_tests::harness::Ended;
 
+/// The bundled components.
+const TOOLS: [&str; 8] = [
+    "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
+];
+
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .parent()

@@ -1,13 +1,14 @@
 //! A user of an installed apex, who is never root and has no settings that point at the checkout.
 
-use std::fs;
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::ordinary::{NOBODY, is_root};
 use apex_tests::harness::{Home, Pty};
 
-use crate::succeed;
+use crate::{TOOLS, root, succeed};
 
 pub(crate) struct User {
     home: Home,
@@ -22,6 +23,7 @@ impl User {
         let file = home.file("a.txt", b"");
         let mut prefix = "-u APEX_PLUGINS -u TMUX".to_owned();
         if is_root() {
+            copy_shared_cache(&home);
             let owner = format!("{NOBODY}:{NOBODY}");
             succeed(&mut home.program(Path::new("chown"), &["-R", &owner, text(home.path())]));
             prefix += &format!(" setpriv --reuid={NOBODY} --regid={NOBODY} --clear-groups");
@@ -72,6 +74,28 @@ impl User {
         ui.keys("installed  \x13");
         while fs::read(&self.file).unwrap() != b"installed\n" {
             patience.check(|| ui.text());
+        }
+    }
+}
+
+/// Replaces the link to the tests' cache, which only its owner can use, by a copy of the bundled
+/// tools' images. Otherwise the user's daemon would compile them all during a timed wait.
+fn copy_shared_cache(home: &Home) {
+    let mut prefixes = vec!["key".to_owned()];
+    for tool in TOOLS {
+        let component = root().join(format!("plugins/{tool}.wasm"));
+        home.ok(&["tool", "check", text(&component)]);
+        let sum = succeed(&mut home.program(Path::new("sha256sum"), &[component]));
+        prefixes.extend(sum.split(' ').next().map(String::from));
+    }
+    let own = home.path().join("cache/apex/components");
+    let shared = fs::read_link(&own).unwrap();
+    fs::remove_file(&own).unwrap();
+    DirBuilder::new().mode(0o700).create(&own).unwrap();
+    for entry in fs::read_dir(&shared).unwrap() {
+        let name = entry.unwrap().file_name().into_string().unwrap();
+        if prefixes.iter().any(|prefix| name.starts_with(prefix)) {
+            fs::copy(shared.join(&name), own.join(name)).unwrap();
         }
     }
 }

@@ -1,0 +1,67 @@
+//! Finds the programs and tools that xtask has built.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The directory of the one-file tools that come with apex.
+const EXAMPLES: &str = "plugins/script/examples";
+
+/// Returns cargo's target directory.
+#[must_use]
+pub fn target() -> PathBuf {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+}
+
+/// A built program: in `$APEX_BIN`, beside this executable, or in its parent directory.
+///
+/// # Panics
+/// When it is not built.
+#[must_use]
+pub fn program(name: &str) -> PathBuf {
+    let here = std::env::current_exe().unwrap();
+    let chosen = std::env::var_os("APEX_BIN").map(PathBuf::from);
+    let nearby = here.ancestors().skip(1).take(2);
+    let mut programs = chosen
+        .as_deref()
+        .into_iter()
+        .chain(nearby)
+        .map(|at| at.join(name));
+    let program = programs.find(|program| program.is_file());
+    program.unwrap_or_else(|| panic!("{name} is not built; run `cargo xtask test`"))
+}
+
+/// Returns the extensions of a tool's files, the manifest first.
+pub(super) fn extensions(tool: &str) -> &'static [&'static str] {
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("..")
+        .join(EXAMPLES);
+    if examples.join(format!("{tool}.js")).exists() {
+        &["js"]
+    } else {
+        &["toml", "wasm"]
+    }
+}
+
+/// A file of a tool as `cargo xtask plugins` or `cargo xtask test` built it.
+///
+/// # Panics
+/// When it is not built.
+#[must_use]
+#[track_caller]
+pub fn built(tool: &str, end: &str) -> Vec<u8> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let file = format!("{tool}.{end}");
+    let mut programs = program("apexd");
+    programs.pop();
+    let dirs = [
+        root.join("plugins"),
+        root.join("target/guests"),
+        root.join(EXAMPLES),
+        // Where a target folder of another place has them.
+        programs.join("../guests"),
+        programs.join("../../guests"),
+    ];
+    let found = dirs.iter().find_map(|dir| fs::read(dir.join(&file)).ok());
+    found.unwrap_or_else(|| panic!("{file} is not built; run `cargo xtask test`"))
+}
