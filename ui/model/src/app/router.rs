@@ -9,6 +9,7 @@ mod vim_line;
 
 use std::collections::{BTreeMap, VecDeque};
 
+use apex_core::editing::clip::Shape;
 use apex_core::exec::{self, Engine, Env, Invocation, Kind, UiCommand};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::text::Span;
@@ -138,7 +139,8 @@ impl Router {
     pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> status::StatusLine {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
-        let mut line = status::line(ws, &self.notices, warning, progress);
+        let is_block = self.vim.selected_shape() == Some(Shape::Block);
+        let mut line = status::line(ws, &self.notices, warning, progress, is_block);
         let (marked, mode) = (attention::summary(ws), self.bindings.mode(ws));
         for state in mode
             .as_deref()

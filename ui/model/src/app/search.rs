@@ -424,7 +424,9 @@ impl Search {
         replace: &mut Replace,
         input: &Input,
     ) -> Result<Outcome, ReplaceError> {
+        let is_last = matches!(input, Input::Edit(Edit::Type(answer)) if answer == "l");
         let (count, outcome) = match input {
+            _ if is_last => (Some(1), Outcome::Close),
             Input::Edit(Edit::Newline) => (Some(1), Outcome::Close),
             Input::Edit(Edit::Type(answer)) => match answer.to_ascii_lowercase().as_str() {
                 "y" => (Some(1), Outcome::Close),
@@ -441,7 +443,7 @@ impl Search {
         };
         if let Some((count, pattern)) = count.zip(self.pattern.as_ref()) {
             replace.decide(ws, pattern, count)?;
-            if let Some(next) = replace.current(ws) {
+            if let Some(next) = replace.current(ws).filter(|_| !is_last) {
                 self.show(ws, view, next);
                 return Ok(Outcome::Keep);
             }

@@ -21,11 +21,13 @@ pub(super) struct StatusLine {
 }
 
 /// Chooses the most important thing to show. `warning` is about the connection or lost text.
+/// `is_block` is whether the selections are the lines of one block.
 pub(super) fn line(
     ws: &Workspace,
     notices: &Notices,
     warning: Option<String>,
     progress: Option<String>,
+    is_block: bool,
 ) -> StatusLine {
     let alone = |status| StatusLine {
         status,
@@ -37,6 +39,7 @@ pub(super) fn line(
     let notice = notices.status(ws.geometry.size.width);
     let notice = notice.or_else(|| questions::reminder(ws).map(plain));
     let annotation = selection_count(ws)
+        .filter(|_| !is_block)
         .or_else(|| diagnostic_status(ws))
         .map(plain);
     let commands = running_commands(ws);

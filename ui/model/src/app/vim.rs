@@ -99,6 +99,11 @@ impl Vim {
         self.state.is_insert()
     }
 
+    /// Returns the shape of the selection in Visual mode.
+    pub(super) fn selected_shape(&self) -> Option<Shape> {
+        self.state.visual().map(|it| it.shape)
+    }
+
     /// Returns the position of the focused view's primary cursor.
     pub(super) fn cursor(&self, ws: &Workspace) -> Option<u64> {
         let cx = scene::context(ws, ws.focus?, &self.state).ok()?;
@@ -273,10 +278,10 @@ impl Vim {
         }
         self.memory.marks.update(ws);
         if let State::Visual(visual) = &mut self.state {
-            visual.update(ws);
+            let has_text = visual.update(ws);
             if ws.focus != Some(visual.view) {
                 self.state = State::Normal;
-            } else if !visual.is_shown(ws) {
+            } else if !has_text || !visual.is_shown(ws) {
                 self.state = Visual::adopt(ws, visual.view).map_or(State::Normal, State::Visual);
             }
         }
@@ -479,6 +484,7 @@ fn play(scene: &Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> R
 }
 
 fn prompt(scene: &mut Scene<'_>, count: Option<u64>) -> Result<Next> {
+    scene.memory.filter = None;
     if let Some(shape) = scene.state.visual().map(|it| it.shape) {
         let cx = scene.cx()?;
         let start = Region::selected(&cx, cx.selections().primary(), shape).start();

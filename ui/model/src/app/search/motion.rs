@@ -76,6 +76,17 @@ impl Search {
         Ok(pattern)
     }
 
+    /// Compiles the last pattern again if it treats case otherwise than the setting does now.
+    pub(crate) fn follow_case_setting(&mut self, ws: &Workspace) -> Result<(), String> {
+        let wanted = case_in(ws);
+        match self.pattern.as_ref().map(|pattern| pattern.syntax) {
+            Some(Syntax::Vim(case)) if (case == Case::Match) != (wanted == Case::Match) => {
+                self.use_query(ws, "", Some(wanted)).map(drop)
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Searches for the word at the primary cursor from now on. Returns the start of that word.
     pub(crate) fn take_word(
         &mut self,

@@ -15,6 +15,7 @@ pub(super) use self::global::next as next_marked_line;
 use self::line::Line;
 use super::failure::{Failure, Result};
 use super::scene::{Next, Scene};
+use super::window;
 use crate::app::macros::Step;
 use crate::app::search::vim::split;
 use crate::input::Input;
@@ -137,6 +138,11 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
             "the range is outside the text, which has {end} lines"
         )));
     }
+    let (first, mut last) = (first.saturating_sub(1), last.saturating_sub(1));
+    // `:global` has already chosen its lines, also inside folds.
+    if scene.memory.marked.is_none() {
+        last = window::fold_end(scene.ws, scene.view, &cx, last);
+    }
     let rest = line
         .rest
         .strip_prefix('!')
@@ -148,7 +154,7 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     }
     let mut call = Call {
         range,
-        lines: vec![first.saturating_sub(1)..=last.saturating_sub(1)],
+        lines: vec![first..=last],
         is_forced: rest.is_some(),
         argument,
     };

@@ -112,10 +112,13 @@ impl Visual {
         self.ends.get(ws.node())
     }
 
-    /// Follows the buffer's changes.
-    pub(super) fn update(&mut self, ws: &Workspace) {
+    /// Follows the buffer's changes. Returns false if they have removed all the selected text.
+    pub(super) fn update(&mut self, ws: &Workspace) -> bool {
+        let has_text = |shown: &Selections| shown.iter().any(|it| !it.is_empty());
+        let had_text = has_text(self.shown.last_known());
         self.ends.update(ws.node());
         self.shown.update(ws.node());
+        has_text(self.shown.last_known()) || !had_text
     }
 
     /// Returns whether the view still has this selection.

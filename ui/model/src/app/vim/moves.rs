@@ -104,7 +104,10 @@ pub(super) fn land(
                 ],
             })
         }
-        Move::SearchAgain(way) => search(scene, (way, count), None, purpose),
+        Move::SearchAgain(way) => {
+            scene.search.follow_case_setting(scene.ws)?;
+            search(scene, (way, count), None, purpose)
+        }
         Move::SearchWord { way, is_whole } => {
             let cx = context(scene.ws, scene.view, scene.state)?;
             let start = scene.search.take_word(scene.ws, &cx, way, is_whole)?;

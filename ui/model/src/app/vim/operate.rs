@@ -50,6 +50,7 @@ pub(super) fn run(
         }
         Operator::Filter => {
             let (first, last) = regions[0].lines().into_inner();
+            scene.memory.filter = Some(repeated);
             return Ok(Next::Prompt(format!("{},{}!", first + 1, last + 1)));
         }
         _ => {

@@ -22,6 +22,7 @@ use crate::app::geometry::catalog::is_help;
 use crate::app::macros::Step;
 use crate::app::search::Search;
 use crate::app::workspace::Workspace;
+use crate::input::vim::command::Command;
 
 const CLIPBOARD_SETTING: &str = "vim.clipboard";
 
@@ -48,6 +49,8 @@ pub(super) struct Memory {
     pub(super) filling: Option<ViewId>,
     /// The steps that `.` plays. The first is a command.
     pub(super) last_change: Vec<Step>,
+    /// The `!` operator that has opened the command line.
+    pub(super) filter: Option<Command>,
     pub(super) substitution: Option<Substitution>,
     pub(super) marked: Option<Marked>,
     pub(super) empty_steps: EmptySteps,

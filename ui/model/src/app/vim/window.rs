@@ -108,7 +108,7 @@ pub(super) fn align(ws: &mut Workspace, view: ViewId, q: u64, edge: Edge) -> Opt
 }
 
 /// Returns the last line that a line stands for, which is a later one if it heads a closed fold.
-fn fold_end(ws: &Workspace, view: ViewId, cx: &Context<'_>, line: u64) -> u64 {
+pub(super) fn fold_end(ws: &Workspace, view: ViewId, cx: &Context<'_>, line: u64) -> u64 {
     let fold = ws.decor(view).fold_over(cx.text().line_start(line + 1));
     fold.map_or(line, |fold| lines::number(cx.text(), fold.q1))
 }

@@ -286,6 +286,9 @@ fn vim_keys_take_a_closed_fold_for_one_line() {
             "top\nfn a {\n  if b {\n    one\n  }\n}\nfn a {\n  if b {\n    one\n  }\n}\nlast\n",
         ),
         ("Vd", "top\nlast\n"),
+        (":d<CR>", "top\nlast\n"),
+        (":s/ *[{}]<CR>", "top\nfn a\n  if b\n    one\n\n\nlast\n"),
+        (":g/fn/j<CR>", "top\nfn a { if b {\n    one\n  }\n}\nlast\n"),
         ("zajdd", "top\nfn a {\n    one\n  }\n}\nlast\n"),
     ] {
         let mut rig = Rig::folded();

@@ -95,7 +95,20 @@ fn a_mistake_is_named_and_changes_nothing() {
 
 #[test]
 fn a_substitution_can_ask_about_each_match() {
-    check(&[("|a a\na a\n", ":%s/a/&b/gc<CR>ynyq", "ab a\nab |a\n")]);
+    check(&[
+        ("|a a\na a\n", ":%s/a/&b/gc<CR>ynyq", "ab a\nab |a\n"),
+        ("|a a\na a\n", ":%s/a/&b/gc<CR>nl0x", "| ab\na a\n"),
+    ]);
+}
+
+#[test]
+fn a_filter_is_repeated_if_an_operator_began_it() {
+    let text = "|a\nb\nc\nd\ne\n";
+    check(&[
+        (text, "!jupper<CR>3j.", "A\nB\nc\n|D\nE\n"),
+        (text, "Vj!upper<CR>3j.u", "A\nB\nc\n|d\ne\n"),
+        (text, "x!j<Esc>:2!upper<CR>j.", "\nB\n|\nd\ne\n"),
+    ]);
 }
 
 #[test]

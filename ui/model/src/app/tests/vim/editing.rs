@@ -253,6 +253,12 @@ fn searches_are_motions_and_cancelling_keeps_the_last_pattern() {
         ("|ab x ab ab\n", "*Ncgnz<Esc>.", "z x |z ab\n"),
         ("|x Ab ab\n", "/ab<CR>", "x Ab |ab\n"),
         ("|x Ab ab\n", ":set ic<CR>/ab<CR>", "x |Ab ab\n"),
+        ("|x ab Ab ab\n", "/ab<CR>:set ic<CR>n", "x ab |Ab ab\n"),
+        (
+            "|ab Ab Ab ab\n",
+            ":set ic<CR>*:set noic<CR>n",
+            "ab Ab Ab |ab\n",
+        ),
         ("|x a/b\n", "/a\\/b<CR>", "x |a/b\n"),
         ("|ab\ncd\n", "/$<CR>n", "ab\nc|d\n"),
     ]);

@@ -115,6 +115,34 @@ fn the_key_after_esc_counts_whatever_esc_has_ended() {
 }
 
 #[test]
+fn a_paste_replaces_the_selection_and_ends_visual_mode() {
+    for (keys, pasted, after) in [
+        ("vl", "X", "Xc\nde\n"),
+        ("V", "X", "X\nde\n"),
+        ("V", "X\nY\n", "X\nY\nde\n"),
+        ("<C-v>j", "X", "Xbc\nXe\n"),
+    ] {
+        let (mut world, view) = with_file("/t/f", "|abc\nde\n");
+        world.vim(0, keys);
+        world.input(0, Input::Edit(Edit::Insert(pasted.into())));
+        assert_eq!(
+            (world.text_in(view).as_str(), world.mode(0)),
+            (after, "NORMAL"),
+            "{keys}"
+        );
+    }
+}
+
+#[test]
+fn a_block_is_not_reported_as_several_selections() {
+    let (mut world, _) = with_file("/t/f", "|abc\nde\n");
+    world.vim(0, "<C-v>j");
+    assert!(!world.status(0).contains("selections"));
+    world.vim(0, "I");
+    assert!(world.status(0).contains("2 selections"));
+}
+
+#[test]
 fn a_macro_keeps_pasted_text() {
     let (mut world, view) = with_file("/t/f", "|a\nb\nc\n");
     world.vim(0, "qaA");

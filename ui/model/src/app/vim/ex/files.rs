@@ -114,6 +114,11 @@ pub(super) fn bang(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     }
     scene.check_writable()?;
     let filter = shell(scene, "|", call.argument)?;
+    if let Some(operator) = scene.memory.filter.take() {
+        let typed = [Edit::Insert(call.argument.into()), Edit::Newline];
+        let typed = typed.map(|edit| Step::Input(Input::Edit(edit)));
+        scene.memory.last_change = [operator.into()].into_iter().chain(typed).collect();
+    }
     select(scene, call)?;
     play([filter, ex(&(call.ends().0 + 1).to_string())])
 }
