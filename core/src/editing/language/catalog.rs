@@ -136,7 +136,7 @@ impl<'a> Languages<'a> {
     /// Returns the first language with a matching item in a list. Settings come before the table.
     pub(super) fn find(&self, list: Property, matches: impl Fn(&str) -> bool) -> Option<&'a str> {
         let mut all = self.configured(list).chain(Self::built_in(list));
-        let found = all.find(|(_, items)| items.split_whitespace().any(&matches));
+        let found = all.find(|(_, items)| items.split_ascii_whitespace().any(&matches));
         found.map(|(name, _)| name)
     }
 

@@ -111,7 +111,7 @@ fn modeline(line: &str) -> Option<&str> {
         let (_, mode) = pairs.find(|(key, _)| key.trim().eq_ignore_ascii_case("mode"))?;
         return Some(mode.trim());
     }
-    let mut words = line.split_whitespace();
+    let mut words = line.contains('=').then(|| line.split_whitespace())?;
     let is_start = |word: &&str| ["vim:", "vi:", "ex:"].iter().any(|it| word.starts_with(it));
     let first = words.find(is_start)?;
     let options = core::iter::once(first).chain(words);

@@ -37,8 +37,9 @@ impl Regions {
     /// Returns a cursor at the start of each region.
     #[must_use]
     pub fn starts(&self, cx: &Context<'_>) -> Selections {
-        self.plan(cx, |_, region| Place::at(region.start()))
-            .selections
+        let start = |it: &Region| Selection::cursor(lines::on_character(cx, it.start()));
+        let cursors = Selections::new(self.iter().map(start), self.primary);
+        cursors.unwrap_or_else(|| cx.selections.clone())
     }
 
     /// Returns selections that cover the regions.
