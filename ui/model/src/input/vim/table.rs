@@ -71,6 +71,7 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         action(NV, "<Space>x", "execute the selection or word", "execute"),
         keys(NVP, "<Space>w", "the keys for windows, like Ctrl-W", "<C-w>"),
         action(NVP, "<Space>c", "close the file", "close-window"),
+        action(NVP, "<Space>C", "close the other files", "close-others"),
         keys(NV, "<Space>y", "yank to the system clipboard", "\"+y"),
         keys(NV, "<Space>p", "put the system clipboard", "\"+p"),
         action(NVP, "<Space>h", "show the help", "help"),

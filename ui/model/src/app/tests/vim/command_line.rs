@@ -165,6 +165,18 @@ fn files_open_beside_each_other_and_close_again() {
 }
 
 #[test]
+fn a_whole_name_wins_among_open_files_and_the_others_can_be_closed() {
+    let (mut world, _) = with_file("/t/a.go", "|ab\n");
+    world.vim(0, ":e v2_a.go<CR>:e a.go.orig<CR>:b a.go<CR>");
+    assert_eq!(world.focused_name(0), "/t/a.go");
+    world.vim(0, ":%bd|e#<CR>");
+    assert!(world.status(0).contains("Space C closes the others"));
+    world.vim(0, " C");
+    assert_eq!(world.focused_name(0), "/t/a.go");
+    assert_eq!(world.text_of("/t/v2_a.go"), None);
+}
+
+#[test]
 fn shell_commands_get_the_files_name_as_one_word() {
     let (mut world, view) = with_file("/t/a $(b)'s.txt", "|b\nc\nd\n");
     world.vim(0, r#":!wc % "%" '%:t' \%<CR>"#);

@@ -277,7 +277,9 @@ pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
 
 pub(super) fn close(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     match (call.is_forced, is_last_copy(scene)) {
-        _ if !call.argument.is_empty() => Err(":bd closes only the current file".into()),
+        _ if call.range.is_some() || !call.argument.is_empty() => {
+            Err(":bd closes only the current file; Space C closes the others".into())
+        }
         (false, true) => Err(UNSAVED.into()),
         (true, true) => play([apex("Delete")]),
         (_, false) => play([apex("Del")]),
@@ -309,7 +311,7 @@ pub(super) fn split(scene: &Scene<'_>, call: &Call<'_>, action: &'static str) ->
     ))
 }
 
-/// Shows the open file whose name contains the argument.
+/// Shows the open file whose name contains the argument, or among several, ends with it or is it.
 pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let (ws, part) = (&*scene.ws, call.argument);
     if matches!(part, "" | "#") {
@@ -326,8 +328,10 @@ pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next>
     let mut found: Vec<_> = files
         .filter(|(_, it)| ws.relative(it.name()).contains(part))
         .collect();
-    if found.len() > 1 {
-        found.retain(|(_, it)| it.name().ends_with(part));
+    for ending in [part.to_owned(), format!("/{part}")] {
+        if found.len() > 1 {
+            found.retain(|(_, it)| it.name().ends_with(&ending));
+        }
     }
     let window = match found[..] {
         [(id, _)] => ws.node().window_of_buffer(id),
