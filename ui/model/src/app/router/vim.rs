@@ -53,7 +53,7 @@ impl Router {
                     _ => None,
                 }
             }
-            Input::Edit(Edit::Insert(text)) if !has_overlay && self.would_join_lines(text) => {
+            Input::Edit(Edit::Insert(text)) if !has_overlay && self.would_join_lines(ws, text) => {
                 Some(vec![Input::Edit(Edit::Insert(format!("{text}\n")))])
             }
             Input::Edit(Edit::Type(text)) => Some(
@@ -65,10 +65,11 @@ impl Router {
         }
     }
 
-    /// Returns whether a paste would replace selected lines without ending the last one.
-    fn would_join_lines(&self, pasted: &str) -> bool {
+    /// Returns whether a paste would replace selected lines without ending the last one. In copy
+    /// mode it goes to the program instead, which would take a line ending for Enter.
+    fn would_join_lines(&self, ws: &Workspace, pasted: &str) -> bool {
         let is_unended = pasted.ends_with(|last| !matches!(last, '\n' | '\r'));
-        is_unended && self.vim.selected_shape() == Some(Shape::Lines)
+        is_unended && self.vim.selected_shape() == Some(Shape::Lines) && !copy::is_active(ws)
     }
 
     /// Keys that wait to become a mapping would be typed first, and could close the menu.

@@ -302,6 +302,18 @@ fn vim_keys_close_a_terminal_whose_program_has_exited() {
 }
 
 #[test]
+fn a_paste_over_selected_lines_in_copy_mode_gains_no_enter() {
+    let mut rig = Rig::new("/bin/bash");
+    rig.world.set("keys", "vim");
+    rig.world.input(0, Input::action("copy-mode"));
+    rig.world.vim(0, "V");
+    let selected = rig.world.uis[0].app.router.vim.selected_shape();
+    assert!(selected.is_some());
+    rig.world.input(0, Input::Edit(Edit::Insert("ls".into())));
+    assert_eq!(rig.input(rig.term), "ls");
+}
+
+#[test]
 fn a_sharing_ui_types_without_the_lead_and_reports_its_size_once() {
     let mut rig = Rig::new("sh");
     rig.world.join_sharing(60, 20);

@@ -139,8 +139,8 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
         )));
     }
     let (first, mut last) = (first.saturating_sub(1), last.saturating_sub(1));
-    // `:global` has already chosen its lines, also inside folds.
-    if scene.memory.marked.is_none() {
+    // A fold's header stands for all its lines, unless `:global` has chosen it.
+    if scene.memory.marked.is_none() && !window::is_hidden(scene.ws, scene.view, &cx, last) {
         last = window::fold_end(scene.ws, scene.view, &cx, last);
     }
     let rest = line

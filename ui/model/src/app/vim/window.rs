@@ -107,6 +107,12 @@ pub(super) fn align(ws: &mut Workspace, view: ViewId, q: u64, edge: Edge) -> Opt
     Some(())
 }
 
+/// Returns whether a line is inside a closed fold.
+pub(super) fn is_hidden(ws: &Workspace, view: ViewId, cx: &Context<'_>, line: u64) -> bool {
+    let start = cx.text().line_start(line);
+    ws.decor(view).fold_over(start).is_some()
+}
+
 /// Returns the last line that a line stands for, which is a later one if it heads a closed fold.
 pub(super) fn fold_end(ws: &Workspace, view: ViewId, cx: &Context<'_>, line: u64) -> u64 {
     let fold = ws.decor(view).fold_over(cx.text().line_start(line + 1));

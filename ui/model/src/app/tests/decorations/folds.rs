@@ -287,6 +287,7 @@ fn vim_keys_take_a_closed_fold_for_one_line() {
         ),
         ("Vd", "top\nlast\n"),
         (":d<CR>", "top\nlast\n"),
+        (":4d<CR>", "top\nfn a {\n  if b {\n  }\n}\nlast\n"),
         (":s/ *[{}]<CR>", "top\nfn a\n  if b\n    one\n\n\nlast\n"),
         (":g/fn/j<CR>", "top\nfn a { if b {\n    one\n  }\n}\nlast\n"),
         ("zajdd", "top\nfn a {\n    one\n  }\n}\nlast\n"),
