@@ -639,11 +639,8 @@ impl Router {
         match ready {
             Ready::Edit(view, edit) => {
                 self.resave.cancel();
-                if self
-                    .overlays
-                    .assist
-                    .before_edit(ws, &mut self.editor, view, &edit)
-                {
+                let (edit, assist) = (self.vim.adapt(ws, view, edit), &mut self.overlays.assist);
+                if assist.before_edit(ws, &mut self.editor, view, &edit) {
                     return self.jumps.follow(ws);
                 }
                 let next = self.editor.apply(ws, &mut self.clipboard, view, &edit);

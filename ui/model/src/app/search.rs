@@ -424,33 +424,33 @@ impl Search {
         replace: &mut Replace,
         input: &Input,
     ) -> Result<Outcome, ReplaceError> {
-        let is_last = matches!(input, Input::Edit(Edit::Type(answer)) if answer == "l");
-        let (count, outcome) = match input {
-            _ if is_last => (Some(1), Outcome::Close),
-            Input::Edit(Edit::Newline) => (Some(1), Outcome::Close),
+        // How many matches to replace, and the outcome of an input that ends the questions.
+        let (count, end) = match input {
+            Input::Edit(Edit::Newline) => (Some(1), None),
             Input::Edit(Edit::Type(answer)) => match answer.to_ascii_lowercase().as_str() {
-                "y" => (Some(1), Outcome::Close),
-                "n" => (Some(0), Outcome::Close),
-                "a" => (Some(usize::MAX), Outcome::Close),
-                "q" => (None, Outcome::Close),
+                "y" => (Some(1), None),
+                "n" => (Some(0), None),
+                "a" => (Some(usize::MAX), None),
+                "l" => (Some(1), Some(Outcome::Close)),
+                "q" => (None, Some(Outcome::Close)),
                 _ => return Ok(Outcome::Keep),
             },
             Input::Edit(Edit::Tab | Edit::Erase(_) | Edit::Insert(_) | Edit::Paste { .. }) => {
                 return Ok(Outcome::Keep);
             }
-            Input::Edit(Edit::Escape) => (None, Outcome::Close),
-            _ => (None, Outcome::Pass),
+            Input::Edit(Edit::Escape) => (None, Some(Outcome::Close)),
+            _ => (None, Some(Outcome::Pass)),
         };
         if let Some((count, pattern)) = count.zip(self.pattern.as_ref()) {
             replace.decide(ws, pattern, count)?;
-            if let Some(next) = replace.current(ws).filter(|_| !is_last) {
+            if let Some(next) = replace.current(ws).filter(|_| end.is_none()) {
                 self.show(ws, view, next);
                 return Ok(Outcome::Keep);
             }
         }
         self.deselect(ws, view);
         ws.info(replace.summary());
-        Ok(outcome)
+        Ok(end.unwrap_or(Outcome::Close))
     }
 
     /// Returns the matches to highlight in the visible part of a view.

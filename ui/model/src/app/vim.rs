@@ -104,6 +104,20 @@ impl Vim {
         self.state.visual().map(|it| it.shape)
     }
 
+    /// Returns an edit as it applies in the current mode: text that is pasted over whole lines
+    /// keeps the last line's ending.
+    pub(super) fn adapt(&self, ws: &Workspace, view: ViewId, mut edit: Edit) -> Edit {
+        if let Edit::Insert(pasted) = &mut edit
+            && self.selected_shape() == Some(Shape::Lines)
+            && pasted.ends_with(|last| !matches!(last, '\n' | '\r'))
+            && let Some((_, buffer, shown)) = ws.text(view)
+            && buffer.text().chars_before(shown.dot.q1).next() == Some('\n')
+        {
+            pasted.push('\n');
+        }
+        edit
+    }
+
     /// Returns the position of the focused view's primary cursor.
     pub(super) fn cursor(&self, ws: &Workspace) -> Option<u64> {
         let cx = scene::context(ws, ws.focus?, &self.state).ok()?;
@@ -340,6 +354,9 @@ impl Vim {
             let q = scene.cursor()?;
             reveal(scene.ws, view, q, Reveal::Cursor);
         }
+        if !matches!(command.verb, Verb::Ex(_)) {
+            scene.memory.filter = None;
+        }
         let next = dispatch(&mut scene, &mut self.recorder, command);
         if is_pausing && !scene.state.is_insert() {
             let (q, text) = (scene.ws.dot(view).q0, scene.cx()?.text().clone());
@@ -484,7 +501,6 @@ fn play(scene: &Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> R
 }
 
 fn prompt(scene: &mut Scene<'_>, count: Option<u64>) -> Result<Next> {
-    scene.memory.filter = None;
     if let Some(shape) = scene.state.visual().map(|it| it.shape) {
         let cx = scene.cx()?;
         let start = Region::selected(&cx, cx.selections().primary(), shape).start();

@@ -1,6 +1,5 @@
 //! Routes the inputs of vim keys, and the steps that their commands lead to.
 
-use apex_core::editing::clip::Shape;
 use apex_core::editing::word::is_word;
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
@@ -31,7 +30,6 @@ impl Router {
     ///
     /// An Alt key may be Esc and another key. Text from an on-screen keyboard or an input method is
     /// the keys that type it. A key that ends a word first accepts the completion that was chosen.
-    /// A paste over whole lines is whole lines too.
     pub(super) fn keys_in(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
         let has_overlay = self.overlays.has_keyboard();
         match input {
@@ -53,9 +51,6 @@ impl Router {
                     _ => None,
                 }
             }
-            Input::Edit(Edit::Insert(text)) if !has_overlay && self.would_join_lines(ws, text) => {
-                Some(vec![Input::Edit(Edit::Insert(format!("{text}\n")))])
-            }
             Input::Edit(Edit::Type(text)) => Some(
                 text.chars()
                     .map(|c| notation::of_character(c).into())
@@ -63,13 +58,6 @@ impl Router {
             ),
             _ => None,
         }
-    }
-
-    /// Returns whether a paste would replace selected lines without ending the last one. In copy
-    /// mode it goes to the program instead, which would take a line ending for Enter.
-    fn would_join_lines(&self, ws: &Workspace, pasted: &str) -> bool {
-        let is_unended = pasted.ends_with(|last| !matches!(last, '\n' | '\r'));
-        is_unended && self.vim.selected_shape() == Some(Shape::Lines) && !copy::is_active(ws)
     }
 
     /// Keys that wait to become a mapping would be typed first, and could close the menu.

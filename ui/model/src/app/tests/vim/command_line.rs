@@ -98,6 +98,7 @@ fn a_substitution_can_ask_about_each_match() {
     check(&[
         ("|a a\na a\n", ":%s/a/&b/gc<CR>ynyq", "ab a\nab |a\n"),
         ("|a a\na a\n", ":%s/a/&b/gc<CR>nl0x", "| ab\na a\n"),
+        ("|a a\na a\n", ":%s/a/&b/gc<CR>NL0x", "| ab\na a\n"),
     ]);
 }
 
@@ -108,6 +109,7 @@ fn a_filter_is_repeated_if_an_operator_began_it() {
         (text, "!jupper<CR>3j.", "A\nB\nc\n|D\nE\n"),
         (text, "Vj!upper<CR>3j.u", "A\nB\nc\n|d\ne\n"),
         (text, "x!j<Esc>:2!upper<CR>j.", "\nB\n|\nd\ne\n"),
+        (text, "x:2!upper<CR>!j<Esc>@:j.", "\nB\n|\nd\ne\n"),
     ]);
 }
 

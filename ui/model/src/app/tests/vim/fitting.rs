@@ -116,13 +116,15 @@ fn the_key_after_esc_counts_whatever_esc_has_ended() {
 
 #[test]
 fn a_paste_replaces_the_selection_and_ends_visual_mode() {
-    for (keys, pasted, after) in [
-        ("vl", "X", "Xc\nde\n"),
-        ("V", "X", "X\nde\n"),
-        ("V", "X\nY\n", "X\nY\nde\n"),
-        ("<C-v>j", "X", "Xbc\nXe\n"),
+    for (before, keys, pasted, after) in [
+        ("|abc\nde\n", "vl", "X", "Xc\nde\n"),
+        ("|abc\nde\n", "V", "X", "X\nde\n"),
+        ("|abc\nde\n", "V", "X\nY\n", "X\nY\nde\n"),
+        ("|abc\nde\n", "<C-v>j", "X", "Xbc\nXe\n"),
+        ("|abc\r\nde\r\n", "V", "X", "X\r\nde\r\n"),
+        ("|abc\nde", "jV", "X", "abc\nX"),
     ] {
-        let (mut world, view) = with_file("/t/f", "|abc\nde\n");
+        let (mut world, view) = with_file("/t/f", before);
         world.vim(0, keys);
         world.input(0, Input::Edit(Edit::Insert(pasted.into())));
         assert_eq!(
