@@ -48,7 +48,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{tag_of, text};
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Home, Peer, Proxy, Pty};
 
 pub(super) use self::restart::open;
 
@@ -80,6 +80,15 @@ fn source(home: &Home) -> (PathBuf, Vec<u8>) {
 /// The screen with a file in it, once its first window shows it and it has the keyboard.
 pub(super) fn screen(home: &Home, path: &Path) -> Pty {
     let pty = Pty::apex(home, &[text(path)]);
+    wait_window(&pty, path);
+    pty
+}
+
+/// Like [`screen`], with a connection that goes through the proxy.
+pub(super) fn behind(proxy: &Proxy, home: &Home, path: &Path) -> Pty {
+    let pty = Pty::apex_of(home, &[text(path)], |command| {
+        command.env("APEX_RUNTIME_DIR", proxy.runtime());
+    });
     wait_window(&pty, path);
     pty
 }

@@ -13,9 +13,7 @@ fn commands_accept_extended_patterns_and_keep_the_bom_first() {
     let path = home.file("f", "\u{FEFF}d q\r\nLine 42\r\n".as_bytes());
     let name = text(&path);
     home.ok(&["open", &format!(r"{name}:/(?i)line\s\d+$/")]);
-    let listed = home.json(&["window", "ls", "--json"]);
-    let mut windows = listed.as_array().unwrap().iter();
-    let id = windows.find(|window| window["name"] == name).unwrap()["id"].to_string();
+    let id = home.window_id(name);
     assert_eq!(home.ok(&["window", "-w", &id, "select"]), "#6,#13\n");
     let read = |address| home.run(&["window", "-w", &id, "read", address]);
     assert_eq!(read(r"$-/\d+/").text(), "42");

@@ -53,7 +53,7 @@ impl Session {
     }
 
     fn switch(&mut self, suffix: &str) {
-        self.window = self.windows(suffix)[0]["id"].to_string();
+        self.window = self.home.window_id(suffix);
     }
 
     fn run(&self, arguments: &[&str]) -> Ended {

@@ -117,13 +117,6 @@ impl Scene {
         wait_window(&pty, &self.path);
         pty
     }
-
-    fn window(&self, name: &str) -> String {
-        let windows = self.home.json(&["window", "ls", "--json"]);
-        let mut windows = windows.as_array().unwrap().iter();
-        let window = windows.find(|window| window["name"].as_str().unwrap().ends_with(name));
-        window.unwrap()["id"].to_string()
-    }
 }
 
 /// Returns the files below a directory, which a daemon may be changing.
@@ -416,7 +409,7 @@ fn recovered_text_counts_as_modified_but_is_not_written_by_putall() {
     };
     Peer::follow(&scene.home).propose(vec![append]).unwrap();
     assert!(scene.home.ok(&["ls"]).contains("+Recovered"));
-    let window = scene.window("+Recovered");
+    let window = scene.home.window_id("+Recovered");
     assert_ne!(
         scene.home.run(&["window", "-w", &window, "del"]).code,
         Some(0)

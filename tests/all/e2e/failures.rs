@@ -48,10 +48,7 @@ fn a_file_error_names_the_directory_at_fault() {
         fs::set_permissions(home.files().join(name), Permissions::from_mode(mode)).unwrap();
     }
     home.ok(&["open", "plain"]);
-    let windows = home.json(&["window", "ls", "--json"]);
-    let mut windows = windows.as_array().unwrap().iter();
-    let plain = windows.find(|window| window["name"] == format!("{root}/plain"));
-    let window = plain.unwrap()["id"].to_string();
+    let window = home.window_id(&format!("{root}/plain"));
     for (command, expected) in [
         ("Put new/deep/a", "Put! creates ROOT/new/deep"),
         ("Put locked/a", "the directory ROOT/locked is not writable"),

@@ -10,16 +10,7 @@ use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 
 use super::restart::open;
 use super::takeover::wait_said;
-use super::{EXIT, PUT, TO_END, TO_TAG, screen, text, wait_end, wait_saved, wait_window};
-
-/// Starts a screen on a file, whose connection goes through the proxy.
-fn behind(proxy: &Proxy, home: &Home, path: &Path) -> Pty {
-    let pty = Pty::apex_of(home, &[text(path)], |command| {
-        command.env("APEX_RUNTIME_DIR", proxy.runtime());
-    });
-    wait_window(&pty, path);
-    pty
-}
+use super::{EXIT, PUT, TO_END, TO_TAG, behind, screen, text, wait_end, wait_saved, wait_window};
 
 /// A screen on a file is killed before the daemon hears of its last keys, which end with `lost`.
 fn lose_keys(home: &Home, path: &Path, keys: &[&str], lost: &str) {

@@ -194,11 +194,7 @@ fn a_script_does_in_a_window_what_a_user_does() {
     let path = home.file("some.txt", b"one\ntwo\nthree\n");
     let pty = Pty::apex(&home, &[text(&path)]);
     pty.wait_for("three");
-    let listed: serde_json::Value =
-        serde_json::from_str(&home.ok(&["window", "ls", "--json"])).unwrap();
-    let windows = listed.as_array().unwrap().iter();
-    let is_it = |window: &&serde_json::Value| window["name"] == text(&path);
-    let number = windows.clone().find(is_it).unwrap()["id"].to_string();
+    let number = home.window_id(text(&path));
     let window = |words: &[&str]| {
         let head = ["window", "-w", number.as_str()];
         home.ok(&[head.as_slice(), words].concat())

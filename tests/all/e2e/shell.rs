@@ -56,16 +56,7 @@ fn in_window(home: &Home, name: &str, arguments: &[&str]) {
 }
 
 fn try_in_window(home: &Home, name: &str, arguments: &[&str]) -> Ended {
-    let windows = home.json(&["window", "ls", "--json"]);
-    let mut windows = windows.as_array().unwrap().iter();
-    let window = windows.find(|window| window["name"].as_str().unwrap().ends_with(name));
-    home.run(
-        &[
-            &["window", "-w", &window.unwrap()["id"].to_string()],
-            arguments,
-        ]
-        .concat(),
-    )
+    home.run(&[&["window", "-w", &home.window_id(name)], arguments].concat())
 }
 
 /// Returns the focused cursor as `NAME:LINE:COLUMN`, relative to the user's files.

@@ -14,9 +14,7 @@ fn a_command_of_a_tool_is_executed_by_a_click_and_goes_with_the_tool() {
     let mut peer = Peer::follow(&home);
     let offers = |peer: &Peer| peer.state().meta().tool_of("SinkReport") == Some("sink");
     peer.wait(|peer| offers(peer).then_some(()));
-    // The screen hears of things in their order: it knows of the command when it shows this.
-    home.ok(&["notify", "offered"]);
-    pty.wait_for("offered");
+    pty.catch_up(&home);
     let cell = pty.wait_for("SinkReport");
     pty.click(Button::B2, cell);
     peer.wait(|peer| {
@@ -28,8 +26,7 @@ fn a_command_of_a_tool_is_executed_by_a_click_and_goes_with_the_tool() {
     });
     home.ok(&["tool", "revoke", "sink"]);
     peer.wait(|peer| (!offers(peer)).then_some(()));
-    home.ok(&["notify", "taken back"]);
-    pty.wait_for("taken back");
+    pty.catch_up(&home);
     // Now it is a word like any other, and no program.
     pty.click(Button::B2, cell);
     pty.wait_for("SinkReport: not found");

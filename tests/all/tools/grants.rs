@@ -37,8 +37,7 @@ fn a_tool_asks_on_the_screen_and_is_answered_there_or_by_a_command() {
     // An answer stands, also for who comes later.
     pty.kill();
     let pty = screen(&home, &path);
-    home.ok(&["notify", "here it is"]);
-    pty.wait_for("here it is");
+    pty.catch_up(&home);
     assert!(!pty.text().contains("Grants"), "{}", pty.text());
     let said = home.ok(&["tool", "grants"]);
     assert!(said.contains("loop: denied\n") && said.contains("plumb: granted\n"));

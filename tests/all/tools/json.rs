@@ -27,6 +27,7 @@ fn json_is_formatted_by_its_command_and_a_fault_is_told_with_its_place() {
     let mut pty = screen(&home, &path);
     let mut peer = Peer::follow(&home);
     peer.wait(|peer| (peer.state().meta().tool_of("Json") == Some("json")).then_some(()));
+    pty.catch_up(&home);
     pty.keys(OTHER_PART);
     pty.keys(" Json");
     execute(&mut pty, &path, "Json");
@@ -54,8 +55,7 @@ fn a_script_pipes_a_text_through_the_command_of_a_tool() {
     let mut pty = screen(&home, &path);
     let mut peer = Peer::follow(&home);
     peer.wait(|peer| (peer.state().meta().tool_of("Json") == Some("json")).then_some(()));
-    home.ok(&["notify", "offered"]);
-    pty.wait_for("offered");
+    pty.catch_up(&home);
     pty.keys(OTHER_PART);
     pty.keys(" Edit ,|Json");
     pty.sweep(Button::B2, "Edit ,|Json");

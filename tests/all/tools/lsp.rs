@@ -91,15 +91,9 @@ impl<'a> Window<'a> {
         let path = path(home, name);
         home.ok(&["open", text(&path)]);
         Peer::follow(home).wait_buffer(&path, |buffer| buffer.saved().is_some());
-        let windows = home.json(&["window", "ls", "--json"]);
-        let window = windows
-            .as_array()
-            .unwrap()
-            .iter()
-            .find(|window| window["name"] == text(&path));
         Self {
             home,
-            id: window.unwrap()["id"].to_string(),
+            id: home.window_id(text(&path)),
             path,
         }
     }

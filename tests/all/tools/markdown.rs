@@ -34,9 +34,7 @@ fn start(home: &Home, path: &Path) -> (Pty, Peer) {
     home.add_tool("markdown");
     let mut peer = Peer::follow(home);
     peer.wait(|peer| (peer.state().meta().tool_of("Outline") == Some("markdown")).then_some(()));
-    // The screen hears of things in their order: it knows of the command when it shows this.
-    home.ok(&["notify", "offered"]);
-    pty.wait_for("offered");
+    pty.catch_up(home);
     (pty, peer)
 }
 

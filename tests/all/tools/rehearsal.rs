@@ -69,6 +69,7 @@ fn a_replay_shows_decorations_and_pickers_and_accepts_an_older_expectation() {
     let mut pty = screen(&home, &path);
     home.add_tool("occur-c");
     Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Occur").map(drop));
+    pty.catch_up(&home);
     pty.keys("\x1bxOccur two\r");
     pty.wait_for("via occur-c");
     home.ok(&["export", "main"]);

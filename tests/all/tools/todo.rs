@@ -31,9 +31,7 @@ fn a_window_follows_the_lines_to_do_until_it_is_closed() {
     let mut peer = Peer::follow(&home);
     let offers = |peer: &Peer| peer.state().meta().tool_of("Todo") == Some("todo");
     peer.wait(|peer| offers(peer).then_some(()));
-    // The screen hears of things in their order: it knows of the command when it shows this.
-    home.ok(&["notify", "offered"]);
-    pty.wait_for("offered");
+    pty.catch_up(&home);
     let word = pty.wait_for("Todo");
     pty.click(Button::B2, word);
     wait_list(&mut peer, &path, &[(2, "ä // TODO: one")]);
@@ -72,8 +70,7 @@ fn a_long_text_with_very_many_edits_at_once_does_not_end_the_tool() {
     home.add_tool("todo");
     let mut peer = Peer::follow(&home);
     peer.wait(|peer| peer.state().meta().tool_of("Todo").map(|_| ()));
-    home.ok(&["notify", "offered"]);
-    pty.wait_for("offered");
+    pty.catch_up(&home);
     let word = pty.wait_for("Todo");
     pty.click(Button::B2, word);
     wait_list(&mut peer, &path, &[]);

@@ -28,7 +28,6 @@ pub struct Editor {
     /// The user at the near end of ssh.
     client: Home,
     tool: String,
-    sync_count: usize,
 }
 
 impl Editor {
@@ -42,7 +41,6 @@ impl Editor {
             home,
             client: Home::new(),
             tool: tool.to_owned(),
-            sync_count: 0,
         };
         editor.wait_ready();
         editor
@@ -149,10 +147,7 @@ impl Editor {
     /// Waits until the tool offers its commands and the UI has received all earlier entries.
     pub fn sync(&mut self) {
         Peer::follow(&self.home).wait(|peer| self.has_commands(peer).then_some(()));
-        self.sync_count += 1;
-        let marker = format!("sync-{}.", self.sync_count);
-        self.home.ok(&["notify", &marker]);
-        self.ui.wait_for(&marker);
+        self.ui.catch_up(&self.home);
     }
 
     fn replace_ui(&mut self, start: impl FnOnce(&Self) -> Pty) {

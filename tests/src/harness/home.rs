@@ -221,6 +221,22 @@ impl Home {
         self.ok(&["notify", "--level", "debug", "kept"]);
     }
 
+    /// Returns the id of the first window whose name ends with `suffix`. It waits for one, because
+    /// a UI shows a window before the daemon knows of it.
+    #[track_caller]
+    pub fn window_id(&self, suffix: &str) -> String {
+        let patience = Patience::new();
+        loop {
+            let listed = self.json(&["window", "ls", "--json"]);
+            let mut windows = listed.as_array().unwrap().iter();
+            if let Some(window) = windows.find(|it| it["name"].as_str().unwrap().ends_with(suffix))
+            {
+                return window["id"].to_string();
+            }
+            patience.check(|| format!("no window's name ends with {suffix}: {listed}"));
+        }
+    }
+
     /// Runs a git command that must succeed.
     #[track_caller]
     pub fn git(&self, arguments: &[&str]) {

@@ -2,6 +2,7 @@
 
 use std::io::{Read, Write};
 use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
@@ -192,6 +193,18 @@ impl Pty {
     pub fn wait_gone(&self, text: &str) {
         let what = format!("a screen without {text:?}");
         self.wait(&what, |screen| screen.find(text).is_none().then_some(()));
+    }
+
+    /// Waits until the UI has received everything that the daemon has logged so far. What a peer or
+    /// a script has seen may not have reached the UI yet, and its keys act on what it knows.
+    ///
+    /// It waits for a notice, so the top row must not be showing a message.
+    #[track_caller]
+    pub fn catch_up(&self, home: &Home) {
+        static COUNT: AtomicUsize = AtomicUsize::new(0);
+        let marker = format!("sync-{}.", COUNT.fetch_add(1, Ordering::Relaxed));
+        home.ok(&["notify", &marker]);
+        self.wait_for(&marker);
     }
 
     /// Returns what the screen shows now.

@@ -122,10 +122,7 @@ fn a_server_needs_a_valid_configuration_and_trust() {
 fn a_missing_directory_is_not_a_missing_server() {
     let home = start("[server.gopls]\ncommand = ['sh']\n", &[]);
     home.ok(&["open", "gone/a.go"]);
-    let window = home.json(&["window", "ls", "--json"]);
-    let mut windows = window.as_array().unwrap().iter();
-    let window = windows.find(|window| window["name"].as_str().unwrap().ends_with("a.go"));
-    let id = window.unwrap()["id"].to_string();
+    let id = home.window_id("a.go");
     let ended = home.run(&["window", "-w", &id, "exec", "Def"]);
     assert_contains(&ended.stderr, "there is no directory");
 }
