@@ -6,6 +6,8 @@
 //!    already has the entries that it refers to.
 //! 3. Any other output is a barrier. In particular, an entry that crossed a snapshot would be
 //!    applied twice or never.
+//! 4. So is an empty proposal. It separates a UI's grants from the next UI's request; a UI that got
+//!    both in one message would release the leases before it could use them.
 
 use apex_core::ids::ConnectionId;
 use apex_core::protocol::v2::{AckMark, ClientMessage, ServerMessage};
@@ -71,9 +73,10 @@ pub(super) fn merged(out: Vec<Output>) -> Vec<Output> {
                     merged.push(Output::Send(connection, ServerMessage::Acked(marks)));
                 }
             }
-            Output::Send(_, ServerMessage::Propose(_) | ServerMessage::ProposeResult { .. }) => {
+            Output::Send(_, ServerMessage::Propose(ref it)) if !it.changes.is_empty() => {
                 merged.push(output);
             }
+            Output::Send(_, ServerMessage::ProposeResult { .. }) => merged.push(output),
             _ => {
                 (published, acked) = (None, None);
                 merged.push(output);
@@ -108,6 +111,7 @@ mod tests {
     use apex_core::ids::{Epoch, ProposalId, SERVER, Seq, Shard};
     use apex_core::log::{Record, SharedRecord};
     use apex_core::model::entry::{ChainHash, Entry, MetaOp, Op};
+    use apex_core::model::proposal::{Atomicity, Proposal};
 
     use super::*;
 
@@ -179,6 +183,19 @@ mod tests {
             outcome(2),
         ];
         assert_eq!(check(out), ["p1 [1, 2]", "a1 [2]", "o1", "o2"]);
+    }
+
+    #[test]
+    fn an_empty_proposal_keeps_entries_apart() {
+        let proposal = Proposal {
+            author: SERVER,
+            id: ProposalId::new(1),
+            atomicity: Atomicity::Each,
+            changes: Vec::new(),
+        };
+        let separator = send(9, ServerMessage::Propose(proposal));
+        let out = vec![publish(1, 1), separator, publish(1, 2)];
+        assert_eq!(check(out), ["p1 [1]", "barrier", "p1 [2]"]);
     }
 
     #[test]

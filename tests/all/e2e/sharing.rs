@@ -1,10 +1,14 @@
 //! UIs that share a session, and scripts beside a UI that is frozen or dead.
 
+use std::time::Duration;
+
 use apex_core::ids::Shard;
-use apex_tests::harness::{Home, Peer};
+use apex_core::model::buffer::Buffer;
+use apex_tests::harness::home::Patience;
+use apex_tests::harness::{Home, Peer, Proxy};
 use rustix::process::Signal;
 
-use super::{EXIT, PUT, TO_END, UNDO, screen, text, wait_end};
+use super::{EXIT, PUT, TO_END, UNDO, behind, screen, text, wait_end};
 
 /// Waits until a file has been saved with this text.
 #[track_caller]
@@ -33,6 +37,28 @@ fn both_uis_type_undo_and_save_and_the_first_outlives_the_second() {
 }
 
 #[test]
+fn commands_that_wait_for_the_lead_at_the_same_time_all_run() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let proxy = Proxy::slow(&home, Duration::from_millis(100));
+    let paths = ["a.txt", "b.txt", "c.txt"].map(|name| home.file(name, b""));
+    let mut uis = paths.each_ref().map(|path| behind(&proxy, &home, path));
+    for ui in &mut uis {
+        ui.keys(&format!("saved{PUT}"));
+    }
+    // A peer's wait ends only in silence, which leases that go round for ever would prevent.
+    let patience = Patience::new();
+    Peer::follow(&home).wait(|peer| {
+        patience.check(|| format!("a Put has not run: {uis:?}"));
+        let is_saved = |it: &Buffer| *it.text() == "saved".into() && !it.is_unsaved();
+        let mut buffers = paths.iter().map(|path| peer.buffer(path));
+        buffers
+            .all(|found| found.is_some_and(|(_, buffer)| is_saved(buffer)))
+            .then_some(())
+    });
+}
+
+#[test]
 fn scripts_work_while_the_only_ui_is_frozen_and_it_leads_again_afterwards() {
     let home = Home::new();
     let path = home.file("a.txt", b"one\n");
@@ -41,11 +67,8 @@ fn scripts_work_while_the_only_ui_is_frozen_and_it_leads_again_afterwards() {
     ui.keys(&format!("{TO_END}two"));
     wait_end(&mut peer, &path, "two");
     let leader = peer.leader(Shard::Layout);
-    let windows = home.json(&["window", "ls", "--json"]);
-    let is_file = |window: &&serde_json::Value| window["name"] == text(&path);
-    let window = windows.as_array().unwrap().iter().find(is_file).unwrap();
+    let id = home.window_id(text(&path));
     ui.signal(Signal::STOP);
-    let id = window["id"].to_string();
     home.ok(&["window", "-w", &id, "exec", "Edit ,x/one/c/1/"]);
     home.ok(&["open", text(&home.file("b.txt", b""))]);
     peer.wait(|peer| (peer.leader(Shard::Layout) != leader).then_some(()));
