@@ -1,14 +1,16 @@
 //! Texts that are looked at and match a rule of a tool: the tool has the first word, not the last.
 
 use std::path::Path;
+use std::time::Duration;
 
 use apex_core::ids::ViewId;
+use apex_core::model::plumb::CLAIM_MS;
 use apex_core::text::Span;
 use apex_tests::harness::home::tag_of;
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, Proxy};
 
-use crate::e2e::screen;
+use crate::e2e::{behind, screen};
 
 /// Returns what is selected in the window on a file.
 pub(super) fn dot(peer: &Peer, path: &Path) -> Option<Span> {
@@ -24,15 +26,19 @@ fn commands_of_a_window_go_to_the_tool_that_takes_them_and_else_mean_the_usual()
     let home = Home::new();
     let text = "Mine gamma\nand gamma there\n";
     let path = home.file("a.txt", text.as_bytes());
-    let mut pty = screen(&home, &path);
-    home.add_tool("plumb");
+    let _daemon = home.daemon();
+    // The round trip is longer than the time in which a tool must answer.
+    let proxy = Proxy::slow(&home, Duration::from_millis(2 * CLAIM_MS));
+    let mut pty = behind(&proxy, &home, &path);
     let mut peer = Peer::follow(&home);
+    // The tool takes the window that has the focus when it starts.
+    peer.wait(|peer| dot(peer, &path).and(peer.state().layout()?.focus?.window()));
+    home.add_tool("plumb");
     peer.wait(|peer| {
         let mut keys = peer.state().meta().settings.keys();
         keys.any(|key| key.starts_with("claim.")).then_some(())
     });
-    home.ok(&["notify", "it takes commands"]);
-    pty.wait_for("it takes commands");
+    pty.catch_up(&home);
     let cell = pty.wait_for("Mine");
     pty.click(Button::B2, cell);
     pty.wait_for("commands is asked for Mine");
@@ -70,8 +76,7 @@ fn a_look_goes_to_the_tools_whose_rules_it_matches_and_else_means_the_usual() {
         let patterns: Vec<&str> = rules.values().map(|rule| rule.pattern.as_str()).collect();
         (patterns == ["take-[0-9]+", "leave-[0-9]+", "wait-[0-9]+"]).then_some(())
     });
-    home.ok(&["notify", "rules are there"]);
-    pty.wait_for("rules are there");
+    pty.catch_up(&home);
     let second = |word: &str| {
         let at = text.rfind(word).unwrap_or(0) as u64;
         Span::new(at, at + word.len() as u64)

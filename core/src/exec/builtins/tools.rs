@@ -4,12 +4,11 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 
-use crate::exec::context::{Context, Then};
-use crate::exec::effect::Effect;
+use crate::exec::context::{Context, Purpose, Then};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::search::swept;
-use crate::ids::{ExecId, RequestId, Version, ViewId};
+use crate::ids::{ExecId, Version, ViewId};
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb::{self, CLAIM_MS, DECLINED_MS};
@@ -108,10 +107,15 @@ fn offer(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     } else {
         MetaOp::Offer(entry)
     };
-    cx.emit(Effect::Send(ClientMessage::MetaRequest {
-        request: RequestId::default(),
-        op,
-    }));
+    // The tools' time starts with the daemon's answer. Otherwise a slow link would use it up, and a
+    // command that a tool has taken would run a second time.
+    let message = |request| ClientMessage::MetaRequest { request, op };
+    cx.ask(Purpose::Other, message, |cx, _| {
+        await_claim(cx, exec, otherwise)
+    })
+}
+
+fn await_claim(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     let offered = exec.clone();
     cx.until(
         Some(cx.env.now.after(CLAIM_MS)),
