@@ -38,11 +38,13 @@ pub(super) async fn run(
     }
     files.retain(|file| !has_input || file != "-");
     let places = places(context, &files)?;
-    if options.waits {
-        return Box::pin(wait::run(context, Request { places, ..request }, output)).await;
-    }
     let outer = enclosing_session().filter(|_| !context.route.is_remote());
-    let is_nested = takeover == Takeover::Transfer && outer.as_ref() == Some(&context.session);
+    let is_inside = outer.as_ref() == Some(&context.session);
+    if options.waits {
+        let request = Request { places, ..request };
+        return Box::pin(wait::run(context, request, is_inside, output)).await;
+    }
+    let is_nested = takeover == Takeover::Transfer && is_inside;
     if has_input {
         if !is_nested && !io::stdout().is_terminal() {
             return Err(CliError::Screen(UiError::NotATerminal));

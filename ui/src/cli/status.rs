@@ -32,16 +32,22 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let what = "the statistics request";
     let mut asker = Asker::connect(context, Missing::Fail).await?;
-    let Answer::Figures(figures) = asker.query(what, None, Query::Figures).await? else {
-        return Err(CliError::Unexpected(what));
-    };
+    let figures = figures(&mut asker).await?;
     warn_of_damage(&mut asker).await?;
     if arguments.json {
         return output.json(&FiguresJson::new(&figures));
     }
     output.text(&text(&figures))
+}
+
+/// Returns the daemon's statistics.
+pub(super) async fn figures(asker: &mut Asker) -> Result<Figures, CliError> {
+    let what = "the statistics request";
+    match asker.query(what, None, Query::Figures).await? {
+        Answer::Figures(figures) => Ok(figures),
+        _ => Err(CliError::Unexpected(what)),
+    }
 }
 
 /// Prints the daemon's warnings about damaged state to standard error.

@@ -10,26 +10,32 @@ use crate::cli::ask::{Asker, Context, Missing};
 use crate::cli::error::CliError;
 use crate::cli::follow::Following;
 use crate::cli::output::Output;
-use crate::cli::{open, screen};
+use crate::cli::{open, screen, status};
 
 /// Shows files in the leading UI, or else in a new one, and waits until their windows are closed.
+///
+/// A UI that has died keeps the lead for a while, so the leader counts only while it is connected.
+/// A call from inside the session (`is_inside`) has no other screen, and waits for it to return.
 ///
 /// # Errors
 /// [`CliError`].
 pub(super) async fn run(
     context: &Context,
     request: screen::Request,
+    is_inside: bool,
     output: &mut Output,
 ) -> Result<(), CliError> {
     if request.places.is_empty() {
         return Err(CliError::Usage("--wait needs at least one file".into()));
     }
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    let sessions = asker.sessions().await?;
+    let sessions = status::figures(&mut asker).await?.sessions;
     let here = sessions.iter().find(|info| info.label == context.session);
     let has_screen = here.is_some_and(|info| {
         let mut parties = info.attachments.iter();
-        parties.any(|(_, kind, _, leads)| *kind == AttachmentKind::Ui && *leads)
+        parties.any(|it| {
+            it.kind == AttachmentKind::Ui && it.is_leading && (it.queue.is_some() || is_inside)
+        })
     });
     if !has_screen {
         return Box::pin(screen::run(context, request, output)).await;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use apex_tests::harness::home::program;
+use apex_tests::harness::home::{Patience, program};
 use apex_tests::harness::{Ended, Home, Peer};
 
 use super::{CLOSE, command, current, terminal, wait_cursor, write};
@@ -49,6 +49,26 @@ fn wait_exits_its_own_ui_with_the_last_window_and_restores_the_focus() {
     wait_cursor(&home, "work:1:1");
     assert_ne!(terminal(&home, "exec apex --wait first/below").end().0, 0);
     assert!(!current(&home).contains("below"));
+}
+
+#[test]
+fn wait_starts_a_ui_when_the_leading_one_has_died() {
+    let home = Home::new();
+    write(&home, "message", "to be edited\n");
+    let dead = terminal(&home, "exec apex other");
+    dead.wait_for("other Del");
+    home.window_id("other");
+    dead.kill();
+    let patience = Patience::new();
+    let attached = || home.json(&["status", "--json"])["sessions"][0]["attachments"][0].clone();
+    while !attached()["queue_len"].is_null() {
+        patience.check(|| attached().to_string());
+    }
+    assert_eq!(attached()["is_leading"], true);
+    let mut ui = terminal(&home, "exec apex --wait message");
+    ui.wait_for("to be edited");
+    ui.keys(CLOSE);
+    assert_eq!(ui.end().0, 0);
 }
 
 #[test]
