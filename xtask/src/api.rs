@@ -8,7 +8,7 @@ use std::path::Path;
 
 use crate::ChoreError;
 use crate::files;
-use crate::quick;
+use crate::process::Step;
 use crate::say::say;
 
 mod crates;
@@ -20,10 +20,25 @@ use crates::Crates;
 use list::List;
 
 const RELEASED: &str = "tests/data/released-api.txt";
-/// The crates whose items are promised, without their common prefix.
-const PROMISED: [&str; 5] = ["core", "host", "oci", "ui", "wasi"];
-/// `Key` is now in another crate than this impl, so rustdoc lists the impl only under `Input`.
-const LISTED_ELSEWHERE: &str = "::input::key::Key: impl From<Self> for ui::input::Input";
+/// The crates whose items are promised.
+const PROMISED: [&str; 11] = [
+    "apex_config",
+    "apex_core",
+    "apex_gateway_control",
+    "apex_host",
+    "apex_oci",
+    "apex_sdk",
+    "apex_sys",
+    "apex_ui",
+    "apex_ui_model",
+    "apex_wasi",
+    "syntax_engine",
+];
+/// Each workspace, and the arguments that select its libraries.
+const LIBRARIES: [(&str, &str); 2] = [
+    ("", "--workspace --features apex-sim/canaries"),
+    ("plugins", "-p apex-sdk -p syntax-engine"),
+];
 
 /// Compares today's items with the release's, then checks the programs without `compat`.
 pub(crate) fn run() -> Result<(), ChoreError> {
@@ -32,8 +47,7 @@ pub(crate) fn run() -> Result<(), ChoreError> {
         return Err(ChoreError::Api(format!("{RELEASED} is missing or empty")));
     }
     let today = facts::list(&document()?, Some(&released));
-    let mut breaks = released.missing_from(&today);
-    breaks.retain(|line| !line.ends_with(LISTED_ELSEWHERE) && !is_proved_by_the_compiler(line));
+    let breaks = released.missing_from(&today);
     if !breaks.is_empty() {
         return Err(ChoreError::Api(format!(
             "these released items are missing or have changed; keep them in `compat`:\n{}",
@@ -42,23 +56,8 @@ pub(crate) fn run() -> Result<(), ChoreError> {
     }
     say(&format!("all {} released facts hold", released.count()));
     let wrapper = files::root().join("xtask/lint/without-compat.sh");
-    let check = quick::cargo("check --workspace --bin apex --bin apexd");
+    let check = cargo("", "check --workspace --bin apex --bin apexd");
     Ok(check.env("RUSTC_WORKSPACE_WRAPPER", wrapper).run()?)
-}
-
-/// Whether a line is one of the impls that `core/src/compat/errors.rs` checks instead.
-fn is_proved_by_the_compiler(line: &str) -> bool {
-    let types = [
-        "journal::ExportError",
-        "journal::JournalError",
-        "node::replay::ReplayError",
-    ];
-    types.iter().any(|ty| {
-        ["error::Error", "fmt::Display"].iter().any(|name| {
-            let fact = format!("core::{ty}: impl<E: {name}> {name} for core::{ty}<E>");
-            line.strip_prefix("apex_") == Some(&fact)
-        })
-    })
 }
 
 /// Records today's items as the released ones.
@@ -68,24 +67,32 @@ pub(crate) fn record() -> Result<(), ChoreError> {
     Ok(())
 }
 
+/// Lists the items of all libraries, because a promised crate may re-export those of any other.
 fn document() -> Result<Crates, ChoreError> {
     // Cargo does not know that this rustdoc writes JSON, and would take earlier HTML for it.
-    let folder = files::target().join("quick/doc");
+    let folder = files::target().join("doc");
     files::remove_folder(&folder)?;
-    quick::cargo("doc --no-deps --workspace --lib --features apex-sim/canaries")
-        .env("RUSTDOC", files::root().join("xtask/lint/rustdoc-json.sh"))
-        .run()?;
-    read(&folder)
+    for (workspace, packages) in LIBRARIES {
+        cargo(workspace, "doc --no-deps --lib")
+            .words(packages)
+            .env("RUSTDOC", files::root().join("xtask/lint/rustdoc-json.sh"))
+            .run()?;
+    }
+    let mut paths = files::list(&folder)?;
+    paths.retain(|path| path.extension().is_some_and(|it| it == "json"));
+    let documents = paths.iter().map(|path| read(path));
+    Ok(Crates::new(documents.collect::<Result<_, _>>()?))
 }
 
-/// Reads the promised crates, and apex-ui-model and apex-sys, whose items they may re-export.
-fn read(folder: &Path) -> Result<Crates, ChoreError> {
-    let mut documents = Vec::new();
-    for name in PROMISED.into_iter().chain(["ui_model", "sys"]) {
-        let path = folder.join(format!("apex_{name}.json"));
-        let document = serde_json::from_str(&files::read_or_empty(&path)?)
-            .map_err(|error| ChoreError::Api(format!("cannot read {}: {error}", path.display())))?;
-        documents.push(document);
-    }
-    Ok(Crates::new(documents))
+fn read(path: &Path) -> Result<serde_json::Value, ChoreError> {
+    serde_json::from_str(&files::read_or_empty(path)?)
+        .map_err(|error| ChoreError::Api(format!("cannot read {}: {error}", path.display())))
+}
+
+/// Returns a command that shares its checked dependencies with a plain `cargo check`.
+fn cargo(workspace: &str, command: &str) -> Step {
+    Step::new("cargo")
+        .words(command)
+        .env("CARGO_TARGET_DIR", files::target())
+        .folder(&files::root().join(workspace))
 }

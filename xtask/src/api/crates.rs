@@ -68,7 +68,7 @@ impl Crates {
         for (document, json) in self.documents.iter().enumerate() {
             let root = Key { document, id: 0 }.beside(&json["root"]);
             let name = text(&self.item(root)["name"]);
-            if names.contains(&name.trim_start_matches("apex_")) {
+            if names.contains(&name) {
                 self.walk(name, root, &[], &mut paths);
             }
         }
