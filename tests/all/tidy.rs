@@ -321,18 +321,6 @@ fn only_the_sys_crate_makes_linux_calls() {
 }
 
 #[test]
-fn the_interface_for_tools_only_grows() {
-    for frozen in ["tests/data/wit-1.0.0", "tests/data/wit-1.1.0"] {
-        let [frozen, now] = [frozen, "wit"].map(|folder| {
-            let files = sources(folder).into_iter();
-            files.map(|source| source.text).collect::<String>()
-        });
-        let broken = frozen::broken(&frozen, &now);
-        assert!(broken.is_empty(), "{}", broken.join("\n"));
-    }
-}
-
-#[test]
 fn core_depends_on_nothing_but_its_list() {
     let manifest = fs::read_to_string(root().join("core/Cargo.toml")).unwrap();
     let allowed: BTreeSet<String> = CORE_DEPENDENCIES.map(str::to_owned).into();

@@ -2,13 +2,19 @@
 //! any age load.
 
 use std::collections::BTreeSet;
+use std::path::Path;
+
+use super::sources;
+
+/// Each released version and its directory, oldest first.
+const RELEASED: [(&str, &str); 3] = [("1.0.0", "wit"), ("1.1.0", "wit/1.1"), ("1.2.0", "wit/1.2")];
 
 /// An item of WIT: the interface or world that it stands in, and what it says, on one line.
 type Item = (String, String);
 
 /// Returns what keeps components that were built for `frozen` from loading with `now`. Both are the
 /// texts of all WIT files.
-pub(crate) fn broken(frozen: &str, now: &str) -> Vec<String> {
+fn broken(frozen: &str, now: &str) -> Vec<String> {
     let (frozen, now) = (items(frozen), items(now));
     let places: BTreeSet<&str> = frozen.iter().map(|(place, _)| place.as_str()).collect();
     let is_export = |place: &str| frozen.contains(&("full-tool".into(), format!("export {place}")));
@@ -58,6 +64,48 @@ fn items(text: &str) -> BTreeSet<Item> {
         }
     }
     found
+}
+
+/// Returns the text of a directory's WIT files. Its subdirectories hold other versions.
+fn wit_text(directory: &str) -> String {
+    let mut files = sources(directory);
+    files.retain(|file| Path::new(&file.path).parent() == Some(Path::new(directory)));
+    assert!(!files.is_empty(), "{directory} has no files");
+    files.into_iter().map(|file| file.text).collect()
+}
+
+/// Even an addition is a change: a component that used it would not load in the release.
+#[test]
+fn each_released_interface_is_unchanged() {
+    let mut frozen = BTreeSet::new();
+    for (version, directory) in RELEASED {
+        // A fixture leaves out the files that its version shares with the one before.
+        frozen.extend(items(&wit_text(&format!("tests/data/wit-{version}"))));
+        let text = wit_text(directory);
+        let package = format!("package apex:tool@{version};");
+        assert!(text.contains(&package), "{directory} lacks `{package}`");
+        let now = items(&text);
+        let changed: Vec<_> = frozen.symmetric_difference(&now).collect();
+        assert!(
+            changed.is_empty(),
+            "{directory} differs from the released {version}; add a new version: {changed:#?}"
+        );
+    }
+}
+
+#[test]
+fn the_interface_for_tools_only_grows() {
+    let mut files = sources("wit");
+    files.retain(|file| file.path.ends_with("/worlds.wit"));
+    let directories: BTreeSet<_> = files
+        .iter()
+        .map(|file| file.path.trim_end_matches("/worlds.wit"))
+        .collect();
+    assert!(directories.len() >= RELEASED.len(), "{directories:?}");
+    for (older, newer) in directories.iter().zip(directories.iter().skip(1)) {
+        let broken = broken(&wit_text(older), &wit_text(newer));
+        assert!(broken.is_empty(), "{newer}:\n{}", broken.join("\n"));
+    }
 }
 
 #[test]
