@@ -15,6 +15,7 @@ mod links;
 mod reference;
 mod screenshot;
 mod shape;
+mod versions;
 mod walkthrough;
 
 fn root() -> PathBuf {
