@@ -1,6 +1,7 @@
 //! Everything that apex 0.1.0 stored still opens in full.
 
 mod second;
+mod third;
 
 use std::fs;
 use std::path::Path;

@@ -1,0 +1,145 @@
+//! Everything that apex 0.3.0 (631a0b4) stored still opens in full.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::GroupId;
+use apex_core::model::records::{self, PathDigest};
+use apex_tests::harness::pty::WIDTH;
+use apex_tests::harness::{Home, Peer, Pty};
+
+use super::{FILES, NOTES, replay_and_import};
+use crate::e2e::{UNDO, screen, wait_end};
+
+const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/state-631a0b4");
+
+/// The undo groups in `shared.txt`: one UI's typing, and the edits that undid and redid it.
+const TYPED: GroupId = GroupId::new(1_099_511_627_786);
+const UNDONE: GroupId = GroupId::new(1_099_511_627_787);
+const REDONE: GroupId = GroupId::new(1_099_511_627_788);
+
+fn home_with(part: &str) -> Home {
+    super::home_with(&[&format!("../state-631a0b4/{part}")])
+}
+
+fn file(name: &str) -> PathBuf {
+    Path::new(FILES).join(name)
+}
+
+#[track_caller]
+fn wait_text(peer: &mut Peer, path: &Path, expected: &str) {
+    peer.wait_buffer(path, |buffer| buffer.text().to_string() == expected);
+}
+
+/// Checks the session `main`, and returns a follower of it.
+fn check_main(home: &Home) -> Peer {
+    let mut peer = Peer::follow(home);
+    check_buffers(home);
+    check_settings(&mut peer);
+    check_records(&peer);
+    peer
+}
+
+fn check_buffers(home: &Home) {
+    let cat = |name: &str| home.ok(&["cat", &format!("{FILES}/{name}")]);
+    assert_eq!(cat("notes.txt"), NOTES);
+    assert_eq!(cat("shared.txt"), "one middle\ntwo");
+    assert_eq!(cat("src/a.recipe"), "bake bread\n");
+    assert!(cat("+Build").starts_with("$ echo built\nbuilt\n"));
+}
+
+/// `wrap` came from a settings file that this user lacks, and `rulers` from `apex set`.
+fn check_settings(peer: &mut Peer) {
+    peer.wait(|peer| (!peer.state().meta().settings.contains_key("wrap")).then_some(()));
+    assert_eq!(peer.state().meta().settings["rulers"], "72");
+}
+
+fn check_records(peer: &Peer) {
+    let state = peer.state();
+    let root = format!("{FILES}/");
+    let last_build = records::LAST_BUILD.at(PathDigest::of(&root));
+    assert_eq!(last_build.get(state.meta()), Some("echo built"));
+
+    let top = state.buffer(state.layout().unwrap().top).unwrap();
+    assert_eq!(records::USER_DIRECTORY.get(top), Some(root.as_str()));
+    assert_eq!(records::USER_PROJECT.get(top), Some(root.as_str()));
+    let recent = records::RECENT_FILES.get(top).unwrap();
+    assert_eq!(
+        recent.lines().map(PathBuf::from).collect::<Vec<_>>(),
+        ["src/a.recipe", "shared.txt", "notes.txt", "closed.txt"].map(file)
+    );
+
+    let (_, shared) = peer.buffer(&file("shared.txt")).unwrap();
+    assert!(shared.is_modified());
+    assert_eq!(records::PROJECT_ID.get(shared), Some(PathDigest::of(FILES)));
+    assert_eq!(records::UNDOES.at(UNDONE).get(shared), Some(TYPED));
+    assert_eq!(records::REDOES.at(REDONE).get(shared), Some(TYPED));
+}
+
+fn check_panes(ui: &Pty) {
+    ui.wait("two panes at the right, one above the other", |screen| {
+        let (upper_x, upper_y) = screen.find("one middle")?;
+        let (lower_x, lower_y) = screen.find("bake bread")?;
+        (upper_x > WIDTH / 3 && upper_x == lower_x && upper_y < lower_y).then_some(())
+    });
+}
+
+fn check_selection_and_undo(ui: &mut Pty, peer: &mut Peer) {
+    ui.keys("\x1bwa.recipe\rmix");
+    wait_text(peer, &file("src/a.recipe"), "mix bread\n");
+    ui.keys("\x1bwshared.txt\r");
+    for expected in ["middle\ntwo", "middle\n"] {
+        ui.keys(UNDO);
+        wait_text(peer, &file("shared.txt"), expected);
+    }
+    ui.keys("\x1bwnotes.txt\r");
+    ui.keys(&UNDO.repeat(8));
+    wait_text(peer, &file("notes.txt"), "first line\n");
+}
+
+#[test]
+fn the_state_directory_and_its_spool_open() {
+    let home = home_with("state");
+    let _daemon = home.daemon();
+    let mut peer = check_main(&home);
+    let mut ui = Pty::apex(&home, &[]);
+    wait_end(&mut peer, &file("+Recovered"), ":\ntyped offline\n");
+    check_panes(&ui);
+    check_selection_and_undo(&mut ui, &mut peer);
+    assert_eq!(home.run(&["ls"]).stderr, "");
+}
+
+#[test]
+fn the_export_imports_and_replays_to_the_same_hashes() {
+    let home = replay_and_import(FIXTURE);
+    let mut peer = check_main(&home);
+    let mut ui = Pty::apex(&home, &[]);
+    ui.wait_for("Build succeeded");
+    check_panes(&ui);
+    check_selection_and_undo(&mut ui, &mut peer);
+}
+
+#[test]
+fn every_record_keeps_its_key_and_scope() {
+    let current: Vec<_> = records::ALL
+        .iter()
+        .map(|spec| format!("{:?} {}", spec.scope, spec.pattern))
+        .collect();
+    let released = fs::read_to_string(format!("{FIXTURE}/record-keys.txt")).unwrap();
+    for record in released.lines() {
+        assert!(current.iter().any(|it| it == record), "{record} is gone");
+    }
+}
+
+#[test]
+fn vim_mappings_snippets_and_a_language_definition_take_effect() {
+    let home = home_with("config");
+    let path = home.file("a.recipe", b"");
+    let mut ui = screen(&home, &path);
+    ui.wait_for("NORMAL");
+    ui.keys("iov\t");
+    ui.wait_for("heat to 200 degrees");
+    // `jk` leaves Insert mode, and `<Leader>m` comments the line.
+    ui.keys("180jk m");
+    ui.wait_for("%% heat to 180 degrees");
+}
