@@ -4,12 +4,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use apex_core::ids::GroupId;
+use apex_core::model::panel::{Dock, Side};
 use apex_core::model::records::{self, PathDigest};
 use apex_tests::harness::pty::WIDTH;
 use apex_tests::harness::{Home, Peer, Pty};
 
 use super::{FILES, NOTES, replay_and_import};
-use crate::e2e::{UNDO, screen, wait_end};
+use crate::e2e::{PUT, TIDY, TO_END, UNDO, screen, wait_end, wait_fixed};
 
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/state-631a0b4");
 
@@ -120,6 +121,23 @@ fn the_export_imports_and_replays_to_the_same_hashes() {
 }
 
 #[test]
+fn a_panel_keeps_its_rows_side_and_width() {
+    let home = replay_and_import(&format!("{FIXTURE}/panel"));
+    let peer = Peer::follow(&home);
+    let (_, panel) = peer.buffer(&file("+tree")).unwrap();
+    let mut dock = Dock::new("tree", Side::Left);
+    dock.activate = "TreeOpen";
+    assert_eq!(records::DOCK.get(panel), Some(dock));
+
+    let ui = Pty::apex(&home, &[]);
+    ui.wait("a panel of 37 columns at the left", |screen| {
+        let (x, y) = screen.find("▾ src")?;
+        let border = screen.row(y.into()).chars().nth(37)?;
+        (x < 37 && border == '│').then_some(())
+    });
+}
+
+#[test]
 fn every_record_keeps_its_key_and_scope() {
     let current: Vec<_> = records::ALL
         .iter()
@@ -142,4 +160,18 @@ fn vim_mappings_snippets_and_a_language_definition_take_effect() {
     // `jk` leaves Insert mode, and `<Leader>m` comments the line.
     ui.keys("180jk m");
     ui.wait_for("%% heat to 180 degrees");
+}
+
+#[test]
+fn an_installed_component_for_interface_1_2_runs_with_its_grant() {
+    let home = home_with("tool/.");
+    let path = home.file("a.txt", b"one  \ntwo");
+    let mut ui = screen(&home, &path);
+    home.wait_tool(TIDY, |tool| tool["state"] == "running");
+    let mut peer = Peer::follow(&home);
+    ui.keys(&format!("{TO_END} {PUT}"));
+    wait_fixed(&mut peer, &path);
+    assert_eq!(fs::read_to_string(&path).unwrap(), "one\ntwo\n");
+    // Only a tool that is listed in the lock can be removed.
+    home.ok(&["tool", "remove", TIDY]);
 }
