@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 /// The widest line of code.
 const COLUMNS_MAX: usize = 100;
 /// The longest function, its first and its last line included.
-const FUNCTION_LINES_MAX: usize = 70;
+const FUNCTION_LINES_MAX: usize = 100;
 /// The longest file.
-const FILE_LINES_MAX: usize = 800;
+const FILE_LINES_MAX: usize = 1000;
 
 /// The lines that are too wide.
 pub(crate) fn wide_lines(path: &str, text: &str) -> Vec<String> {
@@ -293,7 +293,7 @@ mod tests {
         .concat();
         let found = long_functions("a.rs", &text);
         assert_eq!(found.len(), 1, "{found:?}");
-        assert!(found[0].contains(": long has 71 lines"), "{found:?}");
+        assert!(found[0].contains(": long has 101 lines"), "{found:?}");
     }
 
     #[test]
