@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use crate::ChoreError;
 use crate::files;
 use crate::guests;
+use crate::notices;
 use crate::process::Step;
 use crate::say::say;
 use crate::toolchain;
@@ -17,7 +18,6 @@ use crate::web;
 
 const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
 const INSTALLER: &str = "xtask/dist/install.sh";
-const THEMES_PACKAGE: &str = "palette-core";
 /// Each shell, and the file name under which it looks for apex's completions.
 const COMPLETIONS: [(&str, &str); 3] = [("bash", "apex"), ("fish", "apex.fish"), ("zsh", "_apex")];
 
@@ -124,6 +124,8 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
     let root = files::root();
     // Set-up may ask a question or fail, so it comes before the long build.
     toolchain::require("strip")?;
+    let third_party = notices::for_distribution()?;
+    let themes = notices::for_themes()?;
     let tools = guests::build_bundled()?;
     let (programs, page) = programs_and_page()?;
     files::remove_folder(tree)?;
@@ -142,33 +144,14 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
             files::copy_all(&path, &tree.join(&*name))?;
         }
     }
-    files::write_if_changed(&tree.join("LICENSE-THEMES"), theme_notices()?.as_bytes())?;
+    files::write_if_changed(&tree.join("LICENSE-THEMES"), themes.as_bytes())?;
+    files::write_if_changed(
+        &tree.join(notices::DISTRIBUTION_FILE),
+        third_party.as_bytes(),
+    )?;
     files::copy_all(&root.join("host/systemd"), &tree.join("systemd"))?;
     files::copy(&root.join(INSTALLER), &tree.join("install.sh"))?;
     generate_help(tree)
-}
-
-/// Returns the authors and licences of the bundled themes, from the package that supplies them.
-fn theme_notices() -> Result<String, ChoreError> {
-    let metadata = Step::new("cargo")
-        .words("metadata --format-version 1 --locked --filter-platform host-tuple")
-        .folder(&files::root())
-        .output()?;
-    let metadata: serde_json::Value = serde_json::from_str(&metadata).unwrap_or_default();
-    let mut packages = metadata["packages"].as_array().into_iter().flatten();
-    let manifest = packages
-        .find(|package| package["name"] == THEMES_PACKAGE)
-        .and_then(|package| package["manifest_path"].as_str())
-        .ok_or(ChoreError::NoNotice(THEMES_PACKAGE))?;
-    let mut notices = format!("apex's bundled themes come from the crate {THEMES_PACKAGE}.\n");
-    for name in ["NOTICE", "LICENSE-MIT", "LICENSE-APACHE"] {
-        let text = files::read_or_empty(&Path::new(manifest).with_file_name(name))?;
-        if text.is_empty() {
-            return Err(ChoreError::NoNotice(THEMES_PACKAGE));
-        }
-        notices += &format!("\n==== {name} ====\n\n{text}");
-    }
-    Ok(notices)
 }
 
 /// Has the programs in `tree` write their manual pages and shell completions.

@@ -1,7 +1,7 @@
 //! The project's own chores: building the tools, running apex from the checkout, testing,
 //! measuring, packing.
 //!
-//! It depends on nothing but serde_json, so that it builds quickly. It installs what a chore
+//! It depends on only a few small crates, so that it builds quickly. It installs what a chore
 //! needs and says what it does; everything that it starts is shown before.
 
 use std::ffi::OsString;
@@ -22,6 +22,8 @@ mod toolchain;
 mod languages;
 
 mod guests;
+
+mod notices;
 
 mod web;
 
@@ -60,6 +62,7 @@ const CHORES: &str = "the tasks are
   web [--quick]          build the browser page in target/web; --quick does not optimize it
   lint                   run the linters and type checkers for tools, scripts and the browser page
   api [--record]         check that the released Rust items are unchanged, or record a release's
+  notices                check the licences of dependencies, and write target/LICENSE-THIRD-PARTY
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
                          remove the installed files; sessions and settings are kept
@@ -82,8 +85,8 @@ enum ChoreError {
     Api(String),
     /// Something other than an earlier distribution is where the new one goes.
     InTheWay(PathBuf),
-    /// The licence files of this package, which the distribution must contain, were not found.
-    NoNotice(&'static str),
+    /// A dependency has no accepted licence, or its notice cannot be generated.
+    Licence(String),
 }
 
 fn main() -> ExitCode {
@@ -122,6 +125,7 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         }
         ("api", []) => api::run(),
         ("api", [flag]) if flag == "--record" => api::record(),
+        ("notices", []) => notices::run(),
         ("dist", options) => dist::run(options),
         ("install", options) => dist::install(options),
         ("uninstall", options) => dist::uninstall(options),
@@ -129,10 +133,9 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
             say(CHORES);
             Ok(())
         }
-        ("test" | "web" | "lint" | "api", [extra, ..]) => Err(ChoreError::Words(format!(
-            "`{name}` does not accept `{}`",
-            extra.display()
-        ))),
+        ("test" | "web" | "lint" | "api" | "notices", [extra, ..]) => Err(ChoreError::Words(
+            format!("`{name}` does not accept `{}`", extra.display()),
+        )),
         _ => Err(ChoreError::Words(format!("unknown task `{name}`"))),
     }
 }
@@ -163,13 +166,7 @@ impl fmt::Display for ChoreError {
             Self::File(error) => error.fmt(f),
             Self::Guest(error) => error.fmt(f),
             Self::Lint(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
-            Self::Api(problem) => f.write_str(problem),
-            Self::NoNotice(package) => {
-                write!(
-                    f,
-                    "cannot find the licence files of {package}; run cargo fetch"
-                )
-            }
+            Self::Api(problem) | Self::Licence(problem) => f.write_str(problem),
             Self::InTheWay(path) => {
                 write!(
                     f,

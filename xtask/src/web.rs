@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use crate::ChoreError;
 use crate::files;
+use crate::notices;
 use crate::process::Step;
 use crate::toolchain;
 
@@ -58,6 +59,8 @@ fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf,
     for file in files::list(&scripts)?.into_iter().chain(fixed) {
         files::install(&file, &out.join(file.file_name().unwrap_or_default()))?;
     }
+    let licences = notices::for_page()?;
+    files::write_if_changed(&out.join(notices::PAGE_FILE), licences.as_bytes())?;
     let name = PACKAGE.replace('-', "_");
     let module = format!("wasm32-unknown-unknown/{profile}/{name}.wasm");
     if files::install(&builds.join(module), &out.join(MODULE))? {
