@@ -193,12 +193,20 @@ fn each_renamed_language_has_a_syntax_of_its_own() {
 #[test]
 fn the_licences_of_the_syntaxes_are_allowed_and_shipped() {
     use LicenseType::{Apache2, Bsd2Clause, Bsd2ClauseFreeBsd, Bsd3Clause, Mit};
+    use LicenseType::{Sublime, Unlicense, Wtfpl};
+    let with_notice = [Apache2, Bsd2Clause, Bsd2ClauseFreeBsd, Bsd3Clause, Mit];
+    // These are accepted too. They need no notice, so two-face leaves their syntaxes off its list.
+    let without_notice = [Sublime, Unlicense, Wtfpl];
+    for kind in with_notice {
+        assert!(kind.needs_acknowledgement(), "{kind:?}");
+    }
+    for kind in without_notice {
+        assert!(!kind.needs_acknowledgement(), "{kind:?}");
+    }
     let notices = Bundled::notices();
     for licence in two_face::acknowledgement::listing().for_syntaxes() {
         let path = licence.rel_path.display();
-        // As in deny.toml.
-        let allowed = [Apache2, Bsd2Clause, Bsd2ClauseFreeBsd, Bsd3Clause, Mit];
-        assert!(allowed.contains(&licence.ty), "{path}");
+        assert!(with_notice.contains(&licence.ty), "{path}");
         assert!(notices.contains(licence.text.trim()), "{path}");
     }
     assert!(notices.contains("Permission is hereby granted"));
