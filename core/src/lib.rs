@@ -12,6 +12,9 @@ mod dice;
 
 pub mod limits;
 
+#[doc(hidden)]
+pub mod timeouts;
+
 pub mod canary;
 
 pub mod ids;

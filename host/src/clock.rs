@@ -1,10 +1,13 @@
 //! The one place of the daemon where time comes in.
 
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use apex_core::ids::Millis;
+use tokio::time::Instant;
 
 /// A clock that never goes back, in milliseconds since it was made.
+///
+/// It follows tokio's clock, so a test can pause and advance it.
 #[derive(Clone, Copy, Debug)]
 pub struct Clock {
     start: Instant,
@@ -12,10 +15,6 @@ pub struct Clock {
 
 impl Clock {
     /// Starts a clock at 0.
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "this is the place where time comes in"
-    )]
     #[must_use]
     pub fn start() -> Self {
         Self {
@@ -38,9 +37,9 @@ impl Clock {
 
     /// Returns the instant at which this clock shows `at`, for timers.
     #[must_use]
-    pub fn instant_of(self, at: Millis) -> tokio::time::Instant {
+    pub fn instant_of(self, at: Millis) -> Instant {
         let far = Duration::from_secs(365 * 24 * 3600);
-        (self.start + Duration::from_millis(at.raw()).min(far)).into()
+        self.start + Duration::from_millis(at.raw()).min(far)
     }
 }
 
@@ -59,4 +58,17 @@ pub(crate) fn unix_time() -> Duration {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_clock_follows_virtual_time() {
+        let clock = Clock::start();
+        let deadline = clock.now().after(3_600_000);
+        tokio::time::sleep_until(clock.instant_of(deadline)).await;
+        assert!(clock.now() >= deadline);
+    }
 }

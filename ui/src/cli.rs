@@ -6,6 +6,7 @@ use std::process::ExitCode;
 
 use apex_config::settings;
 use apex_core::protocol::v2::Takeover;
+use apex_core::timeouts::{self, Timeouts};
 use clap::{CommandFactory as _, FromArgMatches as _, Parser};
 
 use crate::cli::screen::FileOptions;
@@ -247,7 +248,13 @@ fn has_unprintable_argument() -> bool {
     std::env::args_os().any(|argument| argument.to_str().is_none_or(|text| printable(text) != text))
 }
 
+fn install_timeouts() -> Result<(), String> {
+    let factors = std::env::var_os(timeouts::VARIABLE).unwrap_or_default();
+    factors.to_string_lossy().parse().map(Timeouts::install)
+}
+
 async fn run(arguments: Arguments) -> Result<(), CliError> {
+    install_timeouts().map_err(CliError::Usage)?;
     if arguments.command.is_some() && (arguments.watch || arguments.steal || arguments.wait) {
         return Err(CliError::Usage(
             "--watch, --steal and --wait cannot be used with a command".into(),

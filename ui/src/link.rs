@@ -18,6 +18,7 @@ use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::protocol::wire::{self, Frames, Preamble, WireError};
+use apex_core::timeouts::Deadline;
 use apex_ui_model::handshake::Handshake;
 use tokio::io::Interest;
 use tokio::net::UnixStream;
@@ -98,7 +99,8 @@ impl Link {
             }
         };
         let socket = || dir.socket();
-        match timeout(Duration::from_millis(CONNECT_MS), open).await {
+        let limit = Duration::from_millis(Deadline::Handshake.scale(CONNECT_MS));
+        match timeout(limit, open).await {
             Ok(Err(LinkError::Wire(WireError::Magic(_)))) => {
                 Err(LinkError::NotApexd { socket: socket() })
             }
@@ -453,11 +455,18 @@ mod tests {
 
     #[tokio::test]
     async fn a_peer_that_says_nothing_or_half_is_given_up_in_time() {
-        let (silent, half) = (Fake::new(), Fake::new());
         let whole = theirs().encode();
-        let connections =
-            tokio::join!(silent.connect(&[]), half.connect(&whole[..whole.len() - 1]));
-        for result in [connections.0.0, connections.1.0] {
+        for len in [0, whole.len() - 1] {
+            let fake = Fake::new();
+            let stall = async {
+                let (mut stream, _) = fake.listener.accept().await.unwrap();
+                stream.write_all(&whole[..len]).await.unwrap();
+                // Virtual time would not wait for the socket, so it starts only now.
+                tokio::time::pause();
+                stream
+            };
+            let (result, _stream) = tokio::join!(Link::connect(&fake.dir), stall);
+            tokio::time::resume();
             assert!(
                 matches!(result, Err(LinkError::Silent { .. })),
                 "{result:?}"

@@ -42,6 +42,7 @@ use crate::ids::{BufferId, GroupId, Millis, ProposalId, Shard, ViewId};
 use crate::model::entry::AttachmentKind;
 use crate::model::proposal::{Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
+use crate::timeouts::Deadline;
 
 const STEP_COUNT_MAX: usize = 4096;
 const STALE_COUNT_MAX: u8 = 3;
@@ -575,7 +576,9 @@ impl<T: Task> Pending<T> {
             _ if !client.is_recovering() && !self.arrived.iter().any(is_missing) => {
                 Patience::Unneeded
             }
-            Patience::Unneeded => Patience::Until(now.after(RECOVERY_WAIT_MS)),
+            Patience::Unneeded => {
+                Patience::Until(now.after(Deadline::Leader.scale(RECOVERY_WAIT_MS)))
+            }
             Patience::Until(end) if now < end => Patience::Until(end),
             Patience::Until(_) | Patience::Exhausted => Patience::Exhausted,
         };

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
+use apex_core::timeouts::{self, Timeouts};
 use apex_host::channels::tool_host::{RESTART_WAIT_MS, ToolConfig, ToolHandle};
 use apex_host::config::{ConfigError, Paths};
 use apex_host::logging::Logger;
@@ -105,6 +106,14 @@ fn main() -> io::Result<ExitCode> {
     // Before the first thread.
     let inherited = systemd::handed_over();
     let arguments = Arguments::parse();
+    let factors = std::env::var_os(timeouts::VARIABLE).unwrap_or_default();
+    match factors.to_string_lossy().parse::<Timeouts>() {
+        Ok(timeouts) => timeouts.install(),
+        Err(error) => {
+            writeln!(io::stderr(), "apexd: {error}")?;
+            return Ok(ExitCode::from(2));
+        }
+    }
     let uid = rustix::process::geteuid().as_raw();
     let mut paths = Paths::new(|name| std::env::var_os(name), uid);
     let has_socket =

@@ -10,6 +10,7 @@ use apex_core::ids::{ConnectionId, RequestId};
 use apex_core::model::state::State;
 use apex_core::protocol::request::Request;
 use apex_core::protocol::v2::adapter::NO_REPLY;
+use apex_core::timeouts::Deadline;
 
 use super::reply::{Peer, Reply};
 use super::session::{Input, SessionHandle};
@@ -72,7 +73,9 @@ impl ToolPort {
         let (sender, receiver) = sync_channel(1);
         let session = self.session.as_ref().filter(|_| self.is_live())?;
         session.post(Input::State(sender));
-        receiver.recv_timeout(STATE_TIMEOUT).ok()
+        receiver
+            .recv_timeout(Deadline::Answer.scale_duration(STATE_TIMEOUT))
+            .ok()
     }
 
     fn send(&self, id: RequestId, request: Request) {

@@ -14,6 +14,7 @@ use apex_core::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, ServerMessage, SessionName, adapter, extension,
 };
 use apex_core::protocol::wire::{self, Frames, Preamble, PreambleReader, WireError};
+use apex_core::timeouts::Deadline;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
@@ -155,7 +156,7 @@ struct Connection {
 
 impl Connection {
     async fn run(&mut self, drained: &Notify) -> End {
-        let late = tokio::time::sleep(HANDSHAKE_TIMEOUT);
+        let late = tokio::time::sleep(Deadline::Handshake.scale_duration(HANDSHAKE_TIMEOUT));
         tokio::pin!(late);
         let greeted = tokio::select! {
             greeted = self.greet() => greeted,

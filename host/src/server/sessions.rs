@@ -7,6 +7,7 @@ use apex_core::limits;
 use apex_core::model::registry::{Registry, RegistryOp};
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, SessionName};
+use apex_core::timeouts::Deadline;
 use tokio::time::timeout_at;
 
 use crate::channels::reply::{Peer, Reply};
@@ -117,7 +118,7 @@ impl Sessions {
     /// answer in time.
     pub(super) fn statuses(&self, clock: Clock) -> impl Future<Output = Vec<Status>> + use<> {
         let answers: Vec<_> = self.handles().map(|it| it.ask(Input::Status)).collect();
-        let deadline = clock.instant_of(clock.now().after(INFO_WAIT_MS));
+        let deadline = clock.instant_of(clock.now().after(Deadline::Answer.scale(INFO_WAIT_MS)));
         async move {
             let mut statuses = Vec::new();
             for answer in answers {

@@ -9,6 +9,7 @@ use apex_core::protocol::v2::extension::ClientFrame;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::protocol::wire::Frames;
 use apex_core::replica::viewer::{ViewerRequest, admit};
+use apex_core::timeouts::Deadline;
 use tokio::io::AsyncReadExt as _;
 use tokio::net::unix::OwnedReadHalf;
 use tokio::sync::Notify;
@@ -58,7 +59,8 @@ impl Viewer {
         frames: &mut Frames,
         drained: &Notify,
     ) -> Result<(), ErrorMessage> {
-        let (mut buffer, late) = (vec![0; READ_LEN], Millis::new(HANDSHAKE_TIMEOUT_MS));
+        let mut buffer = vec![0; READ_LEN];
+        let late = Millis::new(Deadline::Handshake.scale(HANDSHAKE_TIMEOUT_MS));
         loop {
             let frame = frames.next_client_frame();
             let invalid = |error| ErrorMessage::new(ErrorCode::Protocol, format!("{error}"));

@@ -13,6 +13,7 @@ use apex_core::protocol::v2::{
 };
 use apex_core::protocol::wire;
 use apex_core::replica::authority::Authority;
+use apex_core::timeouts::Deadline;
 
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::send_queue::SendQueue;
@@ -145,7 +146,7 @@ impl Clients {
 
     /// Routes the authority's reply to a request, or fails the request if it does not come in time.
     pub(super) fn relay(&mut self, connection: ConnectionId, reply: Reply, now: Millis) {
-        let deadline = now.after(HASH_QUERY_MS);
+        let deadline = now.after(Deadline::Answer.scale(HASH_QUERY_MS));
         self.relayed
             .insert((connection, reply.id), (reply, deadline));
     }

@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 use apex_core::ids::Millis;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Hello, ServerMessage};
+use apex_core::timeouts::Deadline;
 
 use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
 use crate::backoff::Backoff;
@@ -171,7 +172,7 @@ impl Model {
         match (self.app.take_exit(), &mut self.phase) {
             (Some(exit), Phase::Running) => {
                 self.app.hush();
-                let deadline = self.now.after(LEAVE_MS);
+                let deadline = self.now.after(Deadline::Exit.scale(LEAVE_MS));
                 self.phase = Phase::Ending { exit, deadline };
             }
             (Some(Exit::Fail(_)), Phase::Ending { deadline, .. }) => *deadline = self.now,

@@ -15,6 +15,7 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{
     Answer, BufferInfo, ClientMessage, ErrorCode, Query, ServerMessage, SessionInfo, SessionName,
 };
+use apex_core::timeouts::Deadline;
 use tokio::time::timeout;
 
 use crate::cli::error::CliError;
@@ -395,11 +396,12 @@ impl Asker {
     /// # Errors
     /// [`CliError::Link`] when it cannot leave.
     pub async fn leave(mut self) -> Result<(), CliError> {
-        match timeout(Duration::from_secs(LEAVE_SECONDS), self.link.flush()).await {
+        let seconds = Deadline::Answer.scale(LEAVE_SECONDS);
+        match timeout(Duration::from_secs(seconds), self.link.flush()).await {
             Ok(result) => Ok(result?),
             Err(_) => Err(CliError::Silent {
                 what: "the last message",
-                seconds: LEAVE_SECONDS,
+                seconds,
             }),
         }
     }
@@ -435,6 +437,7 @@ pub async fn within<T>(
     what: &'static str,
     answer: impl Future<Output = Result<T, CliError>>,
 ) -> Result<T, CliError> {
+    let seconds = Deadline::Answer.scale(seconds);
     match timeout(Duration::from_secs(seconds), answer).await {
         Ok(result) => result,
         Err(_) => Err(CliError::Silent { what, seconds }),

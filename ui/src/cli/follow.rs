@@ -23,6 +23,7 @@ use apex_core::protocol::v2::{
 use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::replica::node::Node;
 use apex_core::replica::private::is_private_name;
+use apex_core::timeouts::Deadline;
 use tokio::time::Instant;
 
 use crate::cli::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
@@ -165,7 +166,9 @@ impl Following {
             match outcome {
                 // Whoever said so has asked the daemon for a fresh state before, and the daemon
                 // waits before it says that a leader is away: nothing spins here.
-                Err(Refusal::Retry(_)) if tries < TRY_COUNT_MAX && begun.elapsed() < TRY_WAIT => {}
+                Err(Refusal::Retry(_))
+                    if tries < TRY_COUNT_MAX
+                        && begun.elapsed() < Deadline::Leader.scale_duration(TRY_WAIT) => {}
                 outcome => {
                     let landed = outcome?;
                     let refusal = landed.iter().find_map(|landed| landed.refusal.clone());

@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use apex_core::timeouts::Deadline;
 use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -202,7 +203,8 @@ fn is_program(path: &Path) -> bool {
 }
 
 async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-    tokio::time::timeout(Duration::from_millis(PROGRAM_MS), work).await?
+    let limit = Duration::from_millis(Deadline::Answer.scale(PROGRAM_MS));
+    tokio::time::timeout(limit, work).await?
 }
 
 fn command(words: &str) -> Command {

@@ -7,6 +7,7 @@ use std::{fmt, io};
 
 use apex_core::protocol::v2::ErrorMessage;
 use apex_core::protocol::wire::{Preamble, WireError};
+use apex_core::timeouts::Deadline;
 
 use super::destination::Destination;
 use super::runtime::RuntimeDirError;
@@ -126,8 +127,9 @@ impl fmt::Display for LinkError {
             Self::Connect { socket, .. } => write!(f, "cannot connect to {}", socket.display()),
             Self::Silent { socket } => write!(
                 f,
-                "the daemon at {} did not respond within {CONNECT_MS} ms",
-                socket.display()
+                "the daemon at {} did not respond within {} ms",
+                socket.display(),
+                Deadline::Handshake.scale(CONNECT_MS)
             ),
             Self::NotApexd { socket } => {
                 write!(

@@ -14,6 +14,7 @@ use crate::model::meta::Meta;
 use crate::model::plumb::{self, CLAIM_MS, DECLINED_MS};
 use crate::protocol::v2::ClientMessage;
 use crate::text::Span;
+use crate::timeouts::Deadline;
 
 /// Returns the metalog entry for a command. The daemon replaces its id with a higher one.
 pub(crate) fn entry(
@@ -118,7 +119,7 @@ fn offer(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
 fn await_claim(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     let offered = exec.clone();
     cx.until(
-        Some(cx.env.now.after(CLAIM_MS)),
+        Some(cx.env.now.after(Deadline::Claim.scale(CLAIM_MS))),
         move |env| is_claimed(env.state().meta(), &offered).is_some(),
         move |cx| {
             if is_claimed(cx.env.state().meta(), &exec) == Some(true) {

@@ -238,7 +238,8 @@ impl Authority {
             let holders = leases.map(|lease| lease.holder);
             awaited.extend(holders.filter(|id| self.is_impatient(part.origin().author, *id)));
         }
-        self.liveness.set_awaited(now, awaited);
+        let is_connected = |ui| self.attachments.connection_of(ui).is_some();
+        self.liveness.set_awaited(now, awaited, is_connected);
     }
 
     /// Returns whether an author's wait can cost a holder its leases. Tools and the daemon propose

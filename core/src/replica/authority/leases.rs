@@ -23,6 +23,7 @@ use crate::model::state::State;
 use crate::protocol::v2::{ErrorCode, ErrorMessage, Mark};
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
+use crate::timeouts::Deadline;
 
 /// The state of a shard's lease. A grant returns it to `Held` from any other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -204,7 +205,7 @@ impl LeaseChange<'_> {
                 self.grant_to_waiter(now, shard, tool);
             } else {
                 self.refuse_tool(shard);
-                let deadline = now.after(limits::TRANSFER_MS);
+                let deadline = now.after(Deadline::Leader.scale(limits::TRANSFER_MS));
                 self.ask_holder(shard, tool, LeaseState::Requested { by: tool, deadline });
             }
         }
@@ -373,7 +374,7 @@ impl LeaseChange<'_> {
 impl LeaseChange<'_> {
     /// Asks the holder to release a shard to a UI. A pending transfer keeps its deadline.
     fn begin_transfer(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
-        let mut deadline = now.after(limits::TRANSFER_MS);
+        let mut deadline = now.after(Deadline::Leader.scale(limits::TRANSFER_MS));
         if canary::is_input_on(InputCanary::DeadlineDoubled) {
             deadline = deadline.after(limits::TRANSFER_MS);
         }

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Millis};
 use crate::limits;
+use crate::timeouts::Deadline;
 
 #[derive(Debug, Default)]
 pub(super) struct Liveness {
@@ -40,12 +41,23 @@ impl Liveness {
     }
 
     /// Sets the UIs that somebody is waiting for.
-    pub(super) fn set_awaited(&mut self, now: Millis, mut awaited: BTreeSet<AttachmentId>) {
+    pub(super) fn set_awaited(
+        &mut self,
+        now: Millis,
+        mut awaited: BTreeSet<AttachmentId>,
+        is_connected: impl Fn(AttachmentId) -> bool,
+    ) {
         awaited.extend(&self.pinged);
         self.deadlines.retain(|ui, _| awaited.contains(ui));
         for ui in awaited {
-            let deadline = now.after(limits::TRANSFER_MS);
-            self.deadlines.entry(ui).or_insert(deadline);
+            // More time only helps a UI that can still answer.
+            let latest = now.after(if is_connected(ui) {
+                Deadline::Leader.scale(limits::TRANSFER_MS)
+            } else {
+                limits::TRANSFER_MS
+            });
+            let deadline = self.deadlines.entry(ui).or_insert(latest);
+            *deadline = latest.min(*deadline);
         }
     }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::wire::{Frames, PreambleReader};
+use apex_core::timeouts::Deadline;
 use apex_sys::process::Process;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::io::AsyncReadExt as _;
@@ -18,7 +19,8 @@ const GREETING_TIMEOUT: Duration = Duration::from_secs(1);
 /// Asks a daemon to exit. If that ends running terminals, warns first, and on a terminal asks.
 pub(super) async fn stop(daemon: Pid, socket: &Path) -> io::Result<()> {
     let process = Process::from(daemon);
-    let can_hand_over = match timeout(GREETING_TIMEOUT, announced_features(socket)).await {
+    let limit = Deadline::Handshake.scale_duration(GREETING_TIMEOUT);
+    let can_hand_over = match timeout(limit, announced_features(socket)).await {
         Ok(Some(features)) => features.has(Feature::Handover),
         // SIGUSR1 would kill a daemon of the first release.
         _ => process.handles(Signal::USR1),

@@ -23,6 +23,7 @@ use std::convert::Infallible;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use apex_core::timeouts::Deadline;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use self::config::End;
@@ -62,7 +63,7 @@ pub(super) async fn run(
         // Between calls the worker stops by itself. A call in progress gets this long.
         () = async {
             config.stopped().await;
-            sleep(Duration::from_millis(limits::STOP_MS)).await;
+            sleep(Duration::from_millis(Deadline::ToolCall.scale(limits::STOP_MS))).await;
         } => Err(End::Stopped),
     };
     if let End::Failed(why) = end {

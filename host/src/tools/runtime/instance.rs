@@ -7,6 +7,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
+use apex_core::timeouts::Deadline;
 use apex_wasi::data::Data;
 use wasmtime::{Store, UpdateDeadline, WasmBacktrace};
 
@@ -44,7 +45,8 @@ macro_rules! call {
         call!($sandbox, $export, $method($($argument),*), $sandbox.wall_ms())
     };
     ($sandbox:expr, $export:expr, $method:ident($($argument:expr),*), $wall_ms:expr) => {{
-        let (cpu_ms, wall_ms) = ($sandbox.loaded.manifest.call_ms, $wall_ms);
+        let cpu_ms = Deadline::ToolCall.scale($sandbox.loaded.manifest.call_ms);
+        let wall_ms = Deadline::ToolCall.scale($wall_ms);
         let _running = $sandbox.loaded.clock.run();
         $sandbox.begin_call();
         let result = {

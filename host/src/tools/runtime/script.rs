@@ -6,6 +6,7 @@ use std::path::Path;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
+use apex_core::timeouts::Deadline;
 use apex_wasi::data::Data;
 use wasmtime::component::{Instance, InstancePre};
 use wasmtime::{Store, StoreLimits, StoreLimitsBuilder};
@@ -34,7 +35,7 @@ impl Script {
         Self {
             path: path.to_string_lossy().into_owned(),
             source: source.trim_start_matches('\u{feff}').to_owned(),
-            call_ms: manifest.call_ms,
+            call_ms: Deadline::ToolCall.scale(manifest.call_ms),
         }
     }
 

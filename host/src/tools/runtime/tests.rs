@@ -4,6 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use apex_core::ids::{
     AttachmentId, ConnectionId, Incarnation, RequestId, Secret, SessionId, Version,
@@ -27,6 +28,8 @@ use crate::storage::disk::testing::TempDir;
 use crate::tools::ToolHost;
 
 const SESSION: SessionId = SessionId(uuid::Uuid::nil());
+/// The pause between two requests for the list of tools.
+const POLL: Duration = Duration::from_millis(5);
 
 /// A tool host, its directories, and one scripted session.
 struct Bench {
@@ -267,7 +270,7 @@ impl Bench {
             while let Ok(input) = self.inputs.try_recv() {
                 self.take(input);
             }
-            tokio::task::yield_now().await;
+            tokio::time::sleep(POLL).await;
         }
     }
 
@@ -355,6 +358,7 @@ async fn a_trapping_a_looping_and_a_hoarding_tool_leave_their_neighbour_alone() 
         let tools = bench.handle.list().await;
         let waits = tools.into_iter().filter(|tool| tool.state == "restarting");
         waiting.extend(waits.map(|tool| (tool.name, tool.note)));
+        tokio::time::sleep(POLL).await;
     }
     for (name, what) in [
         ("trap", "trapped"),

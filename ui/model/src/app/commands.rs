@@ -4,6 +4,7 @@ use apex_core::exec::Kind;
 use apex_core::exec::{Effect, Engine, Env, Invocation, JobResult};
 use apex_core::ids::{Millis, ViewId, WindowId};
 use apex_core::text::Span;
+use apex_core::timeouts::Deadline;
 
 use super::events;
 use super::geometry::catalog::KEYS_WINDOW;
@@ -76,7 +77,8 @@ impl Commands {
 
     /// Returns until when input is held back so that it applies to the last command's result.
     pub(super) fn busy_until(&self, now: Millis) -> Option<Millis> {
-        Some(self.started?.after(JOB_WAIT_MS)).filter(|end| self.running_count > 0 && now < *end)
+        let end = self.started?.after(Deadline::Keys.scale(JOB_WAIT_MS));
+        (self.running_count > 0 && now < end).then_some(end)
     }
 
     pub(super) const fn tally(&self) -> Tally {

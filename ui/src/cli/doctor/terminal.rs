@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use apex_core::timeouts::Deadline;
 use tokio::process::Command;
 
 use super::report::Finding;
@@ -80,7 +81,8 @@ async fn tmux_clipboard() -> Option<String> {
     let mut tmux = Command::new("tmux");
     tmux.args(["show-options", "-sv", "set-clipboard"])
         .kill_on_drop(true);
-    let output = tokio::time::timeout(TMUX_TIMEOUT, tmux.output())
+    let limit = Deadline::Answer.scale_duration(TMUX_TIMEOUT);
+    let output = tokio::time::timeout(limit, tmux.output())
         .await
         .ok()?
         .ok()?;

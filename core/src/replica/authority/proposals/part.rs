@@ -9,6 +9,7 @@ use crate::model::entry::Origin;
 use crate::model::proposal::{Atomicity, Landed, Outcome, Proposal, Refusal};
 use crate::replica::authority::attachments::Attachments;
 use crate::replica::node::Node;
+use crate::timeouts::Deadline;
 
 /// How far a part has come. The part ends, in any stage, when its outcome is known.
 ///
@@ -57,13 +58,19 @@ impl Part {
             deadline: None,
             targets: BTreeSet::new(),
         };
-        part.enter(Stage::Queued, now.after(limits::PROPOSAL_WAIT_MS));
+        part.enter(
+            Stage::Queued,
+            now.after(Deadline::Leader.scale(limits::PROPOSAL_WAIT_MS)),
+        );
         part
     }
 
     pub(super) fn send(&mut self, now: Millis, node: &Node) {
         self.targets = self.shards(node).collect();
-        self.enter(Stage::Sent, now.after(limits::PROPOSAL_DECIDE_MS));
+        self.enter(
+            Stage::Sent,
+            now.after(Deadline::Leader.scale(limits::PROPOSAL_DECIDE_MS)),
+        );
     }
 
     /// Notes that its leader has appended an entry for it to a shard.
@@ -83,7 +90,10 @@ impl Part {
             true => Stage::Orphaned,
             false => Stage::Queued,
         };
-        self.enter(stage, now.after(limits::PROPOSAL_WAIT_MS));
+        self.enter(
+            stage,
+            now.after(Deadline::Leader.scale(limits::PROPOSAL_WAIT_MS)),
+        );
     }
 
     pub(super) fn defer(&mut self, now: Millis) {

@@ -15,6 +15,7 @@ use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::node::{Node, NodeError};
+use apex_core::timeouts::Deadline;
 
 use super::tool_calls::{Call, ToolCalls};
 use crate::channels::reply::{Reply, Response};
@@ -84,7 +85,9 @@ impl Router {
             let message = "too many commands are running; try again later";
             return ctx.refuse(&script, ErrorCode::Limit, message);
         }
-        let deadline = ctx.now().after(limits::PROPOSAL_WAIT_MS);
+        let deadline = ctx
+            .now()
+            .after(Deadline::Leader.scale(limits::PROPOSAL_WAIT_MS));
         self.queue.push_back(Command {
             script,
             submission,
@@ -169,7 +172,9 @@ impl Router {
             let Some(ui) = &running.ui else { return true };
             let now = ctx.now();
             if !ctx.authority.can_lead(ui.attachment) {
-                running.deadline.get_or_insert(now.after(DISPLACED_MS));
+                running
+                    .deadline
+                    .get_or_insert(now.after(Deadline::Leader.scale(DISPLACED_MS)));
             }
             let is_lost = !ctx.is_connected(ui) || running.deadline.is_some_and(|at| at <= now);
             if is_lost {
@@ -205,7 +210,7 @@ impl Router {
         self.unsubscribed.take_if(|(other, _)| *other != connection);
         let (_, deadline) = self
             .unsubscribed
-            .get_or_insert((connection, now.after(SUBSCRIBE_MS)));
+            .get_or_insert((connection, now.after(Deadline::Leader.scale(SUBSCRIBE_MS))));
         (*deadline <= now).then_some(Runner::OlderUi)
     }
 

@@ -9,6 +9,7 @@ use apex_core::ids::AttachmentId;
 use apex_core::model::entry::Exec;
 use apex_core::model::plumb::{self, CLAIM_MS, DECLINED_MS};
 use apex_core::model::state::State;
+use apex_core::timeouts::Deadline;
 use tokio::time::{Duration, Instant};
 
 #[derive(Default)]
@@ -21,8 +22,8 @@ pub(super) struct Execs {
 impl Execs {
     pub(super) fn push(&mut self, exec: Exec, is_lookup: bool) {
         if is_lookup {
-            self.lookups
-                .push((exec, Instant::now() + Duration::from_millis(CLAIM_MS)));
+            let wait = Duration::from_millis(Deadline::Claim.scale(CLAIM_MS));
+            self.lookups.push((exec, Instant::now() + wait));
         } else {
             self.commands.push_back(exec);
         }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use apex_core::ids::SessionId;
+use apex_core::timeouts::Deadline;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
@@ -412,8 +413,9 @@ impl Runner {
                 drop(task.await);
             }
         };
+        let limit = Deadline::ToolCall.scale_duration(SHUTDOWN_TIMEOUT);
         // The remaining actors are dropped with their threads.
-        drop(tokio::time::timeout(SHUTDOWN_TIMEOUT, all).await);
+        drop(tokio::time::timeout(limit, all).await);
     }
 }
 

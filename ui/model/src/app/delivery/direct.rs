@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{Millis, RequestId, WindowId};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_core::timeouts::Deadline;
 
 /// How long later input waits for the confirmation of a control key.
 const CONFIRM_MS: u64 = 2000;
@@ -24,7 +25,7 @@ impl DirectInput {
 
     /// Holds later input until a request is confirmed.
     pub(crate) fn await_reply(&mut self, request: RequestId, now: Millis) {
-        self.awaited = Some((request, now.after(CONFIRM_MS)));
+        self.awaited = Some((request, now.after(Deadline::Keys.scale(CONFIRM_MS))));
     }
 
     pub(crate) fn busy_until(&self, now: Millis) -> Option<Millis> {

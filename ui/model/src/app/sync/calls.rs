@@ -18,6 +18,7 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::call::{Origin, SelectionList, Step};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::timeouts::Deadline;
 
 use super::gate::Wait;
 use crate::app::bindings::Bindings;
@@ -112,7 +113,7 @@ impl Calls {
             sent: ws.now,
             round_trip_ms: None,
             wait_ms,
-            until: Some(ws.now.after(ROUND_TRIP_MS + wait_ms)),
+            until: Some(ws.now.after(Deadline::Keys.scale(ROUND_TRIP_MS + wait_ms))),
         });
         let origin = Origin::new(request, exec, selections);
         channel::send_ahead(ws, ToTool::Origin(tool, origin));
@@ -142,7 +143,7 @@ impl Calls {
     pub(crate) fn on_answered(&mut self, tool: AttachmentId, now: Millis) {
         if let Some(call) = self.0.iter_mut().rfind(|call| call.tool == tool) {
             let round_trip_ms = call.round_trip_ms.unwrap_or(ROUND_TRIP_MS);
-            call.until = Some(now.after(round_trip_ms + call.wait_ms));
+            call.until = Some(now.after(Deadline::Keys.scale(round_trip_ms + call.wait_ms)));
         }
     }
 
@@ -177,7 +178,9 @@ impl Calls {
             && let Some(call) = self.0.iter_mut().find(|it| it.round_trip_ms.is_none())
         {
             call.round_trip_ms = Some(ws.now.raw().saturating_sub(call.sent.raw()));
-            call.until = call.until.map(|_| ws.now.after(call.wait_ms));
+            call.until = call
+                .until
+                .map(|_| ws.now.after(Deadline::Keys.scale(call.wait_ms)));
         }
     }
 

@@ -9,6 +9,7 @@ use apex_core::model::entry::AttachmentKind;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Hello, Takeover};
 use apex_core::text::name::quote;
+use apex_core::timeouts::Deadline;
 use apex_ui_model::input::{Input, Mouse, MouseKind};
 use apex_ui_model::layout::Size;
 use apex_ui_model::{Event, Opening};
@@ -53,12 +54,12 @@ struct Session {
 
 impl<'a> Player<'a> {
     /// `path` is the script's.
-    pub(super) const fn new(sandbox: &'a Sandbox, path: &'a Path) -> Self {
+    pub(super) fn new(sandbox: &'a Sandbox, path: &'a Path) -> Self {
         Self {
             sandbox,
             path,
             step: None,
-            timeout: STEP_TIMEOUT,
+            timeout: Deadline::Answer.scale_duration(STEP_TIMEOUT),
         }
     }
 
@@ -122,7 +123,8 @@ impl<'a> Player<'a> {
             Some(_) => Ok(()),
             None => Err("the editor has not started".to_owned()),
         };
-        session.wait(STEP_TIMEOUT, is_attached).await?;
+        let limit = Deadline::Answer.scale_duration(STEP_TIMEOUT);
+        session.wait(limit, is_attached).await?;
         for step in steps {
             self.step = Some(step);
             self.perform(session, &step.action).await?;

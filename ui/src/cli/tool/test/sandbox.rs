@@ -5,13 +5,22 @@ use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
+use apex_core::timeouts;
 use apex_sys::xdg::{self, Base};
 
 const PREFIX: &str = "apex-tool-test-";
 /// In a longer temporary directory, the path of the daemon's socket might not fit.
 const PARENT_LEN_MAX: usize = 60;
 /// The variables that a test inherits besides `PATH`.
-const INHERITED: [&str; 6] = ["USER", "LOGNAME", "LANG", "LC_ALL", "LC_CTYPE", "TZ"];
+const INHERITED: [&str; 7] = [
+    "USER",
+    "LOGNAME",
+    "LANG",
+    "LC_ALL",
+    "LC_CTYPE",
+    "TZ",
+    timeouts::VARIABLE,
+];
 /// The project is a repository of its own, so that no directory above it can count as its root.
 const FILES: [(&str, &str); 2] = [
     ("project/.git/HEAD", "ref: refs/heads/main\n"),

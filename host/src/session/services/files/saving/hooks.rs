@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use apex_core::ids::{AttachmentId, BufferId, Millis};
 use apex_core::model::entry::SaveCause;
 use apex_core::protocol::event::{Event, Topic};
+use apex_core::timeouts::Deadline;
 
 use super::prepared::Prepared;
 use crate::channels::reply::Reply;
@@ -112,7 +113,7 @@ impl Hooks {
         let held = Held {
             id: self.last_id,
             save,
-            deadline: ctx.now().after(TOTAL_MS),
+            deadline: ctx.now().after(Deadline::SaveHook.scale(TOTAL_MS)),
             remaining,
             current: None,
         };
@@ -136,7 +137,7 @@ fn hooks(ctx: &Context) -> VecDeque<Hook> {
             hooks.push(Hook {
                 tool: tool.clone(),
                 order,
-                deadline_ms,
+                deadline_ms: Deadline::SaveHook.scale(deadline_ms),
             });
         }
     }
