@@ -87,9 +87,12 @@ fn the_configuration_files_open_with_a_template_and_saving_them_takes_effect() {
 
     ui.keys("\x1bpopen-keys\r");
     ui.wait_for("# Your key bindings");
-    // Creating the file reloads it too, so the saved one needs a message of its own.
-    ui.keys("actions.F10 = 'palette'\ractions.F11 = 'plaette'\r\x13");
-    ui.wait_for("keys.toml: line 2");
+    // Creating the file reloads it too. An error separates that message from the one for the save.
+    ui.keys("actions.F10 = 'palettes'\r\x13");
+    ui.wait_for("keys.toml: line 1");
+    ui.wait_gone("keys.toml was reloaded");
+    ui.keys("\x1b[D\x1b[D\x7f\x13");
+    ui.wait_for("keys.toml was reloaded");
     ui.keys("\x1b[21~");
     ui.wait_for("Enter accept");
 }
