@@ -20,6 +20,7 @@ use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage, SessionName, 
 use apex_core::protocol::wire::Preamble;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Ended, Home};
 use apex_ui::link::Link;
@@ -429,7 +430,7 @@ fn without_tools_the_list_is_empty() {
 
 #[test]
 fn a_daemon_of_another_version_or_without_a_word_is_told_within_a_second() {
-    let home = Home::new();
+    let home = with_real(Deadline::Handshake, Home::new);
     let listener = UnixListener::bind(home.socket()).unwrap();
     let theirs = Preamble {
         apply_version: 4711,
@@ -527,4 +528,18 @@ async fn propose(home: &Home, change: Change) -> Outcome {
     link.send(&ClientMessage::Ping(1)).unwrap();
     while !matches!(link.receive().await, Ok(ServerMessage::Pong(1)) | Err(_)) {}
     outcome
+}
+
+#[test]
+fn both_programs_refuse_invalid_timeouts() {
+    let home = Home::new();
+    for mut command in [home.command(&["ls"]), home.daemon_after(":")] {
+        let output = command.env("APEX_TEST_TIMEOUTS", "soon").output().unwrap();
+        let error = String::from_utf8(output.stderr).unwrap();
+        assert_eq!(output.status.code(), Some(2), "{error}");
+        assert!(
+            error.contains("APEX_TEST_TIMEOUTS has the invalid"),
+            "{error}"
+        );
+    }
 }

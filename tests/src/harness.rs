@@ -1,7 +1,7 @@
 //! What the end-to-end tests stand on: built programs, real sockets, real terminals.
 //!
-//! 1. Nothing here sleeps. Each wait is for bytes; [`PATIENCE`] only bounds how long a test that
-//!    fails takes to say so.
+//! 1. Each wait is for bytes or for a state, and none spins. [`PATIENCE`] only bounds how long a
+//!    test that fails takes to say so.
 //! 2. What a part started ends with it.
 //!
 //! Read in this order; a module imports only modules above it.
@@ -19,6 +19,10 @@ mod artifacts;
 
 mod cache;
 
+pub mod deadlines;
+
+mod observations;
+
 pub mod home;
 
 pub mod servers;
@@ -33,11 +37,13 @@ pub mod ordinary;
 
 pub mod screen;
 
+pub mod peer;
+
+mod barrier;
+
 pub mod pty;
 
 pub mod proxy;
-
-pub mod peer;
 
 pub mod sshd;
 

@@ -8,6 +8,7 @@ use apex_core::protocol::v2::{
 };
 use apex_core::protocol::wire::{Preamble, encode_client, encode_entry};
 use apex_core::text::Span;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Raw};
 
@@ -99,7 +100,7 @@ fn wait_left(home: &Home) {
 
 #[test]
 fn a_handshake_that_ends_or_stalls_at_any_byte_keeps_nobody_waiting_and_leaves_nothing() {
-    let (home, path, mut peer) = session();
+    let (home, path, mut peer) = with_real(Deadline::Handshake, session);
     let hello = ClientMessage::Hello(Hello {
         session: SessionName::Label("main".into()),
         kind: AttachmentKind::Tool,

@@ -9,6 +9,7 @@ use std::thread;
 
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::Takeover;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
@@ -53,7 +54,7 @@ impl Session {
     }
 
     fn switch(&mut self, suffix: &str) {
-        self.window = self.home.window_id(suffix);
+        self.window = self.home.wait_window_id(suffix);
     }
 
     fn run(&self, arguments: &[&str]) -> Ended {
@@ -289,7 +290,7 @@ fn ctrl_c_cancels_a_command_that_shows_progress() {
 
 #[test]
 fn a_ui_that_does_not_subscribe_receives_the_command_in_the_metalog() {
-    let s = Session::new(false);
+    let s = with_real(Deadline::Leader, || Session::new(false));
     let mut ui = Peer::join(&s.home, AttachmentKind::Ui, Takeover::Transfer);
     assert_eq!(s.run(&["exec", "--wait", "true"]).code, Some(1));
     assert!(s.run(&["exec", "Edit ,d"]).stderr.contains("too old"));

@@ -157,18 +157,13 @@ fn what_is_typed_beside_output_reaches_the_program_whole() {
     pty.keys(&format!("win sh {}\r", text(&script)));
     pty.wait_for("│ tick");
     pty.keys("\x1b[1;5F");
-    // A few lines at a time: a UI that is busy with keys for 500 ms is suspended.
-    let mut all = String::new();
-    for n in 0..25 {
-        let lines = format!("line {n} of them\nand another\n");
-        for key in lines.chars() {
-            pty.keys(&key.to_string().replace('\n', "\r"));
-        }
-        all += &lines;
-        let patience = Patience::new();
-        while fs::read_to_string(&typed).unwrap_or_default() != all {
-            patience.check(|| pty.text());
-        }
+    let lines: String = (0..100).map(|n| format!("line {n} of them\n")).collect();
+    for key in lines.chars() {
+        pty.keys(&key.to_string().replace('\n', "\r"));
+    }
+    let patience = Patience::new();
+    while fs::read_to_string(&typed).unwrap_or_default() != lines {
+        patience.check(|| pty.text());
     }
 }
 
@@ -199,7 +194,7 @@ fn a_script_does_in_a_window_what_a_user_does() {
     let path = home.file("some.txt", b"one\ntwo\nthree\n");
     let pty = Pty::apex(&home, &[text(&path)]);
     pty.wait_for("three");
-    let number = home.window_id(text(&path));
+    let number = home.wait_window_id(text(&path));
     let window = |words: &[&str]| {
         let head = ["window", "-w", number.as_str()];
         home.ok(&[head.as_slice(), words].concat())

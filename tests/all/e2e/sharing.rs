@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use apex_core::ids::Shard;
 use apex_core::model::buffer::Buffer;
-use apex_tests::harness::home::Patience;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::{Home, Peer, Proxy};
 use rustix::process::Signal;
 
@@ -46,10 +46,7 @@ fn commands_that_wait_for_the_lead_at_the_same_time_all_run() {
     for ui in &mut uis {
         ui.keys(&format!("saved{PUT}"));
     }
-    // A peer's wait ends only in silence, which leases that go round for ever would prevent.
-    let patience = Patience::new();
     Peer::follow(&home).wait(|peer| {
-        patience.check(|| format!("a Put has not run: {uis:?}"));
         let is_saved = |it: &Buffer| *it.text() == "saved".into() && !it.is_unsaved();
         let mut buffers = paths.iter().map(|path| peer.buffer(path));
         buffers
@@ -60,14 +57,14 @@ fn commands_that_wait_for_the_lead_at_the_same_time_all_run() {
 
 #[test]
 fn scripts_work_while_the_only_ui_is_frozen_and_it_leads_again_afterwards() {
-    let home = Home::new();
+    let home = with_real(Deadline::Leader, Home::new);
     let path = home.file("a.txt", b"one\n");
     let mut ui = screen(&home, &path);
     let mut peer = Peer::follow(&home);
     ui.keys(&format!("{TO_END}two"));
     wait_end(&mut peer, &path, "two");
     let leader = peer.leader(Shard::Layout);
-    let id = home.window_id(text(&path));
+    let id = home.wait_window_id(text(&path));
     ui.signal(Signal::STOP);
     home.ok(&["window", "-w", &id, "exec", "Edit ,x/one/c/1/"]);
     home.ok(&["open", text(&home.file("b.txt", b""))]);

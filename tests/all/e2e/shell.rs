@@ -56,7 +56,7 @@ fn in_window(home: &Home, name: &str, arguments: &[&str]) {
 }
 
 fn try_in_window(home: &Home, name: &str, arguments: &[&str]) -> Ended {
-    home.run(&[&["window", "-w", &home.window_id(name)], arguments].concat())
+    home.run(&[&["window", "-w", &home.wait_window_id(name)], arguments].concat())
 }
 
 /// Returns the focused cursor as `NAME:LINE:COLUMN`, relative to the user's files.

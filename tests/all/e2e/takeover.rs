@@ -7,6 +7,7 @@ use apex_core::ids::{AttachmentId, BufferId, Shard};
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
 use apex_core::protocol::wire::decode_entry;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::tag_of;
 use apex_tests::harness::screen::Screen;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
@@ -185,7 +186,7 @@ pub(super) fn wait_said(proxy: &Proxy, typed: &str) {
 }
 
 fn stop_with_unacknowledged(before: &str, to: &str, typed: &str) -> Stopped {
-    let home = Home::new();
+    let home = with_real(Deadline::Leader, Home::new);
     let path = home.file("a.txt", before.as_bytes());
     let daemon = home.daemon();
     // It lives as long as the home, which ends it.

@@ -1,5 +1,6 @@
 //! Keys reach a terminal exactly once, and copy mode keeps them from it.
 
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::sshd::Sshd;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
@@ -56,7 +57,7 @@ fn keys_arrive_once_across_a_kill_of_the_daemon() {
 
 #[test]
 fn with_an_old_daemon_a_drop_stops_later_keys() {
-    let home = Home::new();
+    let home = with_real(Deadline::Keys, Home::new);
     let terminal = Terminal::new(&home, PROGRAM);
     let proxy = Proxy::old_daemon(&home);
     let mut pty = through(&home, &proxy);
@@ -85,7 +86,7 @@ fn the_first_keys_on_each_connection_stay_in_order() {
 
 #[test]
 fn a_reconnect_that_stalls_in_the_handshake_is_retried() {
-    let home = Home::new();
+    let home = with_real(Deadline::Handshake, Home::new);
     Terminal::new(&home, PROGRAM);
     let proxy = Proxy::new(&home);
     let mut pty = through(&home, &proxy);

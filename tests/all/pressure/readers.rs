@@ -4,6 +4,7 @@ use std::path::Path;
 
 use apex_core::ids::Shard;
 use apex_core::text::Span;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Home, Peer, Pty, of_run};
 use rustix::process::Signal;
@@ -85,7 +86,7 @@ fn who_does_not_read_delays_nobody_costs_a_bound_and_has_all_of_it_when_he_does(
 
 #[test]
 fn a_screen_that_is_stopped_delays_nobody_and_edits_again_when_it_goes_on() {
-    let home = Home::new();
+    let home = with_real(Deadline::Leader, Home::new);
     let path = home.file("a.txt", b"");
     let mut stopped = screen(&home, &path);
     let mut peer = Peer::follow(&home);

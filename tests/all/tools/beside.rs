@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use apex_tests::harness::Home;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Patience, built};
 use serde_json::Value;
 
@@ -80,14 +81,16 @@ fn check(tool: &Value, ends: &[&str]) -> Option<u64> {
 
 #[test]
 fn tidy_and_typing_go_on_beside_tools_that_trap_loop_and_hoard_until_those_are_given_up() {
-    let mut writer = Writer::new();
+    let mut writer = with_real(Deadline::ToolCall, Writer::new);
     for (name, _) in BAD {
         writer.home.add_tool(name);
         writer.peer.wait_attached(name);
     }
     let mut waited: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
     let mut is_printed = false;
+    let mut patience = Patience::new();
     loop {
+        let before = waited.clone();
         writer.write_line();
         writer.check_tidy();
         let mut failed = 0;
@@ -107,6 +110,11 @@ fn tidy_and_typing_go_on_beside_tools_that_trap_loop_and_hoard_until_those_are_g
         if failed == 3 {
             break;
         }
+        // The restarts take half a minute, which a busy machine can stretch beyond any one wait.
+        if waited != before {
+            patience = Patience::new();
+        }
+        patience.check(|| format!("no further restart after {waited:?}"));
     }
     for (name, numbers) in &waited {
         assert!(numbers.contains(&RESTARTS), "{name}: {numbers:?}");
@@ -145,7 +153,7 @@ fn revive(writer: &mut Writer) {
 
 #[test]
 fn tidy_and_typing_go_on_while_a_tool_is_in_a_loop() {
-    let mut writer = Writer::new();
+    let mut writer = with_real(Deadline::ToolCall, Writer::new);
     // As long as any manifest may ask for.
     let manifest = built("loop", "toml");
     let manifest = String::from_utf8(manifest).unwrap();

@@ -41,7 +41,7 @@ fn check_component(name: &str, bytes: &[u8], expected: &str) {
     let path = home.file("a.txt", "one\r\ntwo 🦀 é\nConform\n".as_bytes());
     home.file("b.txt", b"one\ntwo\n");
     let mut pty = screen(&home, &path);
-    home.window_id(text(&path));
+    home.wait_window_id(text(&path));
     home.ok(&["set", "tool.conform.word", "größer 🦀"]);
     let mut peer = Peer::follow(&home);
     fs::write(

@@ -5,6 +5,7 @@ use std::{fs, thread};
 use apex_core::model::entry::{BufferOp, Op};
 use apex_core::model::proposal::Refusal;
 use apex_core::text::Span;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::{Peer, Pty};
 
 use super::workspace::Workspace;
@@ -179,7 +180,7 @@ fn a_script_stops_waiting_when_the_tool_crashes_or_is_revoked() {
 
 #[test]
 fn a_lease_excludes_other_proposals_until_it_is_released_or_expires() {
-    let ws = Workspace::new("caller", false);
+    let ws = with_real(Deadline::Leader, || Workspace::new("caller", false));
     let edit = || ws.peer().edit(&ws.path("a.txt"), Span::at(0), "other ");
     ws.check(&[
         ("lease,60000", "ok"),
@@ -232,7 +233,7 @@ fn hooks_run_in_order_and_cause_one_write() {
 
 #[test]
 fn a_hook_cannot_prevent_a_save_or_add_later_typing_to_it() {
-    let ws = Workspace::new("caller", false);
+    let ws = with_real(Deadline::SaveHook, || Workspace::new("caller", false));
     ws.check(&[("hook,stall,2000", "ok")]);
     for (round, command) in ["ID", "Edit 0a/later/", "Delete"].into_iter().enumerate() {
         ws.check(&[("insert,x", "ok")]);

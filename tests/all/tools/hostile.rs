@@ -4,6 +4,7 @@
 use std::net::TcpListener;
 use std::os::unix::fs::symlink;
 
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::Patience;
 use serde_json::Value;
 
@@ -54,7 +55,7 @@ fn wait_log(writer: &Writer, words: &str) {
 
 #[test]
 fn typing_and_tidy_go_on_whatever_a_tool_does() {
-    let mut writer = Writer::new();
+    let mut writer = with_real(Deadline::ToolCall, Writer::new);
     let dir = writer.home.files().join("given");
     std::fs::create_dir(&dir).unwrap();
     writer.home.file("given/inside.txt", b"inside");

@@ -16,7 +16,6 @@ mod unconfigured;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use apex_core::text::Span;
 use apex_tests::harness::home::{Patience, text};
@@ -58,10 +57,6 @@ fn start_with(variables: Vec<(&str, OsString)>, config: &str, files: &[(&str, &s
 
 /// Polls until the text contains `expected`, and returns it.
 #[track_caller]
-#[expect(
-    clippy::disallowed_methods,
-    reason = "the pause leaves the CPU to the server"
-)]
 fn wait_text(expected: &str, read: impl Fn() -> String) -> String {
     let patience = Patience::new();
     loop {
@@ -70,7 +65,6 @@ fn wait_text(expected: &str, read: impl Fn() -> String) -> String {
             return found;
         }
         patience.check(|| format!("no {expected:?} in {found}"));
-        std::thread::sleep(Duration::from_millis(30));
     }
 }
 
@@ -90,12 +84,9 @@ impl<'a> Window<'a> {
     fn open(home: &'a Home, name: &str) -> Self {
         let path = path(home, name);
         home.ok(&["open", text(&path)]);
+        let id = home.window_id(text(&path));
         Peer::follow(home).wait_buffer(&path, |buffer| buffer.saved().is_some());
-        Self {
-            home,
-            id: home.window_id(text(&path)),
-            path,
-        }
+        Self { home, id, path }
     }
 
     fn run(&self, command: &str) -> Ended {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use apex_core::ids::ViewId;
 use apex_core::model::plumb::CLAIM_MS;
 use apex_core::text::Span;
+use apex_tests::harness::deadlines::{Deadline, with_factor};
 use apex_tests::harness::home::tag_of;
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Proxy};
@@ -23,12 +24,12 @@ pub(super) fn dot(peer: &Peer, path: &Path) -> Option<Span> {
 
 #[test]
 fn commands_of_a_window_go_to_the_tool_that_takes_them_and_else_mean_the_usual() {
-    let home = Home::new();
+    let home = with_factor(Deadline::Claim, 3, Home::new);
     let text = "Mine gamma\nand gamma there\n";
     let path = home.file("a.txt", text.as_bytes());
     let _daemon = home.daemon();
     // The round trip is longer than the time in which a tool must answer.
-    let proxy = Proxy::slow(&home, Duration::from_millis(2 * CLAIM_MS));
+    let proxy = Proxy::slow(&home, Duration::from_millis(4 * CLAIM_MS));
     let mut pty = behind(&proxy, &home, &path);
     let mut peer = Peer::follow(&home);
     // The tool takes the window that has the focus when it starts.
@@ -64,7 +65,7 @@ fn commands_of_a_window_go_to_the_tool_that_takes_them_and_else_mean_the_usual()
 
 #[test]
 fn a_look_goes_to_the_tools_whose_rules_it_matches_and_else_means_the_usual() {
-    let home = Home::new();
+    let home = with_factor(Deadline::Claim, 5, Home::new);
     let text = "take-7 take\nleave-8 leave\nwait-9 wait\n";
     let path = home.file("a.txt", text.as_bytes());
     let mut pty = screen(&home, &path);

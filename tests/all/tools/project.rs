@@ -5,6 +5,7 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use apex_core::model::records::TRUST_QUESTION;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Daemon, text};
 use apex_tests::harness::{Home, Peer};
 
@@ -199,7 +200,7 @@ fn trust_does_not_extend_to_nested_or_linked_projects_and_a_denial_ends_the_ques
 
 #[test]
 fn revoking_trust_kills_the_projects_programs() {
-    let mut fixture = Fixture::new("fmt");
+    let mut fixture = with_real(Deadline::SaveHook, || Fixture::new("fmt"));
     fixture.script(PRETTIER, "exec sleep 600");
     fixture.home.ok(&["trust", "p"]);
     fixture.save("p/a.json", "text\n");

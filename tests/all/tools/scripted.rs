@@ -133,7 +133,6 @@ expect screen contains never
                 break Pid::from_raw(pid.trim().parse().unwrap()).unwrap();
             }
             patience.check(|| "the script has not reached its shell step".into());
-            std::thread::yield_now();
         };
         kill_process(Pid::from_child(&child), signal).unwrap();
         // The output stays open until the process that cleans up has exited.

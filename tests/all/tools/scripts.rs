@@ -5,6 +5,7 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
@@ -185,7 +186,7 @@ fn errors_name_the_line_of_the_script() {
 
 #[test]
 fn endless_loops_and_exhausted_memory_are_contained() {
-    let author = Author::new("");
+    let author = with_real(Deadline::ToolCall, || Author::new(""));
     let body = "const fill = () => { for (const all = []; ; ) all.push(new ArrayBuffer(1e6)); };
         apex.command('Loop', '', function spin() { for (;;) Math.abs(1); });
         apex.command('Fill', '', fill);

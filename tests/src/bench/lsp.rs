@@ -108,7 +108,7 @@ fn measure(
     requests: usize,
     keys: usize,
 ) -> Result<Figures, BenchError> {
-    let (home, mut figures) = (Home::new(), Figures::default());
+    let (home, mut figures) = (Home::new().unscaled(), Figures::default());
     let command = prepare(editor, &home)?;
     let mut terminal = Terminal::spawn_for(&home, command.clone())?;
     terminal.until(shows("let shape"))?;
@@ -203,7 +203,7 @@ fn first_definition(editor: Editor, terminal: &mut Terminal) -> Result<Instant, 
     let patience = Patience::new();
     terminal.press(definition_key(editor))?;
     while editor == Editor::Helix && !shows("fn build")(terminal.screen()) {
-        patience.check(|| format!("Helix finds no definition:\n{terminal:?}"));
+        patience.check_without_pause(|| format!("Helix finds no definition:\n{terminal:?}"));
         terminal.press(definition_key(editor))?;
         terminal.settle(PAUSE)?;
     }
@@ -233,7 +233,7 @@ fn complete(terminal: &mut Terminal) -> Result<f64, BenchError> {
         terminal.until(|screen| !shows("perimeter")(screen))?;
         match shown {
             Ok(end) => return Ok(microseconds(start, end)),
-            Err(error) => patience.check(|| error.to_string()),
+            Err(error) => patience.check_without_pause(|| error.to_string()),
         }
     }
 }

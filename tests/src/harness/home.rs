@@ -12,22 +12,30 @@ use std::sync::Once;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use apex_core::timeouts::{self, Timeouts};
+
 use super::artifacts::extensions;
 pub use super::artifacts::{built, program, target};
-use super::cache;
+use super::{cache, deadlines, observations};
 
 /// The directory of a user's mock programs.
 const PROGRAMS: &str = "mocks";
 
 /// How long nothing may happen before a test has failed.
 pub const PATIENCE: Duration = Duration::from_secs(60);
+/// The bounds of the pause between two attempts.
+const PAUSE_MIN: Duration = Duration::from_millis(5);
+const PAUSE_MAX: Duration = Duration::from_millis(100);
 const COMPONENT_CACHE: &str = "cache/apex/components";
 /// A smaller component compiles within a second or two.
 const SLOW_COMPONENT_LEN: usize = 1 << 20;
 
 /// The directories; gone when dropped, and the daemon with them.
 #[derive(Debug)]
-pub struct Home(PathBuf);
+pub struct Home {
+    path: PathBuf,
+    timeouts: Timeouts,
+}
 
 /// What a command printed and how it ended.
 #[derive(Debug)]
@@ -78,27 +86,37 @@ impl Home {
         if rustix::process::geteuid().as_raw() != super::ordinary::NOBODY {
             symlink(cache::directory(), path.join(COMPONENT_CACHE)).unwrap();
         }
-        Self(path)
+        Self {
+            path,
+            timeouts: deadlines::for_new_homes(),
+        }
     }
 
     /// Returns a user who does not share compiled components with the other tests.
     #[must_use]
     pub fn with_empty_cache() -> Self {
         let home = Self::new();
-        fs::remove_file(home.0.join(COMPONENT_CACHE)).unwrap();
+        fs::remove_file(home.path.join(COMPONENT_CACHE)).unwrap();
         home
+    }
+
+    /// Gives every deadline its real length, as a benchmark needs.
+    #[must_use]
+    pub const fn unscaled(mut self) -> Self {
+        self.timeouts = Timeouts::REAL;
+        self
     }
 
     /// The directory that everything of this user is in.
     #[must_use]
     pub fn path(&self) -> &Path {
-        &self.0
+        &self.path
     }
 
     /// Where the socket, the lock and the log of the daemon are.
     #[must_use]
     pub fn runtime(&self) -> PathBuf {
-        self.0.join("run/apex")
+        self.path.join("run/apex")
     }
 
     /// The daemon's socket.
@@ -110,7 +128,7 @@ impl Home {
     /// The directory that commands run in.
     #[must_use]
     pub fn files(&self) -> PathBuf {
-        self.0.join("files")
+        self.path.join("files")
     }
 
     /// Writes a file of the user and returns its path.
@@ -131,7 +149,7 @@ impl Home {
     }
 
     fn write_settings(&self, text: &str) {
-        let directory = self.0.join("config/apex");
+        let directory = self.path.join("config/apex");
         fs::create_dir_all(&directory).unwrap();
         fs::write(directory.join("settings.toml"), text).unwrap();
     }
@@ -139,7 +157,7 @@ impl Home {
     /// What tells the programs that they run for this user.
     #[must_use]
     pub fn environment(&self) -> Vec<(&'static str, PathBuf)> {
-        let below = |name: &str| self.0.join(name);
+        let below = |name: &str| self.path.join(name);
         let mut variables = vec![
             ("HOME", below("")),
             ("XDG_RUNTIME_DIR", below("run")),
@@ -149,6 +167,7 @@ impl Home {
             ("XDG_CACHE_HOME", below("cache")),
             // In place of the directory beside the program: no tool but those of the test.
             ("APEX_PLUGINS", below("plugins")),
+            (timeouts::VARIABLE, self.timeouts.to_string().into()),
         ];
         if below(PROGRAMS).exists() {
             let path = std::env::var("PATH").unwrap();
@@ -159,8 +178,8 @@ impl Home {
 
     /// Puts a script first on the `PATH` of every program that starts later.
     pub fn add_program(&self, name: &str, script: &str) {
-        let path = self.0.join(PROGRAMS).join(name);
-        fs::create_dir_all(self.0.join(PROGRAMS)).unwrap();
+        let path = self.path.join(PROGRAMS).join(name);
+        fs::create_dir_all(self.path.join(PROGRAMS)).unwrap();
         fs::write(&path, script).unwrap();
         fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     }
@@ -202,6 +221,7 @@ impl Home {
 
     /// Runs a command to its end.
     pub fn run<S: AsRef<OsStr>>(&self, arguments: &[S]) -> Ended {
+        observations::record();
         Ended::new(self.command(arguments).output().unwrap())
     }
 
@@ -221,20 +241,32 @@ impl Home {
         self.ok(&["notify", "--level", "debug", "kept"]);
     }
 
-    /// Returns the id of the first window whose name ends with `suffix`. It waits for one, because
-    /// a UI shows a window before the daemon knows of it.
+    /// Returns the id of the first window whose name ends with `suffix`. It must exist already.
     #[track_caller]
     pub fn window_id(&self, suffix: &str) -> String {
+        self.find_window(suffix).unwrap()
+    }
+
+    /// Like [`Self::window_id`], for a window that a UI may show before the daemon knows of it.
+    #[track_caller]
+    pub fn wait_window_id(&self, suffix: &str) -> String {
         let patience = Patience::new();
         loop {
-            let listed = self.json(&["window", "ls", "--json"]);
-            let mut windows = listed.as_array().unwrap().iter();
-            if let Some(window) = windows.find(|it| it["name"].as_str().unwrap().ends_with(suffix))
-            {
-                return window["id"].to_string();
+            match self.find_window(suffix) {
+                Ok(id) => return id,
+                Err(why) => patience.check(|| why),
             }
-            patience.check(|| format!("no window's name ends with {suffix}: {listed}"));
         }
+    }
+
+    #[track_caller]
+    fn find_window(&self, suffix: &str) -> Result<String, String> {
+        let listed = self.json(&["window", "ls", "--json"]);
+        let mut windows = listed.as_array().unwrap().iter();
+        windows
+            .find(|it| it["name"].as_str().unwrap().ends_with(suffix))
+            .map(|window| window["id"].to_string())
+            .ok_or_else(|| format!("no window's name ends with {suffix}: {listed}"))
     }
 
     /// Runs a git command that must succeed.
@@ -274,7 +306,7 @@ impl Home {
     /// The directory that the daemon watches for tools, as the one beside the program.
     #[must_use]
     pub fn plugins(&self) -> PathBuf {
-        self.0.join("plugins")
+        self.path.join("plugins")
     }
 
     /// Installs a built tool: the manifest first, so that it is complete when it is seen.
@@ -305,7 +337,7 @@ impl Home {
 
     /// Runs `apex tool check`, which compiles a tool, unless this user has a cache of their own.
     fn check_once(&self, name: &str, bytes: &[u8]) {
-        if !self.0.join(COMPONENT_CACHE).is_symlink() {
+        if !self.path.join(COMPONENT_CACHE).is_symlink() {
             return;
         }
         cache::compile_once(bytes, || {
@@ -424,7 +456,7 @@ impl Drop for Home {
             let stderr = std::io::stderr();
             writeln!(stderr.lock(), "---- apexd.log ----\n{}", self.log()).ok();
         }
-        fs::remove_dir_all(&self.0).ok();
+        fs::remove_dir_all(&self.path).ok();
     }
 }
 
@@ -504,12 +536,20 @@ impl Patience {
         Self(Instant::now())
     }
 
-    /// Returns while there is time.
+    /// Pauses before the next attempt. The pause grows, because many attempts start a process.
     ///
     /// # Panics
     /// When it has come to its end, with these words.
     #[track_caller]
+    #[expect(clippy::disallowed_methods, reason = "leaves the CPU to the programs")]
     pub fn check(&self, why: impl FnOnce() -> String) {
+        self.check_without_pause(why);
+        std::thread::sleep((self.0.elapsed() / 8).clamp(PAUSE_MIN, PAUSE_MAX));
+    }
+
+    /// Like [`Self::check`], for a loop that blocks by itself.
+    #[track_caller]
+    pub fn check_without_pause(&self, why: impl FnOnce() -> String) {
         assert!(self.0.elapsed() < PATIENCE, "{}", why());
     }
 }

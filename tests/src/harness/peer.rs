@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
+use std::time::Duration;
 
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, Shard, Version};
 use apex_core::log::SharedRecord;
@@ -21,7 +22,11 @@ use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::home::{Home, PATIENCE, text};
+use super::home::{Home, PATIENCE, Patience, text};
+use super::observations;
+
+/// The name under which every [`Peer`] attaches.
+pub(super) const PEER_NAME: &str = "test";
 
 /// A connection without manners.
 #[derive(Debug)]
@@ -37,22 +42,49 @@ impl Raw {
     /// Connects, and says nothing.
     #[must_use]
     pub fn connect(home: &Home) -> Self {
-        let stream = UnixStream::connect(home.socket()).unwrap();
-        stream.set_read_timeout(Some(PATIENCE)).unwrap();
-        Self {
+        Self::open(&home.socket(), PATIENCE).unwrap()
+    }
+
+    pub(super) fn open(socket: &Path, timeout: Duration) -> std::io::Result<Self> {
+        let stream = UnixStream::connect(socket)?;
+        stream.set_read_timeout(Some(timeout))?;
+        Ok(Self {
             stream,
             preamble: PreambleReader::default(),
             frames: None,
             room: vec![0; 64 << 10].into(),
-        }
+        })
     }
 
     /// Connects and introduces itself as a program of this build.
     #[must_use]
     pub fn greet(home: &Home) -> Self {
         let mut raw = Self::connect(home);
-        raw.bytes(&Preamble::new("apex-tests").encode());
+        raw.introduce();
         raw
+    }
+
+    pub(super) fn introduce(&mut self) {
+        self.bytes(&Preamble::new("apex-tests").encode());
+    }
+
+    /// Returns the answer to a query, unless the daemon refuses it or closes the connection.
+    pub(super) fn query(
+        &mut self,
+        session: Option<SessionName>,
+        query: Query,
+    ) -> std::io::Result<Option<Answer>> {
+        self.say(&ClientMessage::Query {
+            request: RequestId::new(1),
+            session,
+            query,
+        });
+        while let Some(message) = self.listen()? {
+            if let ServerMessage::Reply { answer, .. } = message {
+                return Ok(answer.ok());
+            }
+        }
+        Ok(None)
     }
 
     /// Sends bytes. The daemon may have closed already; what it said then is there to be read.
@@ -148,6 +180,7 @@ impl Peer {
     /// join, and the others are told to come again.
     #[must_use]
     pub fn join(home: &Home, kind: AttachmentKind, takeover: Takeover) -> Self {
+        let patience = Patience::new();
         loop {
             let mut peer = Self::greet(home, kind, takeover);
             let is_joined = peer.wait(|peer| {
@@ -158,6 +191,7 @@ impl Peer {
             if is_joined {
                 return peer;
             }
+            patience.check(|| format!("the daemon refuses the peer: {:?}", peer.errors));
         }
     }
 
@@ -166,7 +200,7 @@ impl Peer {
         let client = Client::new(Hello {
             session: SessionName::Label("main".into()),
             kind,
-            name: "test".into(),
+            name: PEER_NAME.into(),
             takeover,
             is_follower: true,
             resume: None,
@@ -279,10 +313,13 @@ impl Peer {
     /// Follows until `look` finds something.
     #[track_caller]
     pub fn wait<T>(&mut self, mut look: impl FnMut(&Self) -> Option<T>) -> T {
+        observations::record();
+        let patience = Patience::new();
         loop {
             if let Some(found) = look(self) {
                 return found;
             }
+            patience.check_without_pause(|| format!("the wait timed out: {}", self.describe()));
             self.step();
         }
     }
@@ -290,10 +327,13 @@ impl Peer {
     /// Follows until `look` finds something, which it does only after all that came in one go.
     #[track_caller]
     pub fn wait_far<T>(&mut self, mut look: impl FnMut(&Self) -> Option<T>) -> T {
+        observations::record();
+        let patience = Patience::new();
         loop {
             if let Some(found) = look(self) {
                 return found;
             }
+            patience.check_without_pause(|| format!("the wait timed out: {}", self.describe()));
             self.step_far();
         }
     }

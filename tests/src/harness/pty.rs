@@ -8,6 +8,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::process::Signal;
 
+use super::barrier::Barrier;
 use super::home::{Home, PATIENCE, program};
 use super::screen::Screen;
 use super::signals;
@@ -41,6 +42,7 @@ pub struct Pty {
     keys: Box<dyn Write + Send>,
     child: Box<dyn Child + Send + Sync>,
     shown: Arc<(Mutex<Shown>, Condvar)>,
+    barrier: Option<Barrier>,
 }
 
 impl std::fmt::Debug for Pty {
@@ -85,10 +87,17 @@ impl Pty {
         }
         command.env("TERM", "xterm-256color");
         change(&mut command);
-        Self::spawn(command, size)
+        // Behind a proxy, the test decides what reaches the UI and when.
+        let is_direct = command.get_env("APEX_RUNTIME_DIR").is_none();
+        let barrier = is_direct.then(|| Barrier::new(home.socket()));
+        Self::spawn(command, size, barrier)
     }
 
-    fn spawn(command: CommandBuilder, (width, height): (u16, u16)) -> Self {
+    fn spawn(
+        command: CommandBuilder,
+        (width, height): (u16, u16),
+        barrier: Option<Barrier>,
+    ) -> Self {
         let size = PtySize {
             rows: height,
             cols: width,
@@ -125,6 +134,7 @@ impl Pty {
             keys,
             child,
             shown,
+            barrier,
         }
     }
 
@@ -132,8 +142,12 @@ impl Pty {
         self.shown.0.lock().unwrap()
     }
 
-    /// Presses keys, given as what a terminal sends for them.
+    /// Presses keys, given as what a terminal sends for them. A local UI first catches up with what
+    /// the test's peers and commands have seen.
     pub fn keys(&mut self, keys: &str) {
+        if let Some(barrier) = &mut self.barrier {
+            barrier.pass();
+        }
         self.keys.write_all(keys.as_bytes()).unwrap();
         self.keys.flush().unwrap();
     }
@@ -195,8 +209,8 @@ impl Pty {
         self.wait(&what, |screen| screen.find(text).is_none().then_some(()));
     }
 
-    /// Waits until the UI has received everything that the daemon has logged so far. What a peer or
-    /// a script has seen may not have reached the UI yet, and its keys act on what it knows.
+    /// Waits until the UI has received everything that the daemon has logged so far. Use it before
+    /// reading the screen, and before keys for a UI behind a proxy or ssh.
     ///
     /// It waits for a notice, so the top row must not be showing a message.
     #[track_caller]

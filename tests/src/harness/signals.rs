@@ -14,7 +14,6 @@ pub fn send(process: u32, signal: Signal) {
     let patience = Patience::new();
     while signal == Signal::STOP && is_running(process) {
         patience.check(|| format!("process {process} did not stop"));
-        std::thread::yield_now();
     }
 }
 

@@ -20,6 +20,8 @@ after(closeChromium);
 export function scenario(name: string, body: (user: User) => Promise<void>): void {
   void test(name, async () => {
     const user = new User();
+    // A busy machine must not make the deadlines of the daemon and the commands expire.
+    user.environment["APEX_TEST_TIMEOUTS"] = "20";
     try {
       await body(user);
       assert.deepEqual(user.pageErrors, []);

@@ -57,7 +57,7 @@ fn wait_starts_a_ui_when_the_leading_one_has_died() {
     write(&home, "message", "to be edited\n");
     let dead = terminal(&home, "exec apex other");
     dead.wait_for("other Del");
-    home.window_id("other");
+    home.wait_window_id("other");
     dead.kill();
     let patience = Patience::new();
     let attached = || home.json(&["status", "--json"])["sessions"][0]["attachments"][0].clone();

@@ -3,6 +3,7 @@
 use std::fs;
 
 use apex_tests::harness::agent::Agent;
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::{Editor, Peer};
 use serde_json::json;
 
@@ -207,7 +208,7 @@ fn keys_rename_fix_and_navigate() {
 
 #[test]
 fn a_hung_server_delays_no_key_and_its_late_answer_is_dropped() {
-    let mut editor = open();
+    let mut editor = with_real(Deadline::Keys, open);
     let (home, ui) = (&editor.home, &mut editor.ui);
     let window = Window::open(home, "a.x");
     let location = json!({"uri": uri(home, "b.x"), "range": range(0, 0, 0)});

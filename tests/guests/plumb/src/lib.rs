@@ -29,8 +29,8 @@ wit_bindgen::generate!({
 export!(Plumb);
 
 const INFO: u32 = 2;
-/// Longer than any screen waits.
-const WAIT: Duration = Duration::from_millis(400);
+/// Longer than a UI waits in the test, which scales that deadline by 5.
+const WAIT: Duration = Duration::from_millis(1400);
 
 struct Plumb;
 
