@@ -1,7 +1,7 @@
-//! Lets tests lengthen the deadlines that change behaviour, which a busy machine would miss.
+//! Internal: lets tests lengthen the deadlines that change behaviour, which a busy machine misses.
 //!
-//! Internal: nothing here is covered by the compatibility promise. A program installs its
-//! [`Timeouts`] once, before it does anything else. Otherwise every deadline has its real length.
+//! A program installs its [`Timeouts`] once, before it does anything else. Otherwise every deadline
+//! has its real length.
 
 use alloc::format;
 use alloc::string::String;

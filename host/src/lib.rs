@@ -1,46 +1,16 @@
 //! The daemon of apex: sessions, files, commands and tools behind one socket.
 //!
-//! Read in this order; a module imports only modules above it.
-pub mod clock;
+//! This crate gives the public paths. The code is in `daemon/` and `tools/`, which build apart.
 
-pub mod logging;
-
-pub mod durations;
-
-pub mod systemd;
-
-pub mod config;
-
-mod lock;
-
-mod mailbox;
-
-mod diff;
-
-pub mod storage;
-
-mod project;
-
-mod locate;
-
-mod environment;
-
-mod trust;
-
-pub mod process;
-
-pub mod terminal;
-
-pub mod channels;
-
-pub mod session;
-
-pub mod tools;
-
-pub mod server;
-
-#[cfg(not(apex_without_compat))]
-mod compat;
+pub use apex_daemon::{
+    channels, clock, config, durations, logging, process, server, session, storage, systemd,
+    terminal,
+};
 #[cfg(not(apex_without_compat))]
 #[doc(hidden)]
-pub use self::compat::*;
+pub use apex_daemon::{daemon, desk, diary, disk, files, journal, link, outlet, registry, seam};
+
+/// The tool host: WebAssembly components that follow sessions and propose changes.
+pub mod tools {
+    pub use apex_tool_host::*;
+}

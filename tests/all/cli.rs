@@ -12,6 +12,8 @@ use std::os::unix::net::UnixListener;
 use std::process::Stdio;
 use std::thread;
 
+use apex_client::link::Link;
+use apex_client::link::runtime::{RuntimeDir, Surroundings};
 use apex_core::bytes::Bytes;
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, Seq, SessionId, Version};
 use apex_core::model::entry::AttachmentKind;
@@ -23,8 +25,6 @@ use apex_core::text::edit::Splice;
 use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::text;
 use apex_tests::harness::{Ended, Home};
-use apex_ui::link::Link;
-use apex_ui::link::runtime::{RuntimeDir, Surroundings};
 
 #[test]
 fn a_session_is_made_listed_renamed_and_killed_by_its_name() {

@@ -132,7 +132,7 @@ const LESSONS: [(u8, &str, &str, &str); 25] = [
     (
         22,
         "Kill leaves children",
-        "host/src/process.rs",
+        "host/daemon/src/process.rs",
         "endless_output_is_cut_and_the_command_can_be_killed_with_its_children",
     ),
     (

@@ -210,10 +210,11 @@ fn a_module_uses_only_modules_above_it() {
     for (folder, root) in [
         ("config/src", "lib.rs"),
         ("core/src", "lib.rs"),
-        ("host/src", "lib.rs"),
+        ("host/daemon/src", "lib.rs"),
+        ("host/tools/src", "lib.rs"),
         ("host/sys/src", "lib.rs"),
         ("host/wasi/src", "lib.rs"),
-        ("ui/src", "lib.rs"),
+        ("ui/client/src", "lib.rs"),
         ("ui/gateway/src", "main.rs"),
         ("ui/model/src", "lib.rs"),
         ("ui/web/src", "lib.rs"),
@@ -233,7 +234,9 @@ fn a_module_uses_only_modules_above_it() {
                 .strip_prefix(folder)
                 .unwrap_or(path)
                 .trim_start_matches('/');
-            let is_test = inside.ends_with("tests.rs") || inside.contains("tests/");
+            let is_test = inside.ends_with("tests.rs")
+                || inside.ends_with("testing.rs")
+                || inside.contains("tests/");
             if is_test {
                 Vec::new()
             } else {
@@ -245,7 +248,9 @@ fn a_module_uses_only_modules_above_it() {
 
 #[test]
 fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
-    let (core, host, ui) = ("apex_core", "apex_host", "apex_ui");
+    let core = &["apex_core"][..];
+    let host = &["apex_host", "apex_daemon", "apex_tool_host"][..];
+    let ui = &["apex_ui", "apex_cli", "apex_client"][..];
     for (folder, banned) in [
         ("core", &[host, ui][..]),
         ("config", &[host, ui]),
@@ -257,6 +262,7 @@ fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
         ("plugins", &[core, host, ui]),
         ("tests/guests", &[core, host, ui]),
     ] {
+        let banned = &banned.concat();
         let sources = sources(folder);
         let code: Vec<Source> = sources
             .into_iter()
@@ -274,6 +280,28 @@ fn host_and_ui_meet_only_on_the_wire_and_tools_see_only_wit() {
     }
 }
 
+/// `cargo xtask test` runs only these modules again after an edit of the manual.
+#[test]
+fn only_tests_in_a_module_named_docs_read_the_manual() {
+    let mut code: Vec<Source> = ["config", "core", "host", "tests", "ui", "xtask/tests"]
+        .into_iter()
+        .flat_map(code)
+        .collect();
+    let readers = ["/docs", "/tidy", "ui/manual/", "ui/model/src/pages.rs"];
+    code.retain(|source| !readers.iter().any(|part| source.path.contains(part)));
+    hold(&code, |path, text| {
+        let mut signs = vec!["../docs", "docs::read", "apex/docs"];
+        if path.starts_with("tests/") || path.starts_with("xtask/") {
+            // The help window, its command and its key.
+            signs.extend(["+Help", "~Help", "\"Help", "x1bOP"]);
+        }
+        let found = signs.iter().filter(|sign| text.contains(*sign));
+        found
+            .map(|sign| format!("{path}: {sign} reads the manual"))
+            .collect()
+    });
+}
+
 #[test]
 fn only_the_registry_spells_the_keys_of_records() {
     // Some keys are ordinary words, which count only as the argument of `setting`.
@@ -287,10 +315,19 @@ fn only_the_registry_spells_the_keys_of_records() {
                 None => format!("setting(\"{}\"", spec.pattern),
             });
     let spellings: Vec<String> = spellings.collect();
-    let mut code: Vec<Source> = ["core/src", "host/src", "ui/src", "ui/model/src"]
-        .into_iter()
-        .flat_map(code)
-        .collect();
+    let mut code: Vec<Source> = [
+        "core/src",
+        "host/daemon",
+        "host/src",
+        "host/tools",
+        "ui/cli",
+        "ui/client",
+        "ui/model/src",
+        "ui/src",
+    ]
+    .into_iter()
+    .flat_map(code)
+    .collect();
     let exempt = ["model/records", "compat", "tests"];
     code.retain(|source| !exempt.iter().any(|part| source.path.contains(part)));
     hold(&code, |path, text| {

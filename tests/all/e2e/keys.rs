@@ -1,8 +1,8 @@
 //! The bytes that real terminals send for keys, and what programs receive for them.
 
+use apex_client::tui::convert;
+use apex_client::tui::decode::Decoder;
 use apex_core::model::term::mode;
-use apex_ui::tui::convert;
-use apex_ui::tui::decode::Decoder;
 
 /// Decodes bytes that arrive one by one, with a long pause after each from the `slow`th on, and
 /// encodes the keys as xterm would.

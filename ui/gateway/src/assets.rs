@@ -12,6 +12,8 @@ use hyper::body::Bytes;
 
 use crate::error::GatewayError;
 
+/// Compressing a larger file well, such as an unoptimized module, would delay each start.
+const LARGE_LEN: usize = 12 << 20;
 const INDEX: &str = "index.html";
 /// The start of the element in the index that tells a page its own version.
 const VERSION_ELEMENT: &str = "<meta name=\"apex-version\" content=\"";
@@ -83,7 +85,12 @@ impl Assets {
 
 impl Asset {
     fn new(name: &str, bytes: Vec<u8>) -> io::Result<Self> {
-        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        let level = if bytes.len() > LARGE_LEN {
+            Compression::fast()
+        } else {
+            Compression::default()
+        };
+        let mut encoder = GzEncoder::new(Vec::new(), level);
         encoder.write_all(&bytes)?;
         let content_type = match name.rsplit('.').next().unwrap_or_default() {
             "html" => "text/html; charset=utf-8",

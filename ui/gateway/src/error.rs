@@ -12,8 +12,8 @@ pub(crate) enum GatewayError {
     #[error("this session's gateway is already starting or running; try again")]
     Running,
     #[error(
-        "cannot find the page's files; install apex again, or in a checkout use \
-         `cargo xtask run web start`"
+        "cannot find the page's files; install apex again with Node.js and npm present, or in a \
+         checkout use `cargo xtask run web start`"
     )]
     NoAssets,
     #[error("{0} is not a loopback address, so it requires TLS; add --cert FILE and --key FILE")]

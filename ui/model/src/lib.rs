@@ -3,6 +3,9 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
+#[doc(hidden)]
+pub mod pages;
+
 pub mod config;
 
 pub mod spool;

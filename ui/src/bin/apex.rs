@@ -1,4 +1,4 @@
-//! apex: the terminal user interface, and the command line. What it takes is in `cli.rs`.
+//! apex: the terminal user interface, and the command line. What it takes is in `ui/cli/`.
 
 use std::process::ExitCode;
 

@@ -56,6 +56,7 @@ impl Startup {
     }
 
     pub(crate) fn into_model(self) -> Model {
+        apex_ui_model::pages::provide(apex_manual::PAGES);
         let mut opening = Opening::default();
         opening.typed = self.typed();
         let is_damaged = self.orphans.iter().any(Recording::is_damaged);

@@ -337,19 +337,24 @@ fn code_is_legible_and_coloured_in_every_bundled_theme() {
     }
 }
 
-#[test]
-fn the_manual_credits_every_bundled_theme() {
-    let manual = include_str!("../../../../docs/themes.md");
-    for theme in &bundled::ALL {
-        let (name, credit) = (
-            format!("`{}`", theme.name),
-            theme.credit.replace(", ", " | "),
-        );
-        let mut rows = manual.lines();
-        assert!(
-            rows.any(|row| row.contains(&name) && row.contains(&credit)),
-            "{name}"
-        );
+mod help {
+    use super::*;
+
+    #[test]
+    fn the_manual_credits_every_bundled_theme() {
+        let mut pages = crate::pages::all().iter();
+        let (_, manual) = pages.find(|(name, _)| *name == "themes").unwrap();
+        for theme in &bundled::ALL {
+            let (name, credit) = (
+                format!("`{}`", theme.name),
+                theme.credit.replace(", ", " | "),
+            );
+            let mut rows = manual.lines();
+            assert!(
+                rows.any(|row| row.contains(&name) && row.contains(&credit)),
+                "{name}"
+            );
+        }
     }
 }
 

@@ -4,9 +4,7 @@ use pulldown_cmark::{Event, Tag};
 
 use super::api;
 use super::markdown::{self, anchor};
-
-/// The name and Markdown of each page.
-pub(super) const PAGES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
+use crate::pages;
 
 /// Other names of pages, which include those that they had in earlier releases.
 const ALIASES: &[(&str, &str)] = &[
@@ -22,7 +20,7 @@ const ALIASES: &[(&str, &str)] = &[
 pub(super) fn page(name: &str) -> Option<String> {
     let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
     let name = alias.map_or(name, |(_, name)| name);
-    match PAGES.iter().find(|(known, _)| *known == name) {
+    match pages::all().iter().find(|(known, _)| *known == name) {
         Some((_, source)) => Some(with_full_links(name, source)),
         None => api::page(name),
     }
@@ -36,7 +34,7 @@ fn with_full_links(name: &str, source: &str) -> String {
 /// Returns the blocks and table rows that match, below links to their sections.
 pub(super) fn excerpts(matches: impl Fn(&str) -> bool) -> String {
     let mut found = String::new();
-    for (name, source) in PAGES {
+    for (name, source) in pages::all() {
         let (mut depth, mut title, mut heading) = (0, None, None);
         for (event, range) in markdown::parser(source).into_offset_iter() {
             let (block, is_top_level) = (source[range].trim_end(), depth == 0);

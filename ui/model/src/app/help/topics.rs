@@ -4,12 +4,13 @@ use apex_config::spelling::nearest;
 
 use super::api;
 use super::keys::{self, Configuration};
-use super::manual::{self, PAGES, excerpts};
+use super::manual::{self, excerpts};
 use super::markdown::{code, escape};
 use crate::app::bindings::keys_for;
 use crate::app::command_list::{self, Command};
 use crate::app::workspace::Workspace;
 use crate::input::key::Sequence;
+use crate::pages;
 
 /// The topic of the main keys.
 pub(super) const OVERVIEW: &str = "overview";
@@ -95,7 +96,11 @@ pub(super) fn source(
     }
     if text.is_empty() {
         let names = all.iter().map(|command| command.name.as_str());
-        return Err(nearest(topic, names.chain(PAGES.iter().map(|(name, _)| *name))).into());
+        return Err(nearest(
+            topic,
+            names.chain(pages::all().iter().map(|(name, _)| *name)),
+        )
+        .into());
     }
     Ok(format!("# {}\n\n{text}", escape(topic)))
 }

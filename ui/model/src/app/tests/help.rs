@@ -168,3 +168,22 @@ fn the_palette_lists_a_command_and_the_action_of_its_name_once() {
         world.act(0, "key Esc");
     }
 }
+
+#[test]
+fn help_explains_commands_keys_settings_and_pages() {
+    let (mut world, _) = editing(80, 24);
+    for (topic, expected) in [
+        ("put", "Put [FILE]"),
+        ("Ctrl-S", "save the file"),
+        ("terminal.predict", "slow-links"),
+        ("pickers", "\nCompletion\n───"),
+        ("building", "Lists of locations"),
+        ("finding", "Replacing across files"),
+        ("search", "Recall earlier queries"),
+    ] {
+        world.act(0, &format!("key F8\ntype Help {topic}\\n"));
+        assert!(world.help().contains(expected), "{topic}");
+    }
+    world.act(0, "key F8\ntype Help pickres\\n");
+    assert!(world.status(0).contains("try Help pickers"));
+}

@@ -362,28 +362,6 @@ fn the_window_picker_offers_the_previous_window_first() {
 }
 
 #[test]
-fn help_explains_commands_keys_settings_and_pages() {
-    let mut rig = Rig::new("|");
-    for (topic, expected) in [
-        ("put", "Put [FILE]"),
-        ("Ctrl-S", "save the file"),
-        ("terminal.predict", "slow-links"),
-        ("pickers", "\nCompletion\n───"),
-        ("building", "Lists of locations"),
-        ("finding", "Replacing across files"),
-        ("search", "Recall earlier queries"),
-    ] {
-        rig.act(&format!("key F8\ntype Help {topic}\\n"));
-        assert!(
-            rig.world.text_of("+Help").unwrap().contains(expected),
-            "{topic}"
-        );
-    }
-    rig.act("key F8\ntype Help pickres\\n");
-    assert!(rig.world.status(0).contains("try Help pickers"));
-}
-
-#[test]
 fn ctrl_n_after_typing_selects_a_row_that_arrives_later() {
     let mut rig = Rig::new("| match");
     assert_eq!(

@@ -1,0 +1,82 @@
+//! Internal: passes decorations from tools to their session, and viewports from the session to
+//! tools.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::AttachmentId;
+use apex_core::model::decoration::{Layer, LayerId, Viewport};
+use apex_core::replica::node::Node;
+use apex_core::text::Span;
+use tokio::sync::{OwnedSemaphorePermit, watch};
+
+use crate::mailbox::Mailbox;
+
+/// The most items in a layer.
+pub const ITEM_COUNT_MAX: usize = 20_000;
+/// The most bytes in a layer, as [`Layer::size`] counts them.
+pub const LAYER_LEN_MAX: usize = 2 << 20;
+/// The most bytes in all layers of a tool.
+pub const TOOL_LEN_MAX: usize = 16 << 20;
+
+/// A change to one layer.
+#[derive(Debug)]
+pub struct Change {
+    pub id: LayerId,
+    /// The range to replace, or `None` for the whole layer.
+    pub within: Option<Span>,
+    /// `None` removes the layer.
+    pub layer: Option<Layer>,
+}
+
+#[derive(Debug)]
+pub enum Update {
+    /// The permit bounds the bytes that a tool has in the queue.
+    Change(Change, OwnedSemaphorePermit),
+    /// A tool's instance has ended.
+    Stopped(AttachmentId),
+}
+
+/// The viewports of each UI.
+pub type Viewports = BTreeMap<AttachmentId, Vec<Viewport>>;
+
+/// The state that a session shares with its tools.
+#[derive(Debug, Default)]
+pub struct Exchange {
+    /// `None` in a dry run, which has no session.
+    session: Option<Mailbox<Update>>,
+    viewports: watch::Sender<Viewports>,
+}
+
+impl Exchange {
+    pub(crate) fn new(session: Mailbox<Update>) -> Self {
+        let (session, viewports) = (Some(session), watch::Sender::default());
+        Self { session, viewports }
+    }
+
+    pub fn push(&self, update: Update) {
+        if let Some(session) = &self.session {
+            session.post(update);
+        }
+    }
+
+    pub fn set_viewports(&self, ui: AttachmentId, viewports: Vec<Viewport>) {
+        self.viewports.send_modify(|all| {
+            all.insert(ui, viewports);
+            all.retain(|_, viewports| !viewports.is_empty());
+        });
+    }
+
+    /// Moves the viewports through new edits, without waking the tools.
+    pub(crate) fn advance_viewports(&self, node: &Node) {
+        self.viewports.send_if_modified(|all| {
+            for viewport in all.values_mut().flatten() {
+                viewport.advance(node);
+            }
+            false
+        });
+    }
+
+    pub fn watch_viewports(&self) -> watch::Receiver<Viewports> {
+        self.viewports.subscribe()
+    }
+}

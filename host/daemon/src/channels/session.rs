@@ -1,0 +1,149 @@
+//! Internal: the way into a session: its one ordered queue, and what other tasks put there.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::SyncSender;
+
+use apex_core::ids::{ConnectionId, Millis, SessionId};
+use apex_core::model::state::State;
+use apex_core::protocol::features::Features;
+use apex_core::protocol::request::Request;
+use apex_core::protocol::v2::{
+    ClientMessage, ErrorCode, ErrorMessage, SessionFigures, SessionInfo,
+};
+use apex_core::replica::viewer::ViewerRequest;
+use tokio::sync::{Semaphore, oneshot};
+
+use super::reply::{Peer, Reply};
+use crate::mailbox::Mailbox;
+
+/// The most inputs from [`SessionHandle::send`] that wait for one session.
+pub const SESSION_QUEUE_COUNT_MAX: usize = 1024;
+
+#[derive(Debug)]
+pub enum Input {
+    /// A client has connected. Its first message is `Hello`. A hosted tool announces no features.
+    Connect(ConnectionId, Peer, Option<Features>),
+    /// The messages of one socket read or one tool call, in order.
+    Messages(ConnectionId, Vec<ClientMessage>),
+    Request(Reply, Request),
+    /// The only input that a viewer can cause, apart from `Disconnect`.
+    Viewer(Reply, ViewerRequest),
+    /// A client that fell behind has read its queue, and now needs a snapshot.
+    Drained(ConnectionId),
+    /// A connection has closed without `Detach`.
+    Disconnect(ConnectionId),
+    /// The tool host wants a snapshot with this number and the entries after it, or nothing more.
+    Follow(Option<u64>),
+    /// A tool's thread needs the whole state, which includes private buffers.
+    State(SyncSender<State>),
+    Status(oneshot::Sender<Status>),
+    /// Checks that the journal's files exist. The answer comes once the journal has started, and
+    /// is dropped if it cannot start.
+    VerifyJournal(oneshot::Sender<()>),
+    /// The settings file may have changed.
+    ReloadSettings,
+    Rename(String),
+    Stop(Stop),
+}
+
+/// What the daemon shows or needs to know about a session.
+#[derive(Debug)]
+pub struct Status {
+    pub(crate) info: SessionInfo,
+    pub(crate) statistics: SessionFigures,
+    /// When a client or a program was last active. It is the present while a program runs, or
+    /// while stopping would lose private text.
+    pub(crate) active_at: Millis,
+}
+
+#[derive(Debug)]
+pub struct Stop {
+    /// Sent to the session's clients.
+    pub(crate) reason: ErrorMessage,
+    /// Whether the user deleted the session, so that its journal is removed too.
+    pub(crate) is_deleted: bool,
+    /// Receives the files to which unsaved text was rescued, if the journal had failed.
+    pub(crate) stopped: oneshot::Sender<Vec<PathBuf>>,
+}
+
+/// An input in the queue.
+pub(crate) struct Queued {
+    pub(crate) input: Input,
+    /// Dropped when the input has been handled, which lets its sender continue.
+    pub(crate) receipt: Box<dyn Send>,
+}
+
+/// The session has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SessionGone;
+
+impl From<SessionGone> for ErrorMessage {
+    fn from(SessionGone: SessionGone) -> Self {
+        Self::new(ErrorCode::NotFound, "the session has been closed")
+    }
+}
+
+/// Queues inputs for a session. They are handled in order, whichever method queued them.
+#[derive(Clone, Debug)]
+pub(crate) struct SessionHandle {
+    pub(crate) id: SessionId,
+    queue: Mailbox<Queued>,
+    room: Arc<Semaphore>,
+}
+
+impl SessionHandle {
+    pub(crate) fn new(id: SessionId, queue: Mailbox<Queued>) -> Self {
+        let room = Arc::new(Semaphore::new(SESSION_QUEUE_COUNT_MAX));
+        Self { id, queue, room }
+    }
+
+    /// Queues an input at once, for a sender that limits itself. Nothing happens if the session
+    /// has stopped.
+    pub(crate) fn post(&self, input: Input) {
+        let _ = self.push(input, ());
+    }
+
+    /// Queues an input, waiting while the queue is full.
+    pub(crate) async fn send(&self, input: Input) -> Result<(), SessionGone> {
+        let permit = Arc::clone(&self.room).acquire_owned().await;
+        self.push(input, permit)
+    }
+
+    /// Queues an input, and waits until the session has handled it.
+    pub(crate) async fn call(&self, input: Input) -> Result<(), SessionGone> {
+        let (receipt, handled) = oneshot::channel::<()>();
+        self.push(input, receipt)?;
+        drop(handled.await);
+        Ok(())
+    }
+
+    /// Queues a question, and returns its answer unless the session stops first.
+    pub(crate) fn ask<T, F>(&self, question: F) -> oneshot::Receiver<T>
+    where
+        F: FnOnce(oneshot::Sender<T>) -> Input,
+    {
+        let (reply, answer) = oneshot::channel();
+        self.post(question(reply));
+        answer
+    }
+
+    fn push(&self, input: Input, receipt: impl Send + 'static) -> Result<(), SessionGone> {
+        let receipt = Box::new(receipt);
+        let is_queued = self.queue.post(Queued { input, receipt });
+        is_queued.then_some(()).ok_or(SessionGone)
+    }
+}
+
+/// Issues connection ids, from 1 upwards, never twice while the daemon runs.
+#[derive(Clone, Debug, Default)]
+pub struct ConnectionIds(Arc<AtomicU64>);
+
+impl ConnectionIds {
+    /// Returns an unused id.
+    #[must_use]
+    pub fn next(&self) -> ConnectionId {
+        ConnectionId::new(self.0.fetch_add(1, Ordering::Relaxed) + 1)
+    }
+}

@@ -1,0 +1,101 @@
+//! Reads a git repository's own files. Git itself is never run, because the project may not be
+//! trusted and its configuration can name programs.
+
+mod config;
+mod index;
+
+use std::ffi::OsStr;
+use std::io;
+use std::os::unix::ffi::OsStrExt as _;
+use std::path::{Path, PathBuf};
+
+pub(super) use self::config::Config;
+pub(super) use self::index::{INDEX_LEN_MAX, Index};
+use super::{CONFIG_LEN_MAX, read_bounded};
+
+#[derive(Debug)]
+pub(super) struct Repository {
+    /// The directory with the index.
+    pub(super) git_directory: PathBuf,
+    /// The directory with the files that all work trees share.
+    common_directory: PathBuf,
+    pub(super) config: Config,
+}
+
+impl Repository {
+    /// Returns the repository whose work tree starts at `root`, if there is one.
+    pub(super) fn open(root: &Path, user_config: &Config) -> Option<Self> {
+        let marker = root.join(".git");
+        // Submodules and linked work trees have a file instead of a directory.
+        let git_directory = if marker.metadata().ok()?.is_dir() {
+            marker
+        } else {
+            read_pointer(&marker, b"gitdir: ").unwrap_or(marker)
+        };
+        let common_directory = read_pointer(&git_directory.join("commondir"), b"")
+            .unwrap_or_else(|| git_directory.clone());
+        let mut config = user_config.clone();
+        config.read(&common_directory.join("config"));
+        Some(Self {
+            git_directory,
+            common_directory,
+            config,
+        })
+    }
+
+    pub(super) fn exclude_file(&self) -> PathBuf {
+        self.common_directory.join("info/exclude")
+    }
+
+    /// Reads the index, and subtracts its size from `budget_len`.
+    pub(super) fn read_index(&self, budget_len: &mut usize) -> io::Result<Index> {
+        Index::read(&self.git_directory, self.config.hash_len, budget_len)
+    }
+}
+
+/// Returns the root of the work tree that a canonical file is in. Git's own files are in none.
+pub(super) fn work_tree(file: &Path) -> Option<&Path> {
+    file.ancestors()
+        .skip(1)
+        .take_while(|directory| !directory.ends_with(".git"))
+        .find(|directory| directory.join(".git").exists())
+}
+
+/// Returns the paths that determine the committed and staged versions, attributes and settings of
+/// the files in a canonical directory. Most of them need not exist.
+pub fn state_files(directory: &Path) -> Vec<PathBuf> {
+    let (user_config, mut paths) = (Config::of_user(), Vec::new());
+    for directory in directory.ancestors() {
+        paths.push(directory.join(".gitattributes"));
+        let marker = directory.join(".git");
+        // Git creates and deletes lock files in a `.git` directory even when nothing changes.
+        paths.push(if marker.is_dir() {
+            marker.join("config")
+        } else {
+            marker
+        });
+        if let Some(mut repository) = Repository::open(directory, &user_config) {
+            let own = &repository.git_directory;
+            repository.config.read(&own.join("config.worktree"));
+            paths.extend([
+                own.join("index"),
+                own.join("HEAD"),
+                // These record each commit and reset, whichever branch it changes.
+                own.join("logs/HEAD"),
+                own.join("reftable/tables.list"),
+                repository.common_directory.join("info/attributes"),
+                directory.join(&repository.config.attributes_file),
+            ]);
+            paths.append(&mut repository.config.files);
+            break;
+        }
+    }
+    paths
+}
+
+/// Returns the path that a file contains after a prefix.
+fn read_pointer(file: &Path, prefix: &[u8]) -> Option<PathBuf> {
+    let bytes = read_bounded(file, CONFIG_LEN_MAX).ok()??;
+    let target = bytes.strip_prefix(prefix)?.trim_ascii_end();
+    Some(file.parent()?.join(OsStr::from_bytes(target)))
+}

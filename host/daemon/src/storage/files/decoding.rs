@@ -1,0 +1,115 @@
+//! Internal: chooses the encoding in which a file is read.
+
+use std::os::unix::fs::FileExt as _;
+
+use apex_core::model::buffer::Buffer;
+use apex_core::model::format;
+use apex_core::text::Text;
+use apex_core::text::charset::Charset;
+use apex_core::text::lines::BOM;
+
+use super::{Loaded, PIECE_BYTES_LEN, Reader};
+use crate::storage::disk::{self, DiskError};
+
+/// An open file whose encoding has been chosen.
+#[derive(Debug)]
+pub enum TextFile {
+    /// UTF-8 or binary data, decoded while it is read.
+    Streamed(Reader),
+    /// A file that had to be read completely to check that decoding loses nothing.
+    Decoded {
+        text: String,
+        charset: Charset,
+        loaded: Loaded,
+    },
+}
+
+impl Reader {
+    /// Returns the encoding that the file's byte order mark announces.
+    pub(crate) fn bom(&self) -> Option<Charset> {
+        let mut head = [0; 4];
+        let len = self.file.read_at(&mut head, 0).ok()?;
+        Charset::from_bom(&head[..len])
+    }
+}
+
+impl TextFile {
+    /// Chooses by the byte order mark, else by the buffer that is being reloaded, else UTF-8.
+    pub fn detect(mut reader: Reader, buffer: Option<&Buffer>) -> Result<Self, DiskError> {
+        // A file that has lost its BOM is no longer in the encoding that the BOM announced.
+        let chosen = buffer.filter(|buffer| buffer.text().char_at(0) != Some(BOM));
+        let charset = reader.bom().or(chosen.map(format::charset_of));
+        let Some(charset) = charset.filter(|charset| *charset != Charset::UTF_8) else {
+            return Ok(Self::Streamed(reader));
+        };
+        let mut bytes = Vec::new();
+        let digest = disk::read_pieces(&reader.path, &mut reader.file, PIECE_BYTES_LEN, |piece| {
+            bytes.extend_from_slice(piece);
+            true
+        })?;
+        let digest = digest.expect("nothing stopped the reading");
+        let is_changed = buffer
+            .and_then(Buffer::saved)
+            .is_some_and(|saved| saved.digest != digest);
+        let is_converted = is_changed && has_become_utf8(&bytes, charset);
+        let (text, charset) = [charset, Charset::UTF_8]
+            .into_iter()
+            .skip(usize::from(is_converted))
+            .find_map(|charset| Some((charset.decode(&bytes)?, charset)))
+            .expect("any bytes decode as UTF-8 with escapes");
+        let loaded = Loaded {
+            digest,
+            stamp: reader.stamp,
+        };
+        Ok(Self::Decoded {
+            text,
+            charset,
+            loaded,
+        })
+    }
+
+    pub(crate) const fn charset(&self) -> Charset {
+        match self {
+            Self::Streamed(_) => Charset::UTF_8,
+            Self::Decoded { charset, .. } => *charset,
+        }
+    }
+
+    /// As [`Reader::read`].
+    pub(crate) fn read(
+        self,
+        mut take: impl FnMut(String) -> bool,
+    ) -> Result<Option<Loaded>, DiskError> {
+        let (text, loaded) = match self {
+            Self::Streamed(reader) => return reader.read(take),
+            Self::Decoded { text, loaded, .. } => (text, loaded),
+        };
+        let mut rest = text.as_str();
+        while !rest.is_empty() {
+            let (piece, after) = rest.split_at(rest.floor_char_boundary(PIECE_BYTES_LEN));
+            if !take(piece.to_owned()) {
+                return Ok(None);
+            }
+            rest = after;
+        }
+        Ok(Some(loaded))
+    }
+
+    /// As [`Reader::read_all`].
+    pub fn read_all(self) -> Result<(Text, Loaded), DiskError> {
+        match self {
+            Self::Streamed(reader) => reader.read_all(),
+            Self::Decoded { text, loaded, .. } => Ok((text.as_str().into(), loaded)),
+        }
+    }
+}
+
+/// Returns whether another program has evidently converted a file from `previous` to UTF-8.
+fn has_become_utf8(bytes: &[u8], previous: Charset) -> bool {
+    let is_unlike_previous = if previous.is_utf16() {
+        !bytes.contains(&0)
+    } else {
+        !bytes.is_ascii()
+    };
+    is_unlike_previous && str::from_utf8(bytes).is_ok()
+}

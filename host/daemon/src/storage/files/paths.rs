@@ -1,0 +1,80 @@
+//! Internal: resolves names as the kernel does. All but [`join`] read the file system and may
+//! block.
+
+use std::io;
+use std::path::{Component, Path, PathBuf};
+
+use apex_core::limits;
+use rustix::io::Errno;
+
+use super::{NameError, name_of, path_of};
+use crate::storage::disk::{self, DiskError};
+
+/// Returns the absolute name of `name` in `directory`, with `..` left in place.
+pub(crate) fn join(directory: &str, name: &str) -> Result<String, NameError> {
+    super::absolute(directory, name)?;
+    let joined = name_of(&path_of(directory).join(path_of(name)));
+    if joined.len() > limits::NAME_LEN_MAX {
+        return Err(NameError::TooLong);
+    }
+    Ok(joined)
+}
+
+/// Removes `.`, `..` and extra slashes from an absolute name without changing what it refers to.
+/// Symbolic links stay in the name, unless `..` follows one.
+pub(crate) fn normalize(name: &str) -> Result<String, DiskError> {
+    let path = path_of(name);
+    let fail = disk::system("open", &path);
+    if let Err(error) = path.metadata()
+        && error.kind() == io::ErrorKind::NotADirectory
+    {
+        return Err(fail(error));
+    }
+    let mut normal = PathBuf::new();
+    for component in path.components() {
+        if component != Component::ParentDir {
+            normal.push(component);
+            continue;
+        }
+        if !normal.metadata().map_err(&fail)?.is_dir() {
+            return Err(fail(Errno::NOTDIR.into()));
+        }
+        if normal.is_symlink() {
+            normal = normal.canonicalize().map_err(&fail)?;
+        }
+        normal.pop();
+    }
+    Ok(name_of(&normal))
+}
+
+/// Returns the path without symbolic links. For a missing file, this is where Put would create it.
+pub fn canonical(name: &str) -> PathBuf {
+    let path = path_of(name);
+    resolve(&path).unwrap_or(path)
+}
+
+/// Returns the canonical name for each name.
+pub(crate) fn canonical_names(names: &[String]) -> Vec<String> {
+    names.iter().map(|name| name_of(&canonical(name))).collect()
+}
+
+fn resolve(path: &Path) -> Option<PathBuf> {
+    let mut existing = path.to_owned();
+    let mut missing = Vec::new();
+    // Bounded, because links can change while they are followed.
+    for _ in 0..limits::NAME_LEN_MAX {
+        match existing.canonicalize() {
+            Ok(mut found) => {
+                found.extend(missing.iter().rev());
+                return Some(found);
+            }
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                existing = disk::follow_links(&existing).ok()?;
+                missing.push(existing.file_name()?.to_owned());
+                existing.pop();
+            }
+            Err(_) => break,
+        }
+    }
+    None
+}

@@ -1,0 +1,3 @@
+//! The released items of `tools::watch`.
+
+pub use crate::packages::watch::WatchEvent as Sighting;

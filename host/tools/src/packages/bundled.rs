@@ -1,0 +1,217 @@
+//! Recognizes the tools that ship with apex, whose grants and denials survive an upgrade.
+//!
+//! Any file can claim a name or an id, and any directory can be a plugin directory. A tool counts
+//! as bundled only if it is identical to the copy installed with the running daemon: anyone who can
+//! replace that copy can replace the daemon too.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use super::manifest::Manifest;
+use crate::hash;
+use crate::permissions::capability::{Permission, TRUSTED_PROJECT};
+use crate::permissions::grants::{Extent, is_same};
+use crate::permissions::programs::inherited;
+
+/// Every set of permissions that a bundled tool has requested, as manifests separated by empty
+/// lines. The grants file stores only a digest, and this list gives the permissions behind it.
+const HISTORY: &str = include_str!("bundled/permissions.txt");
+/// The grants before the user has answered. None of these tools has network access or changes a
+/// file unless the user asks, and programs that run a project's code still need trust.
+const DEFAULTS: [(&str, Extent); 7] = [
+    ("org.apex.find", Extent::All),
+    // Its optional permission makes it format on save.
+    ("org.apex.fmt", Extent::Needed),
+    ("org.apex.git", Extent::All),
+    ("org.apex.lsp", Extent::All),
+    ("org.apex.syntax", Extent::All),
+    ("org.apex.tree", Extent::All),
+    ("org.apex.watch", Extent::All),
+];
+/// The tools whose programs grow with the table of languages. In a trusted project, each could
+/// already run any code of the project, so a further program there needs no new answer.
+const LANGUAGE_TOOLS: [&str; 2] = ["org.apex.fmt", "org.apex.lsp"];
+
+/// Returns whether a component, given by its manifest and hash, ships with this daemon.
+pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
+    let name = manifest.id.strip_prefix("org.apex.");
+    let (Some(name), Ok(daemon)) = (name, std::env::current_exe()) else {
+        return false;
+    };
+    let has_copy = |directory: &PathBuf| {
+        let text = fs::read_to_string(directory.join(format!("{name}.toml")));
+        text.is_ok_and(|text| Manifest::parse(&text).as_ref() == Ok(manifest))
+            && fs::read(directory.join(format!("{name}.wasm")))
+                .is_ok_and(|bytes| hash::sha256(bytes) == sha256)
+    };
+    history().any(|known| known.id == manifest.id) && directories(&daemon).iter().any(has_copy)
+}
+
+/// Returns whether a file is the daemon's own copy of a bundled tool. It is not read.
+pub(super) fn is_original(manifest: &Manifest, path: &Path) -> bool {
+    let (Some(parent), Ok(daemon)) = (path.parent(), std::env::current_exe()) else {
+        return false;
+    };
+    let name = manifest.id.strip_prefix("org.apex.");
+    path.file_stem().and_then(|stem| stem.to_str()) == name
+        && directories(&daemon).iter().any(|it| is_same(it, parent))
+        && history().any(|known| known.id == manifest.id)
+}
+
+/// Returns what a component is granted before the user has answered, if anything.
+pub(super) fn default_extent(manifest: &Manifest, sha256: &str) -> Option<Extent> {
+    let (_, extent) = DEFAULTS.iter().find(|(id, _)| *id == manifest.id)?;
+    is_bundled(manifest, sha256).then_some(*extent)
+}
+
+/// Returns what the answer for the earlier version with this digest means for a manifest, unless
+/// that requires more. If it only has more optional permissions, the tool runs without them.
+pub(super) fn inherit(manifest: &Manifest, earlier_digest: &str, answer: Extent) -> Option<Extent> {
+    let earlier = earlier(&manifest.id, earlier_digest)?;
+    let answer = match answer {
+        // Such an answer withheld nothing if nothing was optional.
+        Extent::Needed | Extent::Least if !earlier.wants.iter().any(|want| want.is_optional) => {
+            Extent::All
+        }
+        answer => answer,
+    };
+    let is_partial = matches!(answer, Extent::Needed | Extent::Least);
+    if asks_no_more(manifest, &earlier, is_partial) {
+        return Some(answer);
+    }
+    let mut required = manifest.clone();
+    required.wants.retain(|want| !want.is_optional);
+    asks_no_more(&required, &earlier, is_partial).then_some(match answer {
+        Extent::All => Extent::Needed,
+        answer => answer,
+    })
+}
+
+/// Returns the permissions of a bundled tool that have this digest.
+pub(super) fn earlier(id: &str, digest: &str) -> Option<Manifest> {
+    history().find(|old| old.id == id && old.wants_digest() == digest)
+}
+
+/// With `is_partial` the user granted only required permissions, so none may have become required.
+fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bool {
+    let covers = |old: &Permission, new: &Permission| {
+        let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
+        let is_further_program = LANGUAGE_TOOLS.contains(&manifest.id.as_str())
+            && new.directory == TRUSTED_PROJECT
+            && inherited(&new.scope).all(|glob| inherited(&old.scope).any(|it| it == glob));
+        old.cap == new.cap
+            && (old.scope == new.scope
+                || is_further_program
+                || (old.scope == "buffer:*" && new.scope.starts_with("buffer:")))
+            && (old.directory == new.directory || is_narrowed)
+            && !(is_partial && old.is_optional && !new.is_optional)
+    };
+    let is_covered = |new| earlier.wants.iter().any(|old| covers(old, new));
+    manifest.wants.iter().all(is_covered)
+}
+
+/// Returns where a daemon's own tools are: in a tarball, under a prefix, or in a checkout.
+pub(super) fn directories(daemon: &Path) -> Vec<PathBuf> {
+    let mut directories = vec![daemon.with_file_name("plugins")];
+    let bin = daemon.parent().filter(|parent| parent.ends_with("bin"));
+    directories.extend(bin.map(|bin| bin.with_file_name("lib/apex/plugins")));
+    let target = daemon
+        .ancestors()
+        .find(|ancestor| ancestor.ends_with("target"));
+    let target = target.filter(|target| target.with_file_name("wit").is_dir());
+    directories.extend(target.map(|target| target.with_file_name("plugins")));
+    directories
+}
+
+fn history() -> impl Iterator<Item = Manifest> {
+    HISTORY.split("\n\n").map(|text| {
+        Manifest::parse(&format!("version = ''\nsummary = ''\n{text}"))
+            .expect("a test parses the history")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_history_has_the_permissions_of_every_bundled_tool() {
+        let plugins = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../plugins");
+        for known in history() {
+            let name = known.id.strip_prefix("org.apex.").unwrap();
+            let text = fs::read_to_string(plugins.join(format!("{name}/{name}.toml"))).unwrap();
+            let manifest = Manifest::parse(&text).unwrap();
+            assert!(
+                inherit(&manifest, &manifest.wants_digest(), Extent::All).is_some(),
+                "append the new permissions of {name} to bundled/permissions.txt"
+            );
+        }
+    }
+
+    #[test]
+    fn fewer_or_narrower_permissions_are_not_more() {
+        let versions: Vec<_> = history()
+            .filter(|known| known.id == "org.apex.fmt")
+            .collect();
+        let (anywhere, trusted_only) = (&versions[0], &versions[1]);
+        assert!(asks_no_more(trusted_only, anywhere, false));
+        assert!(!asks_no_more(anywhere, trusted_only, false));
+        assert_eq!(inherit(anywhere, "unknown", Extent::All), None);
+
+        let earlier = history().find(|known| known.id == "org.apex.tidy").unwrap();
+        let mut tidy = earlier.clone();
+        tidy.wants.remove(0);
+        assert!(asks_no_more(&tidy, &earlier, true));
+        tidy.wants
+            .iter_mut()
+            .for_each(|want| want.is_optional = false);
+        assert!(asks_no_more(&tidy, &earlier, false));
+        assert!(!asks_no_more(&tidy, &earlier, true));
+    }
+
+    #[test]
+    fn new_optional_permissions_neither_stop_a_tool_nor_are_granted_unasked() {
+        let versions: Vec<_> = history()
+            .filter(|known| known.id == "org.apex.git")
+            .collect();
+        let (marks_only, current) = (versions[1].wants_digest(), &versions[2]);
+        for (answer, expected) in [(Extent::All, Extent::Needed), (Extent::None, Extent::None)] {
+            assert_eq!(inherit(current, &marks_only, answer), Some(expected));
+        }
+        let fewer_required = versions[0].wants_digest();
+        assert_eq!(inherit(current, &fewer_required, Extent::All), None);
+    }
+
+    #[test]
+    fn more_servers_and_formatters_need_no_new_answer_if_they_need_trust() {
+        for id in LANGUAGE_TOOLS {
+            let mut current = history().filter(|known| known.id == id).last().unwrap();
+            let first = history().find(|known| known.id == id).unwrap();
+            for answer in [Extent::All, Extent::None] {
+                assert_eq!(
+                    inherit(&current, &first.wants_digest(), answer),
+                    Some(answer)
+                );
+            }
+            current.wants.last_mut().unwrap().directory = "*".into();
+            assert_eq!(inherit(&current, &first.wants_digest(), Extent::All), None);
+        }
+    }
+
+    #[test]
+    fn an_answer_for_fmt_keeps_its_meaning_now_that_saving_is_optional() {
+        let versions: Vec<_> = history()
+            .filter(|known| known.id == "org.apex.fmt")
+            .collect();
+        let (always_saved, current) = (&versions[1], &versions[2]);
+        for (earlier, answer, expected) in [
+            (always_saved, Extent::All, Extent::All),
+            (always_saved, Extent::Needed, Extent::All),
+            (always_saved, Extent::None, Extent::None),
+            (current, Extent::Needed, Extent::Needed),
+        ] {
+            let inherited = inherit(current, &earlier.wants_digest(), answer);
+            assert_eq!(inherited, Some(expected));
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! One version of a tool: a component or script with a valid manifest.
+
+use std::path::Path;
+
+use super::bundled;
+use super::manifest::Manifest;
+use super::watch::Contents;
+use crate::permissions::grants::{Applicant, Extent, GrantKey};
+
+/// Identifies a version without holding the component's bytes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Package {
+    /// The hash of the component or script.
+    pub(crate) sha256: String,
+    pub(crate) manifest: Manifest,
+    /// Any change to this text makes a new version.
+    pub(crate) manifest_text: String,
+}
+
+impl Package {
+    pub(crate) fn new(sha256: String, manifest_text: String) -> Result<Self, String> {
+        let manifest = Manifest::parse(&manifest_text);
+        let manifest = manifest.map_err(|error| format!("invalid manifest: {error}"))?;
+        Ok(Self {
+            sha256,
+            manifest,
+            manifest_text,
+        })
+    }
+
+    pub(crate) fn of(contents: &Contents) -> Result<Self, String> {
+        Self::new(contents.sha256.clone(), contents.manifest.clone()?)
+    }
+
+    /// Like [`Self::of`] for a filter, which may lack a manifest.
+    pub(crate) fn of_filter(path: &Path, contents: &Contents) -> Result<Option<Self>, String> {
+        if contents.manifest.is_err() && !path.with_extension("toml").exists() {
+            return Ok(None);
+        }
+        Self::of(contents).map(Some)
+    }
+}
+
+impl Applicant for Package {
+    fn key(&self) -> GrantKey {
+        GrantKey {
+            id: self.manifest.id.clone(),
+            sha256: self.sha256.clone(),
+            wants: self.manifest.wants_digest(),
+        }
+    }
+
+    fn inherit(&self, earlier_permissions: &str, answer: Extent) -> Option<Extent> {
+        bundled::inherit(&self.manifest, earlier_permissions, answer)
+            .filter(|_| bundled::is_bundled(&self.manifest, &self.sha256))
+    }
+
+    fn default_extent(&self) -> Option<Extent> {
+        bundled::default_extent(&self.manifest, &self.sha256)
+    }
+}

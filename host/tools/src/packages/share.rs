@@ -1,0 +1,305 @@
+//! Packs, publishes and downloads tools for `apex tool`, in a process of its own.
+//!
+//! Nothing is written until a download is complete, verified and loadable, so a failure leaves the
+//! installed version alone. The daemon notices the new file like any other.
+
+mod packed;
+mod progress;
+
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use apex_daemon::config::Paths;
+use apex_oci::{Source, Transfer};
+
+use self::packed::{LoadCheck, Packed};
+use self::progress::Progress;
+use super::install::{Installed, Pin, component_in, pins_in};
+use super::package::Package;
+use super::request::Request;
+use super::watch;
+use crate::limits;
+use crate::log::visible;
+use crate::permissions::capability::Permission;
+use crate::permissions::grants::Grants;
+use crate::permissions::prompt::plain;
+
+const NAME_LEN_MAX: usize = 64;
+
+/// Each failure is only printed, so none needs a type of its own.
+type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+struct Context<'a> {
+    paths: &'a Paths,
+    check: LoadCheck<'a>,
+}
+
+/// The arguments of `apexd share`, which `apex tool` documents.
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    Pack {
+        place: PathBuf,
+        out: Option<PathBuf>,
+    },
+    Publish {
+        address: String,
+        place: PathBuf,
+    },
+    Install {
+        address: String,
+        #[arg(long)]
+        name: Option<String>,
+        #[arg(long)]
+        sha256: Option<String>,
+    },
+    Update {
+        names: Vec<String>,
+    },
+    Sync {
+        lock: Option<PathBuf>,
+    },
+    Languages,
+}
+
+/// Runs a command, printing its results as they happen.
+/// An error message is safe to print on a terminal.
+pub(crate) fn execute(
+    paths: &Paths,
+    arguments: &Arguments,
+    check: LoadCheck<'_>,
+) -> std::result::Result<(), String> {
+    let cx = &Context { paths, check };
+    let (verb, result) = match &arguments.command {
+        Command::Pack { place, out } => ("pack the tool", pack(cx, place, out.as_deref())),
+        Command::Publish { address, place } => ("publish the tool", publish(cx, address, place)),
+        Command::Install {
+            address,
+            name,
+            sha256,
+        } => {
+            let result = install(cx, address, name.as_deref(), sha256.as_deref());
+            ("install the tool", result)
+        }
+        Command::Update { names } => ("update", update(cx, names)),
+        Command::Sync { lock } => ("sync", sync(cx, lock.as_deref())),
+        Command::Languages => ("list the languages", languages(paths)),
+    };
+    result.map_err(|error| printable(&format!("apex: cannot {verb}: {error}")))
+}
+
+fn pack(cx: &Context<'_>, place: &Path, out: Option<&Path>) -> Result {
+    let file = component_in(place)?;
+    let Packed { bytes, package } = Packed::pack(&file, cx.check)?;
+    let out = std::path::absolute(out.unwrap_or(&file))?;
+    if out.extension().is_none_or(|extension| extension != "wasm") {
+        return Err(format!("{} must end in .wasm", out.display()).into());
+    }
+    let permissions = file.metadata()?.permissions();
+    apex_sys::private::replace(&out, &[&bytes])
+        .and_then(|()| std::fs::set_permissions(&out, permissions))
+        .map_err(|error| format!("{}: {error}", out.display()))?;
+    say(&format!(
+        "packed {}, sha256 {}",
+        out.display(),
+        package.sha256
+    ))
+}
+
+fn publish(cx: &Context<'_>, address: &str, place: &Path) -> Result {
+    let destination: Source = address.parse()?;
+    let packed = Packed::pack(&component_in(place)?, cx.check)?;
+    let published = apex_oci::publish(&destination, packed.bytes);
+    let published = published.map_err(|error| format!("{destination}: {error}"))?;
+    say(&format!("published {published}"))
+}
+
+fn install(cx: &Context<'_>, address: &str, name: Option<&str>, sha256: Option<&str>) -> Result {
+    let source: Source = address.parse()?;
+    fetch(cx, name.unwrap_or(source.name()), &source, sha256)
+}
+
+fn update(cx: &Context<'_>, names: &[String]) -> Result {
+    let mut pins = Installed::read(&cx.paths.plugins())?.pins().to_vec();
+    pins.retain(|pin| pin.address().is_some() && (names.is_empty() || names.contains(&pin.name)));
+    let is_unknown = |name: &&String| pins.iter().all(|pin| pin.name != **name);
+    if let Some(name) = names.iter().find(is_unknown) {
+        return Err(format!("{name} was not installed from a registry or URL").into());
+    }
+    if pins.is_empty() {
+        return say("no tool was installed from a registry or URL");
+    }
+    for_each(&pins, |pin| {
+        let source: Source = pin.address().unwrap_or_default().parse()?;
+        fetch(cx, &pin.name, &source.unpinned(), None)
+    })
+}
+
+fn sync(cx: &Context<'_>, lock: Option<&Path>) -> Result {
+    let installed = Installed::read(&cx.paths.plugins())?;
+    let pins = match lock {
+        Some(lock) => pins_in(lock)?,
+        None => installed.pins().to_vec(),
+    };
+    if pins.is_empty() {
+        return say("the lock file lists no tools");
+    }
+    for_each(&pins, |pin| {
+        let (name, from) = (&pin.name, pin.from.display());
+        let matches = |file: &Path| watch::read(file).is_ok_and(|file| file.sha256 == pin.sha256);
+        if installed.pins().contains(pin) && matches(&installed.path_of(name)) {
+            return say(&format!("{name} is up to date"));
+        }
+        match pin.address() {
+            Some(address) => install(cx, address, Some(name), Some(&pin.sha256)),
+            None if pin.sha256.is_empty() => say(&format!("skipped {name}, a link to {from}")),
+            None => Err(format!(
+                "it came from the file {from}; install it with `apex tool install`"
+            )
+            .into()),
+        }
+    })
+}
+
+/// Prints a line of JSON for each language of each installed tool, for `apex language`.
+fn languages(paths: &Paths) -> Result {
+    let installed = Installed::read(&paths.plugins())?;
+    let grants = Grants::read(&paths.grants())?;
+    for pin in installed.pins() {
+        let path = installed.path_of(&pin.name);
+        let Ok(package) = watch::read(&path).and_then(|file| Package::of(&file)) else {
+            continue;
+        };
+        for language in &package.manifest.languages {
+            let row = serde_json::json!({
+                "language": language,
+                "tool": pin.name,
+                "summary": package.manifest.summary,
+                "path": path.to_string_lossy(),
+                "is_granted": grants.status(&path, &package).is_granted(),
+            });
+            writeln!(io::stdout(), "{row}")?;
+        }
+    }
+    Ok(())
+}
+
+/// Runs `action` on every tool, even after a failure.
+fn for_each(pins: &[Pin], action: impl Fn(&Pin) -> Result) -> Result {
+    let mut failed = Vec::new();
+    for pin in pins {
+        if let Err(error) = action(pin) {
+            let message = printable(&format!("apex: {}: {error}", pin.name));
+            writeln!(io::stderr(), "{message}")?;
+            failed.push(pin.name.as_str());
+        }
+    }
+    if failed.is_empty() {
+        return Ok(());
+    }
+    Err(format!("left unchanged: {}", failed.join(", ")).into())
+}
+
+fn fetch(cx: &Context<'_>, name: &str, source: &Source, sha256: Option<&str>) -> Result {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    let starts_well = name.starts_with(|c: char| c.is_ascii_alphanumeric());
+    if !starts_well || name.len() > NAME_LEN_MAX || !name.chars().all(is_allowed) {
+        let rule = format!("up to {NAME_LEN_MAX} letters, digits, `-`, `_` and `.`");
+        return Err(format!("invalid tool name {name:?}; give --name with {rule}").into());
+    }
+    let mut progress = Progress::new(name);
+    let transfer = Transfer {
+        len_max: limits::COMPONENT_LEN_MAX,
+        progress: &mut |done, total| progress.show(done, total),
+    };
+    let download = apex_oci::download(source, transfer);
+    drop(progress);
+    let download = download.map_err(|error| format!("{source}: {error}"))?;
+    let Packed { bytes, package } = Packed::verify(download.bytes, sha256, cx.check)?;
+    let pin = Pin {
+        name: name.into(),
+        id: Some(package.manifest.id.clone()),
+        version: Some(package.manifest.version.clone()),
+        sha256: package.sha256.clone(),
+        from: download.source.to_string().into(),
+    };
+    store(cx.paths, pin, &package, &bytes)
+}
+
+fn store(paths: &Paths, pin: Pin, package: &Package, bytes: &[u8]) -> Result {
+    let (name, new) = (pin.name.clone(), &package.manifest);
+    let _lock = Installed::lock_directory(&paths.plugins())?;
+    let mut installed = Installed::read(&paths.plugins())?;
+    let path = installed.path_of(&name);
+    let old = watch::read(&path).ok();
+    let is_same = old.as_ref().is_some_and(|old| old.sha256 == pin.sha256);
+    if is_same && installed.pins().contains(&pin) {
+        return say(&format!("{name} is up to date"));
+    }
+    let is_earlier_version = |old: &Pin| old.name == name && old.id == pin.id;
+    if path.exists() && !is_same && !installed.pins().iter().any(is_earlier_version) {
+        let (path, id) = (path.display(), &new.id);
+        return Err(format!("{path} is not an installed version of {id}; remove it first").into());
+    }
+    let mut grants = Grants::read(&paths.grants())?;
+    grants.revoke_dev(&path)?;
+    installed.store(pin, bytes, None)?;
+    let (version, sha256) = (&new.version, &package.sha256);
+    let old = old.and_then(|old| Package::of(&old).ok());
+    let old = old.as_ref().map(|old| &old.manifest);
+    let request = Request::new(package, &path, &paths.grants(), old);
+    let lines = if let Some(old) = old {
+        let before = &old.version;
+        say(&format!(
+            "updated {name} {before} to {version}, sha256 {sha256}"
+        ))?;
+        [
+            request.details(),
+            permission_changes(&old.wants, &new.wants),
+        ]
+        .concat()
+    } else {
+        say(&format!("installed {name} {version}, sha256 {sha256}"))?;
+        request.lines()
+    };
+    lines.iter().try_for_each(|line| say(line))?;
+    if grants.status(&path, package).is_granted() {
+        return say("granted before");
+    }
+    say(&format!("`apex tool grant {name}` lets this version run"))
+}
+
+fn permission_changes(old: &[Permission], new: &[Permission]) -> Vec<String> {
+    let without_reason = |want: &Permission| Permission {
+        reason: String::new(),
+        ..want.clone()
+    };
+    let mut lines = Vec::new();
+    for (sign, these, others) in [('+', new, old), ('-', old, new)] {
+        let others: Vec<Permission> = others.iter().map(without_reason).collect();
+        let differs = |want: &&Permission| !others.contains(&without_reason(want));
+        lines.extend(
+            these
+                .iter()
+                .filter(differs)
+                .map(|want| format!("  {sign} {}", plain(&want.to_string(), usize::MAX))),
+        );
+    }
+    if lines.is_empty() {
+        lines.push("  its permissions are unchanged".into());
+    }
+    lines
+}
+
+fn say(line: &str) -> Result {
+    Ok(writeln!(io::stdout(), "{}", printable(line))?)
+}
+
+fn printable(line: &str) -> String {
+    visible(line, 4 * limits::MANIFEST_STRING_LEN_MAX)
+}

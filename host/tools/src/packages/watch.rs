@@ -1,0 +1,416 @@
+//! Watches the plugin directories, and reports each tool once its files are stable.
+//!
+//! 1. A kernel event only triggers a scan of the directories, so no event can be missed or misread.
+//! 2. A file is stable, or gone, once two scans in a row agree. A slow copy is reported at its end.
+//! 3. Each state of a file is read and reported once, so a broken file is left until it changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use apex_sys::file::read_bounded;
+use apex_sys::watch::{Depth, Watch, Watcher};
+use tokio::sync::{mpsc, watch};
+use tokio::time::timeout;
+
+use super::{script, sections};
+use crate::{hash, limits};
+
+/// The result of a scan.
+#[derive(Clone, Debug)]
+pub enum WatchEvent {
+    /// A component is new or has changed, or its manifest has.
+    Found(Found),
+    /// A component was removed.
+    Gone(PathBuf),
+    /// Everything that existed when the scan with this number was requested has been reported.
+    Settled(u64),
+}
+
+/// A component whose files are stable.
+#[derive(Clone, Debug)]
+pub struct Found {
+    /// The path of the component.
+    pub path: PathBuf,
+    /// The index of its directory.
+    pub rank: usize,
+    /// Its bytes and its manifest, or why they cannot be read.
+    pub contents: Result<Contents, String>,
+}
+
+/// A component with its manifest.
+#[derive(Clone, Debug)]
+pub struct Contents {
+    /// The component.
+    pub bytes: Arc<[u8]>,
+    /// The hash of the bytes, in hex.
+    pub sha256: String,
+    /// The text of the manifest, or why it cannot be read.
+    pub manifest: Result<String, String>,
+}
+
+/// Reports everything in the directories, and then every change, until `events` is closed.
+///
+/// A new number in `requests` starts a scan at once, which ends with [`WatchEvent::Settled`].
+pub async fn watch(
+    dirs: Vec<PathBuf>,
+    mut requests: watch::Receiver<u64>,
+    events: mpsc::UnboundedSender<WatchEvent>,
+) {
+    let mut scanner = Scanner::new(dirs);
+    let mut request = *requests.borrow_and_update();
+    let mut start = Some(apex_daemon::clock::unix_time());
+    while !events.is_closed() {
+        let (start, sender) = (start.take(), events.clone());
+        let scan = tokio::task::spawn_blocking(move || {
+            if let Some(now) = start {
+                scanner.accept_old_files(now);
+            }
+            scanner.renew_watches();
+            let (found, is_stable) = scanner.scan();
+            found.into_iter().for_each(|it| drop(sender.send(it)));
+            (scanner, is_stable)
+        });
+        let Ok((returned, is_stable)) = scan.await else {
+            return;
+        };
+        scanner = returned;
+        if !is_stable {
+            tokio::time::sleep(Duration::from_millis(limits::STABLE_MS)).await;
+            continue;
+        }
+        drop(events.send(WatchEvent::Settled(request)));
+        tokio::select! {
+            () = scanner.changed() => {}
+            changed = requests.changed() => if changed.is_err() { return },
+            () = events.closed() => return,
+        }
+        request = *requests.borrow_and_update();
+    }
+}
+
+/// Distinguishes the states of a file without reading it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Stamp {
+    len: u64,
+    modified: (i64, i64),
+    changed: (i64, i64),
+    inode: (u64, u64),
+}
+
+impl Stamp {
+    fn of(path: &Path) -> Option<Self> {
+        let found = fs::metadata(path).ok()?;
+        Some(Self {
+            len: found.len(),
+            modified: (found.mtime(), found.mtime_nsec()),
+            changed: (found.ctime(), found.ctime_nsec()),
+            inode: (found.dev(), found.ino()),
+        })
+    }
+}
+
+/// The index of a component's directory, and the stamps of the component and its manifest.
+/// A script has the stamp of the engine instead, so that it loads once that is installed.
+type Stamps = (usize, [Option<Stamp>; 2]);
+
+#[derive(Debug, Default)]
+struct Scanner {
+    dirs: Vec<PathBuf>,
+    previous: BTreeMap<PathBuf, Stamps>,
+    reported: BTreeMap<PathBuf, Stamps>,
+    /// The components and manifests that are symbolic links. Their targets need watches too.
+    links: BTreeSet<PathBuf>,
+    watcher: Watcher,
+    watches: Vec<Watch>,
+}
+
+impl Scanner {
+    fn new(dirs: Vec<PathBuf>) -> Self {
+        Self {
+            dirs,
+            ..Self::default()
+        }
+    }
+
+    fn renew_watches(&mut self) {
+        let watch = |path: &PathBuf| self.watcher.path((), path, Depth::Contents);
+        self.watches = self.dirs.iter().chain(&self.links).map(watch).collect();
+    }
+
+    /// Waits for the end of a burst of events. If a path cannot be watched, polls as well.
+    async fn changed(&self) {
+        /// A directory that never gets quiet is scanned after this many events.
+        const EVENT_COUNT_MAX: u32 = 10;
+        let event_within = |ms| timeout(Duration::from_millis(ms), self.watcher.changed());
+        if self.watches.iter().all(|watch| watch.check().is_ok()) {
+            self.watcher.changed().await;
+        } else if event_within(limits::POLL_MS).await.is_err() {
+            return;
+        }
+        for _ in 0..EVENT_COUNT_MAX {
+            if event_within(limits::DEBOUNCE_MS).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Treats files that have not changed lately as stable at the first scan, for a faster start.
+    fn accept_old_files(&mut self, now: Duration) {
+        let time = now.saturating_sub(Duration::from_millis(limits::DEBOUNCE_MS));
+        let cutoff = (time.as_secs().cast_signed(), time.subsec_nanos().into());
+        let is_old = |stamp: &Stamp| stamp.changed < cutoff;
+        let mut old = self.list();
+        old.retain(|_, (_, stamps)| stamps.iter().flatten().all(is_old));
+        self.previous = old;
+    }
+
+    /// Returns the events since the last scan, and whether all files are stable.
+    fn scan(&mut self) -> (Vec<WatchEvent>, bool) {
+        let watched_links = std::mem::take(&mut self.links);
+        let now = self.list();
+        let mut is_stable = now == self.previous && self.links == watched_links;
+        let is_gone = |path: &PathBuf| !now.contains_key(path) && !self.previous.contains_key(path);
+        let gone = self.reported.extract_if(.., |path, _| is_gone(path));
+        let gone: Vec<_> = gone.map(|(path, _)| path).collect();
+        // A file that a removed one has hidden is reported again.
+        let was_hidden = |path: &Path| {
+            now.contains_key(path) && gone.iter().any(|it| it.file_stem() == path.file_stem())
+        };
+        self.reported.retain(|path, _| !was_hidden(path));
+        let mut found = Vec::new();
+        for (path, &stamps) in &now {
+            if self.previous.get(path) != Some(&stamps) || self.reported.get(path) == Some(&stamps)
+            {
+                continue;
+            }
+            let (path, rank, contents) = (path.clone(), stamps.0, read(path));
+            if self.stamps(&path, rank) != stamps {
+                is_stable = false;
+                continue;
+            }
+            self.reported.insert(path.clone(), stamps);
+            found.push(Found {
+                path,
+                rank,
+                contents,
+            });
+        }
+        // The first component starts compiling before the others are queued.
+        found.sort_by_key(|it| it.contents.as_ref().map_or(0, |file| file.bytes.len()));
+        let mut events: Vec<_> = gone.into_iter().map(WatchEvent::Gone).collect();
+        events.extend(found.into_iter().map(WatchEvent::Found));
+        self.previous = now;
+        (events, is_stable)
+    }
+
+    fn list(&mut self) -> BTreeMap<PathBuf, Stamps> {
+        let mut components = BTreeMap::new();
+        for (rank, dir) in self.dirs.clone().iter().enumerate() {
+            let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+            for path in entries.map(|it| it.path()).filter(|it| is_tool(it)) {
+                if components.len() < limits::TOOL_COUNT_MAX {
+                    let stamps = self.stamps(&path, rank);
+                    components.entry(path).or_insert(stamps);
+                }
+            }
+        }
+        components
+    }
+
+    fn stamps(&mut self, component: &Path, rank: usize) -> Stamps {
+        let companion = if script::is_script(component) {
+            script::find_engine().unwrap_or_default()
+        } else {
+            component.with_extension("toml")
+        };
+        let paths = [component.to_owned(), companion];
+        let links = paths.iter().filter(|path| path.is_symlink());
+        self.links.extend(links.cloned());
+        (rank, paths.map(|path| Stamp::of(&path)))
+    }
+}
+
+/// Returns whether a path is `NAME.wasm` or `NAME.js`, with a name that can be used in a command.
+fn is_tool(path: &Path) -> bool {
+    let is_wasm = path.extension().is_some_and(|end| end == "wasm");
+    let name = path.file_stem().and_then(|name| name.to_str());
+    (is_wasm || script::is_script(path))
+        && name.is_some_and(|name| !name.starts_with('.') && !name.chars().any(char::is_control))
+}
+
+/// Reads a component and the manifest beside it, or else the one embedded in it. A script's
+/// manifest is its header.
+///
+/// # Errors
+/// The component cannot be read.
+pub fn read(path: &Path) -> Result<Contents, String> {
+    let (len_max, manifest): (_, fn(&Path, &[u8]) -> _) = if script::is_script(path) {
+        (limits::SCRIPT_LEN_MAX, script::manifest)
+    } else {
+        (limits::COMPONENT_LEN_MAX, component_manifest)
+    };
+    let bytes = read_bounded(path, len_max);
+    let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
+    Ok(Contents {
+        sha256: hash::sha256(&bytes),
+        manifest: manifest(path, &bytes),
+        bytes: bytes.into(),
+    })
+}
+
+fn component_manifest(path: &Path, bytes: &[u8]) -> Result<String, String> {
+    let manifest_path = path.with_extension("toml");
+    match read_bounded(&manifest_path, limits::MANIFEST_LEN_MAX) {
+        Ok(text) => manifest_text(&text),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            let name = manifest_path.file_name().unwrap_or_default().display();
+            embedded_manifest(bytes)
+                .unwrap_or_else(|| Err(format!("it has no manifest; write {name} beside it")))
+        }
+        Err(error) => Err(format!("its manifest cannot be read: {error}")),
+    }
+}
+
+pub(crate) fn embedded_manifest(component: &[u8]) -> Option<Result<String, String>> {
+    sections::manifest(component).map(manifest_text)
+}
+
+fn manifest_text(bytes: &[u8]) -> Result<String, String> {
+    let len_max = limits::MANIFEST_LEN_MAX;
+    if bytes.len() as u64 > len_max {
+        return Err(format!("its manifest is longer than {len_max} bytes"));
+    }
+    String::from_utf8(bytes.to_vec()).map_err(|_| "its manifest is not UTF-8".to_owned())
+}
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::watch::*;
+
+#[cfg(test)]
+mod tests {
+    use super::WatchEvent::{Found, Gone, Settled};
+    use super::*;
+    use crate::testing::TempDir;
+
+    fn write(dir: &TempDir, name: &str, text: &str) -> PathBuf {
+        let path = dir.path().join(name);
+        fs::write(&path, text).unwrap();
+        path
+    }
+
+    fn scanner() -> (TempDir, Scanner) {
+        let dir = TempDir::new();
+        let scanner = Scanner::new(vec![dir.path().into()]);
+        (dir, scanner)
+    }
+
+    /// Scans until the files are stable, and returns all events.
+    fn settle(scanner: &mut Scanner) -> Vec<WatchEvent> {
+        let mut all = Vec::new();
+        for _ in 0..9 {
+            let (events, is_stable) = scanner.scan();
+            all.extend(events);
+            if is_stable {
+                return all;
+            }
+        }
+        panic!("never stable");
+    }
+
+    #[test]
+    fn a_file_counts_when_two_scans_agree() {
+        let (dir, mut scanner) = scanner();
+        assert!(settle(&mut scanner).is_empty());
+        let path = write(&dir, "t.wasm", "half");
+        assert!(scanner.scan().0.is_empty());
+        write(&dir, "t.wasm", "half and the rest");
+        assert!(scanner.scan().0.is_empty(), "it still grows");
+        let events = settle(&mut scanner);
+        let [Found(found)] = events.as_slice() else {
+            panic!("{events:?}")
+        };
+        assert_eq!(found.path, path);
+        let contents = found.contents.as_ref().unwrap();
+        assert_eq!(&*contents.bytes, b"half and the rest");
+        assert!(contents.manifest.as_ref().unwrap_err().contains("t.toml"));
+    }
+
+    #[test]
+    fn only_an_old_file_counts_at_the_first_scan() {
+        for (now, expected) in [(0, 0), (1 << 40, 1)] {
+            let (dir, mut scanner) = scanner();
+            write(&dir, "t.wasm", "x");
+            scanner.accept_old_files(Duration::from_secs(now));
+            assert_eq!(scanner.scan().0.len(), expected);
+        }
+    }
+
+    #[test]
+    fn each_state_is_reported_once() {
+        let (dir, mut scanner) = scanner();
+        for name in ["t.wasm", "t.toml", "other.txt", ".apex-temp.wasm"] {
+            write(&dir, name, "x");
+        }
+        assert_eq!(settle(&mut scanner).len(), 1);
+        assert!(settle(&mut scanner).is_empty());
+        write(&dir, "t.toml", "another manifest");
+        assert_eq!(settle(&mut scanner).len(), 1);
+        fs::remove_file(dir.path().join("t.wasm")).unwrap();
+        let events = [settle(&mut scanner), settle(&mut scanner)].concat();
+        assert!(matches!(events.as_slice(), [Gone(_)]), "{events:?}");
+        assert!(settle(&mut scanner).is_empty());
+    }
+
+    #[test]
+    fn a_script_is_reported_again_when_the_component_of_its_name_is_gone() {
+        let (dir, mut scanner) = scanner();
+        let script = write(&dir, "t.js", "// apex-tool\n// summary = 's'");
+        let component = write(&dir, "t.wasm", "x");
+        assert_eq!(settle(&mut scanner).len(), 2);
+        fs::remove_file(component).unwrap();
+        let events = [settle(&mut scanner), settle(&mut scanner)].concat();
+        let [Gone(_), Found(found)] = events.as_slice() else {
+            panic!("{events:?}")
+        };
+        assert_eq!(found.path, script);
+        assert!(found.contents.as_ref().unwrap().manifest.is_ok());
+    }
+
+    #[test]
+    fn an_unreadable_path_is_reported_with_the_reason() {
+        let (dir, mut scanner) = scanner();
+        fs::create_dir(dir.path().join("d.wasm")).unwrap();
+        std::os::unix::fs::symlink("/nowhere", dir.path().join("l.wasm")).unwrap();
+        let events = settle(&mut scanner);
+        assert_eq!(events.len(), 2);
+        for event in events {
+            let Found(found) = event else { panic!() };
+            assert!(found.contents.unwrap_err().contains("cannot be read"));
+        }
+        assert_eq!(scanner.links.len(), 1);
+    }
+
+    #[tokio::test]
+    async fn a_kernel_event_starts_a_scan() {
+        let dir = TempDir::new();
+        let (sender, mut events) = mpsc::unbounded_channel();
+        let (requests, receiver) = watch::channel(0);
+        let task = tokio::spawn(watch(vec![dir.path().into()], receiver, sender));
+        assert!(matches!(events.recv().await, Some(Settled(0))));
+        let path = write(&dir, "t.wasm", "x");
+        assert!(matches!(events.recv().await, Some(Found(found)) if found.path == path));
+        assert!(matches!(events.recv().await, Some(Settled(0))));
+        fs::remove_file(&path).unwrap();
+        assert!(matches!(events.recv().await, Some(Gone(gone)) if gone == path));
+        requests.send(1).unwrap();
+        while !matches!(events.recv().await, Some(Settled(1))) {}
+        drop(events);
+        task.await.unwrap();
+    }
+}

@@ -1,0 +1,206 @@
+//! Capabilities, and the permissions that tools request: a capability with a scope.
+
+use std::fmt;
+
+use apex_core::protocol::v2::wording::OPTIONAL_MARK;
+use apex_core::text::wildcard;
+use apex_wasi::network::{self, Endpoint};
+
+use super::programs::{self, Program};
+use crate::hash::sha256;
+
+/// The directory in which a filter runs.
+pub const HERE: &str = ".";
+/// The `directory` of a program that runs project code, and so starts only in trusted projects.
+pub(crate) const TRUSTED_PROJECT: &str = "trusted-project";
+/// The scope of a `dir.read` permission for each project that has a window.
+pub(crate) const OPEN_PROJECT: &str = "open-project";
+
+/// A capability. Each import checks one of these.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Cap {
+    /// Reads shards and receives their events.
+    Follow,
+    /// Proposes edits, annotations, selections and output windows.
+    Propose,
+    /// Saves buffers.
+    Put,
+    /// Reloads unmodified buffers.
+    Get,
+    /// Opens files, and looks text up as B3 does.
+    Open,
+    /// Shows notices.
+    Notify,
+    /// Runs programs.
+    Run,
+    /// Reads the files in a directory.
+    ReadDir,
+    /// Reads and writes the files in a directory.
+    WriteDir,
+    /// Reads an environment variable.
+    Variable,
+    /// Connects to a host.
+    Connect,
+    /// Types into terminals, which is as powerful as running any program.
+    Type,
+    /// Binds keys in the windows of buffers, to the tool's own commands.
+    Bind,
+    /// Calls a service of another tool.
+    Call,
+}
+
+const NAMES: [(Cap, &str); 14] = [
+    (Cap::Follow, "shard.follow"),
+    (Cap::Propose, "shard.propose"),
+    (Cap::Put, "file.put"),
+    (Cap::Get, "file.get"),
+    (Cap::Open, "file.open"),
+    (Cap::Notify, "notify"),
+    (Cap::Run, "process.run"),
+    (Cap::ReadDir, "dir.read"),
+    (Cap::WriteDir, "dir.write"),
+    (Cap::Variable, "env"),
+    (Cap::Connect, "net.connect"),
+    (Cap::Type, "terminal.input"),
+    (Cap::Bind, "keys.bind"),
+    (Cap::Call, "service.call"),
+];
+
+impl Cap {
+    /// Returns its name in a manifest.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        let found = NAMES.iter().find(|(cap, _)| *cap == self);
+        found.map_or("", |(_, name)| name)
+    }
+
+    pub(crate) fn names() -> Vec<&'static str> {
+        NAMES.iter().map(|(_, name)| *name).collect()
+    }
+
+    pub(crate) fn parse(name: &str) -> Option<Self> {
+        let found = NAMES.iter().find(|(_, known)| *known == name);
+        found.map(|(cap, _)| *cap)
+    }
+
+    /// Checks that a scope suits this capability. The error describes the valid scopes.
+    pub(crate) fn check_scope(self, scope: &str) -> Result<(), &'static str> {
+        let (is_buffer, is_term) = (scope.starts_with("buffer:"), scope.starts_with("term:"));
+        let (is_valid, expected) = match self {
+            Self::Follow => (
+                matches!(scope, "meta" | "layout") || is_buffer || is_term,
+                "\"meta\", \"layout\", \"buffer:GLOB\" or \"term:GLOB\"",
+            ),
+            Self::Propose | Self::Put | Self::Get | Self::Bind => (is_buffer, "\"buffer:GLOB\""),
+            Self::Open => (
+                scope.starts_with(['/', '*']),
+                "a glob of absolute paths such as \"/home/*\", or \"*\"",
+            ),
+            Self::Run => (programs::is_scope(scope), programs::EXPECTED),
+            Self::ReadDir | Self::WriteDir => (
+                scope.starts_with('/')
+                    || matches!(scope, HERE | TRUSTED_PROJECT)
+                    || (scope == OPEN_PROJECT && self == Self::ReadDir),
+                "an absolute path such as \"/usr/share/dict\", \".\" (where a filter runs), \
+                 \"trusted-project\" or, for reading, \"open-project\"",
+            ),
+            Self::Variable => (
+                is_variable(scope),
+                "the name of a variable such as \"LANG\"",
+            ),
+            Self::Connect => (Endpoint::parse(scope).is_some(), network::EXPECTED),
+            Self::Type => (is_term, "\"term:GLOB\""),
+            Self::Call => (
+                is_service(&scope.replace('*', "x")),
+                "a tool and one of its services such as \"syntax.node\", or \"syntax.*\"",
+            ),
+            Self::Notify => (scope.is_empty(), "no scope"),
+        };
+        is_valid.then_some(()).ok_or(expected)
+    }
+}
+
+/// A capability with its scope: one `[[want]]` of a manifest.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Permission {
+    /// The kind of action.
+    pub cap: Cap,
+    /// What it applies to: `buffer:GLOB` for most, a path glob for `file.open`, a command line for
+    /// `process.run`, a name for `env` and `service.call`, a host and a port for `net.connect`,
+    /// empty for `notify`.
+    pub scope: String,
+    /// For `process.run` only: a glob of working directories, or `trusted-project`.
+    pub directory: String,
+    /// The author's explanation for the user.
+    pub reason: String,
+    /// Whether the tool works without it.
+    pub is_optional: bool,
+}
+
+impl Permission {
+    /// Returns whether this covers a subject: `buffer:NAME`, `meta`, a path, or nothing.
+    #[must_use]
+    pub fn covers(&self, cap: Cap, subject: &str) -> bool {
+        self.cap == cap && (self.cap == Cap::Notify || wildcard::matches(&self.scope, subject))
+    }
+
+    /// Returns the text that identifies it in stored files.
+    pub(crate) fn key(&self) -> String {
+        match self.directory.as_str() {
+            "" => format!("{} {}", self.cap.name(), self.scope),
+            directory => format!("{} {} in {directory}", self.cap.name(), self.scope),
+        }
+    }
+
+    /// Returns whether this covers running a program.
+    #[must_use]
+    pub fn covers_run(&self, program: &Program) -> bool {
+        self.cap == Cap::Run && program.is_covered(&self.scope, &self.directory)
+    }
+
+    /// Returns whether this covers running a program if its project is trusted.
+    pub(crate) fn covers_project_run(&self, program: &Program) -> bool {
+        self.cap == Cap::Run
+            && self.directory == TRUSTED_PROJECT
+            && program.is_covered(&self.scope, "*")
+    }
+}
+
+impl fmt::Display for Permission {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.cap.name())?;
+        if !self.scope.is_empty() {
+            write!(f, " {}", self.scope)?;
+        }
+        if !self.directory.is_empty() {
+            write!(f, " in {}", self.directory)?;
+        }
+        if self.is_optional {
+            f.write_str(OPTIONAL_MARK)?;
+        }
+        if !self.reason.is_empty() {
+            write!(f, ": {}", self.reason)?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the hash that `grants.toml` stores for a set of permissions.
+pub(crate) fn digest(permissions: &[Permission]) -> String {
+    let mut lines: Vec<String> = permissions.iter().map(|it| it.key() + "\n").collect();
+    lines.sort();
+    lines.dedup();
+    sha256(lines.concat())
+}
+
+/// Returns whether a name has the form `TOOL.SERVICE`.
+fn is_service(name: &str) -> bool {
+    let parts = name.rsplit_once('.');
+    parts.is_some_and(|(tool, service)| !tool.is_empty() && !service.is_empty())
+}
+
+pub(crate) fn is_variable(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+}

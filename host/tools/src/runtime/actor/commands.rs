@@ -1,0 +1,98 @@
+//! The commands that an instance has started and not finished.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{ExecId, ViewId};
+use apex_core::model::buffer::{Buffer, errors_name};
+use apex_core::model::entry::{AttachmentKind, Exec};
+use apex_core::model::state::State;
+use apex_core::protocol::request::CommandRequest;
+use apex_core::protocol::v2::extension::call::{Origin, Step};
+use apex_core::protocol::v2::extension::exec::Report;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+
+use super::pending::PendingRequests;
+use super::steps::Caller;
+use crate::runtime::bindings::directory;
+use crate::runtime::effects::CommandResult;
+
+/// Beyond this, the oldest command is forgotten.
+const RUNNING_COUNT_MAX: usize = 1024;
+
+#[derive(Default)]
+pub(super) struct RunningCommands(BTreeMap<u64, Running>);
+
+struct Running {
+    errors_window: String,
+    /// The output so far, if a script ran the command.
+    script_output: Option<String>,
+    /// The UI whose keys wait for the command.
+    caller: Option<Caller>,
+}
+
+impl RunningCommands {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn begin(&mut self, exec: &Exec, origin: Option<&Origin>, state: &State) {
+        if self.0.len() >= RUNNING_COUNT_MAX {
+            self.0.pop_first();
+        }
+        let caller = state.meta().attachments.get(&exec.asked_by);
+        let is_script = caller.is_some_and(|caller| caller.kind != AttachmentKind::Ui);
+        let command = Running {
+            errors_window: errors_window(exec, state),
+            script_output: is_script.then(String::new),
+            caller: origin.map(|origin| (exec.asked_by, origin.request)),
+        };
+        self.0.insert(exec.id.raw(), command);
+    }
+
+    pub(super) fn print(&mut self, call: u64, text: String, pending: &mut PendingRequests) {
+        if let Some(command) = self.0.get_mut(&call) {
+            match &mut command.script_output {
+                Some(output) => output.push_str(&text),
+                None => pending.append(command.errors_window.clone(), text),
+            }
+        }
+    }
+
+    pub(super) fn step(&self, call: u64, step: Step, pending: &mut PendingRequests) {
+        if let Some(caller) = self.0.get(&call).and_then(|command| command.caller) {
+            pending.steps.push(caller, step);
+        }
+    }
+
+    /// Shows the command's error, if any, and sends its result to the script that ran it.
+    pub(super) fn finish(
+        &mut self,
+        call: u64,
+        result: CommandResult,
+        pending: &mut PendingRequests,
+    ) {
+        self.step(call, Step::Finish, pending);
+        let Some(command) = self.0.remove(&call) else {
+            return;
+        };
+        let show = |error: String| pending.show_error(command.errors_window, &error);
+        let error = result.error.map(show);
+        if let Some(output) = command.script_output {
+            let warning = result
+                .warning
+                .map(|it| format!("{}: {it}", pending.identity.tool));
+            let mut report = Report::default();
+            (report.output, report.warnings) = (output, Vec::from_iter(warning));
+            report.error = error.map(|message| ErrorMessage::new(ErrorCode::BadOp, message));
+            pending.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
+        }
+    }
+}
+
+/// Returns the name of a command's +Errors window. A tag uses the directory of its window's body.
+pub(super) fn errors_window(exec: &Exec, state: &State) -> String {
+    let body = exec.view.window().map(ViewId::Body);
+    let body = body.and_then(|view| state.buffer_of(view));
+    let name = state.buffer(body.unwrap_or(exec.buffer)).map(Buffer::name);
+    errors_name(directory(state.directory_for(name.unwrap_or_default())))
+}

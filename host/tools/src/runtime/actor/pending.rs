@@ -1,0 +1,392 @@
+//! A tool's proposals, notices, rules and settings in the session, which outlive an instance.
+//!
+//! This only queues messages. The connection sends them.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
+use apex_core::limits::MESSAGE_LEN_MAX;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::plumb;
+use apex_core::model::proposal::{Atomicity, Change, Proposal};
+use apex_core::model::records::{self, FilesQuestion, PathDigest, Question, Setting};
+use apex_core::model::state::State;
+use apex_core::protocol::request::{CommandRequest, Request};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::text::name::quote;
+use apex_daemon::channels::reply::Delivery;
+use apex_daemon::storage::files::name_of;
+
+use super::config::End;
+use super::registrations::Registrations;
+use super::steps::Steps;
+use crate::log::visible;
+use crate::permissions::trust_gate::{Need, Topic, TrustGate};
+use crate::runtime::bindings::exports::commands::Command;
+use crate::runtime::bindings::{Entry, Event};
+use crate::runtime::changes;
+use crate::runtime::effects::Action;
+use crate::runtime::guest::Identity;
+
+/// The level of a notice that is listed, but not shown in the top row.
+const LISTED: u8 = 0;
+/// The level of a notice that reports a problem.
+const WARNING: u8 = 2;
+const COMMAND_LEN_MAX: usize = 64;
+const SUMMARY_LEN_MAX: usize = 200;
+
+pub(super) struct PendingRequests {
+    pub(super) identity: Arc<Identity>,
+    pub(super) outgoing: Vec<ClientMessage>,
+    last_request: RequestId,
+    /// With the kinds of their changes.
+    undecided: BTreeMap<ProposalId, Vec<&'static str>>,
+    /// In order, each with the newest proposal that was undecided when it was queued.
+    deferred: VecDeque<(Option<ProposalId>, Action)>,
+    pub(super) steps: Steps,
+    notices: Registrations<NoticeId>,
+    rules: Registrations<RuleId>,
+    /// The keys to remove when the tool stops.
+    settings: BTreeSet<String>,
+    /// For each question, the setting that removes it and the number of its notice.
+    pub(super) trust: TrustGate<(Setting, u64)>,
+}
+
+impl PendingRequests {
+    pub(super) fn new(identity: Identity) -> Self {
+        Self {
+            trust: TrustGate::new(identity.trust.clone(), Arc::clone(&identity.tool)),
+            identity: Arc::new(identity),
+            outgoing: Vec::new(),
+            last_request: RequestId::default(),
+            undecided: BTreeMap::new(),
+            deferred: VecDeque::new(),
+            steps: Steps::default(),
+            notices: Registrations::default(),
+            rules: Registrations::default(),
+            settings: BTreeSet::new(),
+        }
+    }
+
+    /// Handles a message that needs no call, or that arrives while no instance runs.
+    pub(super) fn receive(&mut self, delivery: Delivery) -> Result<(), End> {
+        match delivery {
+            Delivery::Closed(why) => {
+                let why = format!("the session closed its connection: {}", why.message);
+                return Err(End::Failed(why));
+            }
+            Delivery::Message(ServerMessage::ProposeResult { id, .. }) => drop(self.decided(id)),
+            Delivery::Message(ServerMessage::Reply { request, answer }) => {
+                self.steps.keymap_requests.remove(&request);
+                self.notices.replied(request, answer.is_ok());
+                self.rules.replied(request, answer.is_ok());
+                self.send_removals();
+            }
+            Delivery::Message(_) => {}
+        }
+        Ok(())
+    }
+
+    /// Learns the ids of the tool's notices and rules. Each entry must be passed only once.
+    pub(super) fn observe(&mut self, op: &MetaOp) {
+        let me = self.identity.me;
+        match *op {
+            MetaOp::Notify { notice, owner, .. } if owner == me => self.notices.assigned(notice),
+            MetaOp::RuleAdd { rule, owner, .. } if owner == me => self.rules.assigned(rule),
+            _ => return,
+        }
+        self.send_removals();
+    }
+
+    pub(super) fn propose(&mut self, id: ProposalId, changes: Vec<Change>) {
+        self.undecided.insert(id, changes::kinds(&changes));
+        self.send_proposal(id, changes);
+    }
+
+    /// Forgets a decided proposal, and returns the kinds of its changes.
+    pub(super) fn decided(&mut self, id: ProposalId) -> Option<Vec<&'static str>> {
+        self.undecided.remove(&id)
+    }
+
+    pub(super) fn undecided_count(&self) -> usize {
+        self.undecided.len()
+    }
+
+    /// Appends to a window. The host makes this proposal, so it needs no permission.
+    pub(super) fn append(&mut self, name: String, text: String) {
+        let id = ProposalId::new(self.identity.counters.proposals.next());
+        self.send_proposal(id, vec![Change::Append { name, text }]);
+    }
+
+    /// Appends a tool's error to a window as one line, and returns that line.
+    pub(super) fn show_error(&mut self, window: String, message: &str) -> String {
+        let message = visible(message, MESSAGE_LEN_MAX / 2);
+        let line = format!("{}: {message}", self.identity.tool);
+        self.append(window, format!("{line}\n"));
+        line
+    }
+
+    /// Queues an action until the proposals made so far are decided.
+    pub(super) fn defer(&mut self, action: Action) {
+        let newest = self.undecided.keys().next_back().copied();
+        self.deferred.push_back((newest, action));
+    }
+
+    pub(super) fn run_deferred(&mut self) {
+        let oldest = self.undecided.keys().next().copied();
+        let is_ready = |newest| oldest.is_none() || newest < oldest;
+        while let Some((_, action)) = self.deferred.pop_front_if(|(newest, _)| is_ready(*newest)) {
+            action.run();
+        }
+        let (channel, me) = (&self.identity.link.channel, self.identity.me);
+        let has_deferred = !self.deferred.is_empty();
+        self.steps.send(channel, me, &self.undecided, has_deferred);
+    }
+
+    pub(super) fn notify_script(&mut self, request: CommandRequest) {
+        let port = self.identity.port.clone();
+        self.defer(Action::new(move || port.notify(Request::Command(request))));
+    }
+
+    /// Stops scripts from waiting for the commands in `state`, which the tool may have missed.
+    pub(super) fn interrupt_commands(&mut self, state: &State) {
+        if let Some(last) = state.meta().execs.back() {
+            self.notify_script(CommandRequest::ToolInterrupted(last.id));
+        }
+    }
+
+    pub(super) fn register_commands(&mut self, commands: &[Command], languages: &[String]) {
+        let mut words = Vec::new();
+        for Command { name, summary } in commands {
+            let is_word = (1..=COMMAND_LEN_MAX).contains(&name.len())
+                && !name.contains(|c: char| c.is_whitespace() || c.is_control());
+            if is_word && !languages.is_empty() {
+                words.push(name.as_str());
+            } else if is_word {
+                let (record, tool) = (records::COMMAND.at(name), &self.identity.tool);
+                self.set(record.set((tool, &visible(summary, SUMMARY_LEN_MAX))));
+            } else {
+                let line = format!("ignored command {name:?}: the name must be one short word");
+                self.identity.log.push_host(&line);
+            }
+        }
+        if !words.is_empty() {
+            let record = records::LANGUAGE_COMMANDS.at(&self.identity.tool);
+            self.set(record.set(words));
+        }
+    }
+
+    /// Takes over the buffers of some languages from the general tools.
+    pub(super) fn claim_languages(&mut self, languages: &[String]) {
+        if !languages.is_empty() {
+            let record = records::TOOL_LANGUAGES.at(&self.identity.tool);
+            self.set(record.set(languages.iter().map(String::as_str).collect()));
+        }
+    }
+
+    /// Undoes [`Self::claim_languages`].
+    pub(super) fn release_languages(&mut self) {
+        let is_claim = |key: &String| records::TOOL_LANGUAGES.parameter(key).is_some();
+        let claim = self.settings.extract_if(.., is_claim).next();
+        if let Some(key) = claim {
+            self.request(MetaOp::Setting { key, value: None });
+        }
+    }
+
+    /// Answers a lookup.
+    pub(super) fn claim(&mut self, exec: ExecId, is_handled: bool) {
+        let by = self.identity.me;
+        let ms = if is_handled { 1 } else { plumb::DECLINED_MS };
+        self.request(MetaOp::Claim { exec, by, ms });
+    }
+
+    pub(super) fn set(&mut self, setting: Setting) {
+        self.settings.insert(setting.key.clone());
+        self.request(setting.into());
+    }
+
+    pub(super) fn set_keymap(&mut self, setting: Setting) {
+        self.set(setting);
+        self.steps.keymap_requests.insert(self.last_request);
+    }
+
+    /// Removes the previous instance's keymaps, and any that a killed daemon has left behind.
+    pub(super) fn remove_keymaps(&mut self, state: &State) {
+        let owner = |key: &str| records::TOOL_KEYMAP.parameter(key).map(|(tool, _)| tool);
+        let own = self.settings.extract_if(.., |key| owner(key).is_some());
+        let is_gone = |tool| !state.meta().attachments.contains_key(&tool);
+        let stored = state.meta().settings.keys();
+        let left = stored
+            .filter(|key| owner(key).is_some_and(is_gone))
+            .cloned();
+        for key in own.chain(left).collect::<Vec<_>>() {
+            self.request(MetaOp::Setting { key, value: None });
+        }
+    }
+
+    pub(super) fn remove_settings(&mut self) {
+        for key in std::mem::take(&mut self.settings) {
+            self.request(MetaOp::Setting { key, value: None });
+        }
+    }
+
+    pub(super) fn notify(&mut self, number: u64, level: u8, text: String) {
+        let request = self.request(MetaOp::Notify {
+            notice: NoticeId::default(),
+            owner: self.identity.me,
+            level,
+            text,
+        });
+        self.notices.requested(request, number);
+    }
+
+    /// Shows a notice from the host, and returns its number.
+    pub(super) fn warn(&mut self, text: String) -> u64 {
+        let number = self.identity.counters.notices.next();
+        self.notify(number, WARNING, text);
+        number
+    }
+
+    pub(super) fn clear_notice(&mut self, number: u64) {
+        self.notices.remove(number);
+        self.send_removals();
+    }
+
+    pub(super) fn add_rule(&mut self, number: u64, op: MetaOp) {
+        let request = self.request(op);
+        self.rules.requested(request, number);
+    }
+
+    pub(super) fn remove_rule(&mut self, number: u64) {
+        self.rules.remove(number);
+        self.send_removals();
+    }
+
+    /// Removes the previous instance's rules. The next one adds its own.
+    pub(super) fn remove_all_rules(&mut self) {
+        self.rules.remove_all();
+        self.send_removals();
+    }
+
+    /// Publishes a new question. The notice is for clients that do not show questions.
+    pub(super) fn ask_trust(&mut self, topic: Topic, need: &Need) {
+        if self.trust.is_asking(&topic) {
+            return;
+        }
+        let (root, tool) = (&name_of(&topic.root), Arc::clone(&self.identity.tool));
+        let (key, reason) = ((PathDigest::of(root), &*tool), &need.reason(&tool));
+        let (setting, advice) = match *need {
+            Need::Program(_) => (
+                records::TRUST_QUESTION
+                    .at(key)
+                    .set(Question { root, reason }),
+                "untrusted project: run `apex trust`".into(),
+            ),
+            Need::Files { may_change } => (
+                records::FILES_QUESTION
+                    .at(key)
+                    .set(FilesQuestion::new(root, may_change)),
+                format!(
+                    "to allow file access, run `apex trust --files {}`",
+                    quote(&tool)
+                ),
+            ),
+        };
+        let removal = Setting::new(&setting.key, None);
+        self.set(setting);
+        let detail = visible(&format!("{reason} in {root}"), MESSAGE_LEN_MAX / 2);
+        let notice = self.identity.counters.notices.next();
+        self.notify(notice, LISTED, format!("{advice}\n{detail}"));
+        if let Some(oldest) = self.trust.asked(topic, (removal, notice)) {
+            self.withdraw(oldest);
+        }
+    }
+
+    /// Withdraws the questions that the user has answered. Returns an event for each, and for each
+    /// refusal that the user has taken back.
+    pub(super) fn take_trust_answers(&mut self) -> Vec<Arc<Entry>> {
+        let reconsidered = self.trust.take_reconsidered().into_iter();
+        let mut answers: BTreeMap<_, _> = reconsidered.map(|topic| (topic, true)).collect();
+        for (topic, is_trusted, question) in self.trust.take_answered() {
+            self.withdraw(question);
+            answers.insert(topic, is_trusted);
+        }
+        let events = answers.into_iter().map(|(topic, is_trusted)| {
+            let root = name_of(&topic.root);
+            let mut body = serde_json::json!({ "root": root, "trusted": is_trusted });
+            if topic.is_files {
+                body["files"] = true.into();
+            }
+            Entry::unlogged(Shard::Meta, Event::other("trust", &body))
+        });
+        events.collect()
+    }
+
+    fn withdraw(&mut self, (removal, notice): (Setting, u64)) {
+        self.set(removal);
+        self.clear_notice(notice);
+    }
+
+    fn send_proposal(&mut self, id: ProposalId, changes: Vec<Change>) {
+        self.outgoing.push(ClientMessage::Propose(Proposal {
+            author: self.identity.me,
+            id,
+            atomicity: Atomicity::All,
+            changes,
+        }));
+    }
+
+    fn request(&mut self, op: MetaOp) -> RequestId {
+        self.last_request = self.last_request.next();
+        let request = self.last_request;
+        let message = ClientMessage::MetaRequest { request, op };
+        self.outgoing.push(message);
+        request
+    }
+
+    fn send_removals(&mut self) {
+        for notice in self.notices.take_removals() {
+            self.request(MetaOp::NotifyClear(notice));
+        }
+        for rule in self.rules.take_removals() {
+            self.request(MetaOp::RuleDel(rule));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::ids::{ConnectionId, SERVER};
+
+    use super::*;
+    use crate::permissions::live::Permissions;
+    use crate::runtime::services::Directory;
+    use apex_daemon::channels::session_link::SessionLink;
+    use apex_daemon::channels::tool_port::ToolPort;
+
+    #[test]
+    fn proposals_are_decided_once_and_in_any_order() {
+        let (link, _) = SessionLink::detached();
+        let mut pending = PendingRequests::new(Identity {
+            tool: "t".into(),
+            me: SERVER,
+            permissions: Permissions::none(),
+            log: Arc::default(),
+            trust: None,
+            port: ToolPort::new(&link, ConnectionId::new(1)),
+            link,
+            counters: Arc::default(),
+            services: Directory::default(),
+            owner: None,
+        });
+        for (id, count) in (1..=3).zip(1..) {
+            let change = Change::Close(apex_core::ids::WindowId::new(1));
+            pending.propose(ProposalId::new(id), vec![change; count]);
+        }
+        let mut decide = |id| Some(pending.decided(ProposalId::new(id))?.len());
+        let expected = [Some(2), None, Some(1), Some(3), None];
+        assert_eq!([2, 2, 1, 3, 3].map(&mut decide), expected);
+        assert_eq!(pending.undecided_count(), 0);
+    }
+}

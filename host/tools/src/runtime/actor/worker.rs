@@ -1,0 +1,650 @@
+//! The event loop of one instance: it makes one call at a time, and commits each call's effects.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use apex_core::editing::claims;
+use apex_core::ids::{AttachmentId, BufferId, RequestId, Shard};
+use apex_core::model::entry::Exec;
+use apex_core::protocol::request::CommandRequest;
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::highlight::Source;
+use apex_core::protocol::v2::extension::overlay::{self, Update};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_daemon::channels::reply::{Delivery, Response};
+use apex_daemon::channels::tool_channel::Port;
+use apex_daemon::channels::tool_port::ToolPort;
+use tokio::time::{Instant, sleep_until};
+
+use super::commands::{RunningCommands, errors_window};
+use super::config::{Config, End};
+use super::connection::Connection;
+use super::execs::Execs;
+use super::feed::{Attempt, Feed, Step};
+use super::pending::PendingRequests;
+use super::renewal::Usage;
+use crate::log::visible;
+use crate::packages::keys;
+use crate::permissions::capability::Cap;
+use crate::runtime::bindings::wit::editor::Host as _;
+use crate::runtime::bindings::{Entry, Error};
+use crate::runtime::effects::{Action, CommandResult, Effect};
+use crate::runtime::engine::Meter;
+use crate::runtime::events::{self, ToolEvent};
+use crate::runtime::exports::{Callback, HeldPut};
+use crate::runtime::files::{Changed, Files};
+use crate::runtime::guest::Guest;
+use crate::runtime::imports::HighlightJob;
+use crate::runtime::instance::Instance;
+use crate::runtime::replica::Batch;
+use crate::runtime::subscription::Subscription;
+use crate::runtime::{changes, imports, services};
+use crate::{interface, limits};
+
+enum Event {
+    Stop,
+    Mail,
+    Entries,
+    Files,
+    Trust,
+    /// Events for the tool that are not log entries.
+    Unlogged(Vec<Arc<Entry>>),
+    Callback(Callback),
+    Ui(AttachmentId, ToTool),
+    Call(services::Call),
+}
+
+/// It borrows the state that outlives an instance, and owns the state that is lost in a crash.
+pub(super) struct Worker<'w, 'a> {
+    config: &'a Config,
+    connection: &'w mut Connection<'a>,
+    feed: &'w mut Feed<'a>,
+    pending: &'w mut PendingRequests,
+    instance: Instance,
+    subscription: Subscription,
+    command_names: Vec<String>,
+    execs: Execs,
+    running: RunningCommands,
+    /// Watches the open files, for a tool that may reload them.
+    files: Option<Files>,
+    usage_at_start: Usage,
+    /// Receives messages from UIs.
+    port: Port,
+}
+
+impl<'w, 'a> Worker<'w, 'a> {
+    /// Creates and starts an instance, which resumes from `saved` and gets its first `reset`.
+    pub(super) async fn start(
+        config: &'a Config,
+        connection: &'w mut Connection<'a>,
+        feed: &'w mut Feed<'a>,
+        pending: &'w mut PendingRequests,
+        saved: &mut Option<Vec<u8>>,
+    ) -> Result<Self, End> {
+        let (tool, status) = (&config.tool, &config.status);
+        let (name, manifest) = (&tool.name, &tool.loaded.manifest);
+        let memory_len = Arc::clone(&status.memory_len);
+        let meter = Meter::new(manifest.memory_len, memory_len, Arc::clone(&tool.log));
+        let identity = Arc::clone(&pending.identity);
+        let guest = Guest::new(identity, Arc::clone(&feed.state), meter);
+        let data = guest.into_store_data().map_err(End::Failed)?;
+        let prefix = format!("tool.{name}.");
+        let settings = feed.state.meta().settings.iter();
+        let settings: Vec<(String, String)> = settings
+            .filter(|(key, _)| key.starts_with(&prefix))
+            .map(|(key, value)| (key.clone(), value.clone()))
+            .collect();
+        pending.remove_all_rules();
+        pending.remove_keymaps(&feed.state);
+        status.calls.fetch_add(1, Ordering::Relaxed);
+        let mut instance = Instance::new(&tool.loaded, data, Arc::clone(&status.busy_ns)).await?;
+        let refused = |error: Error| {
+            let why = visible(&error.message, 500);
+            End::Failed(match tool.loaded.is_script() {
+                true => format!("failed to start: {why}"),
+                false => format!("failed to start: {why}; retry with `apex tool reload {name}`"),
+            })
+        };
+        let interest = instance.start(&settings).await?.map_err(refused)?;
+        // Each call discards the effects that were not taken after the one before.
+        let mut effects = std::mem::take(&mut instance.guest().effects);
+        if let Some(saved) = saved.take() {
+            instance.resume(&saved).await?;
+            effects.append(&mut instance.guest().effects);
+        }
+        let patterns = imports::followable(instance.guest(), &interest.follow).map_err(refused)?;
+        let commands = instance.list_commands().await?;
+        instance.guest().effects.splice(..0, effects);
+        pending.register_commands(&commands, &manifest.languages);
+        let may_reload = manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run();
+        let mut worker = Self {
+            subscription: Subscription::new(patterns, tool.permissions.clone(), &feed.state),
+            command_names: commands.into_iter().map(|command| command.name).collect(),
+            execs: Execs::default(),
+            running: RunningCommands::default(),
+            files: may_reload.then(|| Files::new(&feed.state)),
+            usage_at_start: Usage::default(),
+            port: config.link.channel.connect(pending.identity.me),
+            config,
+            connection,
+            feed,
+            pending,
+            instance,
+        };
+        let names = worker.command_names.clone();
+        let mut mistakes = keys::warnings(&manifest.keys, &names);
+        mistakes.extend(worker.instance.guest().keymaps.set_commands(names));
+        mistakes.iter().for_each(|line| config.log(line));
+        worker.commit().await?;
+        worker.pending.claim_languages(&manifest.languages);
+        worker.apply_reset().await?;
+        // The session must have the commands by the time that the tool counts as running.
+        worker.connection.send(worker.pending).await?;
+        worker.usage_at_start = Usage::of(status);
+        Ok(worker)
+    }
+
+    /// Runs until the instance should be retired, and returns why. After an error it is unusable.
+    pub(super) async fn run(&mut self) -> Result<End, End> {
+        loop {
+            self.catch_up().await?;
+            self.refresh_keymaps();
+            self.connection.send(self.pending).await?;
+            if self.needs_renewal() {
+                return Ok(End::Renewed);
+            }
+            match self.next_event().await? {
+                Event::Stop => return Ok(End::Stopped),
+                Event::Mail => self.read_mail().await?,
+                Event::Entries => {}
+                Event::Files => self.report_files().await?,
+                Event::Callback(callback) => self.callback(callback).await?,
+                Event::Unlogged(events) => self.apply(events).await?,
+                Event::Call(call) => self.answer(call).await?,
+                Event::Ui(ui, ToTool::Overlay(_, overlay::Event::Highlight(id, source))) => {
+                    self.highlight(ui, id, &source).await?;
+                }
+                Event::Ui(ui, message) => {
+                    let guest = self.instance.guest();
+                    guest.state.clone_from(&self.feed.state);
+                    match imports::overlay_event(guest, ui, &message) {
+                        Some(overlay::Event::Accepted { request, index, .. }) => {
+                            let event = events::completion_accepted(request, index);
+                            self.apply(vec![event]).await?;
+                        }
+                        Some(event) => self.callback(Callback::Overlay(event)).await?,
+                        None => {}
+                    }
+                    self.flush_overlays();
+                }
+                Event::Trust => {
+                    let children = &self.instance.guest().children;
+                    children.kill_untrusted(|root| self.pending.trust.is_trusted(root));
+                    let answers = self.pending.take_trust_answers();
+                    self.apply(answers).await?;
+                }
+            }
+        }
+    }
+
+    async fn next_event(&mut self) -> Result<Event, End> {
+        let guest = self.instance.guest();
+        let timer = async {
+            let started = guest.timers.iter();
+            let (at, tag) = started.filter_map(|(tag, at)| at.zip(Some(*tag))).min()?;
+            sleep_until(at).await;
+            guest.timers.remove(&tag).map(|_| tag)
+        };
+        let files = async {
+            self.files.as_mut()?.wait().await;
+            Some(())
+        };
+        Ok(tokio::select! {
+            biased;
+            () = self.config.stopped() => Event::Stop,
+            () = self.pending.trust.changed() => Event::Trust,
+            received = self.connection.receive() => received.map(|()| Event::Mail)?,
+            () = self.config.backlog.wait() => Event::Entries,
+            (ui, message) = self.port.receive(&self.feed.state) => Event::Ui(ui, message),
+            event = guest.decorator.viewport_event() => Event::Unlogged(vec![event]),
+            events = guest.repositories.events() => Event::Unlogged(events),
+            Some(tag) = timer => Event::Callback(Callback::Timer(tag)),
+            (id, event) = guest.children.next() => Event::Callback(Callback::Child(id, event)),
+            Some(()) = files => Event::Files,
+            Some(callback) = guest.requests.next() => Event::Callback(callback),
+            call = guest.provider.next(&self.feed.state) => Event::Call(call),
+        })
+    }
+
+    /// Prepares the guest for a call.
+    fn enter(&mut self) {
+        self.config.status.calls.fetch_add(1, Ordering::Relaxed);
+        let guest = self.instance.guest();
+        guest.state = Arc::clone(&self.feed.state);
+        guest.undecided = self.pending.undecided_count();
+    }
+
+    /// Performs the effects of the call that returned. Its messages wait in `pending`.
+    async fn commit(&mut self) -> Result<(), End> {
+        self.save_values().await;
+        self.flush_overlays();
+        let (guest, pending, mut patterns) = (self.instance.guest(), &mut *self.pending, None);
+        for effect in guest.effects.drain(..) {
+            if effect.needs_grant() && self.config.tool.permissions.is_revoked() {
+                continue;
+            }
+            match effect {
+                Effect::Propose(id, changes) => pending.propose(id, changes),
+                Effect::Notify(number, level, text) => pending.notify(number, level, text),
+                Effect::ClearNotice(number) => pending.clear_notice(number),
+                Effect::AddRule(number, op) => pending.add_rule(number, op),
+                Effect::RemoveRule(number) => pending.remove_rule(number),
+                Effect::Set(setting) => pending.set(setting),
+                Effect::Bind(setting) => pending.set_keymap(setting),
+                Effect::Step(call, step) => self.running.step(call, step, pending),
+                Effect::AskTrust(topic, need) => pending.ask_trust(topic, &need),
+                Effect::AwaitTrust(topic) => pending.trust.refused(topic),
+                Effect::Print(call, text) => self.running.print(call, text, pending),
+                Effect::Finish(call, result) => self.running.finish(call, result, pending),
+                Effect::Follow(new) => patterns = Some(new),
+                Effect::StartTimer(tag, delay) => {
+                    let timer = guest.timers.entry(tag);
+                    timer.and_modify(|at| *at = Some(Instant::now() + delay));
+                }
+                Effect::Type(term, bytes) => {
+                    let bytes = bytes.into();
+                    let input = ClientMessage::TermInput { term, bytes };
+                    pending.outgoing.push(input);
+                }
+                Effect::StartChild(id) => {
+                    let child = guest.children.get(id).expect("the import has added it");
+                    self.config.log(&format!("runs {}", child.launch.program));
+                    child.start();
+                }
+                Effect::KillChild(id) => guest.children.kill(id),
+                Effect::Run(action) => action.run(),
+                Effect::Defer(action) => pending.defer(action),
+            }
+        }
+        match patterns.and_then(|new| self.subscription.change(new, &self.feed.state)) {
+            Some(reset) => Box::pin(self.apply(vec![reset])).await,
+            None => Ok(()),
+        }
+    }
+
+    fn refresh_keymaps(&mut self) {
+        let (keymaps, me) = (&mut self.instance.guest().keymaps, self.pending.identity.me);
+        for setting in keymaps.refresh(me, &self.config.tool.permissions) {
+            self.pending.set_keymap(setting);
+        }
+    }
+
+    /// Comes before a call's other effects, so that a finished command has stored its values.
+    async fn save_values(&mut self) {
+        for warning in self.instance.guest().storage.save().await {
+            self.config.log(&warning);
+            self.pending
+                .warn(format!("{}: {warning}", self.config.tool.name));
+        }
+    }
+
+    fn flush_overlays(&mut self) {
+        let overlays = &mut self.instance.guest().overlays;
+        overlays.flush(&self.config.link.channel, self.pending.identity.me);
+    }
+
+    async fn follow_panels(&mut self) -> Result<(), End> {
+        let guest = self.instance.guest();
+        if guest.panels.by_name.is_empty() {
+            return Ok(());
+        }
+        guest.state.clone_from(&self.feed.state);
+        imports::follow_panels(guest);
+        self.commit().await
+    }
+
+    /// Delivers the backlog, batch by batch.
+    async fn catch_up(&mut self) -> Result<(), End> {
+        while let Some(step) = self.feed.step() {
+            match step {
+                Step::Apply(batch, attempt) => {
+                    if attempt == Attempt::First {
+                        let ops = batch.events().filter_map(ToolEvent::meta_op);
+                        ops.for_each(|op| self.pending.observe(op));
+                    }
+                    self.apply_batch(batch).await?;
+                    self.connection.send(self.pending).await?;
+                }
+                Step::Reset => {
+                    self.pending.interrupt_commands(&self.feed.state);
+                    self.subscription.rematch(&self.feed.state);
+                    if let Some(files) = &mut self.files {
+                        files.follow(&self.feed.state);
+                    }
+                    self.apply_reset().await?;
+                    self.follow_panels().await?;
+                }
+            }
+            if *self.config.stop.borrow() || self.needs_renewal() {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    async fn apply_batch(&mut self, batch: Batch) -> Result<(), End> {
+        let mut entries = Vec::with_capacity(batch.count());
+        for event in batch.events() {
+            self.subscription.filter(event, &mut entries);
+            if let Some((exec, is_lookup)) = event.exec() {
+                self.execs.push(exec.clone(), is_lookup);
+            }
+        }
+        // The call sees the new state. After a crash, the next instance starts from the old one.
+        let before = std::mem::replace(&mut self.feed.state, Arc::clone(&batch.state));
+        if let Some(files) = &mut self.files {
+            if batch.events().any(ToolEvent::affects_files) {
+                files.follow(&batch.state);
+            }
+            files.follow_edits(&batch.state);
+        }
+        let applied = self.apply(entries).await;
+        applied.inspect_err(|_| self.feed.state = before)?;
+        self.feed.commit(batch.state, batch.upto);
+        self.follow_panels().await?;
+        while let Some(exec) = self.execs.next_command(&self.feed.state) {
+            self.dispatch_command(&exec).await?;
+        }
+        let me = self.pending.identity.me;
+        while let Some((exec, ports)) = self.execs.next_lookup(&self.feed.state, me) {
+            let is_handled = self.offer_lookup(&exec, &ports).await?;
+            self.pending.claim(exec.id, is_handled);
+        }
+        Ok(())
+    }
+
+    async fn apply_reset(&mut self) -> Result<(), End> {
+        let reset = self.subscription.reset(&self.feed.state);
+        self.apply(Vec::from_iter(reset)).await
+    }
+
+    /// Calls `follower.apply` unless there are no entries.
+    async fn apply(&mut self, entries: Vec<Arc<Entry>>) -> Result<(), End> {
+        if entries.is_empty() || !self.instance.is_follower() {
+            return Ok(());
+        }
+        self.enter();
+        let (config, count) = (self.config, entries.len() as u64);
+        let answer = self.instance.apply(entries).await?;
+        config.status.entries.fetch_add(count, Ordering::Relaxed);
+        if let Err(error) = answer {
+            let (name, message) = (&config.tool.name, visible(&error.message, 500));
+            config.log(&format!("failed to process events: {message}"));
+            self.pending.warn(format!("{name}: {message}"));
+        }
+        self.commit().await
+    }
+
+    /// Reports the open files that other programs have changed.
+    async fn report_files(&mut self) -> Result<(), End> {
+        // The events for apex's own writes must come first.
+        self.catch_up().await?;
+        let (config, Some(files)) = (self.config, &mut self.files) else {
+            return Ok(());
+        };
+        let mut changed = files.changed(&self.feed.state, &config.link.known).await;
+        if let Some(warning) = files.take_warning() {
+            let name = &config.tool.name;
+            self.pending.warn(format!("{name}: {warning}"));
+        }
+        changed.retain(|it| self.subscription.contains(Shard::Buffer(it.buffer)));
+        let entries = changed.into_iter().map(Changed::into_entry).collect();
+        self.apply(entries).await
+    }
+
+    async fn read_mail(&mut self) -> Result<(), End> {
+        // Entries that preceded an outcome are delivered before it.
+        self.catch_up().await?;
+        let mut sent = Instant::now();
+        while let Some(delivery) = self.connection.pop() {
+            match delivery {
+                Delivery::Message(ServerMessage::ProposeResult { id, outcome }) => {
+                    let (kinds, guest) = (self.pending.decided(id), self.instance.guest());
+                    if guest.panels.decided(&self.feed.state, id, outcome.is_ok()) {
+                        self.follow_panels().await?;
+                    } else if let Some(kinds) = kinds {
+                        let outcome = changes::decided(outcome, &kinds);
+                        self.call(&Callback::Decided(id.raw(), outcome)).await?;
+                    }
+                }
+                Delivery::Message(ServerMessage::Reply { request, answer })
+                    if ToolPort::issued(request) =>
+                {
+                    self.take_response(request, answer).await?;
+                }
+                delivery => {
+                    log_error(self.config, &delivery);
+                    self.pending.receive(delivery)?;
+                }
+            }
+            if sent.elapsed() > Duration::from_micros(limits::SEND_US) {
+                self.connection.send(self.pending).await?;
+                sent = Instant::now();
+            }
+        }
+        Ok(())
+    }
+
+    async fn take_response(&mut self, request: RequestId, answer: Response) -> Result<(), End> {
+        let requests = &mut self.instance.guest().requests;
+        match requests.replied(request, answer) {
+            // Otherwise a hook could propose the same fix again while its first is undecided.
+            Some(callback @ Callback::BeforePut(_)) => {
+                let queue = requests.callbacks();
+                self.pending.defer(Action::new(move || {
+                    tokio::spawn(async move { drop(queue.send(callback).await) });
+                }));
+                Ok(())
+            }
+            Some(callback) => self.callback(callback).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Makes a callback, unless the grant was revoked or its request was cancelled.
+    async fn callback(&mut self, callback: Callback) -> Result<(), End> {
+        let guest = self.instance.guest();
+        let callback = imports::redact(guest, callback);
+        if self.config.tool.permissions.is_revoked() || !guest.requests.accept(&callback) {
+            return Ok(());
+        }
+        let Callback::BeforePut(put) = callback else {
+            return self.call(&callback).await;
+        };
+        self.enter();
+        if !may_hook(self.instance.guest(), put) || self.instance.callback(&callback).await? {
+            self.instance.guest().continue_put(put.id);
+        }
+        self.commit().await
+    }
+
+    async fn call(&mut self, callback: &Callback) -> Result<(), End> {
+        self.enter();
+        self.instance.callback(callback).await?;
+        self.commit().await
+    }
+
+    /// Answers another tool's call, with only the permissions that both have.
+    async fn answer(&mut self, call: services::Call) -> Result<(), End> {
+        self.enter();
+        let guest = self.instance.guest();
+        let own = match imports::answering_identity(guest, &call) {
+            Ok(limited) => std::mem::replace(&mut guest.identity, limited),
+            Err(denial) => {
+                drop(call.reply.send(Err(denial)));
+                return Ok(());
+            }
+        };
+        let answer = match imports::check_call(guest, &call) {
+            Ok(()) => self.instance.answer(&call.message).await?,
+            Err(error) => Err(error),
+        };
+        let guest = self.instance.guest();
+        let answer = imports::check_call(guest, &call).and(answer);
+        guest.identity = own;
+        let deferred = guest.deferred.take_requested().filter(|_| answer.is_ok());
+        self.commit().await?;
+        let Some(id) = deferred else {
+            drop(call.reply.send(answer));
+            return Ok(());
+        };
+        self.instance.guest().deferred.insert(id, call);
+        self.apply(vec![events::call_deferred(id)]).await
+    }
+
+    async fn highlight(&mut self, ui: AttachmentId, id: u64, source: &Source) -> Result<(), End> {
+        self.enter();
+        let mut styles = Vec::new();
+        let (config, jobs) = (
+            self.config,
+            HighlightJob::all(self.instance.guest(), source),
+        );
+        for job in &jobs {
+            (config.report_language)(job.language.clone());
+        }
+        let is_own = match HighlightJob::claimant(&jobs, self.feed.state.meta()) {
+            Some(tool) => tool == &*config.tool.name,
+            None => config.tool.loaded.manifest.languages.is_empty(),
+        };
+        for job in jobs.into_iter().filter(|_| is_own) {
+            job.split(&self.instance.highlight(&job).await?, &mut styles);
+            self.commit().await?;
+        }
+        if styles.iter().any(|part| !part.is_empty()) {
+            let overlays = &mut self.instance.guest().overlays;
+            // The styles are within the limits of an update.
+            drop(overlays.push(Some(ui), Update::Highlighted(id, styles)));
+            self.flush_overlays();
+        }
+        Ok(())
+    }
+
+    async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {
+        let word = exec.text.split_whitespace().next().unwrap_or_default();
+        // If two general tools offer a command, the later one owns it.
+        let owner = claims::command_tool(&self.feed.state, word, exec.view);
+        let is_own = owner.is_none_or(|owner| owner == &*self.config.tool.name);
+        if is_own && self.command_names.iter().any(|name| name == word) {
+            self.run_command(word, exec).await?;
+        } else if is_own && owner.is_some() {
+            let interrupted = CommandRequest::ToolInterrupted(exec.id);
+            self.pending.notify_script(interrupted);
+        }
+        Ok(())
+    }
+
+    async fn run_command(&mut self, name: &str, exec: &Exec) -> Result<(), End> {
+        let call = exec.id.raw();
+        self.enter();
+        let (origin, state) = (self.port.take_origin(exec), &self.feed.state);
+        self.running.begin(exec, origin.as_ref(), state);
+        self.instance.guest().calls.begin(exec, origin, state);
+        self.instance.guest().requests.begin_command(call);
+        let panels = &mut self.instance.guest().panels;
+        panels.begin_command(&self.feed.state, exec);
+        if let Some(features) = self.config.link.channel.features(exec.asked_by) {
+            let overlays = &mut self.instance.guest().overlays;
+            overlays.begin_command(name, exec, features);
+        }
+        let mut executed = events::executed(exec, &self.feed.state);
+        if let Some(at) = self.instance.guest().calls.primary(call, &self.feed.state) {
+            executed.body_selection = at.into();
+        }
+        let answer = self.instance.run(name, &executed).await;
+        let answer = answer.inspect_err(|crash| {
+            let tool = &self.config.tool.name;
+            let error = format!("{crash}; see `apex tool log {tool}` for its output");
+            let result = CommandResult::new(Some(error));
+            self.running.finish(call, result, self.pending);
+        })?;
+        self.commit().await?;
+        let guest = self.instance.guest();
+        if !matches!(answer, Ok(false)) {
+            guest.requests.output_lens.remove(&call);
+            let result = CommandResult::new(guest.end_command(call, answer.err()));
+            self.running.finish(call, result, self.pending);
+            self.flush_overlays();
+        } else if guest.interface == interface::FIRST {
+            let detached = CommandRequest::ToolDetached(exec.id);
+            self.pending.notify_script(detached);
+        }
+        Ok(())
+    }
+
+    /// Offers a lookup to each port in turn, and returns whether one handled it.
+    async fn offer_lookup(&mut self, lookup: &Exec, ports: &[String]) -> Result<bool, End> {
+        // A lookup must not reveal a buffer that the tool may not read.
+        let (buffer, guest) = (self.feed.state.buffer(lookup.buffer), self.instance.guest());
+        if buffer.is_none_or(|it| guest.check_buffer(Cap::Follow, it.name()).is_err()) {
+            return Ok(false);
+        }
+        for port in ports {
+            self.enter();
+            let message = events::executed(lookup, &self.feed.state);
+            let answer = self.instance.plumb(port, &message).await?;
+            self.commit().await?;
+            if let Err(error) = &answer {
+                let window = errors_window(lookup, &self.feed.state);
+                self.pending.show_error(window, &error.message);
+            }
+            if !matches!(answer, Ok(false)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// An instance with unfinished programs or commands stays, since its successor could not finish
+    /// them.
+    fn needs_renewal(&mut self) -> bool {
+        let (guest, usage) = (self.instance.guest(), Usage::of(&self.config.status));
+        let is_busy = self.pending.undecided_count() > 0;
+        usage.needs_renewal(self.usage_at_start, guest.meter.len_max(), is_busy)
+            && self.execs.is_empty()
+            && self.running.is_empty()
+            && guest.children.count() == 0
+            && guest.requests.is_idle()
+            && guest.deferred.is_empty()
+    }
+
+    /// Stops the instance, and returns its saved state.
+    pub(super) async fn retire(mut self) -> Option<Vec<u8>> {
+        let saved = self.instance.stop().await?;
+        let (len, most) = (saved.len(), limits::KNOWN_LEN_MAX);
+        if len > most {
+            let line = format!("dropped {len} bytes of saved state; the limit is {most}");
+            self.config.log(&line);
+            return None;
+        }
+        Some(saved)
+    }
+}
+
+fn may_hook(guest: &Guest, put: HeldPut) -> bool {
+    let buffer = guest.state.buffer(BufferId::new(put.buffer));
+    buffer.is_some_and(|buffer| {
+        let has = |cap| guest.check_buffer(cap, buffer.name()).is_ok();
+        buffer.version().raw() == put.version && has(Cap::Follow) && has(Cap::Propose)
+    })
+}
+
+fn log_error(config: &Config, delivery: &Delivery) {
+    config.log(&match delivery {
+        Delivery::Message(ServerMessage::Reply {
+            answer: Err(error), ..
+        }) => format!("a request was refused: {error}"),
+        Delivery::Message(ServerMessage::Error { error, .. }) => format!("session error: {error}"),
+        _ => return,
+    });
+}

@@ -1,0 +1,381 @@
+//! The state in one instance's store: its view of the session, and the effects of the current call.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, Version, ViewId, WindowId};
+use apex_core::limits::MESSAGE_LEN_MAX;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::proposal::Change;
+use apex_core::model::state::State;
+use apex_core::protocol::request::Request;
+use apex_core::protocol::v2::extension::call::Step;
+use apex_core::protocol::v2::extension::overlay::Obstacle;
+use apex_daemon::channels::session_link::SessionLink;
+use apex_daemon::channels::tool_port::ToolPort;
+use apex_daemon::storage::files::name_of;
+use apex_daemon::trust::TrustStore;
+use apex_wasi::data::Data;
+use tokio::time::Instant;
+use wasmtime_wasi::WasiCtxBuilder;
+
+use super::bindings::{Code, Error, Result, check_limit, missing};
+use super::calls::Calls;
+use super::children::Children;
+use super::decorator::Decorator;
+use super::effects::{Action, Effect};
+use super::engine::Meter;
+use super::exports::Callback;
+use super::keymaps::Keymaps;
+use super::overlays::Overlays;
+use super::panels::Panels;
+use super::repositories::RepositoryWatches;
+use super::requests::{Pending, REQUEST_COUNT_MAX, Requests, Task};
+use super::services::{Deferred, Directory, Provider};
+use super::storage::Storage;
+use crate::log::{Printed, ToolLog, visible};
+use crate::packages::owner::Owner;
+use crate::permissions::capability::Cap;
+use crate::permissions::live::Permissions;
+use crate::permissions::trust_gate::{self, Cause, Need, TrustError};
+use crate::{interface, limits};
+
+/// Hands out the numbers from 1.
+#[derive(Debug, Default)]
+pub(super) struct Counter(AtomicU64);
+
+impl Counter {
+    pub(super) fn next(&self) -> u64 {
+        self.0.fetch_add(1, Ordering::Relaxed) + 1
+    }
+}
+
+/// A tool in one session. All its instances there share this, so numbers are never reused.
+#[derive(Clone, Debug)]
+pub(super) struct Identity {
+    pub(super) tool: Arc<str>,
+    pub(super) me: AttachmentId,
+    pub(super) permissions: Permissions,
+    pub(super) log: Arc<ToolLog>,
+    /// `None` in a dry run, which must not depend on this machine's files.
+    pub(super) trust: Option<TrustStore>,
+    pub(super) link: SessionLink,
+    pub(super) port: ToolPort,
+    pub(super) counters: Arc<Counters>,
+    pub(super) services: Directory,
+    /// `None` in a dry run.
+    pub(super) owner: Option<Arc<Owner>>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Counters {
+    pub(super) proposals: Counter,
+    pub(super) notices: Counter,
+    pub(super) rules: Counter,
+    pub(super) children: Counter,
+}
+
+/// The host's side of one instance. It implements the imports.
+#[derive(Debug)]
+pub struct Guest {
+    pub(super) identity: Arc<Identity>,
+    /// The version of the interface that the component was built for.
+    pub(super) interface: interface::Version,
+    pub(super) meter: Meter,
+    /// The state that the current call sees.
+    pub(super) state: Arc<State>,
+    pub(super) effects: Vec<Effect>,
+    /// The last warning logged in this call, for the command that the call finishes next.
+    pub(super) warning: Option<String>,
+    /// The first failed check of trust in this call, for a command that fails because of it.
+    lack_of_trust: Option<Obstacle>,
+    /// The number of undecided proposals, including those of this call.
+    pub(super) undecided: usize,
+    /// Deadlines by tag. A timer has none until the call that set it has returned.
+    pub(super) timers: BTreeMap<u64, Option<Instant>>,
+    /// Caches each buffer's kind of line ending for one version.
+    pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
+    pub(super) calls: Calls,
+    pub(super) keymaps: Keymaps,
+    pub(super) children: Children,
+    pub(super) provider: Arc<Provider>,
+    pub(super) deferred: Deferred,
+    pub(super) storage: Storage,
+    pub(super) requests: Requests,
+    pub(super) decorator: Decorator,
+    pub(super) panels: Panels,
+    pub(super) repositories: RepositoryWatches,
+    pub(super) overlays: Overlays,
+}
+
+impl Guest {
+    pub(super) fn new(identity: Arc<Identity>, state: Arc<State>, meter: Meter) -> Self {
+        Self {
+            interface: interface::FIRST,
+            meter,
+            state,
+            effects: Vec::new(),
+            warning: None,
+            lack_of_trust: None,
+            undecided: 0,
+            timers: BTreeMap::new(),
+            line_ends: BTreeMap::new(),
+            calls: Calls::default(),
+            keymaps: Keymaps::default(),
+            children: Children::new(),
+            provider: Arc::default(),
+            deferred: Deferred::default(),
+            storage: Storage::new(identity.owner.clone()),
+            requests: Requests::new(identity.port.clone()),
+            decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
+            panels: Panels::default(),
+            repositories: RepositoryWatches::default(),
+            overlays: Overlays::default(),
+            identity,
+        }
+    }
+
+    /// Adds the parts of WASI that the tool's permissions allow. What it prints goes to its log.
+    /// Fails if a required directory cannot be opened.
+    pub(super) fn into_store_data(self) -> std::result::Result<Data, String> {
+        let printed = Printed::new(Arc::clone(&self.identity.log));
+        let mut wasi = WasiCtxBuilder::new();
+        wasi.stdout(printed.clone()).stderr(printed);
+        match self.identity.port.is_live() {
+            true => self.identity.permissions.admit(&mut wasi, false)?,
+            false => self
+                .identity
+                .permissions
+                .read_only()
+                .admit(&mut wasi, false)?,
+        }
+        let endpoints = self.identity.permissions.live_endpoints();
+        Ok(Data::new(wasi.build(), endpoints, self))
+    }
+
+    pub(super) fn begin_call(&mut self) {
+        self.effects.clear();
+        self.warning = None;
+        self.lack_of_trust = None;
+        self.identity.log.begin_call();
+    }
+
+    pub(super) fn check(&self, cap: Cap, subject: &str) -> Result {
+        Ok(self.identity.permissions.check(cap, subject)?)
+    }
+
+    /// Checks a permission for the buffer with this name.
+    pub(super) fn check_buffer(&self, cap: Cap, name: &str) -> Result {
+        self.check(cap, &format!("buffer:{name}"))
+    }
+
+    /// Checks that the tool has a capability, with any scope.
+    pub(super) fn check_any(&self, cap: Cap) -> Result {
+        if self.identity.permissions.granted(cap).is_empty() {
+            let message = format!("this call requires a {} permission", cap.name());
+            return Err(Code::NotGranted.error(message));
+        }
+        Ok(())
+    }
+
+    /// Checks that a permission covers every buffer.
+    pub(super) fn check_all(&self, cap: Cap) -> Result {
+        // The scope `buffer:?` matches the first name, but only `*` also matches the empty one.
+        self.check_buffer(cap, "*")?;
+        self.check_buffer(cap, "")
+    }
+
+    /// Refuses work that would outlast the answer to another tool's call, and with it the check of
+    /// that tool's permissions.
+    pub(super) fn check_not_answering(&self) -> Result {
+        if self.identity.permissions.has_caller() {
+            let message =
+                "a service cannot use timers, programs, keymaps, requests or other services";
+            return Err(Code::NotGranted.error(message));
+        }
+        Ok(())
+    }
+
+    /// Returns a buffer that exists and may be read. Terminals need a different permission.
+    pub(super) fn readable(&self, raw: u64) -> Result<&Buffer> {
+        let id = BufferId::new(raw);
+        let is_buffer = self.state.term(id.term()).is_none();
+        let buffer = self.state.buffer(id).filter(|_| is_buffer);
+        let buffer = buffer.ok_or_else(|| missing("buffer", raw))?;
+        let permissions = &self.identity.permissions;
+        permissions.check_buffer(Cap::Follow, id, buffer.name())?;
+        Ok(buffer)
+    }
+
+    pub(super) fn body_of(&self, window: u64) -> Result<BufferId> {
+        let body = self.state.buffer_of(ViewId::Body(WindowId::new(window)));
+        body.ok_or_else(|| missing("window", window))
+    }
+
+    /// Checks that a program may run the code of the project that contains `dir`.
+    pub(super) fn check_trust(&mut self, dir: &Path, given: &Path, name: &str) -> Result<PathBuf> {
+        self.check_consent(Need::program(name), dir, given)
+    }
+
+    /// Like [`trust_gate::check`]. If the user has not decided, queues a question.
+    pub(super) fn check_consent(
+        &mut self,
+        need: Need,
+        dir: &Path,
+        given: &Path,
+    ) -> Result<PathBuf> {
+        let (store, tool) = (self.identity.trust.as_ref(), &*self.identity.tool);
+        let (message, topic, cause) = match trust_gate::check(store, (tool, &need), dir, given) {
+            Ok(root) => return Ok(root),
+            Err(TrustError::Untrusted {
+                message,
+                topic,
+                cause,
+            }) => (message, topic, cause),
+            Err(why) => return Err(Code::Failed.error(why.to_string())),
+        };
+        let root = name_of(&topic.root);
+        let obstacle = match (&need, cause) {
+            (Need::Program(_), Cause::Denied) => Some(Obstacle::Distrusted),
+            (Need::Program(_), _) => Some(Obstacle::Undecided {
+                root,
+                reason: need.reason(tool),
+            }),
+            // The error itself says how to change the answer.
+            (Need::Files { .. }, Cause::Denied) => None,
+            (&Need::Files { may_change }, _) => Some(Obstacle::FilesUndecided {
+                root,
+                tool: tool.into(),
+                may_change,
+            }),
+        };
+        self.lack_of_trust = self.lack_of_trust.take().or(obstacle);
+        let (code, effect) = match cause {
+            Cause::Undecided => (Code::PendingGrant, Effect::AskTrust(topic, need)),
+            Cause::Unasked | Cause::Denied => (Code::NotGranted, Effect::AwaitTrust(topic)),
+        };
+        // At the limit the tool gets the same error, and asks when it retries.
+        drop(self.request(effect));
+        Err(code.error(message))
+    }
+
+    /// Tells a command's UI that it has finished. Returns its error, unless the UI deals with that.
+    pub(super) fn end_command(&mut self, call: u64, error: Option<Error>) -> Option<String> {
+        let error = error.and_then(|error| {
+            let message = visible(&error.message, MESSAGE_LEN_MAX);
+            let obstacle = if error.is(Code::NotGranted) || error.is(Code::PendingGrant) {
+                self.lack_of_trust.clone()
+            } else {
+                error.is(Code::Unsupported).then_some(Obstacle::Unsupported)
+            };
+            let is_passed = obstacle.is_some_and(|it| self.overlays.block(call, &message, it));
+            (!is_passed).then_some(message)
+        });
+        self.overlays.end_command(call);
+        self.calls.end(call);
+        error
+    }
+
+    /// Queues a step for the UI that ran an unfinished command.
+    pub(super) fn take_step(&mut self, call: u64, step: Step) -> Result {
+        self.calls.count_step(call)?;
+        self.effects.push(Effect::Step(call, step));
+        Ok(())
+    }
+
+    pub(super) fn count_effects(&self, is_counted: impl Fn(&Effect) -> bool) -> usize {
+        self.effects.iter().filter(|it| is_counted(it)).count()
+    }
+
+    /// Checks that this call may make another proposal.
+    pub(super) fn check_proposal(&self) -> Result {
+        let most = limits::PROPOSALS_PER_CALL_MAX;
+        if self.count_effects(|it| matches!(it, Effect::Propose(..))) >= most {
+            return Err(Code::Limit.error(format!("at most {most} proposals in one call")));
+        }
+        let most = limits::UNDECIDED_COUNT_MAX;
+        if self.undecided >= most {
+            let message = format!("{most} proposals are undecided; wait for outcomes");
+            return Err(Code::Limit.error(message).retryable());
+        }
+        Ok(())
+    }
+
+    pub(super) fn queue_proposal(&mut self, changes: Vec<Change>) -> ProposalId {
+        let id = ProposalId::new(self.identity.counters.proposals.next());
+        self.undecided += 1;
+        self.effects.push(Effect::Propose(id, changes));
+        id
+    }
+
+    /// Checks that this call may make another request.
+    pub(super) fn check_request(&self) -> Result {
+        let most = limits::REQUESTS_PER_CALL_MAX;
+        if self.count_effects(Effect::is_request) >= most {
+            return Err(Code::Limit.error(format!("at most {most} such requests in one call")));
+        }
+        Ok(())
+    }
+
+    /// Queues an effect that counts as a request.
+    pub(super) fn request(&mut self, effect: Effect) -> Result {
+        self.check_request().map(|()| self.effects.push(effect))
+    }
+
+    /// Queues a cancellation. It cannot return an error, so its limit covers everything that a
+    /// tool can have open.
+    pub(super) fn queue_cancellation(&mut self, effect: Effect) {
+        let most = limits::ENDS_PER_CALL_MAX;
+        if self.count_effects(Effect::is_cancellation) < most {
+            return self.effects.push(effect);
+        }
+        let line = format!("more than {most} cancellations in one call: {effect:?}");
+        self.identity.log.push_host(&visible(&line, 200));
+    }
+
+    /// Registers an operation that finishes with a callback, and returns its id.
+    pub(super) fn begin(&mut self, pending: Pending) -> Result<u64> {
+        self.check_not_answering()?;
+        let earlier = self.count_effects(|it| matches!(it, Effect::Run(_) | Effect::Defer(_)));
+        check_limit(earlier + 1, REQUEST_COUNT_MAX, "requests in one call")?;
+        self.requests.begin(pending)
+    }
+
+    /// Runs `work` after the call, unless the request is cancelled, and reports its result.
+    pub(super) fn spawn<T: Send + 'static>(
+        &mut self,
+        pending: fn(Task) -> Pending,
+        work: impl Future<Output = T> + Send + 'static,
+        callback: fn(u64, T) -> Callback,
+    ) -> Result<u64> {
+        let (task, cancelled) = tokio::sync::oneshot::channel();
+        let (id, callbacks) = (self.begin(pending(task))?, self.requests.callbacks());
+        let run = async move {
+            tokio::select! {
+                biased;
+                _ = cancelled => {}
+                result = work => drop(callbacks.send(callback(id, result)).await),
+            }
+        };
+        let start = Action::new(move || drop(tokio::spawn(run)));
+        self.effects.push(Effect::Run(start));
+        Ok(id)
+    }
+
+    /// Sends a request to the session once the tool's earlier proposals are decided.
+    pub(super) fn ask(&mut self, pending: Pending, request: Request) -> Result<u64> {
+        let (id, port) = (self.begin(pending)?, self.identity.port.clone());
+        let send = Action::new(move || port.ask(id, request));
+        self.effects.push(Effect::Defer(send));
+        Ok(id)
+    }
+
+    /// Like [`Self::ask`], for a request without a reply.
+    pub(super) fn post(&mut self, request: Request) {
+        let port = self.identity.port.clone();
+        let send = Action::new(move || port.notify(request));
+        self.effects.push(Effect::Defer(send));
+    }
+}

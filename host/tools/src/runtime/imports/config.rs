@@ -1,0 +1,102 @@
+//! The `config` interface, and the programs that a tool's configuration file allows.
+
+use apex_config::servers;
+use apex_core::model::records::{PROJECT_SETTING, PathDigest};
+use apex_daemon::project;
+use apex_daemon::storage::files::name_of;
+use toml::Value;
+
+use crate::permissions::programs::Program;
+use crate::runtime::bindings::wit::config::{Host, UserFile};
+use crate::runtime::bindings::{Code, Result};
+use crate::runtime::guest::{Guest, Identity};
+
+/// The `process.run` scope that stands for the user's command lines.
+const CONFIGURED: &str = "@configured";
+
+impl Host for Guest {
+    fn read(&mut self) -> Result<UserFile> {
+        read(&self.identity)
+    }
+}
+
+fn read(identity: &Identity) -> Result<UserFile> {
+    let name = format!("tools/{}.toml", identity.tool);
+    // A dry run has no trust store, and must not depend on this machine's files.
+    let Some(store) = &identity.trust else {
+        return Ok(UserFile {
+            path: name,
+            text: String::new(),
+        });
+    };
+    let path = store.path().with_file_name(name);
+    let text = project::read_config(&path).map_err(|why| Code::Failed.error(why.to_string()))?;
+    Ok(UserFile {
+        path: name_of(&path),
+        text: text.unwrap_or_default(),
+    })
+}
+
+/// Returns a project's `[server.NAME]` tables, if they are for this tool. A project that is not
+/// trusted has none.
+pub(super) fn project_servers(guest: &Guest, project: PathDigest) -> Option<String> {
+    if *guest.identity.tool != *servers::TOOL {
+        return None;
+    }
+    let all = PROJECT_SETTING.members(guest.state.meta());
+    let own = all.filter_map(|((of, key), value)| (of == project).then_some((key, value)));
+    Some(servers::text(own))
+}
+
+/// Returns what to check against the tool's permissions: `@configured` if only the user's file or
+/// the project's settings allow the program, and otherwise the program itself.
+pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
+    let identity = &guest.identity;
+    let configured = Program {
+        words: vec![CONFIGURED.into()],
+        ..program.clone()
+    };
+    let is_granted = |program: &Program| identity.permissions.needs_trust(program, "").is_ok();
+    let is_listed = |text: String| {
+        let table = text.parse().map(Value::Table);
+        table.is_ok_and(|table| lists(&table, &program.words.clone().into()))
+    };
+    let of_project = || {
+        let root = project::root(&program.directory)?;
+        project_servers(guest, PathDigest::of(&name_of(root)))
+    };
+    if !is_granted(program)
+        && is_granted(&configured)
+        && (read(identity).is_ok_and(|file| is_listed(file.text))
+            || of_project().is_some_and(is_listed))
+    {
+        return configured;
+    }
+    program.clone()
+}
+
+fn lists(value: &Value, command: &Value) -> bool {
+    match value {
+        Value::Table(table) => {
+            table.get("command") == Some(command) || table.values().any(|item| lists(item, command))
+        }
+        Value::Array(items) => items.iter().any(|item| lists(item, command)),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_command_lines_are_listed() {
+        let text = "[a.b]\ncommand = ['x', '*']\ncheck = ['z']\n[[c]]\ncommand = ['y']";
+        let file = Value::Table(text.parse().unwrap());
+        let is_listed = |line: &str| lists(&file, &line.split(' ').collect::<Vec<_>>().into());
+        assert!(is_listed("x *") && is_listed("y"));
+        for line in ["x", "x a", "x * a", "z"] {
+            assert!(!is_listed(line), "{line}");
+        }
+    }
+}

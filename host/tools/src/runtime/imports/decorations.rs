@@ -1,0 +1,163 @@
+//! The `decorations` and `viewports` interfaces.
+
+use apex_core::ids::{BufferId, Version};
+use apex_core::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
+use apex_core::text::Span;
+use apex_daemon::channels::decorations::{Change, ITEM_COUNT_MAX};
+
+use crate::interface;
+use crate::runtime::bindings::wit::decorations::{self, Decoration};
+use crate::runtime::bindings::wit::types;
+use crate::runtime::bindings::wit::viewports::{self, Viewport};
+use crate::runtime::bindings::{Code, Result};
+use crate::runtime::decorator::check_limit;
+use crate::runtime::effects::Effect;
+use crate::runtime::guest::Guest;
+
+/// The first version with literal styles, and with kinds that are not [basic](Kind::is_basic).
+const EXTENDED: interface::Version = (1, 2);
+const NAME_LEN_MAX: usize = 64;
+const TEXT_LEN_MAX: usize = 4096;
+/// The most items times the edits that they must be moved through, which the session has to do.
+const MOVE_COUNT_MAX: u64 = 4_000_000;
+/// Beyond the end of any text, and far from overflowing.
+const POSITION_MAX: u64 = 1 << 48;
+
+impl decorations::Host for Guest {
+    fn set(
+        &mut self,
+        buffer: u64,
+        base: u64,
+        layer: String,
+        within: Option<types::Span>,
+        styles: Vec<String>,
+        items: Vec<Decoration>,
+    ) -> Result {
+        let target = self.readable(buffer)?;
+        let count = items.iter().map(item_count).sum();
+        check_limit(count, ITEM_COUNT_MAX, "items per layer")?;
+        let longest = styles.iter().map(String::len).max().unwrap_or(0);
+        check_limit(longest, NAME_LEN_MAX, "bytes per name")?;
+        let len = match target.version().raw().checked_sub(base) {
+            Some(0) => target.text().len(),
+            Some(age) if age.saturating_mul(count as u64) <= MOVE_COUNT_MAX => POSITION_MAX,
+            _ => return Err(Code::Stale.error(format!("version {base} is unknown or too old"))),
+        };
+        let is_extended = self.interface >= EXTENDED;
+        for style in styles.iter().filter(|it| is_extended && is_literal(it)) {
+            literal_style(style)
+                .map_err(|error| Code::OutOfRange.error(format!("style {style:?}: {error}")))?;
+        }
+        let mut all = Vec::with_capacity(count);
+        for decoration in items {
+            let kind = kind(decoration.kind, is_extended)?;
+            push(&mut all, item(decoration, kind, styles.len(), len)?);
+        }
+        let mut new = Layer::new(Version::new(base), styles, all);
+        let mut within = within.map(|at| span(at, len)).transpose()?;
+        if let Some(at) = &mut within {
+            // A range that reaches the end of the text includes the items there.
+            at.q1 += u64::from(at.q1 == len);
+            new.restrict(*at);
+        }
+        submit(self, (buffer, layer), within, Some(new))
+    }
+
+    fn clear(&mut self, buffer: u64, layer: String) -> Result {
+        self.readable(buffer)?;
+        submit(self, (buffer, layer), None, None)
+    }
+}
+
+impl viewports::Host for Guest {
+    fn visible(&mut self) -> Vec<Viewport> {
+        let mut found = Vec::new();
+        for (ui, viewports) in self.decorator.viewports() {
+            found.extend(viewports.into_iter().filter_map(|viewport| {
+                let buffer = viewport.buffer.raw();
+                let len = self.readable(buffer).ok()?.text().len();
+                Some(Viewport {
+                    ui: ui.raw(),
+                    window: viewport.window.raw(),
+                    buffer,
+                    at: viewport.at.clamped(len).into(),
+                })
+            }));
+        }
+        found
+    }
+}
+
+fn submit(
+    guest: &mut Guest,
+    (buffer, name): (u64, String),
+    within: Option<Span>,
+    layer: Option<Layer>,
+) -> Result {
+    check_limit(name.len(), NAME_LEN_MAX, "bytes per name")?;
+    let (buffer, tool) = (BufferId::new(buffer), guest.identity.me);
+    let id = LayerId { buffer, tool, name };
+    let change = Change { id, within, layer };
+    let action = guest.decorator.admit(&guest.state, change)?;
+    guest.effects.push(Effect::Run(action));
+    Ok(())
+}
+
+fn span(at: types::Span, len: u64) -> Result<Span> {
+    if at.q0 > at.q1 {
+        return Err(Code::OutOfRange.error(format!("span {}..{} is reversed", at.q0, at.q1)));
+    }
+    Ok(Span::new(at.q0, at.q1).clamped(len))
+}
+
+fn kind(number: u32, is_extended: bool) -> Result<Kind> {
+    let message = match Kind::from_number(number) {
+        Some(kind) if is_extended || kind.is_basic() => return Ok(kind),
+        Some(_) => format!("decoration kind {number} needs a tool built for interface 1.2"),
+        None => format!("unknown decoration kind {number}"),
+    };
+    Err(Code::Unsupported.error(message))
+}
+
+/// Returns how many items [`push`] makes of a decoration.
+fn item_count(decoration: &Decoration) -> usize {
+    match Kind::from_number(decoration.kind) {
+        Some(Kind::LineAbove | Kind::LineBelow) => rows(&decoration.text).count(),
+        _ => 1,
+    }
+}
+
+/// Adds an item. Virtual lines become one item for each row, at a position in the line that they
+/// adjoin, so that a UI finds and counts them without reading their text.
+fn push(items: &mut Vec<Item>, item: Item) {
+    let Span { q0, q1 } = item.at;
+    let q = match item.kind {
+        Kind::LineAbove => q0,
+        Kind::LineBelow => q1.saturating_sub(1).max(q0),
+        _ => return items.push(item),
+    };
+    items.extend(rows(&item.text).map(|row| Item {
+        at: Span::at(q),
+        text: row.into(),
+        ..item
+    }));
+}
+
+fn rows(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().chain(text.is_empty().then_some(""))
+}
+
+fn item(decoration: Decoration, kind: Kind, style_count: usize, len: u64) -> Result<Item> {
+    let style = decoration.style as usize;
+    if style >= style_count && !matches!(kind, Kind::Diagnostic(_)) && !kind.is_fold() {
+        return Err(Code::OutOfRange.error(format!("`styles` has no index {style}")));
+    }
+    let text = decoration.text;
+    check_limit(text.len(), TEXT_LEN_MAX, "bytes of text per item")?;
+    Ok(Item {
+        at: span(decoration.at, len)?,
+        kind,
+        style,
+        text,
+    })
+}

@@ -1,0 +1,126 @@
+//! Decides which paths a tool's `dir.read` and `dir.write` permissions cover.
+
+use std::collections::BTreeSet;
+use std::path::{Component, Path, PathBuf};
+
+use apex_core::ids::ViewId;
+use apex_core::limits::NAME_LEN_MAX;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::state::State;
+use apex_daemon::project;
+use apex_daemon::storage::files::{name_of, path_of, paths};
+
+use crate::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
+use crate::permissions::trust_gate::{self, Need};
+use crate::runtime::bindings::{Code, Result, directory};
+use crate::runtime::changes::has_parent_step;
+use crate::runtime::guest::{Guest, Identity};
+
+/// Resolves the links in a name, and checks that the tool has access to the result.
+pub(super) fn resolve(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf> {
+    let path = canonical(name)?;
+    check(guest, name, &path, cap)?;
+    Ok(path)
+}
+
+fn canonical(name: &str) -> Result<PathBuf> {
+    if name.len() > NAME_LEN_MAX {
+        return Err(Code::Limit.error(format!("a path can have at most {NAME_LEN_MAX} bytes")));
+    }
+    if !name.starts_with('/') || name.contains('\0') || has_parent_step(name) {
+        return Err(Code::OutOfRange.error("the path must be absolute, without `..` or NUL"));
+    }
+    let path = paths::canonical(name);
+    // Resolution gives up on a loop, or on a link through a missing directory.
+    if path.components().any(|part| part == Component::ParentDir)
+        || path.ancestors().any(Path::is_symlink)
+    {
+        return Err(Code::NotFound.error(format!("{name} is a broken link")));
+    }
+    Ok(path)
+}
+
+/// Like [`resolve`] for reading, but refuses version control metadata.
+pub(super) fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    resolve(guest, name, Cap::ReadDir).and_then(outside_metadata)
+}
+
+/// Returns a directory entry that the tool may change. If it is a link, it is not followed.
+pub(super) fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    canonical(name)?;
+    let path = path_of(name);
+    let (Some(parent), Some(last)) = (path.parent(), path.file_name()) else {
+        return Err(Code::OutOfRange.error("the path must name a file"));
+    };
+    let parent = resolve(guest, &name_of(parent), Cap::WriteDir)?;
+    outside_metadata(parent.join(last))
+}
+
+fn outside_metadata(path: PathBuf) -> Result<PathBuf> {
+    if project::is_vcs_metadata(&path) {
+        return Err(Code::NotGranted.error("tools cannot access version control metadata"));
+    }
+    Ok(path)
+}
+
+/// Returns the nearest existing directory at or above a path.
+pub(super) fn enclosing_directory(path: &Path) -> &Path {
+    path.ancestors().find(|dir| dir.is_dir()).unwrap_or(path)
+}
+
+/// An error repeats `name`, because its canonical `path` would reveal the target of a link.
+fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
+    if !guest.identity.port.is_live() {
+        return Err(Code::Unsupported.error("files are not available in a replay"));
+    }
+    let mut wants = guest.identity.permissions.granted(Cap::WriteDir);
+    if cap == Cap::ReadDir {
+        wants.extend(guest.identity.permissions.granted(Cap::ReadDir));
+    }
+    let covers = |scope: &str| match scope {
+        OPEN_PROJECT => is_in_open_project(&guest.state, path),
+        _ => scope.starts_with('/') && path.starts_with(paths::canonical(scope)),
+    };
+    if wants.iter().any(|want| covers(&want.scope)) {
+        return Ok(());
+    }
+    if wants.iter().any(|want| want.scope == TRUSTED_PROJECT) {
+        let mut scopes = wants.iter().filter(|want| want.scope == TRUSTED_PROJECT);
+        let may_change = scopes.any(|want| want.cap == Cap::WriteDir);
+        let (directory, need) = (enclosing_directory(path), Need::Files { may_change });
+        let (store, tool) = (guest.identity.trust.as_ref(), &*guest.identity.tool);
+        if trust_gate::check(store, (tool, &need), directory, directory).is_ok() {
+            return Ok(());
+        }
+        // Only the projects that the user works in are worth a question.
+        if is_in_open_project(&guest.state, path) {
+            let given = path_of(name);
+            let given = enclosing_directory(&given);
+            return guest.check_consent(need, directory, given).map(drop);
+        }
+    }
+    let cap = cap.name();
+    let message = format!("{name} is outside the projects and directories granted by {cap}");
+    Err(Code::NotGranted.error(message))
+}
+
+/// Scratch windows do not count, because a tool can give them any name.
+fn is_in_open_project(state: &State, path: &Path) -> bool {
+    let bodies = state
+        .windows()
+        .filter_map(|(id, _)| state.buffer(state.buffer_of(ViewId::Body(id))?));
+    let directories: BTreeSet<&str> = bodies
+        .filter(|buffer| matches!(buffer.kind(), BufferKind::File | BufferKind::Directory))
+        .map(|buffer| directory(buffer.name()))
+        .filter(|name| name.starts_with('/'))
+        .collect();
+    directories.into_iter().any(|name| {
+        project::root(&paths::canonical(name)).is_some_and(|root| path.starts_with(root))
+    })
+}
+
+/// The tool's own replica lacks the private buffers.
+pub(super) fn daemon_state(identity: &Identity) -> Result<State> {
+    let state = identity.port.state();
+    state.ok_or_else(|| Code::Retry.error("the session is busy; try again"))
+}

@@ -1,0 +1,134 @@
+//! The `process` and `programs` interfaces, and the checks before a program starts.
+
+use apex_core::text::wildcard;
+use apex_daemon::environment::Environment;
+use apex_daemon::project;
+use apex_daemon::storage::files::path_of;
+
+use crate::limits;
+use crate::permissions::capability::Cap;
+use crate::permissions::programs::{self, Program};
+use crate::runtime::bindings::{Code, Result, wit};
+use crate::runtime::children::Launch;
+use crate::runtime::effects::Effect;
+use crate::runtime::guest::{Guest, Identity};
+
+type Variables = Vec<(String, String)>;
+
+impl wit::programs::Host for Guest {
+    fn is_installed(&mut self, argv: Vec<String>, directory: String) -> Result<bool> {
+        Ok(find(self, argv, &directory, Vec::new())?.is_some())
+    }
+}
+
+impl wit::process::Host for Guest {
+    fn start(&mut self, argv: Vec<String>, directory: String, set: Variables) -> Result<u64> {
+        let most = limits::CHILD_COUNT_MAX;
+        if self.children.count() >= most {
+            let message = format!("{most} programs are already running; wait for one to exit");
+            return Err(Code::Limit.error(message).retryable());
+        }
+        let launch = authorize(self, argv, &directory, set)?;
+        let id = self.identity.counters.children.next();
+        self.children.add(id, launch);
+        self.effects.push(Effect::StartChild(id));
+        Ok(id)
+    }
+
+    fn write(&mut self, id: u64, bytes: Vec<u8>) -> Result<u64> {
+        self.check_not_answering()?;
+        let missing = || Code::NotFound.error(format!("no program {id} runs"));
+        Ok(self.children.get(id).ok_or_else(missing)?.write(&bytes) as u64)
+    }
+
+    fn close_stdin(&mut self, id: u64) {
+        if let Some(child) = self.children.get(id) {
+            child.close_input();
+        }
+    }
+
+    fn kill(&mut self, id: u64) {
+        self.queue_cancellation(Effect::KillChild(id));
+    }
+}
+
+/// Like [`find`], but a missing program is an error.
+pub(super) fn authorize(
+    guest: &mut Guest,
+    argv: Vec<String>,
+    directory: &str,
+    set: Variables,
+) -> Result<Launch> {
+    let name = argv.first().cloned().unwrap_or_default();
+    // Tools built before interface 1.2 recognize this error by the start of its message.
+    let missing = || Code::NotFound.error(format!("there is no program {name} here"));
+    find(guest, argv, directory, set)?.ok_or_else(missing)
+}
+
+/// Checks that a program is permitted, and that its project is trusted if necessary. Returns none
+/// if it is not installed.
+fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Result<Option<Launch>> {
+    guest.check_not_answering()?;
+    guest.check_request()?;
+    let mut program = validate(argv, dir, set)?;
+    let subject = super::config::permission_subject(guest, &program);
+    let environment = inherited(&guest.identity, &subject);
+    // Errors repeat what the tool gave, because it may not be allowed to see where a link leads.
+    let given = Program {
+        directory: path_of(dir),
+        ..subject.clone()
+    };
+    let (name, directory) = (program.words[0].clone(), &subject.directory);
+    let permissions = &guest.identity.permissions;
+    let needs_trust = permissions.needs_trust(&subject, &given.to_string())?;
+    if needs_trust {
+        program.prefer_project_copy(project::root(directory).unwrap_or(directory));
+    }
+    // There is no point in asking about a program that is not installed.
+    if program.file(environment.path()).is_none() {
+        return Ok(None);
+    }
+    let check = || guest.check_trust(directory, &given.directory, &name);
+    Ok(Some(Launch {
+        program,
+        environment,
+        trusted_root: needs_trust.then(check).transpose()?,
+    }))
+}
+
+/// Checks a command line, and resolves its directory, because a grant applies to the real path.
+fn validate(words: Vec<String>, directory: &str, environment: Variables) -> Result<Program> {
+    let variables = || environment.iter().flat_map(|(name, value)| [name, value]);
+    let strings = || words.iter().chain(variables());
+    let most = limits::CHILD_WORDS_LEN_MAX;
+    if strings().map(String::len).sum::<usize>() > most {
+        return Err(Code::Limit.error(format!("a command line may have at most {most} bytes")));
+    }
+    let is_bad_name = |(name, _): &(String, String)| name.is_empty() || name.contains('=');
+    let has_nul = strings().any(|it| it.contains('\0'));
+    if words.is_empty() || has_nul || environment.iter().any(is_bad_name) {
+        let message = "a command line is a program and its arguments, none with a zero byte";
+        return Err(Code::OutOfRange.error(message));
+    }
+    let real = path_of(directory).canonicalize().ok();
+    let missing = || Code::NotFound.error(format!("there is no directory {directory}"));
+    Ok(Program {
+        words,
+        directory: real.filter(|it| it.is_dir()).ok_or_else(missing)?,
+        environment,
+    })
+}
+
+/// Returns the part of the project's environment that the tool's permissions give a program.
+fn inherited(identity: &Identity, program: &Program) -> Environment {
+    let mut granted = identity.permissions.granted(Cap::Run);
+    granted.retain(|it| it.covers_run(program) || it.covers_project_run(program));
+    let is_inherited = |name: &str| {
+        let mut globs = granted.iter().flat_map(|it| programs::inherited(&it.scope));
+        programs::is_passed_on(name) || globs.any(|glob| wildcard::matches(glob, name))
+    };
+    let mut environment = identity.link.environments.lookup(&program.directory);
+    let variables = &mut environment.variables;
+    variables.retain(|name, _| name.to_str().is_some_and(is_inherited));
+    environment
+}

@@ -1,0 +1,271 @@
+//! The `session` and `positions` interfaces, which read the state that the call sees.
+
+use std::sync::Arc;
+
+use apex_core::ids::{BufferId, ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{Body, BufferKind};
+use apex_core::model::window::Window;
+use apex_core::sam::address;
+use apex_core::sam::regexp::Regexp;
+use apex_core::text::{Span, Text};
+
+use crate::permissions::capability::Cap;
+use crate::permissions::follow::Patterns;
+use crate::runtime::bindings::wit::positions::{self, LineColumn};
+use crate::runtime::bindings::wit::types::{self, BufferInfo, Selection, WindowInfo};
+use crate::runtime::bindings::{Code, Result, check_limit, directory, wit};
+use crate::runtime::effects::Effect;
+use crate::runtime::guest::Guest;
+use crate::{hash, interface, limits};
+
+/// The longest regular expression, address or list of patterns, in bytes.
+const EXPRESSION_LEN_MAX: usize = 4 << 20;
+/// The most buffers whose line endings are cached.
+const CACHED_COUNT_MAX: usize = 256;
+
+impl types::Host for Guest {}
+
+impl wit::session::Host for Guest {
+    fn me(&mut self) -> u64 {
+        self.identity.me.raw()
+    }
+
+    fn label(&mut self) -> String {
+        self.state.meta().label.clone()
+    }
+
+    fn buffers(&mut self) -> Vec<BufferInfo> {
+        let mut infos = Vec::new();
+        for (id, buffer) in Arc::clone(&self.state).buffers() {
+            let is_readable = self.check_buffer(Cap::Follow, buffer.name()).is_ok();
+            if is_readable && buffer.kind() != BufferKind::Tag {
+                infos.push(buffer_info(self, id, buffer));
+            }
+        }
+        infos
+    }
+
+    fn buffer(&mut self, id: u64) -> Result<BufferInfo> {
+        self.readable(id)?;
+        let (state, id) = (Arc::clone(&self.state), BufferId::new(id));
+        let buffer = state.buffer(id).expect("it is readable");
+        Ok(buffer_info(self, id, buffer))
+    }
+
+    fn windows(&mut self) -> Vec<WindowInfo> {
+        let (focus, layout) = (self.focus(), self.state.layout());
+        let column = |window| {
+            let (id, _) = layout?.place(window)?;
+            layout?.columns.iter().position(|column| column.id == id)
+        };
+        let info = |(id, window): (WindowId, &Window)| {
+            let (body, term) = match window.body {
+                Body::Buffer(buffer) => (buffer.raw(), 0),
+                Body::Term(term) => (0, term.raw()),
+            };
+            WindowInfo {
+                id: id.raw(),
+                tag: window.tag.raw(),
+                body,
+                term,
+                column: column(id).map_or(0, |index| index as u64 + 1),
+                focused: focus == id.raw(),
+            }
+        };
+        self.state.windows().map(info).collect()
+    }
+
+    fn focus(&mut self) -> u64 {
+        let window = self.state.layout().and_then(|it| it.focus?.window());
+        window.map_or(0, WindowId::raw)
+    }
+
+    fn read(&mut self, id: u64, at: types::Span) -> Result<String> {
+        read(self.readable(id)?.text(), at.into())
+    }
+
+    fn lines(&mut self, id: u64, first: u64, count: u64) -> Result<Vec<String>> {
+        let text = self.readable(id)?.text();
+        let start = text.line_start(first);
+        let end = text.line_start(first.saturating_add(count));
+        let lines = read(text, Span::new(start, end.max(start)))?;
+        Ok(lines.split_inclusive('\n').map(str::to_owned).collect())
+    }
+
+    fn find(
+        &mut self,
+        id: u64,
+        within: types::Span,
+        regexp: String,
+        count: u32,
+    ) -> Result<Vec<types::Span>> {
+        let (text, most) = (self.readable(id)?.text(), limits::FIND_COUNT_MAX);
+        check_span(text, within.into())?;
+        if count as usize > most {
+            return Err(Code::Limit.error(format!("more than {most} matches requested at once")));
+        }
+        check_limit(regexp.len(), EXPRESSION_LEN_MAX, "bytes in an expression")?;
+        let invalid = |why| Code::OutOfRange.error(format!("{regexp:?}: {why}"));
+        let mut regexp = Regexp::new(&regexp).map_err(invalid)?;
+        let found = regexp.find_all(text, within.into(), count as usize);
+        Ok(found.into_iter().map(Span::into).collect())
+    }
+
+    fn selection_of(&mut self, window: u64, part: u32) -> Result<Selection> {
+        let missing = || Code::NotFound.error(format!("window {window} has no part {part}"));
+        let view = match part {
+            0 => ViewId::Body(WindowId::new(window)),
+            1 => ViewId::Tag(WindowId::new(window)),
+            _ => return Err(missing()),
+        };
+        let buffer = self.readable(self.state.buffer_of(view).ok_or_else(missing)?.raw())?;
+        let at = buffer.view(view).ok_or_else(missing)?.dot.into();
+        Ok(Selection { window, part, at })
+    }
+
+    fn address(&mut self, id: u64, dot: types::Span, address: String) -> Result<types::Span> {
+        resolve(self.readable(id)?.text(), dot.into(), &address).map(Span::into)
+    }
+
+    fn file_digest(&mut self, id: u64) -> Result<String> {
+        let saved = self.readable(id)?.saved();
+        Ok(saved.map_or_else(String::new, |saved| hash::hex(&saved.digest)))
+    }
+
+    fn follow(&mut self, patterns: Vec<String>) -> Result {
+        let patterns = followable(self, &patterns)?;
+        self.effects.retain(|it| !matches!(it, Effect::Follow(_)));
+        self.effects.push(Effect::Follow(patterns));
+        Ok(())
+    }
+
+    fn features(&mut self) -> Vec<String> {
+        let features = interface::features(self.interface);
+        features.map(String::from).collect()
+    }
+}
+
+impl positions::Host for Guest {
+    fn to_line_column(&mut self, id: u64, q: u64, unit: u32) -> Result<LineColumn> {
+        let text = self.readable(id)?.text();
+        check_span(text, Span::at(q))?;
+        let (line, width) = (text.line_of(q), width(unit)?);
+        let before = text.chunks_of(Span::new(text.line_start(line), q));
+        let column = before.flat_map(str::chars).map(width).sum();
+        Ok(LineColumn { line, column })
+    }
+
+    fn from_line_column(&mut self, id: u64, at: LineColumn, unit: u32) -> Result<u64> {
+        let (text, width) = (self.readable(id)?.text(), width(unit)?);
+        if at.line < text.line_count() {
+            let start = text.line_start(at.line);
+            let (end, mut column) = (text.line_end(start), 0);
+            for (q, c) in (start..end).zip(text.chars_from(start)) {
+                column += width(c);
+                // A column within a code point means its start.
+                if column > at.column {
+                    return Ok(q);
+                }
+            }
+            if column == at.column {
+                return Ok(end);
+            }
+        }
+        let message = format!("the text has no line {} column {}", at.line, at.column);
+        Err(Code::OutOfRange.error(message))
+    }
+}
+
+/// Parses patterns, and checks that the tool may follow them.
+pub(crate) fn followable(guest: &Guest, patterns: &[String]) -> Result<Patterns> {
+    let len = patterns.iter().map(String::len).sum();
+    check_limit(len, EXPRESSION_LEN_MAX, "bytes of patterns")?;
+    let parsed = Patterns::parse(patterns).map_err(|why| Code::OutOfRange.error(why))?;
+    // The grant's glob must match the pattern as if it were a name. Each shard is checked again.
+    for pattern in parsed.texts() {
+        guest.check(Cap::Follow, &pattern)?;
+    }
+    Ok(parsed)
+}
+
+pub(super) fn read(text: &Text, at: Span) -> Result<String> {
+    check_span(text, at)?;
+    let most = limits::READ_LEN_MAX;
+    let slice = (at.len() <= most).then(|| text.slice(at));
+    slice.filter(|it| it.len() as u64 <= most).ok_or_else(|| {
+        Code::Limit.error(format!("more than {most} bytes at once; read it in pieces"))
+    })
+}
+
+fn check_span(text: &Text, at: Span) -> Result {
+    let (Span { q0, q1 }, len) = (at, text.len());
+    if !at.fits(len) {
+        let message = format!("#{q0},#{q1} is outside the text of {len} code points");
+        return Err(Code::OutOfRange.error(message));
+    }
+    Ok(())
+}
+
+fn resolve(text: &Text, dot: Span, address: &str) -> Result<Span> {
+    check_span(text, dot)?;
+    check_limit(address.len(), EXPRESSION_LEN_MAX, "bytes in an address")?;
+    address::resolve_from(text, dot, address)
+        .map_err(|why| Code::OutOfRange.error(format!("{address:?}: {why}")))
+}
+
+fn buffer_info(guest: &mut Guest, id: BufferId, buffer: &Buffer) -> BufferInfo {
+    let (text, version) = (buffer.text(), buffer.version());
+    let cached = guest.line_ends.get(&id).filter(|(of, _)| *of == version);
+    let line_end = cached.map_or_else(|| line_end(text), |(_, line_end)| *line_end);
+    if guest.line_ends.len() >= CACHED_COUNT_MAX {
+        guest.line_ends.clear();
+    }
+    guest.line_ends.insert(id, (version, line_end));
+    let ends_line = text.is_empty() || text.char_at(text.len() - 1) == Some('\n');
+    BufferInfo {
+        id: id.raw(),
+        name: buffer.name().to_owned(),
+        directory: directory(guest.state.directory_for(buffer.name())).to_owned(),
+        version: version.raw(),
+        length: text.len(),
+        lines: text.line_count() - u64::from(ends_line),
+        line_end,
+        marks: u64::from(buffer.is_modified())
+            | u64::from(buffer.kind() == BufferKind::Scratch) << 1
+            | u64::from(buffer.kind() == BufferKind::Directory) << 2
+            | u64::from(buffer.setting("read-only").is_some()) << 3
+            | u64::from(text.is_lossy()) << 4,
+    }
+}
+
+/// Returns how the lines of a text end: 0 LF, 1 CRLF, 2 both.
+fn line_end(text: &Text) -> u32 {
+    // Most texts have no CR, and this search is several times faster than the loop.
+    if !text.chunks().any(|chunk| chunk.as_bytes().contains(&b'\r')) {
+        return 0;
+    }
+    let (mut has_lf, mut has_crlf, mut previous) = (false, false, 0);
+    for byte in text.chunks().flat_map(str::bytes) {
+        has_lf |= byte == b'\n' && previous != b'\r';
+        has_crlf |= byte == b'\n' && previous == b'\r';
+        if has_lf && has_crlf {
+            return 2;
+        }
+        previous = byte;
+    }
+    u32::from(has_crlf)
+}
+
+/// Returns the function that gives a code point's width in a unit of columns.
+fn width(unit: u32) -> Result<fn(char) -> u64> {
+    match unit {
+        0 => Ok(|_| 1),
+        1 => Ok(|c| c.len_utf8() as u64),
+        2 => Ok(|c| c.len_utf16() as u64),
+        _ => Err(Code::Unsupported.error(format!("there is no unit {unit}"))),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,66 @@
+//! The `terminal` interface.
+
+use apex_core::ids::TermId;
+use apex_core::model::term::Term;
+use apex_core::text::{Span, Text};
+
+use super::session::read;
+use crate::limits;
+use crate::permissions::capability::Cap;
+use crate::runtime::bindings::{Code, Result, missing, wit};
+use crate::runtime::effects::Effect;
+use crate::runtime::guest::Guest;
+
+impl wit::terminal::Host for Guest {
+    fn read(&mut self, id: u64, lines: u32) -> Result<String> {
+        last_lines(terminal(self, Cap::Follow, id)?.text().text(), lines.into())
+    }
+
+    fn send(&mut self, id: u64, bytes: Vec<u8>) -> Result {
+        if !terminal(self, Cap::Type, id)?.is_running() {
+            return Err(Code::NotFound.error("the terminal's program has exited"));
+        }
+        let most = limits::CHILD_PIECE_LEN_MAX;
+        if bytes.len() > most {
+            return Err(Code::Limit.error(format!("at most {most} bytes at once")));
+        }
+        self.request(Effect::Type(TermId::new(id), bytes))
+    }
+}
+
+/// Returns a terminal for which the tool has a permission.
+fn terminal(guest: &Guest, cap: Cap, id: u64) -> Result<&Term> {
+    let term = guest.state.term(TermId::new(id));
+    let term = term.ok_or_else(|| missing("terminal", id))?;
+    let (subject, label) = (format!("term:{}", term.program()), format!("terminal {id}"));
+    guest.identity.permissions.check_as(cap, &subject, &label)?;
+    Ok(term)
+}
+
+/// Returns the last lines of a terminal's text, without the blank ones below them.
+fn last_lines(text: &Text, count: u64) -> Result<String> {
+    let blank = text.chars_before(text.len());
+    let blank = blank.take_while(|c| *c == '\n').count() as u64;
+    if count == 0 || blank == text.len() {
+        return Ok(String::new());
+    }
+    let end = (text.len() - blank + 1).min(text.len());
+    let first = (text.line_of(end - 1) + 1).saturating_sub(count);
+    read(text, Span::new(text.line_start(first), end))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_lines_of_a_terminal_end_where_it_is_blank() {
+        let last = |text: &str, count| last_lines(&Text::from(text), count).unwrap();
+        assert_eq!(last("a\nb\nc\n\n\n", 2), "b\nc\n");
+        assert_eq!(last("a\nb\nc\n", 9), "a\nb\nc\n");
+        assert_eq!(last("a\n\nb", 2), "\nb");
+        for (text, count) in [("a\n", 0), ("\n\n", 3), ("", 3)] {
+            assert_eq!(last(text, count), "", "{text:?}");
+        }
+    }
+}

@@ -1,0 +1,236 @@
+//! One instance of a tool: a store and its exports, called one at a time within the limits.
+//!
+//! After a [`Crash`] the instance must be dropped, because wasmtime cannot enter a component that
+//! trapped or whose call was abandoned.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use apex_core::timeouts::Deadline;
+use apex_wasi::data::Data;
+use wasmtime::{Store, UpdateDeadline, WasmBacktrace};
+
+use super::bindings::exports::commands::Command;
+use super::bindings::exports::highlighter::StyledSpan;
+use super::bindings::exports::lifecycle::Interest;
+use super::bindings::exports::service_provider::ServiceCall;
+use super::bindings::wit::types::Executed;
+use super::bindings::{self, Code, Entry};
+use super::call_timer::{Overrun, within};
+use super::exports::{Callback, Exports};
+use super::guest::Guest;
+use super::imports::HighlightJob;
+use super::loader::Loaded;
+use crate::log::visible;
+use crate::{interface, limits};
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Crash {
+    #[error(transparent)]
+    Overrun(#[from] Overrun),
+    /// A trap after memory was refused.
+    #[error("it aborted at its limit of {0} MiB of memory (memory-mib in the manifest's [limits])")]
+    Memory(u64),
+    #[error("it trapped: {0}")]
+    Trap(String),
+}
+
+/// The result of a call in which the tool can return an error of its own.
+type Answer<T> = Result<bindings::Result<T>, Crash>;
+
+/// Calls a method on the sandbox's store, within the usual limits or a shorter wall-clock time.
+macro_rules! call {
+    ($sandbox:expr, $export:expr, $method:ident($($argument:expr),*)) => {
+        call!($sandbox, $export, $method($($argument),*), $sandbox.wall_ms())
+    };
+    ($sandbox:expr, $export:expr, $method:ident($($argument:expr),*), $wall_ms:expr) => {{
+        let cpu_ms = Deadline::ToolCall.scale($sandbox.loaded.manifest.call_ms);
+        let wall_ms = Deadline::ToolCall.scale($wall_ms);
+        let _running = $sandbox.loaded.clock.run();
+        $sandbox.begin_call();
+        let result = {
+            let call = pin!($export.$method(&mut $sandbox.store, $($argument),*));
+            within(cpu_ms, wall_ms, call, &$sandbox.busy_ns).await
+        };
+        result.map_err(Crash::from).and_then(|it| it.map_err(|trap| $sandbox.explain(&trap)))
+    }};
+}
+
+pub(super) struct Instance {
+    sandbox: Sandbox,
+    exports: Exports,
+}
+
+impl Instance {
+    /// Instantiates a component. The time that its calls run is added to `busy_ns`.
+    pub(super) async fn new(
+        loaded: &Arc<Loaded>,
+        data: Data,
+        busy_ns: Arc<AtomicU64>,
+    ) -> Result<Self, Crash> {
+        let mut sandbox = Sandbox::new(loaded, data, busy_ns);
+        let instance = call!(sandbox, loaded.pre, instantiate_async())?;
+        if let Some(script) = &loaded.script {
+            call!(sandbox, script, load(&instance))?.map_err(Crash::Trap)?;
+        }
+        let exports = Exports::load(&loaded.pre, &mut sandbox.store, &instance);
+        let exports = exports.map_err(|error| Crash::Trap(format!("{error:#}")))?;
+        Ok(Self { sandbox, exports })
+    }
+
+    pub(super) fn guest(&mut self) -> &mut Guest {
+        self.sandbox.store.data_mut().own_mut()
+    }
+
+    pub(super) const fn is_follower(&self) -> bool {
+        self.exports.apply.is_some()
+    }
+
+    pub(super) async fn start(&mut self, settings: &[(String, String)]) -> Answer<Interest> {
+        call!(self.sandbox, self.exports.lifecycle, call_start(settings))
+    }
+
+    pub(super) async fn resume(&mut self, state: &[u8]) -> Result<(), Crash> {
+        match &self.exports.transfer {
+            Some(transfer) => call!(self.sandbox, transfer, call_resume(state)),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the state that the tool saves, if any. Tools cannot rely on being suspended or
+    /// stopped, so both calls get little time and their failures are ignored.
+    pub(super) async fn stop(&mut self) -> Option<Vec<u8>> {
+        let Self { sandbox, exports } = self;
+        let saved = match &exports.transfer {
+            Some(transfer) => call!(sandbox, transfer, call_suspend(), limits::STOP_MS).ok(),
+            None => None,
+        };
+        if call!(sandbox, exports.lifecycle, call_stop(), limits::STOP_MS).is_ok() {
+            let guest = self.guest();
+            for warning in guest.storage.save().await {
+                guest.identity.log.push_host(&warning);
+            }
+        }
+        saved
+    }
+
+    pub(super) async fn apply(&mut self, batch: Vec<Arc<Entry>>) -> Answer<()> {
+        match &self.exports.apply {
+            Some(apply) => Ok(call!(self.sandbox, apply, call_async((batch,)))?.0),
+            None => Ok(Ok(())),
+        }
+    }
+
+    pub(super) async fn list_commands(&mut self) -> Result<Vec<Command>, Crash> {
+        match &self.exports.commands {
+            Some(commands) => call!(self.sandbox, commands, call_list_commands()),
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// Runs a command, and returns whether it has finished.
+    pub(super) async fn run(&mut self, name: &str, executed: &Executed) -> Answer<bool> {
+        match &self.exports.commands {
+            Some(commands) => call!(self.sandbox, commands, call_run(name, executed)),
+            None => Ok(Ok(true)),
+        }
+    }
+
+    /// Offers a lookup, and returns whether the tool handled it.
+    pub(super) async fn plumb(&mut self, port: &str, message: &Executed) -> Answer<bool> {
+        match &self.exports.plumber {
+            Some(plumber) => call!(self.sandbox, plumber, call_plumb(port, message)),
+            None => Ok(Ok(false)),
+        }
+    }
+
+    pub(super) async fn answer(&mut self, call: &ServiceCall) -> Answer<String> {
+        match &self.exports.service_provider {
+            Some(provider) => call!(self.sandbox, provider, call_answer(call)),
+            None => Ok(Err(
+                Code::Unsupported.error("its tool does not export service-provider")
+            )),
+        }
+    }
+
+    pub(super) async fn highlight(&mut self, job: &HighlightJob) -> Result<Vec<StyledSpan>, Crash> {
+        let (language, text, within) = (&job.language, &job.text, job.within().into());
+        match &self.exports.highlighter {
+            Some(export) => call!(self.sandbox, export, call_highlight(language, text, within)),
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// See [`Exports::call`].
+    pub(super) async fn callback(&mut self, callback: &Callback) -> Result<bool, Crash> {
+        call!(self.sandbox, self.exports, call(callback))
+    }
+}
+
+/// A store with a tool's limits.
+struct Sandbox {
+    store: Store<Data>,
+    loaded: Arc<Loaded>,
+    busy_ns: Arc<AtomicU64>,
+}
+
+impl Sandbox {
+    fn new(loaded: &Arc<Loaded>, mut data: Data, busy_ns: Arc<AtomicU64>) -> Self {
+        let (engine, component) = (loaded.pre.engine(), loaded.pre.component().component_type());
+        let imports = component.imports(engine);
+        let versions = imports.filter_map(|(name, _)| interface::version_of(name));
+        data.own_mut::<Guest>().interface = versions.max().unwrap_or(interface::FIRST);
+        let mut store = Store::new(engine, data);
+        store.limiter(|data| &mut data.own_mut::<Guest>().meter);
+        store.set_hostcall_fuel(limits::HOSTCALL_LEN_MAX);
+        store.set_max_component_handles(limits::HANDLE_COUNT_MAX);
+        // The guest yields at each tick, so that `within` can stop it. wasmtime's own yield would
+        // wake the task into tokio's LIFO slot and starve other tasks (wasmtime issue 10667).
+        store.epoch_deadline_callback(|_| {
+            let pause = Box::pin(tokio::task::yield_now());
+            Ok(UpdateDeadline::YieldCustom(1, pause))
+        });
+        Self {
+            store,
+            loaded: Arc::clone(loaded),
+            busy_ns,
+        }
+    }
+
+    fn wall_ms(&self) -> u64 {
+        self.loaded.manifest.call_ms * limits::CALL_WALL_FACTOR
+    }
+
+    fn begin_call(&mut self) {
+        self.store.data_mut().own_mut::<Guest>().begin_call();
+        // The epoch may have advanced since the last call.
+        self.store.set_epoch_deadline(1);
+    }
+
+    fn explain(&self, trap: &wasmtime::Error) -> Crash {
+        let meter = &self.store.data().own::<Guest>().meter;
+        match meter.refused() {
+            0 => Crash::Trap(describe_trap(trap)),
+            _ => Crash::Memory(meter.len_max() >> 20),
+        }
+    }
+}
+
+/// Returns the cause of a trap and the innermost functions of the tool's own code, on one line.
+fn describe_trap(trap: &wasmtime::Error) -> String {
+    const FRAME_COUNT_MAX: usize = 8;
+    const PANIC_MACHINERY: [&str; 5] = ["panic", "abort", "rust_", "__rust", "unreachable"];
+    let backtrace = trap.downcast_ref::<WasmBacktrace>();
+    let frames = backtrace.into_iter().flat_map(WasmBacktrace::frames);
+    let names: Vec<&str> = frames
+        .filter_map(|frame| frame.func_name()?.split("::h").next())
+        .filter(|name| !PANIC_MACHINERY.iter().any(|part| name.contains(part)))
+        .take(FRAME_COUNT_MAX)
+        .collect();
+    let mut line = trap.root_cause().to_string();
+    if !names.is_empty() {
+        line = format!("{line} in {}", names.join(" < "));
+    }
+    visible(&line, 500)
+}

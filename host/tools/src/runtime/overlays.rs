@@ -1,0 +1,189 @@
+//! The overlays of one tool instance: which UI shows what, and the updates of the current call.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use apex_core::ids::AttachmentId;
+use apex_core::model::entry::Exec;
+use apex_core::protocol::features::Features;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::extension::overlay::{CompletionRequest, Event, Obstacle, Update};
+use apex_daemon::channels::tool_channel::Channel;
+
+use super::bindings::{Code, Result};
+
+/// How many commands, and how many completion requests, a tool can still respond to.
+const RECENT_COUNT_MAX: usize = 16;
+const UPDATES_PER_CALL_MAX: usize = 1024;
+/// The most bytes in the updates of one call, and in the items of one picker.
+pub(super) const TOTAL_LEN_MAX: usize = 24 << 20;
+const UPDATE_LEN_MAX: usize = 3 << 20;
+
+/// Returns an id that no earlier instance has used, so that late input cannot be misdirected.
+pub(super) fn next_id() -> u64 {
+    static LAST: AtomicU64 = AtomicU64::new(0);
+    LAST.fetch_add(1, Ordering::Relaxed) + 1
+}
+
+/// An open prompt or picker.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Dialog {
+    pub(super) id: u64,
+    /// `None` for a prompt.
+    pub(super) directory: Option<String>,
+    pub(super) generation: u64,
+    pub(super) item_count: usize,
+    pub(super) items_len: usize,
+}
+
+/// A completion request, under the id that the tool knows.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Completing {
+    id: u64,
+    pub(super) ui: AttachmentId,
+    pub(super) request: CompletionRequest,
+}
+
+#[derive(Debug)]
+struct Command {
+    call: u64,
+    ui: AttachmentId,
+    features: Features,
+    /// Taken when the command finishes.
+    name: Option<String>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Overlays {
+    /// By the UI that shows them.
+    pub(super) dialogs: BTreeMap<AttachmentId, Dialog>,
+    commands: VecDeque<Command>,
+    requests: VecDeque<Completing>,
+    /// With the UI that each is for, or `None` for all.
+    outbox: Vec<(Option<AttachmentId>, Update)>,
+    outbox_len: usize,
+}
+
+impl Overlays {
+    /// Notes a command that a UI with these features has run.
+    pub(super) fn begin_command(&mut self, name: &str, exec: &Exec, features: Features) {
+        self.commands.push_front(Command {
+            call: exec.id.raw(),
+            ui: exec.asked_by,
+            features,
+            name: Some(name.into()),
+        });
+        self.commands.truncate(RECENT_COUNT_MAX);
+    }
+
+    /// Passes a command's error to its UI. Returns false if no UI that understands this ran it.
+    pub(super) fn block(&mut self, call: u64, error: &str, obstacle: Obstacle) -> bool {
+        let mut commands = self.commands.iter();
+        let found = commands.find(|it| it.call == call && it.features.has(obstacle.feature()));
+        let Some((ui, name)) = found.and_then(|it| Some((it.ui, it.name.clone()?))) else {
+            return false;
+        };
+        let blocked = Update::CommandBlocked {
+            name,
+            error: error.into(),
+            obstacle,
+        };
+        self.outbox.push((Some(ui), blocked));
+        true
+    }
+
+    pub(super) fn end_command(&mut self, call: u64) {
+        if let Some(command) = self.commands.iter_mut().find(|it| it.call == call)
+            && let Some(name) = command.name.take()
+        {
+            let finished = Update::CommandFinished(name);
+            self.outbox.push((Some(command.ui), finished));
+        }
+    }
+
+    /// Opens a dialog in the UI that ran a command.
+    pub(super) fn open(
+        &mut self,
+        call: u64,
+        directory: Option<String>,
+        update: impl FnOnce(u64) -> Update,
+    ) -> Result<u64> {
+        let Some(&Command { ui, .. }) = self.commands.iter().find(|it| it.call == call) else {
+            return Err(Code::NotFound.error("this needs a command that was run in a UI"));
+        };
+        let (id, mut dialog) = (next_id(), Dialog::default());
+        (dialog.id, dialog.directory) = (id, directory);
+        self.push(Some(ui), update(id))?;
+        self.dialogs.insert(ui, dialog);
+        Ok(id)
+    }
+
+    pub(super) fn dialog(&self, id: u64) -> Result<(AttachmentId, Dialog)> {
+        let found = self.dialogs.iter().find(|(_, dialog)| dialog.id == id);
+        let (ui, dialog) =
+            found.ok_or_else(|| Code::NotFound.error(format!("overlay {id} is not open")))?;
+        Ok((*ui, dialog.clone()))
+    }
+
+    pub(super) fn request(&self, id: u64) -> Result<Completing> {
+        let found = self.requests.iter().find(|request| request.id == id);
+        let stale = || Code::Stale.error(format!("completion request {id} is out of date"));
+        found.copied().ok_or_else(stale)
+    }
+
+    /// Queues an update until the tool's call has returned.
+    pub(super) fn push(&mut self, ui: Option<AttachmentId>, update: Update) -> Result {
+        let len = postcard::serialize_with_flavor(&update, postcard::ser_flavors::Size::default())
+            .unwrap_or(usize::MAX);
+        if len > UPDATE_LEN_MAX {
+            return Err(Code::Limit.error("at most 3 MiB of items at once"));
+        }
+        if self.outbox.len() >= UPDATES_PER_CALL_MAX || self.outbox_len + len > TOTAL_LEN_MAX {
+            return Err(Code::Limit.error("at most 1024 overlay updates or 24 MiB in one call"));
+        }
+        self.outbox_len += len;
+        self.outbox.push((ui, update));
+        Ok(())
+    }
+
+    pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
+        self.outbox_len = 0;
+        for (ui, update) in self.outbox.drain(..) {
+            channel.send_to_ui(ui, &ToUi::Overlay(tool, update));
+        }
+    }
+
+    /// Returns the event for the tool, unless the message is out of date or invalid.
+    pub(super) fn receive(&mut self, ui: AttachmentId, message: &ToTool) -> Option<Event> {
+        let mut event = match message {
+            ToTool::Overlay(_, event) => event.clone(),
+            ToTool::Disconnected => {
+                self.commands.retain(|command| command.ui != ui);
+                Event::Cancelled(self.dialogs.get(&ui)?.id)
+            }
+            _ => return None,
+        };
+        match &mut event {
+            Event::Query { id, generation, .. } => {
+                let dialog = self.dialogs.get_mut(&ui).filter(|it| it.id == *id)?;
+                (dialog.generation, dialog.item_count, dialog.items_len) = (*generation, 0, 0);
+            }
+            Event::Picked(id, _) | Event::Submitted(id, _) | Event::Cancelled(id) => {
+                self.dialogs.get(&ui).filter(|dialog| dialog.id == *id)?;
+                self.dialogs.remove(&ui);
+            }
+            Event::Complete(for_tool) => {
+                let (id, request) = (next_id(), *for_tool);
+                self.requests.push_front(Completing { id, ui, request });
+                self.requests.truncate(RECENT_COUNT_MAX);
+                for_tool.id = id;
+            }
+            Event::Selected { request, .. } | Event::Accepted { request, .. } => {
+                let is_same = |it: &&Completing| (it.ui, it.request.id) == (ui, *request);
+                *request = self.requests.iter().find(is_same)?.id;
+            }
+            _ => return None,
+        }
+        Some(event)
+    }
+}

@@ -1,0 +1,321 @@
+//! The tool host's own replica of a session, and the backlog of each tool that follows it.
+//!
+//! 1. The replica replays the published records itself, so its hash is an independent check.
+//! 2. It groups entries into chunks, each with the state after it, so that a slow tool still reads
+//!    the state that matches its events.
+//! 3. A backlog never makes the replica wait. When it overflows it is emptied, and the tool
+//!    continues from the newest state with a `reset`.
+
+use std::borrow::Borrow;
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex};
+
+use apex_core::ids::{Seq, Shard};
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::ChainHash;
+use apex_core::model::state::{ApplyError, State};
+use apex_core::protocol::v2::{Mark, ShardHash};
+use apex_daemon::lock::lock;
+use tokio::sync::Notify;
+
+use super::events::ToolEvent;
+use crate::limits;
+
+/// A session as the tool host computes it.
+#[derive(Debug)]
+pub struct Replica {
+    state: State,
+    chains: BTreeMap<Shard, ChainHash>,
+    /// The entries applied by this and earlier replicas of the session.
+    count: u64,
+}
+
+/// Some entries and the state right after them.
+#[derive(Debug)]
+pub struct Chunk {
+    /// The entries, in order.
+    pub told: Vec<ToolEvent>,
+    /// The state after them.
+    pub state: Arc<State>,
+    /// The count of entries up to this point.
+    pub upto: u64,
+    len: usize,
+}
+
+/// A record that does not follow from the previous ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ReplicaError {
+    /// An entry does not apply.
+    #[error("entry {1} of {0}: {2}")]
+    Apply(Shard, Seq, ApplyError),
+    /// The record's chain hash differs from the one computed here.
+    #[error("entry {1} of {0}: chain hash mismatch")]
+    Chain(Shard, Seq),
+}
+
+impl Replica {
+    /// Returns a replica that begins with a snapshot.
+    #[must_use]
+    pub fn new(snapshot: State, marks: &[Mark]) -> Self {
+        Self {
+            state: snapshot,
+            chains: marks.iter().map(|mark| (mark.shard, mark.chain)).collect(),
+            count: 0,
+        }
+    }
+
+    /// Continues the count of an earlier replica of the session.
+    pub const fn count_from(&mut self, count: u64) {
+        self.count = count;
+    }
+
+    /// Returns the state.
+    #[must_use]
+    pub const fn state(&self) -> &State {
+        &self.state
+    }
+
+    /// Returns how many entries have been applied.
+    #[must_use]
+    pub const fn count(&self) -> u64 {
+        self.count
+    }
+
+    /// Applies records in order, and returns their events in chunks of at most one batch.
+    ///
+    /// # Errors
+    /// A record does not apply. The earlier events are lost, so the replica must be replaced.
+    pub fn apply(
+        &mut self,
+        records: impl IntoIterator<Item: Borrow<SharedRecord>>,
+    ) -> Result<Vec<Arc<Chunk>>, ReplicaError> {
+        let mut chunks = Vec::new();
+        let (mut told, mut len) = (Vec::new(), 0);
+        for record in records {
+            let next = self.apply_one(record.borrow())?;
+            len += next.bytes_len();
+            told.push(next);
+            if told.len() == limits::BATCH_COUNT_MAX || len >= limits::BATCH_LEN_MAX {
+                chunks.push(self.chunk(std::mem::take(&mut told), std::mem::take(&mut len)));
+            }
+        }
+        if !told.is_empty() {
+            chunks.push(self.chunk(told, len));
+        }
+        Ok(chunks)
+    }
+
+    fn chunk(&mut self, told: Vec<ToolEvent>, len: usize) -> Arc<Chunk> {
+        self.count += told.len() as u64;
+        Arc::new(Chunk {
+            told,
+            state: Arc::new(self.state.clone()),
+            upto: self.count,
+            len,
+        })
+    }
+
+    fn apply_one(&mut self, record: &SharedRecord) -> Result<ToolEvent, ReplicaError> {
+        let (shard, seq) = (record.shard, record.entry.seq);
+        let effect = self.state.apply(shard, &record.entry);
+        let effect = effect.map_err(|error| ReplicaError::Apply(shard, seq, error))?;
+        let chain = self.chains.entry(shard).or_default();
+        *chain = chain.extend(&record.bytes);
+        if *chain != record.chain {
+            return Err(ReplicaError::Chain(shard, seq));
+        }
+        let told = ToolEvent::new(record, (&effect, &self.state));
+        if let Some(gone) = told.gone() {
+            self.chains.remove(&gone);
+        }
+        Ok(told)
+    }
+
+    /// Returns what this replica computed of each shard, in order.
+    #[must_use]
+    pub fn hashes(&self) -> Vec<ShardHash> {
+        let hash = |(shard, seq)| ShardHash {
+            shard,
+            seq,
+            chain: self.chains.get(&shard).copied().unwrap_or_default(),
+            state: self.state.shard_hash(shard),
+        };
+        self.state.marks().map(hash).collect()
+    }
+}
+
+/// The chunks that wait for one tool in one session.
+#[derive(Debug, Default)]
+pub struct Backlog {
+    inner: Mutex<Waiting>,
+    changed: Notify,
+    /// Notified when the first state is available.
+    begun: Notify,
+}
+
+#[derive(Debug, Default)]
+struct Waiting {
+    chunks: VecDeque<Arc<Chunk>>,
+    count: usize,
+    len: usize,
+    /// The state before the first entry, and the count of entries there.
+    start: Option<(Arc<State>, u64)>,
+    newest: Option<(Arc<State>, u64)>,
+    /// Chunks were dropped since the last `take`.
+    is_lost: bool,
+    is_closed: bool,
+}
+
+/// The next item of a backlog.
+#[derive(Clone, Debug)]
+pub enum Next {
+    /// These entries, and the state after them.
+    Entries(Batch),
+    /// Entries were dropped, so the tool continues from this state.
+    Lost {
+        /// The newest state.
+        state: Arc<State>,
+        /// The count of entries up to this point.
+        upto: u64,
+    },
+}
+
+/// The entries for one call.
+#[derive(Clone, Debug)]
+pub struct Batch {
+    /// The entries, in order; never empty.
+    chunks: Vec<Arc<Chunk>>,
+    /// The state after them.
+    pub state: Arc<State>,
+    /// The count of entries up to this point.
+    pub upto: u64,
+}
+
+impl Batch {
+    /// Returns the entries, in order.
+    pub fn events(&self) -> impl Iterator<Item = &ToolEvent> {
+        self.chunks.iter().flat_map(|chunk| &chunk.told)
+    }
+
+    /// Returns how many entries there are.
+    #[must_use]
+    pub fn count(&self) -> usize {
+        self.chunks.iter().map(|chunk| chunk.told.len()).sum()
+    }
+}
+
+impl Backlog {
+    /// Starts at a replica's state. If it had started before, that counts as an overflow.
+    pub fn begin(&self, replica: &Replica) {
+        let mut waiting = lock(&self.inner);
+        let here = (Arc::new(replica.state().clone()), replica.count());
+        waiting.newest = Some(here.clone());
+        if waiting.start.is_none() {
+            waiting.start = Some(here);
+        } else {
+            waiting.overflow();
+        }
+        drop(waiting);
+        self.begun.notify_one();
+        self.changed.notify_one();
+    }
+
+    /// Waits for [`Self::begin`], and returns the state and the count of entries at that point.
+    pub async fn start(&self) -> (Arc<State>, u64) {
+        loop {
+            if let Some(start) = lock(&self.inner).start.clone() {
+                return start;
+            }
+            self.begun.notified().await;
+        }
+    }
+
+    /// Adds chunks without waiting. At the limit, all of them are dropped.
+    pub fn push(&self, chunks: &[Arc<Chunk>]) {
+        let mut waiting = lock(&self.inner);
+        if waiting.start.is_none() || waiting.is_closed {
+            return;
+        }
+        for chunk in chunks {
+            waiting.push(chunk);
+        }
+        drop(waiting);
+        self.changed.notify_one();
+    }
+
+    /// Drops all chunks and refuses new ones, because the tool has stopped.
+    pub fn close(&self) {
+        *lock(&self.inner) = Waiting {
+            is_closed: true,
+            ..Waiting::default()
+        };
+    }
+
+    /// Returns whether [`Self::close`] was called.
+    #[must_use]
+    pub fn is_closed(&self) -> bool {
+        lock(&self.inner).is_closed
+    }
+
+    /// Returns how many entries wait.
+    #[must_use]
+    pub fn count(&self) -> usize {
+        lock(&self.inner).count
+    }
+
+    /// Takes at most one batch.
+    #[must_use]
+    pub fn take(&self) -> Option<Next> {
+        let mut waiting = lock(&self.inner);
+        if std::mem::take(&mut waiting.is_lost) {
+            let (state, upto) = waiting.newest.clone()?;
+            return Some(Next::Lost { state, upto });
+        }
+        let (mut count, mut len, mut chunks) = (0, 0, Vec::new());
+        while let Some(next) = waiting.chunks.front() {
+            let fits = count + next.told.len() <= limits::BATCH_COUNT_MAX
+                && len + next.len <= limits::BATCH_LEN_MAX;
+            if !fits && !chunks.is_empty() {
+                break;
+            }
+            (count, len) = (count + next.told.len(), len + next.len);
+            chunks.extend(waiting.chunks.pop_front());
+        }
+        (waiting.count, waiting.len) = (waiting.count - count, waiting.len - len);
+        Some(Next::Entries(Batch {
+            state: Arc::clone(&chunks.last()?.state),
+            upto: chunks.last()?.upto,
+            chunks,
+        }))
+    }
+
+    /// Waits until something has been added since the last call.
+    pub async fn wait(&self) {
+        self.changed.notified().await;
+    }
+}
+
+impl Waiting {
+    fn push(&mut self, chunk: &Arc<Chunk>) {
+        self.newest = Some((Arc::clone(&chunk.state), chunk.upto));
+        if self.is_lost {
+            return;
+        }
+        self.count += chunk.told.len();
+        self.len += chunk.len;
+        if self.count > limits::BACKLOG_COUNT_MAX || self.len > limits::BACKLOG_LEN_MAX {
+            self.overflow();
+        } else {
+            self.chunks.push_back(Arc::clone(chunk));
+        }
+    }
+
+    fn overflow(&mut self) {
+        self.chunks.clear();
+        (self.count, self.len) = (0, 0);
+        self.is_lost = true;
+    }
+}
+
+#[cfg(test)]
+mod tests;

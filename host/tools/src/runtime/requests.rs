@@ -1,0 +1,254 @@
+//! Tracks an instance's unfinished requests, and turns the session's replies into callbacks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+use apex_core::exec::ToolAccess;
+use apex_core::ids::RequestId;
+use apex_core::protocol::request::{Request, ToolRequest};
+use apex_core::protocol::v2::extension::exec::Packet;
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_daemon::channels::reply;
+use apex_daemon::channels::tool_port::ToolPort;
+use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
+
+use super::bindings::exports::responses::Response;
+use super::bindings::{Code, Error, Result};
+use super::exports::Callback;
+
+/// The most unfinished requests, and the most that one call can make.
+pub(super) const REQUEST_COUNT_MAX: usize = 1024;
+/// How many callbacks can wait for one instance before their senders have to wait.
+const QUEUE_COUNT_MAX: usize = 64;
+const LOADED_COUNT_MAX: usize = 4096;
+/// How many lists and searches of one instance run at once. The others wait.
+const WALK_COUNT_MAX: usize = 2;
+
+/// Ids are never reused, so a late reply cannot reach the next instance.
+static NEXT_ID: AtomicU64 = AtomicU64::new(1);
+
+/// Stops a list, search or watch.
+#[derive(Debug, Default)]
+pub(super) struct Cancel {
+    pub(super) flag: AtomicBool,
+    pub(super) signal: Notify,
+}
+
+/// A running list, search or watch. Dropping it cancels the work.
+#[derive(Debug)]
+pub(super) struct Scan {
+    /// The root of the results. Without one, each result is a directory that the tool named.
+    pub(super) directory: Option<String>,
+    pub(super) cancel: Arc<Cancel>,
+}
+
+impl Drop for Scan {
+    fn drop(&mut self) {
+        self.cancel.flag.store(true, Ordering::Relaxed);
+        self.cancel.signal.notify_one();
+    }
+}
+
+/// Work in the background. Dropping this cancels it.
+pub(super) type Task = oneshot::Sender<()>;
+
+#[derive(Debug)]
+pub(super) enum Pending {
+    Call(#[expect(dead_code, reason = "it is only dropped")] Task),
+    Fetch(#[expect(dead_code, reason = "it is only dropped")] Task),
+    Scan(Scan),
+    Load,
+    FileOperation,
+    Command(ToolAccess),
+    Setting,
+    /// A lease of this buffer. It is pending until it ends.
+    Lease(u64, Lease),
+    Hook,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Lease {
+    is_held: bool,
+    pub(super) is_released: bool,
+}
+
+impl Pending {
+    const fn can_be_simulated(&self) -> bool {
+        matches!(
+            self,
+            Self::Scan(_) | Self::Load | Self::FileOperation | Self::Command(_) | Self::Setting
+        )
+    }
+
+    /// Returns how many of this kind can be unfinished, and their name.
+    const fn limit(&self) -> (usize, &'static str) {
+        match self {
+            Self::Call(_) => (16, "calls of services"),
+            Self::Fetch(_) => (16, "HTTP requests"),
+            Self::Scan(_) => (16, "lists, searches and watches"),
+            Self::Load => (REQUEST_COUNT_MAX, "loads"),
+            Self::FileOperation => (64, "file operations"),
+            Self::Command(_) => (16, "built-in commands"),
+            Self::Setting => (64, "setting changes"),
+            Self::Lease(..) => (16, "leases"),
+            Self::Hook => (1, "save hook"),
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Requests {
+    port: ToolPort,
+    sender: mpsc::Sender<Callback>,
+    receiver: mpsc::Receiver<Callback>,
+    pub(super) pending: BTreeMap<u64, Pending>,
+    pub(super) walks: Arc<Semaphore>,
+    pub(super) loaded: BTreeSet<u64>,
+    /// The Puts that the tool has not continued.
+    pub(super) puts: BTreeSet<u64>,
+    /// The bytes printed by each unfinished command.
+    pub(super) output_lens: BTreeMap<u64, usize>,
+}
+
+impl Requests {
+    pub(super) fn new(port: ToolPort) -> Self {
+        let (sender, receiver) = mpsc::channel(QUEUE_COUNT_MAX);
+        Self {
+            port,
+            sender,
+            receiver,
+            pending: BTreeMap::new(),
+            walks: Arc::new(Semaphore::new(WALK_COUNT_MAX)),
+            loaded: BTreeSet::new(),
+            puts: BTreeSet::new(),
+            output_lens: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn callbacks(&self) -> mpsc::Sender<Callback> {
+        self.sender.clone()
+    }
+
+    pub(super) async fn next(&mut self) -> Option<Callback> {
+        self.receiver.recv().await
+    }
+
+    /// Returns whether the instance can be replaced without losing a result.
+    pub(super) fn is_idle(&self) -> bool {
+        self.pending.values().all(|it| matches!(it, Pending::Hook))
+    }
+
+    pub(super) fn lease(&mut self, buffer: u64) -> Option<&mut Lease> {
+        self.pending.values_mut().find_map(|pending| match pending {
+            Pending::Lease(of, lease) if *of == buffer => Some(lease),
+            _ => None,
+        })
+    }
+
+    pub(super) fn begin_command(&mut self, call: u64) {
+        if self.output_lens.len() >= REQUEST_COUNT_MAX {
+            self.output_lens.pop_first();
+        }
+        self.output_lens.insert(call, 0);
+    }
+
+    /// Registers a request within the limits, and returns its id.
+    pub(super) fn begin(&mut self, request: Pending) -> Result<u64> {
+        if !(self.port.is_live() || self.port.is_simulated() && request.can_be_simulated()) {
+            return Err(Code::Unsupported.error("this call is not available in a replay"));
+        }
+        let is_same_kind = |other: &&Pending| discriminant(*other) == discriminant(&request);
+        let count = self.pending.values().filter(is_same_kind).count();
+        let (most, what) = match request {
+            _ if count >= request.limit().0 => request.limit(),
+            _ if self.pending.len() >= REQUEST_COUNT_MAX => (REQUEST_COUNT_MAX, "requests"),
+            Pending::Load if self.loaded.len() + count >= LOADED_COUNT_MAX => {
+                (LOADED_COUNT_MAX, "loaded buffers")
+            }
+            _ => {
+                let id = NEXT_ID.fetch_add(1, Ordering::Relaxed);
+                self.pending.insert(id, request);
+                return Ok(id);
+            }
+        };
+        Err(Code::Limit.error(format!("a tool can have at most {most} {what} at once")))
+    }
+
+    /// Returns the callback for a reply from the session.
+    pub(super) fn replied(&mut self, id: RequestId, answer: reply::Response) -> Option<Callback> {
+        let id = ToolPort::number(id);
+        match self.pending.get_mut(&id)? {
+            Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
+            Pending::Setting => {
+                self.pending.remove(&id);
+                return None;
+            }
+            &mut Pending::Lease(buffer, Lease { is_held: true, .. }) => {
+                self.pending.remove(&id);
+                return Some(Callback::LeaseEnded(buffer));
+            }
+            Pending::Lease(_, lease) => lease.is_held = answer.is_ok(),
+            _ => {}
+        }
+        if let Ok(Answer::Opened { buffer, .. }) = &answer {
+            self.loaded.insert(buffer.raw());
+        }
+        let result = answer.map_err(convert).and_then(|it| response(&it));
+        Some(Callback::Finished(id, result))
+    }
+
+    /// Records a callback that is about to be made. Returns false if its request was cancelled.
+    pub(super) fn accept(&mut self, callback: &Callback) -> bool {
+        match callback {
+            Callback::Listed(id, _) | Callback::Matched(id, _) | Callback::Changed(id, _) => {
+                self.pending.contains_key(id)
+            }
+            Callback::Finished(id, _) => match self.pending.get(id) {
+                Some(Pending::Lease(_, lease)) if lease.is_held => true,
+                _ => self.pending.remove(id).is_some(),
+            },
+            Callback::Received(id, _) => self.pending.remove(id).is_some(),
+            Callback::BeforePut(put) => {
+                if self.puts.len() >= REQUEST_COUNT_MAX {
+                    self.puts.pop_first();
+                }
+                self.puts.insert(put.id)
+            }
+            _ => true,
+        }
+    }
+}
+
+impl Drop for Requests {
+    fn drop(&mut self) {
+        self.port.notify(Request::Tool(ToolRequest::Reset));
+    }
+}
+
+fn response(answer: &Answer) -> Result<Response> {
+    let mut response = Response {
+        buffer: 0,
+        output: String::new(),
+        truncated: false,
+    };
+    if let Answer::Opened { buffer, .. } = answer {
+        response.buffer = buffer.raw();
+    } else if let Some(Packet::Finished(report)) = Packet::from_answer(answer) {
+        response.output = report.error.map(convert).map_or(Ok(report.output), Err)?;
+    }
+    Ok(response)
+}
+
+fn convert(failure: ErrorMessage) -> Error {
+    let code = match failure.code {
+        ErrorCode::NotFound => Code::NotFound,
+        ErrorCode::Limit => Code::Limit,
+        ErrorCode::Denied => Code::Refused,
+        ErrorCode::Retry => Code::Retry,
+        _ => Code::Failed,
+    };
+    code.error(failure.message)
+}

@@ -1,0 +1,444 @@
+//! The tool host's event loop, which connects the catalog of files, the runner and the daemon.
+//!
+//! It never waits for a tool or a session, so replicas advance and queries are answered whatever a
+//! tool does. Compilation and guests have their own threads.
+
+mod admin;
+mod catalog;
+mod compiler;
+mod demand;
+mod mirror;
+mod report;
+mod runner;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use apex_core::ids::ConnectionId;
+use apex_core::protocol::v2::ServerMessage;
+use apex_daemon::channels::reply::Delivery;
+use apex_daemon::channels::tool_host::{
+    Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
+};
+use apex_daemon::trust::TrustStore;
+use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::task::block_in_place;
+use tokio::time::{Instant, sleep_until};
+
+use self::admin::Admin;
+use self::catalog::Catalog;
+use self::compiler::{Compiled, Compiler, Queue};
+use self::report::Report;
+use self::runner::{Runner, RunnerEvent, Spawner};
+use super::actor::Registry;
+use super::allocator;
+use super::loader::Loader;
+use super::starting::Starts;
+use crate::limits;
+use crate::packages::filters::Scripts;
+use crate::packages::script::write_support_files;
+use crate::packages::watch::{WatchEvent, watch as watch_dirs};
+
+/// The threads that run guests. With two, one busy guest does not delay the others.
+const WORKER_COUNT: usize = 2;
+/// The most messages handled in one turn.
+const INBOX_COUNT_MAX: usize = 256;
+/// How long a query waits for plugin directories that keep changing.
+const SCAN_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Starts the tool host.
+#[derive(Clone, Copy, Debug)]
+pub struct ToolHost;
+
+impl ToolHost {
+    /// Starts the supervisor on the caller's runtime, beside the sessions, so that records and
+    /// outcomes change threads only once on their way to a tool. If the guests' threads cannot be
+    /// created, the handle behaves as if the tool host had stopped.
+    ///
+    /// # Panics
+    /// Outside a runtime.
+    #[must_use]
+    pub fn start(config: ToolConfig) -> ToolHandle {
+        let (handle, messages) = ToolHandle::new();
+        let published = Published {
+            grants: handle.grants().clone(),
+            keys: handle.keys.clone(),
+            details: handle.details.clone(),
+        };
+        let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
+        tokio::spawn(async move {
+            if let Ok(Ok(workers)) = tokio::task::spawn_blocking(Workers::start).await {
+                let (supervisor, inputs) =
+                    blocking(|| Supervisor::new(config, &workers.handle, published, trust));
+                supervisor.run(messages, inputs).await;
+            }
+        });
+        handle
+    }
+}
+
+/// The threads that run guests and compile them.
+struct Workers {
+    handle: Handle,
+    runtime: Option<Runtime>,
+}
+
+impl Workers {
+    fn start() -> std::io::Result<Self> {
+        let runtime = tokio::runtime::Builder::new_multi_thread()
+            .worker_threads(WORKER_COUNT)
+            .thread_name("apex-tool")
+            .enable_all()
+            .build()?;
+        Ok(Self {
+            handle: runtime.handle().clone(),
+            runtime: Some(runtime),
+        })
+    }
+}
+
+impl Drop for Workers {
+    fn drop(&mut self) {
+        // A compilation cannot be interrupted; it is not waited for.
+        if let Some(runtime) = self.runtime.take() {
+            runtime.shutdown_background();
+        }
+    }
+}
+
+/// The state that sessions read from the tool host.
+struct Published {
+    grants: watch::Sender<Grants>,
+    keys: watch::Sender<BTreeMap<String, String>>,
+    details: watch::Sender<BTreeMap<String, String>>,
+}
+
+/// The events of the supervisor's own background tasks.
+struct Inputs {
+    files: mpsc::UnboundedReceiver<WatchEvent>,
+    compiled: mpsc::UnboundedReceiver<Compiled>,
+    runner: mpsc::UnboundedReceiver<RunnerEvent>,
+}
+
+/// Consecutive records of one session, and the mail to deliver after them.
+#[derive(Default)]
+struct Batch {
+    records: Vec<SessionRecords>,
+    mails: Vec<(ConnectionId, Vec<Delivery>)>,
+}
+
+impl Batch {
+    /// Limits the size, so that tools work on one batch while the next is replayed.
+    fn accepts(&self, new: &SessionRecords) -> bool {
+        let count: usize = self.records.iter().map(|it| it.records.len()).sum();
+        let session = self.records.first().map(|it| it.session);
+        count < limits::BATCH_COUNT_MAX / 2 && session == Some(new.session)
+    }
+
+    fn add_mail(&mut self, connection: ConnectionId, mail: Delivery) {
+        match self.mails.last_mut() {
+            Some((to, mails)) if *to == connection => mails.push(mail),
+            _ => self.mails.push((connection, vec![mail])),
+        }
+    }
+}
+
+/// A query that waits for a scan of the plugin directories, so that it sees the current files.
+struct Query {
+    scan: u64,
+    deadline: Instant,
+    message: ToolHostMessage,
+}
+
+struct Supervisor {
+    config: ToolConfig,
+    catalog: Catalog,
+    runner: Runner,
+    registry: Registry,
+    starts: Arc<Starts>,
+    published: Published,
+    /// The number of the latest requested scan.
+    scans: watch::Sender<u64>,
+    queries: VecDeque<Query>,
+}
+
+impl Supervisor {
+    fn new(
+        config: ToolConfig,
+        workers: &Handle,
+        published: Published,
+        trust: TrustStore,
+    ) -> (Self, Inputs) {
+        let (file_events, files) = mpsc::unbounded_channel();
+        let (results, compiled) = mpsc::unbounded_channel();
+        let (events, runner) = mpsc::unbounded_channel();
+        let (scans, scan_requests) = watch::channel(0);
+        make_user_dirs(&config);
+        workers.spawn(watch_dirs(
+            config.plugin_dirs.clone(),
+            scan_requests,
+            file_events,
+        ));
+        let (registry, starts) = (
+            Registry::default(),
+            Arc::new(Starts::new(&config.starts_dir)),
+        );
+        let compiler = Compiler {
+            loader: Loader::new(&config.cache_dir).map(Arc::new),
+            queue: Queue::new(&config.grants_path),
+            workers: workers.clone(),
+            results,
+        };
+        let spawner = Spawner {
+            workers: workers.clone(),
+            registry: registry.clone(),
+            trust,
+            starts: Arc::clone(&starts),
+            restart_wait_ms: config.restart_wait_ms,
+            events,
+        };
+        let (scripts, grants_path) = (
+            Scripts::new(&config.filters_dir),
+            config.grants_path.clone(),
+        );
+        let supervisor = Self {
+            catalog: Catalog::new(
+                compiler,
+                scripts,
+                Arc::clone(&starts),
+                grants_path,
+                config.data_dir.clone(),
+            ),
+            runner: Runner::new(spawner),
+            config,
+            registry,
+            starts,
+            published,
+            scans,
+            queries: VecDeque::new(),
+        };
+        (
+            supervisor,
+            Inputs {
+                files,
+                compiled,
+                runner,
+            },
+        )
+    }
+
+    /// Runs until it is shut down or all handles are dropped.
+    async fn run(
+        mut self,
+        mut messages: mpsc::UnboundedReceiver<ToolHostMessage>,
+        mut inputs: Inputs,
+    ) {
+        let mut inbox = Vec::new();
+        let reply = loop {
+            let deadline = self.queries.front().map(|query| query.deadline);
+            tokio::select! {
+                count = messages.recv_many(&mut inbox, INBOX_COUNT_MAX) => {
+                    let reply = self.receive(inbox.drain(..));
+                    if count == 0 || reply.is_some() {
+                        break reply;
+                    }
+                }
+                Some(event) = inputs.runner.recv() => match event {
+                    RunnerEvent::ActorStopped(session) => {
+                        for (failed, why) in self.runner.actor_stopped(session) {
+                            self.catalog.rolled_back(failed, why);
+                        }
+                    }
+                    RunnerEvent::TrialEnded => self.runner.drop_expired_fallbacks(),
+                    RunnerEvent::Previewed(session, it) => self.runner.note_preview(session, &it),
+                },
+                Some(event) = inputs.files.recv() => blocking(|| self.file_event(event)),
+                Some(compiled) = inputs.compiled.recv() => blocking(|| {
+                    self.runner.apply(self.catalog.compiled(compiled));
+                    self.publish();
+                    allocator::release_free_memory();
+                }),
+                () = async { sleep_until(deadline.unwrap_or_else(Instant::now)).await },
+                    if deadline.is_some() => blocking(|| self.answer_queries(u64::MAX)),
+            }
+            if self.runner.meet_demand() {
+                blocking(|| self.wake_tools());
+            }
+        };
+        blocking(|| self.starts.end());
+        self.runner.shut_down().await;
+        // The requester may have stopped waiting.
+        reply.map(|reply| reply.send(()));
+    }
+
+    fn file_event(&mut self, event: WatchEvent) {
+        match event {
+            WatchEvent::Found(found) => {
+                let running = self.runner.get(&found.path).map(|it| &it.version);
+                self.runner.apply(self.catalog.found(found, running));
+                allocator::release_free_memory();
+            }
+            WatchEvent::Gone(path) => self.runner.apply(self.catalog.removed(path)),
+            WatchEvent::Settled(scan) => {
+                self.wake_tools();
+                self.publish();
+                self.answer_queries(scan);
+            }
+        }
+    }
+
+    /// Compiles the tools whose languages a session has shown, and watches for the others.
+    fn wake_tools(&mut self) {
+        self.runner.await_languages(self.catalog.languages());
+        self.catalog.wake(|languages| self.runner.needs(languages));
+    }
+
+    /// Handles messages in order, batching records and mail. Returns a shutdown's reply handle.
+    fn receive(
+        &mut self,
+        messages: impl Iterator<Item = ToolHostMessage>,
+    ) -> Option<oneshot::Sender<()>> {
+        let mut batch = Batch::default();
+        for message in messages {
+            match message {
+                ToolHostMessage::Records(records) => {
+                    if !batch.accepts(&records) {
+                        self.flush(&mut batch);
+                    }
+                    batch.records.push(records);
+                }
+                ToolHostMessage::FromDaemon {
+                    session,
+                    connection,
+                    message: ServerMessage::HashQuery(request),
+                } => {
+                    self.flush(&mut batch);
+                    if let Some(mirror) = self.runner.mirror(session) {
+                        blocking(|| mirror.send_hashes(connection, request));
+                    }
+                }
+                ToolHostMessage::FromDaemon {
+                    connection,
+                    message,
+                    ..
+                } => batch.add_mail(connection, Delivery::Message(message)),
+                ToolHostMessage::ConnectionClosed {
+                    connection, reason, ..
+                } => batch.add_mail(connection, Delivery::Closed(reason)),
+                ToolHostMessage::Shutdown { reply } => {
+                    self.flush(&mut batch);
+                    return Some(reply);
+                }
+                other => {
+                    self.flush(&mut batch);
+                    self.handle(other);
+                }
+            }
+        }
+        self.flush(&mut batch);
+        None
+    }
+
+    fn flush(&mut self, batch: &mut Batch) {
+        let Batch { records, mails } = std::mem::take(batch);
+        if let Some(first) = records.first() {
+            self.runner.replay(first.session, &records);
+        }
+        for (connection, deliveries) in mails {
+            self.registry.post(connection, deliveries);
+        }
+    }
+
+    fn handle(&mut self, message: ToolHostMessage) {
+        match message {
+            ToolHostMessage::SessionOpened(opened) => self.runner.open(opened),
+            ToolHostMessage::Snapshot(snapshot) => self.runner.reset(snapshot),
+            ToolHostMessage::SessionClosed { session } => self.runner.close(session),
+            // Usage changes constantly, so this does not wait for a scan.
+            ToolHostMessage::Loads { reply } => {
+                drop(reply.send(self.reports().map(|tool| tool.load()).collect()));
+            }
+            message => {
+                self.scans.send_modify(|scan| *scan += 1);
+                let (scan, deadline) = (*self.scans.borrow(), Instant::now() + SCAN_TIMEOUT);
+                self.queries.push_back(Query {
+                    scan,
+                    deadline,
+                    message,
+                });
+            }
+        }
+    }
+
+    /// Answers the queries up to a scan. Their requesters may have stopped waiting.
+    fn answer_queries(&mut self, scan: u64) {
+        while let Some(query) = self.queries.pop_front_if(|query| query.scan <= scan) {
+            let mut admin = Admin::new(&mut self.catalog, &mut self.runner, &self.config);
+            match query.message {
+                ToolHostMessage::Order { order, reply } => {
+                    let answer = admin.execute(order);
+                    self.wake_tools();
+                    self.publish();
+                    drop(reply.send(answer));
+                }
+                ToolHostMessage::List { reply } => {
+                    drop(reply.send(self.reports().map(|tool| tool.info()).collect()));
+                }
+                ToolHostMessage::Log { tool, reply } => {
+                    drop(reply.send(admin.find(&tool).map(|tool| tool.slot.log.newest())));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn reports(&self) -> impl Iterator<Item = Report<'_>> {
+        Report::all(&self.catalog, &self.runner)
+    }
+
+    /// Publishes the tools' permission requests and key bindings to the sessions.
+    fn publish(&self) {
+        let (mut grants, mut details) = (BTreeMap::new(), BTreeMap::new());
+        let grants_path = &self.config.grants_path;
+        for question in self.reports().filter_map(|it| it.question(grants_path)) {
+            grants.insert(question.tool, question.grant);
+            details.extend(question.details);
+        }
+        let has_new_details = self.published.details.send_replace(details.clone()) != details;
+        let keys: BTreeMap<_, _> = self.reports().filter_map(|it| it.keys()).collect();
+        let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
+        self.published.grants.send_if_modified(|published| {
+            let has_changed =
+                has_new_keys || has_new_details || published.as_deref() != Some(&grants);
+            if has_changed {
+                *published = Some(Arc::new(grants));
+            }
+            has_changed
+        });
+    }
+}
+
+/// Runs work that may wait for a disk, without delaying the sessions.
+fn blocking<T>(work: impl FnOnce() -> T) -> T {
+    match Handle::current().runtime_flavor() {
+        RuntimeFlavor::MultiThread => block_in_place(work),
+        // There is no other thread to go on meanwhile.
+        _ => work(),
+    }
+}
+
+/// Makes the user's plugin directory, so that there is a place to drop a tool; no other.
+fn make_user_dirs(config: &ToolConfig) {
+    let Some(own) = config.data_dir.parent() else {
+        return;
+    };
+    for dir in config.plugin_dirs.iter().filter(|dir| dir.starts_with(own)) {
+        // Where it cannot be made there is nothing to watch either, and tools lie elsewhere.
+        drop(apex_sys::private::create_dir(dir).and_then(|()| write_support_files(dir)));
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,204 @@
+//! Executes `apex tool` commands: the package manager changes the files, then tools start or stop.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, ToolOrder};
+use apex_daemon::channels::tool_host::ToolConfig;
+
+use super::catalog::{Catalog, FileState};
+use super::report::Report;
+use super::runner::Runner;
+use crate::packages::manager::PackageManager;
+use crate::packages::package::Package;
+use crate::permissions::grants::{Extent, GrantStatus, is_same};
+use crate::permissions::prompt;
+
+type Result<T = Answer> = std::result::Result<T, ErrorMessage>;
+
+pub(super) struct Admin<'a> {
+    catalog: &'a mut Catalog,
+    runner: &'a mut Runner,
+    config: &'a ToolConfig,
+    manager: PackageManager,
+}
+
+impl<'a> Admin<'a> {
+    pub(super) fn new(
+        catalog: &'a mut Catalog,
+        runner: &'a mut Runner,
+        config: &'a ToolConfig,
+    ) -> Self {
+        let manager = PackageManager {
+            // The directories of the bundled tools come first.
+            directory: config.plugin_dirs.last().cloned(),
+            grants_path: config.grants_path.clone(),
+        };
+        Self {
+            catalog,
+            runner,
+            config,
+            manager,
+        }
+    }
+
+    pub(super) fn execute(&mut self, command: ToolOrder) -> Result {
+        match command {
+            ToolOrder::Grant(name) => self.grant(&name, Extent::All),
+            ToolOrder::GrantNeeded(name) => self.grant(&name, Extent::Needed),
+            ToolOrder::Deny(name) => self.deny(&name),
+            ToolOrder::Grants => Ok(Answer::Lines(self.list_grants())),
+            ToolOrder::GrantDev(path) => self.grant_dev(Path::new(&path)),
+            ToolOrder::Revoke(name) => self.revoke(&name),
+            ToolOrder::Reload(name) => self.reload(&name),
+            ToolOrder::Install(path) => self.manager.install(Path::new(&path)).map(Answer::Lines),
+            ToolOrder::Remove(name) => self.manager.remove(&name).map(Answer::Lines),
+            ToolOrder::Wants(name) => {
+                let tool = self.find(&name)?;
+                let request = tool.request(&self.config.grants_path);
+                let request = request.ok_or_else(|| unavailable(&tool))?;
+                Ok(Answer::Lines(request.lines()))
+            }
+        }
+    }
+
+    pub(super) fn find(&self, name: &str) -> Result<Report<'_>> {
+        let mut tools = Report::all(self.catalog, self.runner);
+        tools.find(|tool| &*tool.slot.name == name).ok_or_else(|| {
+            let mut names: Vec<&str> = self.catalog.slots().iter().map(|it| &*it.name).collect();
+            names.dedup();
+            let names = if names.is_empty() {
+                "none".into()
+            } else {
+                names.join(", ")
+            };
+            let dirs = self.config.plugin_dirs.iter();
+            let dirs: Vec<_> = dirs.map(|dir| dir.to_string_lossy()).collect();
+            let message = format!(
+                "no tool {name}; there are {names} in {}",
+                dirs.join(" and ")
+            );
+            ErrorMessage::new(ErrorCode::NotFound, message)
+        })
+    }
+
+    fn grant(&mut self, name: &str, extent: Extent) -> Result {
+        let tool = self.find(name)?;
+        let package = grantable(&tool)?;
+        let lines = self.manager.grant(&tool.slot.path, &package, extent)?;
+        let running = tool.running.filter(|it| it.version.package == package);
+        if running.is_some_and(|running| running.failure().is_none()) {
+            // Its permissions change while it runs.
+            self.runner.apply(self.catalog.resolve(name));
+        } else {
+            self.restart(&tool.slot.path.clone());
+        }
+        Ok(Answer::Lines(lines))
+    }
+
+    fn grant_dev(&mut self, component: &Path) -> Result {
+        let slots = self.catalog.slots();
+        let path = match slots.iter().find(|slot| is_same(&slot.path, component)) {
+            Some(slot) => slot.path.clone(),
+            // The grant is written before the catalog learns of the link.
+            None => self.manager.link(component)?,
+        };
+        self.manager.grant_dev(&path)?;
+        self.restart(&path);
+        Ok(Answer::Lines(vec![format!(
+            "granted for development: any component at {}, with any permissions",
+            component.display()
+        )]))
+    }
+
+    fn deny(&mut self, name: &str) -> Result {
+        let tool = self.find(name)?;
+        let (path, package) = (tool.slot.path.clone(), grantable(&tool)?);
+        if self.manager.deny(&path, &package, tool.slot.status)? == Extent::None {
+            self.runner.revoke(&path, &package);
+        }
+        self.runner.apply(self.catalog.resolve(name));
+        Ok(Answer::Done)
+    }
+
+    fn revoke(&mut self, name: &str) -> Result {
+        let tool = self.find(name)?;
+        let package = Arc::clone(tool.current().ok_or_else(|| unavailable(&tool))?);
+        let path = tool.slot.path.clone();
+        self.manager.revoke(&path, &package)?;
+        self.runner.revoke(&path, &package);
+        self.runner.apply(self.catalog.resolve(name));
+        Ok(Answer::Done)
+    }
+
+    fn reload(&mut self, name: &str) -> Result {
+        let tool = self.find(name)?;
+        if matches!(tool.slot.file, FileState::Invalid { .. }) && tool.running.is_none() {
+            return Err(unavailable(&tool));
+        }
+        let path = tool.slot.path.clone();
+        self.catalog.retry(&path);
+        self.restart(&path);
+        let tool = self.find(name)?;
+        if tool.running.is_none() && !tool.slot.status.is_granted() {
+            return Err(ErrorMessage::new(ErrorCode::Denied, tool.info().note));
+        }
+        Ok(Answer::Done)
+    }
+
+    /// Starts the file's version if it may run, and otherwise restarts the running version.
+    fn restart(&mut self, path: &Path) {
+        let slots = self.catalog.slots();
+        let Some(slot) = slots.iter().find(|slot| slot.path == path) else {
+            return;
+        };
+        let is_compiling = matches!(slot.file, FileState::Compiling(_));
+        let name = Arc::clone(&slot.name);
+        let before = self.runner.get(path).map(|it| it.version.clone());
+        self.runner.apply(self.catalog.resolve(&name));
+        // The new version takes over once it is compiled, and inherits the running one's state.
+        if is_compiling && self.find(&name).is_ok_and(|it| it.slot.status.is_granted()) {
+            return;
+        }
+        // A different version has just been started.
+        if let (Some(before), Some(now)) = (before, self.runner.get(path))
+            && before.package == now.version.package
+        {
+            self.runner.start(before);
+        }
+    }
+
+    fn list_grants(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for slot in self.catalog.slots() {
+            let Some(package) = slot.package() else {
+                continue;
+            };
+            let status = match slot.status {
+                GrantStatus::Answered(Extent::All) => "granted",
+                GrantStatus::Answered(Extent::Needed) => "granted what it needs, asks for the rest",
+                GrantStatus::Answered(Extent::Least) => "granted what it needs, denied the rest",
+                GrantStatus::Answered(Extent::None) => "denied",
+                GrantStatus::GrantedDev => "granted for development (any version)",
+                GrantStatus::Changed => "asks again: it changed since the grant",
+                GrantStatus::Unknown => "asks",
+            };
+            let heading = format!("{}: {status}", slot.name);
+            lines.extend(prompt::list(heading, &package.manifest.wants));
+        }
+        lines
+    }
+}
+
+fn grantable(tool: &Report<'_>) -> Result<Arc<Package>> {
+    tool.slot
+        .package()
+        .cloned()
+        .ok_or_else(|| unavailable(tool))
+}
+
+fn unavailable(tool: &Report<'_>) -> ErrorMessage {
+    let info = tool.info();
+    let message = format!("{} is {}: {}", info.name, info.state, info.note);
+    ErrorMessage::new(ErrorCode::Denied, message)
+}

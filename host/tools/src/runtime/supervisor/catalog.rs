@@ -1,0 +1,349 @@
+//! The files in the plugin directories: their states, and which versions may run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::compiler::{Compiled, Compiler, Job};
+use super::runner::{Plan, Version};
+use crate::log::ToolLog;
+use crate::packages::filters::{Scripts, is_filter};
+use crate::packages::owner::Owner;
+use crate::packages::package::Package;
+use crate::packages::script::is_script;
+use crate::packages::watch::{self, Contents, Found};
+use crate::permissions::grants::{GrantStatus, Grants};
+use crate::permissions::live::Permissions;
+use crate::runtime::actor::Tool;
+use crate::runtime::loader::Loaded;
+use crate::runtime::starting::Starts;
+
+/// One path in a plugin directory.
+pub(super) struct Slot {
+    pub(super) path: PathBuf,
+    pub(super) name: Arc<str>,
+    /// The index of its directory.
+    pub(super) rank: usize,
+    /// Shared by all versions.
+    pub(super) log: Arc<ToolLog>,
+    pub(super) file: FileState,
+    /// The grant of the file, which can differ from the version that runs.
+    pub(super) status: GrantStatus,
+    /// Counts changes of the file, to recognize an outdated compilation.
+    pub(super) generation: u64,
+}
+
+pub(super) enum FileState {
+    /// It cannot be loaded, or another tool of its name wins.
+    Invalid {
+        why: String,
+        sha256: String,
+    },
+    /// It is neither compiled nor in memory, because no session has shown one of its languages.
+    Idle(Arc<Package>),
+    Compiling(Arc<Package>),
+    Ready(Arc<Package>, Arc<Loaded>),
+    /// Two daemons in a row crashed while starting it.
+    Held(Arc<Package>, Arc<[u8]>),
+    /// It failed so soon that the previous version runs again.
+    RolledBack {
+        package: Arc<Package>,
+        loaded: Arc<Loaded>,
+        why: String,
+    },
+    /// Commands run it. It has a package only if it requests permissions.
+    Filter {
+        package: Option<Arc<Package>>,
+        sha256: String,
+    },
+}
+
+impl Slot {
+    /// Returns the version that the user can grant.
+    pub(super) const fn package(&self) -> Option<&Arc<Package>> {
+        match &self.file {
+            FileState::Invalid { .. } => None,
+            FileState::Filter { package, .. } => package.as_ref(),
+            FileState::Idle(package)
+            | FileState::Compiling(package)
+            | FileState::Ready(package, _)
+            | FileState::Held(package, _)
+            | FileState::RolledBack { package, .. } => Some(package),
+        }
+    }
+
+    /// Among tools of one name the lowest wins: the earlier directory, and there the component.
+    fn precedence(&self) -> (usize, bool) {
+        (self.rank, is_script(&self.path))
+    }
+
+    fn replace(&mut self, file: FileState) {
+        self.generation += 1;
+        self.file = file;
+    }
+
+    fn reject(&mut self, why: String, sha256: String) {
+        self.log.push_host(&format!("cannot load the file: {why}"));
+        self.replace(FileState::Invalid { why, sha256 });
+    }
+
+    fn compile(
+        &mut self,
+        package: Arc<Package>,
+        bytes: Arc<[u8]>,
+        compiler: &Compiler,
+        starts: &Starts,
+    ) {
+        self.replace(FileState::Compiling(Arc::clone(&package)));
+        let sha256 = package.sha256.clone();
+        let job = Job {
+            path: self.path.clone(),
+            generation: self.generation,
+            start: starts.begin(&sha256),
+            bytes,
+            package,
+        };
+        if let Err(why) = compiler.submit(job) {
+            self.reject(why, sha256);
+        }
+    }
+
+    /// Returns the file's version if it is compiled and granted.
+    fn runnable(&self, data_dir: &Path) -> Option<Version> {
+        let FileState::Ready(package, loaded) = &self.file else {
+            return None;
+        };
+        self.status.is_granted().then(|| Version {
+            path: self.path.clone(),
+            package: Arc::clone(package),
+            tool: Tool {
+                name: Arc::clone(&self.name),
+                loaded: Arc::clone(loaded),
+                permissions: Permissions::of(&package.manifest.wants, self.status)
+                    .with_advice(loaded.is_script()),
+                log: Arc::clone(&self.log),
+                owner: Some(Owner::new(data_dir, &self.path, Arc::clone(package)).into()),
+            },
+        })
+    }
+}
+
+pub(super) struct Catalog {
+    slots: BTreeMap<PathBuf, Slot>,
+    compiler: Compiler,
+    scripts: Scripts,
+    starts: Arc<Starts>,
+    grants_path: PathBuf,
+    data_dir: PathBuf,
+}
+
+impl Catalog {
+    pub(super) const fn new(
+        compiler: Compiler,
+        scripts: Scripts,
+        starts: Arc<Starts>,
+        grants_path: PathBuf,
+        data_dir: PathBuf,
+    ) -> Self {
+        Self {
+            slots: BTreeMap::new(),
+            compiler,
+            scripts,
+            starts,
+            grants_path,
+            data_dir,
+        }
+    }
+
+    /// Returns the slots by name, each winner before those that it hides.
+    pub(super) fn slots(&self) -> Vec<&Slot> {
+        let mut slots: Vec<&Slot> = self.slots.values().collect();
+        slots.sort_by_key(|slot| (&slot.name, slot.precedence()));
+        slots
+    }
+
+    /// Handles a new or changed file. `running` is the version that runs from its path.
+    pub(super) fn found(&mut self, found: Found, running: Option<&Version>) -> Plan {
+        let Found {
+            path,
+            rank,
+            contents,
+        } = found;
+        let name: Arc<str> = path
+            .file_stem()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into();
+        let slot = self.slots.entry(path.clone()).or_insert_with(|| Slot {
+            path: path.clone(),
+            name: Arc::clone(&name),
+            rank,
+            log: Arc::new(ToolLog::new()),
+            file: FileState::Invalid {
+                why: String::new(),
+                sha256: String::new(),
+            },
+            status: GrantStatus::Unknown,
+            generation: 0,
+        });
+        slot.rank = rank;
+        match contents {
+            Err(why) => slot.reject(why, String::new()),
+            Ok(contents) if is_filter(&contents.bytes) => {
+                slot.replace(filter_state(&path, &contents));
+                return self.resolve(&name).stopping(path);
+            }
+            Ok(contents) => match Package::of(&contents).map(Arc::new) {
+                Err(why) => slot.reject(why, contents.sha256),
+                Ok(package) if slot.package() == Some(&package) => return Plan::default(),
+                Ok(package) => {
+                    for warning in &package.manifest.clamped {
+                        slot.log.push_host(warning);
+                    }
+                    if let Some(running) = running.filter(|it| it.package == package) {
+                        slot.replace(FileState::Ready(package, Arc::clone(&running.tool.loaded)));
+                    } else if self.starts.is_held(&package.sha256) {
+                        let why = "apexd crashed twice while starting this tool; it is disabled";
+                        slot.log.push_host(why);
+                        slot.replace(FileState::Held(package, contents.bytes));
+                    } else if running.is_none() && !package.manifest.languages.is_empty() {
+                        slot.replace(FileState::Idle(package));
+                    } else {
+                        slot.compile(package, contents.bytes, &self.compiler, &self.starts);
+                    }
+                }
+            },
+        }
+        self.resolve(&name)
+    }
+
+    /// Returns the languages in the manifests of granted tools.
+    pub(super) fn languages(&self) -> BTreeSet<String> {
+        let granted = self.slots.values().filter(|slot| slot.status.is_granted());
+        let manifests = granted.filter_map(|slot| Some(&slot.package()?.manifest));
+        manifests.flat_map(|it| it.languages.clone()).collect()
+    }
+
+    /// Compiles the idle tools that are granted and whose languages are needed.
+    pub(super) fn wake(&mut self, is_needed: impl Fn(&[String]) -> bool) {
+        for slot in self.slots.values_mut() {
+            // If the file has changed, the watcher is about to report that.
+            if let FileState::Idle(package) = &slot.file
+                && slot.status.is_granted()
+                && is_needed(&package.manifest.languages)
+                && let Ok(contents) = watch::read(&slot.path)
+                && contents.sha256 == package.sha256
+            {
+                let package = Arc::clone(package);
+                slot.compile(package, contents.bytes, &self.compiler, &self.starts);
+            }
+        }
+    }
+
+    pub(super) fn removed(&mut self, path: PathBuf) -> Plan {
+        let Some(slot) = self.slots.remove(&path) else {
+            return Plan::default();
+        };
+        self.resolve(&slot.name).stopping(path)
+    }
+
+    pub(super) fn compiled(&mut self, compiled: Compiled) -> Plan {
+        let Some(slot) = self.slots.get_mut(&compiled.path) else {
+            return Plan::default();
+        };
+        let package = match &slot.file {
+            FileState::Compiling(it) if slot.generation == compiled.generation => Arc::clone(it),
+            _ => return Plan::default(),
+        };
+        match compiled.result {
+            Ok(loaded) => slot.file = FileState::Ready(package, Arc::new(loaded)),
+            Err(why) => slot.reject(why, package.sha256.clone()),
+        }
+        let name = Arc::clone(&slot.name);
+        self.resolve(&name)
+    }
+
+    pub(super) fn rolled_back(&mut self, failed: Version, why: String) {
+        if let Some(slot) = self.slots.get_mut(&failed.path) {
+            slot.file = FileState::RolledBack {
+                package: failed.package,
+                loaded: failed.tool.loaded,
+                why,
+            };
+        }
+    }
+
+    /// Gives a held or rolled back version another chance.
+    pub(super) fn retry(&mut self, path: &Path) {
+        let Some(slot) = self.slots.get_mut(path) else {
+            return;
+        };
+        match &slot.file {
+            FileState::RolledBack {
+                package, loaded, ..
+            } => {
+                slot.file = FileState::Ready(Arc::clone(package), Arc::clone(loaded));
+            }
+            FileState::Held(package, bytes) => {
+                let (package, bytes) = (Arc::clone(package), Arc::clone(bytes));
+                self.starts.release(&package.sha256);
+                slot.compile(package, bytes, &self.compiler, &self.starts);
+            }
+            _ => {}
+        }
+    }
+
+    /// Picks the winner among the tools of a name, and reads its grant again.
+    pub(super) fn resolve(&mut self, name: &str) -> Plan {
+        let mut plan = Plan::default();
+        let slots = self.slots.values_mut().filter(|slot| &*slot.name == name);
+        let mut slots: Vec<&mut Slot> = slots.collect();
+        slots.sort_by_key(|slot| slot.precedence());
+        let Some((winner, hidden)) = slots.split_first_mut() else {
+            self.scripts.remove(name);
+            return plan;
+        };
+        for slot in hidden {
+            let why = format!(
+                "another tool of this name comes first: {}",
+                winner.path.display()
+            );
+            let sha256 = slot
+                .package()
+                .map(|it| it.sha256.clone())
+                .unwrap_or_default();
+            slot.replace(FileState::Invalid { why, sha256 });
+            plan.stop.push(slot.path.clone());
+        }
+        winner.status = match (Grants::read(&self.grants_path), winner.package()) {
+            (Ok(grants), Some(package)) => grants.status(&winner.path, &**package),
+            (Ok(_), None) => GrantStatus::Unknown,
+            (Err(error), _) => {
+                winner.log.push_host(&error.to_string());
+                GrantStatus::Unknown
+            }
+        };
+        if !matches!(winner.file, FileState::Filter { .. }) {
+            self.scripts.remove(name);
+        } else if let Err(error) = self.scripts.add(name, &winner.path) {
+            let why = format!("cannot add the filter to PATH: {error}");
+            winner.log.push_host(&why);
+        }
+        let version = winner.runnable(&self.data_dir);
+        plan.run = version.map(|version| (version, winner.status));
+        plan
+    }
+}
+
+fn filter_state(path: &Path, contents: &Contents) -> FileState {
+    let sha256 = contents.sha256.clone();
+    match Package::of_filter(path, contents) {
+        Ok(package) => {
+            let package = package
+                .filter(|it| !it.manifest.wants.is_empty())
+                .map(Arc::new);
+            FileState::Filter { package, sha256 }
+        }
+        Err(why) => FileState::Invalid { why, sha256 },
+    }
+}

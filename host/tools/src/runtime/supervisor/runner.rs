@@ -1,0 +1,431 @@
+//! Runs one version of each tool, with an actor in every session that needs it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use apex_core::ids::SessionId;
+use apex_core::timeouts::Deadline;
+use apex_daemon::channels::tool_host::{SessionOpened, SessionRecords, SessionSnapshot};
+use apex_daemon::trust::TrustStore;
+use tokio::runtime::Handle;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinHandle;
+use tokio::time::{Instant, sleep_until};
+
+use super::mirror::Mirror;
+use crate::limits;
+use crate::packages::package::Package;
+use crate::permissions::grants::GrantStatus;
+use crate::runtime::actor::{self, Config, Registry, Tool};
+use crate::runtime::replica::Backlog;
+use crate::runtime::starting::Starts;
+use crate::runtime::status::{Phase, Status};
+
+/// How long tools have to stop when the daemon exits.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A runnable tool, with the file that it came from.
+#[derive(Clone)]
+pub(super) struct Version {
+    pub(super) path: PathBuf,
+    pub(super) package: Arc<Package>,
+    pub(super) tool: Tool,
+}
+
+/// What to stop and run after the catalog has changed. Tools that it does not mention continue, so
+/// a version keeps running while its replacement is invalid, compiling or not granted.
+#[derive(Default)]
+#[must_use]
+pub(super) struct Plan {
+    pub(super) stop: Vec<PathBuf>,
+    pub(super) run: Option<(Version, GrantStatus)>,
+}
+
+impl Plan {
+    pub(super) fn stopping(mut self, path: PathBuf) -> Self {
+        self.stop.push(path);
+        self
+    }
+}
+
+pub(super) struct Running {
+    pub(super) version: Version,
+    pub(super) actors: BTreeMap<SessionId, ActorHandle>,
+    /// The previous version, which runs again if this one fails before the deadline.
+    fallback: Option<(Version, Instant)>,
+    /// Whether it inherits the previous version's state. A user who restarts a tool wants it fresh.
+    is_upgrade: bool,
+}
+
+impl Running {
+    /// Returns why the tool was disabled in a session, if it was.
+    pub(super) fn failure(&self) -> Option<String> {
+        let mut phases = self.actors.values().map(|actor| actor.status.phase());
+        phases
+            .rfind(|(phase, _)| *phase == Phase::Failed)
+            .map(|(_, why)| why)
+    }
+}
+
+/// An actor's task, which returns the tool's saved state.
+type Task = JoinHandle<Option<Vec<u8>>>;
+
+pub(super) struct ActorHandle {
+    pub(super) backlog: Arc<Backlog>,
+    pub(super) status: Arc<Status>,
+    stop: watch::Sender<bool>,
+    task: Task,
+}
+
+impl ActorHandle {
+    fn stop(self) -> Task {
+        self.stop.send_replace(true);
+        self.task
+    }
+}
+
+pub(super) enum RunnerEvent {
+    ActorStopped(SessionId),
+    TrialEnded,
+    /// A preview or popup has code in this language.
+    Previewed(SessionId, String),
+}
+
+/// What all actors share.
+pub(super) struct Spawner {
+    pub(super) workers: Handle,
+    pub(super) registry: Registry,
+    pub(super) trust: TrustStore,
+    pub(super) starts: Arc<Starts>,
+    pub(super) restart_wait_ms: u64,
+    pub(super) events: mpsc::UnboundedSender<RunnerEvent>,
+}
+
+impl Spawner {
+    /// Adds an actor to a session that needs the tool. It starts when the task of its predecessor
+    /// has finished.
+    fn spawn(
+        &self,
+        tool: &mut Running,
+        session: SessionId,
+        mirror: &mut Mirror,
+        predecessor: Option<Task>,
+    ) {
+        if !mirror
+            .demand
+            .needs(&tool.version.package.manifest.languages)
+        {
+            return;
+        }
+        let (backlog, status) = (Arc::<Backlog>::default(), Arc::<Status>::default());
+        mirror.subscribe(&backlog);
+        let (stop, stop_receiver) = watch::channel(false);
+        let version = &tool.version;
+        let config = Config {
+            tool: version.tool.clone(),
+            session,
+            link: mirror.link.clone(),
+            backlog: Arc::clone(&backlog),
+            status: Arc::clone(&status),
+            registry: self.registry.clone(),
+            services: mirror.services.clone(),
+            report_language: self.language_reporter(session),
+            restart_wait_ms: self.restart_wait_ms,
+            trust: Some(self.trust.clone()),
+            trial_end: tool.fallback.as_ref().map(|(_, end)| *end),
+            stop: stop_receiver,
+        };
+        let (start, events) = (
+            self.starts.begin(&version.package.sha256),
+            self.events.clone(),
+        );
+        let is_upgrade = tool.is_upgrade;
+        let task = self.workers.spawn(async move {
+            let saved = match predecessor {
+                Some(task) => task.await.unwrap_or_default(),
+                None => None,
+            };
+            let inherited = saved.filter(|_| is_upgrade);
+            let saved = actor::run(&config, inherited, Some(start)).await;
+            config.backlog.close();
+            // The supervisor may have stopped.
+            drop(events.send(RunnerEvent::ActorStopped(session)));
+            saved
+        });
+        tool.actors.insert(
+            session,
+            ActorHandle {
+                backlog,
+                status,
+                stop,
+                task,
+            },
+        );
+    }
+
+    fn language_reporter(&self, session: SessionId) -> Box<dyn Fn(String) + Send + Sync> {
+        let events = self.events.clone();
+        // The supervisor may have stopped.
+        Box::new(move |language| drop(events.send(RunnerEvent::Previewed(session, language))))
+    }
+}
+
+pub(super) struct Runner {
+    tools: BTreeMap<PathBuf, Running>,
+    sessions: BTreeMap<SessionId, Mirror>,
+    /// The languages in the manifests of granted tools.
+    languages: BTreeSet<String>,
+    spawner: Spawner,
+}
+
+impl Runner {
+    pub(super) const fn new(spawner: Spawner) -> Self {
+        Self {
+            tools: BTreeMap::new(),
+            sessions: BTreeMap::new(),
+            languages: BTreeSet::new(),
+            spawner,
+        }
+    }
+
+    pub(super) fn get(&self, path: &Path) -> Option<&Running> {
+        self.tools.get(path)
+    }
+
+    pub(super) fn mirror(&self, session: SessionId) -> Option<&Mirror> {
+        self.sessions.get(&session)
+    }
+
+    pub(super) fn apply(&mut self, plan: Plan) {
+        for path in plan.stop {
+            self.stop(&path);
+        }
+        let Some((new, status)) = plan.run else {
+            return;
+        };
+        match self.get(&new.path).map(|running| running.version.clone()) {
+            Some(old) if old.package == new.package => {
+                let wants = &old.package.manifest.wants;
+                old.tool.permissions.set(wants, status);
+            }
+            // A developer must see the crash, and not an earlier build that hides it.
+            Some(_) if status == GrantStatus::GrantedDev => self.replace(new, None, true),
+            Some(old) => self.replace(new, Some(old), true),
+            None => self.start(new),
+        }
+    }
+
+    /// Watches all sessions for these languages, and for those of the running versions.
+    pub(super) fn await_languages(&mut self, mut languages: BTreeSet<String>) {
+        let running = self.tools.values().map(|it| &it.version.package.manifest);
+        languages.extend(running.flat_map(|it| it.languages.iter().cloned()));
+        if languages != self.languages {
+            for mirror in self.sessions.values_mut() {
+                mirror.await_languages(&languages);
+            }
+            self.languages = languages;
+        }
+    }
+
+    pub(super) fn note_preview(&mut self, session: SessionId, language: &str) {
+        if let Some(mirror) = self.sessions.get_mut(&session) {
+            mirror.demand.note(language);
+        }
+    }
+
+    /// Returns whether any session needs a tool with these languages in its manifest.
+    pub(super) fn needs(&self, languages: &[String]) -> bool {
+        self.sessions.values().any(|it| it.demand.needs(languages))
+    }
+
+    /// Adds actors to the sessions that have shown a new language. Returns whether there were any.
+    pub(super) fn meet_demand(&mut self) -> bool {
+        let mut has_grown = false;
+        for (id, mirror) in &mut self.sessions {
+            if mirror.demand.take_growth() {
+                has_grown = true;
+                let absent = self.tools.values_mut();
+                for tool in absent.filter(|tool| !tool.actors.contains_key(id)) {
+                    self.spawner.spawn(tool, *id, mirror, None);
+                }
+            }
+        }
+        has_grown
+    }
+
+    /// Runs a version afresh in all sessions, in place of the current one.
+    pub(super) fn start(&mut self, version: Version) {
+        self.replace(version, None, false);
+    }
+
+    fn replace(&mut self, version: Version, fallback: Option<Version>, is_upgrade: bool) {
+        let mut predecessors = self.stop(&version.path);
+        let Package {
+            manifest, sha256, ..
+        } = &*version.package;
+        let line = format!(
+            "starts {} {} (sha256 {sha256})",
+            manifest.id, manifest.version
+        );
+        version.tool.log.push_host(&line);
+        let trial_end = Instant::now() + Duration::from_millis(limits::TRIAL_MS);
+        if fallback.is_some() {
+            let events = self.spawner.events.clone();
+            self.spawner.workers.spawn(async move {
+                // The extra second lets a failure just before the deadline be reported first.
+                sleep_until(trial_end + Duration::from_secs(1)).await;
+                // The supervisor may have stopped.
+                drop(events.send(RunnerEvent::TrialEnded));
+            });
+        }
+        let fallback = fallback.map(|version| (version, trial_end));
+        let mut tool = Running {
+            version,
+            actors: BTreeMap::new(),
+            fallback,
+            is_upgrade,
+        };
+        for (id, mirror) in &mut self.sessions {
+            self.spawner
+                .spawn(&mut tool, *id, mirror, predecessors.remove(id));
+        }
+        self.tools.insert(tool.version.path.clone(), tool);
+    }
+
+    /// Asks a tool's actors to stop, and returns their tasks.
+    fn stop(&mut self, path: &Path) -> BTreeMap<SessionId, Task> {
+        let actors = self.tools.remove(path).into_iter().flat_map(|it| it.actors);
+        actors.map(|(id, actor)| (id, actor.stop())).collect()
+    }
+
+    /// Stops a version if it is running. A call in progress fails from its next import.
+    pub(super) fn revoke(&mut self, path: &Path, package: &Package) {
+        if let Some(Running { version, .. }) = self.get(path)
+            && *version.package == *package
+        {
+            version.tool.permissions.revoke();
+            version.tool.log.push_host("the user revoked the grant");
+            self.stop(path);
+        }
+    }
+
+    /// Rolls back the versions that failed their trial, and returns them with the reasons.
+    pub(super) fn actor_stopped(&mut self, session: SessionId) -> Vec<(Version, String)> {
+        let (mut failed, mut fallbacks) = (Vec::new(), Vec::new());
+        for tool in self.tools.values_mut() {
+            if let Some(why) = tool.failure()
+                && let Some((fallback, _)) = tool.fallback.take()
+            {
+                let log = &fallback.tool.log;
+                log.push_host("rolled back to the previous version");
+                failed.push((tool.version.clone(), why));
+                fallbacks.push(fallback);
+            }
+        }
+        for fallback in fallbacks {
+            self.start(fallback);
+        }
+        if live_actors(&self.tools, session).next().is_none()
+            && let Some(mirror) = self.sessions.get_mut(&session)
+            && self.languages.is_empty()
+        {
+            mirror.unsubscribe();
+        }
+        failed
+    }
+
+    pub(super) fn drop_expired_fallbacks(&mut self) {
+        for tool in self.tools.values_mut() {
+            tool.fallback.take_if(|(_, end)| *end <= Instant::now());
+        }
+    }
+
+    pub(super) fn open(&mut self, opened: SessionOpened) {
+        let mut mirror = Mirror::new(opened.link);
+        mirror.await_languages(&self.languages);
+        for tool in self.tools.values_mut() {
+            self.spawner.spawn(tool, opened.session, &mut mirror, None);
+        }
+        self.sessions.insert(opened.session, mirror);
+    }
+
+    pub(super) fn close(&mut self, session: SessionId) {
+        self.sessions.remove(&session);
+        for actor in self
+            .tools
+            .values_mut()
+            .filter_map(|tool| tool.actors.remove(&session))
+        {
+            // There is no session left to detach from.
+            actor.stop().abort();
+        }
+    }
+
+    pub(super) fn reset(&mut self, snapshot: SessionSnapshot) {
+        let session = snapshot.session;
+        let Some(replica) = self
+            .sessions
+            .get_mut(&session)
+            .and_then(|it| it.reset(snapshot))
+        else {
+            return;
+        };
+        for (_, actor) in live_actors(&self.tools, session) {
+            actor.backlog.begin(replica);
+            if actor.status.phase().0 == Phase::Failed {
+                let note = "resumed from the session's current state";
+                actor.status.set(Phase::Running, note);
+            }
+        }
+    }
+
+    pub(super) fn replay(&mut self, session: SessionId, batches: &[SessionRecords]) {
+        let Some(result) = self.sessions.get_mut(&session).map(|it| it.apply(batches)) else {
+            return;
+        };
+        for (version, actor) in live_actors(&self.tools, session) {
+            match &result {
+                Ok(chunks) if chunks.is_empty() => {}
+                Ok(chunks) => actor.backlog.push(chunks),
+                Err(error) => {
+                    let why = format!(
+                        "the tool host is out of sync with the session ({error}) and receives no \
+                         events; run `apex tool reload {}`",
+                        version.tool.name
+                    );
+                    version.tool.log.push_host(&why);
+                    actor.status.set(Phase::Failed, why);
+                }
+            }
+        }
+    }
+
+    pub(super) async fn shut_down(self) {
+        let actors = self
+            .tools
+            .into_values()
+            .flat_map(|it| it.actors.into_values());
+        let tasks: Vec<Task> = actors.map(ActorHandle::stop).collect();
+        let all = async {
+            for task in tasks {
+                drop(task.await);
+            }
+        };
+        let limit = Deadline::ToolCall.scale_duration(SHUTDOWN_TIMEOUT);
+        // The remaining actors are dropped with their threads.
+        drop(tokio::time::timeout(limit, all).await);
+    }
+}
+
+/// Returns the actors of a session that still read their backlog.
+fn live_actors(
+    tools: &BTreeMap<PathBuf, Running>,
+    session: SessionId,
+) -> impl Iterator<Item = (&Version, &ActorHandle)> {
+    tools.values().filter_map(move |tool| {
+        let actor = tool.actors.get(&session)?;
+        (!actor.backlog.is_closed()).then_some((&tool.version, actor))
+    })
+}

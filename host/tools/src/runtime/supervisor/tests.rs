@@ -1,0 +1,110 @@
+use std::path::Path;
+
+use super::catalog::FileState;
+use super::*;
+use crate::packages::watch::{Contents, Found};
+use crate::permissions::testing::MANIFEST;
+use crate::testing::TempDir;
+
+/// Returns a catalog with its loader, its compile queue and the results.
+fn catalog(
+    dir: &Path,
+) -> (
+    Catalog,
+    Arc<Loader>,
+    Queue,
+    mpsc::UnboundedReceiver<Compiled>,
+) {
+    let (results, receiver) = mpsc::unbounded_channel();
+    let loader = Arc::new(Loader::new(Path::new("/dev/null")).unwrap());
+    let grants = dir.join("grants.toml");
+    let queue = Queue::new(&grants);
+    let compiler = Compiler {
+        loader: Ok(Arc::clone(&loader)),
+        queue: queue.clone(),
+        workers: Handle::current(),
+        results,
+    };
+    let starts = Arc::new(Starts::new(&dir.join("starting")));
+    let catalog = Catalog::new(
+        compiler,
+        Scripts::new(&dir.join("filters")),
+        starts,
+        grants,
+        dir.join("data"),
+    );
+    (catalog, loader, queue, receiver)
+}
+
+fn found(path: &Path, bytes: &[u8], sha256: &str) -> Found {
+    Found {
+        path: path.to_owned(),
+        rank: 0,
+        contents: Ok(Contents {
+            bytes: bytes.into(),
+            sha256: sha256.to_owned(),
+            manifest: Ok(MANIFEST.to_owned()),
+        }),
+    }
+}
+
+#[tokio::test]
+async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last() {
+    let temp = TempDir::new();
+    let path = temp.path().join("x.wasm");
+    let (mut catalog, loader, _, mut load_ends) = catalog(temp.path());
+    // Nothing compiles until both are there.
+    let permits = loader.permits();
+    let count = u32::try_from(permits.available_permits()).unwrap();
+    let held = Arc::clone(&permits)
+        .acquire_many_owned(count)
+        .await
+        .unwrap();
+    // A core module, then an empty component: the reasons tell them apart.
+    drop(catalog.found(found(&path, b"\0asm\x01\0\0\0", "old"), None));
+    assert!(matches!(catalog.slots()[0].file, FileState::Compiling(_)));
+    drop(catalog.found(found(&path, b"\0asm\x0d\0\x01\0", "new"), None));
+    drop(held);
+    let mut ends = vec![
+        load_ends.recv().await.unwrap(),
+        load_ends.recv().await.unwrap(),
+    ];
+    // The older one last: it must not speak for the newer one.
+    ends.sort_by_key(|end| std::cmp::Reverse(end.generation));
+    assert_ne!(ends[0].generation, ends[1].generation);
+    for end in ends {
+        drop(catalog.compiled(end));
+        let info = Report {
+            slot: catalog.slots()[0],
+            running: None,
+        }
+        .info();
+        assert_eq!(
+            (info.state.as_str(), info.sha256.as_str()),
+            ("invalid", "new")
+        );
+        assert!(info.note.contains("lifecycle"), "{}", info.note);
+    }
+    let log = catalog.slots()[0].log.newest();
+    let refusals = log.iter().filter(|line| line.contains("cannot load"));
+    assert_eq!(refusals.count(), 1, "{log:?}");
+}
+
+#[tokio::test]
+async fn granted_tools_compile_first_and_then_small_ones() {
+    let temp = TempDir::new();
+    let (mut catalog, loader, queue, _) = catalog(temp.path());
+    let permits = loader.permits();
+    permits.forget_permits(usize::MAX);
+    for (name, len) in [("large", 200), ("small", 100), ("granted", 300)] {
+        drop(catalog.found(found(&temp.path().join(name), &vec![0; len], name), None));
+    }
+    let grants = &temp.path().join("grants.toml");
+    crate::permissions::grants::Grants::none(grants)
+        .grant_dev(&temp.path().join("granted"))
+        .unwrap();
+    let order: Vec<_> = std::iter::from_fn(|| queue.pop())
+        .map(|job| job.package.sha256.clone())
+        .collect();
+    assert_eq!(order, ["granted", "small", "large"]);
+}

@@ -1,0 +1,542 @@
+//! Asking the daemon: requests and their answers on one connection, without joining a session.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, VecDeque};
+use std::ffi::OsStr;
+use std::io::Write;
+use std::path::PathBuf;
+use std::rc::Rc;
+use std::time::Duration;
+
+use apex_client::link::Link;
+use apex_client::link::route::Route;
+use apex_core::ids::RequestId;
+use apex_core::model::registry::RegistryOp;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{
+    Answer, BufferInfo, ClientMessage, ErrorCode, Query, ServerMessage, SessionInfo, SessionName,
+};
+use apex_core::timeouts::Deadline;
+use tokio::time::timeout;
+
+use crate::error::CliError;
+use crate::output::Output;
+use crate::place::Place;
+
+/// How long the daemon may take to answer, in seconds.
+pub const ANSWER_SECONDS: u64 = 10;
+/// How long the rest of what was sent may take to leave, in seconds.
+const LEAVE_SECONDS: u64 = 1;
+
+/// What every command knows.
+#[derive(Clone, Debug)]
+pub struct Context {
+    /// The way to the daemon.
+    pub route: Route,
+    /// Label of the session that the command is about.
+    pub session: String,
+    /// Where relative names start, on the daemon's machine.
+    pub directory: PathBuf,
+    /// A connection that was needed to know all this, for who connects first.
+    pub first: Rc<RefCell<Option<Asker>>>,
+}
+
+impl Context {
+    /// Returns what a command knows that runs on the daemon's machine, in a directory.
+    #[must_use]
+    pub fn new(route: Route, session: String, directory: PathBuf) -> Self {
+        Self {
+            route,
+            session,
+            directory,
+            first: Rc::default(),
+        }
+    }
+
+    /// Returns what a command knows that runs elsewhere. Names begin where a login there does.
+    ///
+    /// # Errors
+    /// [`CliError::Link`], or as [`Asker::ask`].
+    pub async fn afar(route: Route, session: String) -> Result<Self, CliError> {
+        let mut context = Self::new(route, session, "/".into());
+        let mut asker = Asker::connect(&context, Missing::Start).await?;
+        match asker.figures().await {
+            Ok(mut figures) => context.directory.extend(figures.remove("home")),
+            // ssh has been forced to run `apex proxy --read-only`.
+            Err(CliError::Answer(error)) if error.code == ErrorCode::Denied => {}
+            Err(error) => return Err(error),
+        }
+        context.first.replace(Some(asker));
+        Ok(context)
+    }
+
+    /// Returns what `FILE[:ADDR]` means. Which files another machine has is not known here: there
+    /// an address is what reads as one.
+    ///
+    /// # Errors
+    /// As [`Place::parse`].
+    pub fn place(&self, argument: &OsStr) -> Result<Place, CliError> {
+        Place::parse(argument, &self.directory, |path| {
+            !self.route.is_remote() && path.symlink_metadata().is_ok()
+        })
+    }
+
+    /// Returns the name of the session that the command is about.
+    #[must_use]
+    pub fn session_name(&self) -> SessionName {
+        SessionName::Label(self.session.clone())
+    }
+}
+
+/// What to do when no daemon runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Missing {
+    /// Start it.
+    Start,
+    /// Fail: what is asked for cannot be there.
+    Fail,
+}
+
+/// A connection with requests on it.
+#[derive(Debug)]
+pub struct Asker {
+    link: Link,
+    last_request: RequestId,
+    aside: VecDeque<ServerMessage>,
+}
+
+impl Asker {
+    /// Connects.
+    ///
+    /// # Errors
+    /// [`CliError::Link`].
+    pub async fn connect(context: &Context, missing: Missing) -> Result<Self, CliError> {
+        if let Some(first) = context.first.take() {
+            return Ok(first);
+        }
+        let link = match missing {
+            Missing::Start => context.route.connect_or_start().await?,
+            Missing::Fail => context.route.connect().await?,
+        };
+        Ok(Self {
+            link,
+            last_request: RequestId::default(),
+            aside: VecDeque::new(),
+        })
+    }
+
+    /// Sends a message that has no answer, or whose answer is received with [`Self::receive`].
+    ///
+    /// # Errors
+    /// [`CliError::Link`].
+    pub fn send(&mut self, message: &ClientMessage) -> Result<(), CliError> {
+        Ok(self.link.send(message)?)
+    }
+
+    /// Waits for the next message that is no answer, however long that takes.
+    ///
+    /// # Errors
+    /// [`CliError::Link`].
+    pub async fn receive(&mut self) -> Result<ServerMessage, CliError> {
+        match self.aside.pop_front() {
+            Some(message) => Ok(message),
+            None => Ok(self.link.receive().await?),
+        }
+    }
+
+    /// Returns the next message that came before an answer that was waited for, and is none.
+    pub fn set_aside(&mut self) -> Option<ServerMessage> {
+        self.aside.pop_front()
+    }
+
+    /// Sends the request that `message` makes of an id, and waits for its answer.
+    ///
+    /// # Errors
+    /// [`CliError::Answer`] when the daemon refuses, [`CliError::Silent`] when it says nothing.
+    pub async fn ask(
+        &mut self,
+        what: &'static str,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> Result<Answer, CliError> {
+        self.ask_for((what, ANSWER_SECONDS), message).await
+    }
+
+    /// As [`Self::ask`], for something that may take the daemon so many seconds.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn ask_for(
+        &mut self,
+        (what, seconds): (&'static str, u64),
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> Result<Answer, CliError> {
+        let request = self.begin(message)?;
+        within(seconds, what, self.answer(request)).await
+    }
+
+    /// Sends an extension request and waits for its answer.
+    pub(crate) async fn ask_extension(
+        &mut self,
+        what: &'static str,
+        request: Request,
+    ) -> Result<Answer, CliError> {
+        let id = self.send_extension(request)?;
+        within(ANSWER_SECONDS, what, self.answer(id)).await
+    }
+
+    /// Fails if the daemon would journal a private buffer like any other.
+    pub(super) fn require_private_support(&self) -> Result<(), CliError> {
+        if !self.link.features().has(Feature::PrivateBuffers) {
+            return Err(CliError::Answer(apex_core::replica::private::unsupported()));
+        }
+        Ok(())
+    }
+
+    /// Sends an extension request without waiting. Returns the id of its reply.
+    pub(crate) fn send_extension(&mut self, request: Request) -> Result<RequestId, CliError> {
+        self.last_request = self.last_request.next();
+        self.link.send_extension(self.last_request, request)?;
+        Ok(self.last_request)
+    }
+
+    /// Asks something of a session, or of the daemon.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn query(
+        &mut self,
+        what: &'static str,
+        session: Option<SessionName>,
+        query: Query,
+    ) -> Result<Answer, CliError> {
+        self.ask(what, |request| ClientMessage::Query {
+            request,
+            session,
+            query,
+        })
+        .await
+    }
+
+    /// Orders something that has no more to say than that it was done.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn order(
+        &mut self,
+        what: &'static str,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> Result<Vec<String>, CliError> {
+        match self.ask(what, message).await? {
+            Answer::Done => Ok(Vec::new()),
+            Answer::Lines(lines) => Ok(lines),
+            _ => Err(CliError::Unexpected(what)),
+        }
+    }
+
+    /// Returns the daemon's figures, by name.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn figures(&mut self) -> Result<BTreeMap<String, String>, CliError> {
+        let what = "the status request";
+        let Answer::Lines(lines) = self.query(what, None, Query::Status).await? else {
+            return Err(CliError::Unexpected(what));
+        };
+        let figure = |line: String| {
+            let (name, figure) = line.split_once(' ')?;
+            Some((name.to_owned(), figure.to_owned()))
+        };
+        Ok(lines.into_iter().filter_map(figure).collect())
+    }
+
+    /// Returns the sessions.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn sessions(&mut self) -> Result<Vec<SessionInfo>, CliError> {
+        let what = "the session list request";
+        match self.query(what, None, Query::Sessions).await? {
+            Answer::Sessions(sessions) => Ok(sessions),
+            _ => Err(CliError::Unexpected(what)),
+        }
+    }
+
+    /// Follows the registry until the daemon ends: tells what happens to each session, at first
+    /// that it is there.
+    ///
+    /// # Errors
+    /// As [`Self::ask`]; the daemon's end is one.
+    pub async fn follow_registry(
+        &mut self,
+        mut tell: impl FnMut(&RegistryOp, &str) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        let what = "the registry request";
+        let request = self.begin(|request| ClientMessage::Query {
+            request,
+            session: None,
+            query: Query::Registry,
+        })?;
+        let Answer::Registry(mut registry) =
+            within(ANSWER_SECONDS, what, self.answer(request)).await?
+        else {
+            return Err(CliError::Unexpected(what));
+        };
+        for (session, label) in registry.sessions() {
+            let label = label.to_owned();
+            tell(&RegistryOp::SessionNew { session, label }, "")?;
+        }
+        loop {
+            let Answer::Registered(entry) = self.answer(request).await? else {
+                return Err(CliError::Unexpected(what));
+            };
+            let old = match &entry.op {
+                RegistryOp::SessionNew { session, .. }
+                | RegistryOp::SessionRename { session, .. }
+                | RegistryOp::SessionDel(session) => registry.label(*session).unwrap_or_default(),
+            };
+            tell(&entry.op, old)?;
+            registry
+                .apply(&entry)
+                .map_err(|_| CliError::Unexpected(what))?;
+        }
+    }
+
+    /// Fails unless the session of the context exists.
+    ///
+    /// # Errors
+    /// [`CliError::NoSession`], or as [`Self::ask`].
+    pub async fn check_session(&mut self, context: &Context) -> Result<(), CliError> {
+        let labels: Vec<String> = self
+            .sessions()
+            .await?
+            .into_iter()
+            .map(|session| session.label)
+            .collect();
+        if labels.contains(&context.session) {
+            return Ok(());
+        }
+        Err(CliError::NoSession {
+            label: context.session.clone(),
+            labels,
+        })
+    }
+
+    /// Returns the buffers of the context's session.
+    ///
+    /// # Errors
+    /// [`CliError::NoSession`], or as [`Self::ask`].
+    pub async fn buffers(&mut self, context: &Context) -> Result<Vec<BufferInfo>, CliError> {
+        self.check_session(context).await?;
+        let what = "the buffer list request";
+        match self
+            .query(what, Some(context.session_name()), Query::Session)
+            .await?
+        {
+            Answer::Session { buffers, .. } => Ok(buffers),
+            _ => Err(CliError::Unexpected(what)),
+        }
+    }
+
+    /// Copies the bytes that answer a query to an output; every piece has its own time limit.
+    ///
+    /// # Errors
+    /// As [`Self::ask`], and [`CliError::Output`].
+    pub async fn copy<W: Write>(
+        &mut self,
+        what: &'static str,
+        context: &Context,
+        query: Query,
+        output: &mut Output<W>,
+    ) -> Result<(), CliError> {
+        let session = Some(context.session_name());
+        let take = |bytes: &[u8]| output.bytes(bytes);
+        self.pieces(what, (session, query), take).await
+    }
+
+    /// Waits for the bytes that answer a query about the session that was joined.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn skip(&mut self, what: &'static str, query: Query) -> Result<(), CliError> {
+        self.pieces(what, (None, query), |_| Ok(())).await
+    }
+
+    async fn pieces(
+        &mut self,
+        what: &'static str,
+        (session, query): (Option<SessionName>, Query),
+        mut take: impl FnMut(&[u8]) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        let request = self.begin(|request| ClientMessage::Query {
+            request,
+            session,
+            query,
+        })?;
+        loop {
+            let answer = within(ANSWER_SECONDS, what, self.answer(request)).await?;
+            let Answer::Piece { bytes, is_last } = answer else {
+                return Err(CliError::Unexpected(what));
+            };
+            take(&bytes)?;
+            if is_last {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Returns the connection; everything that was asked on it was answered.
+    #[must_use]
+    pub fn into_link(self) -> Link {
+        self.link
+    }
+
+    /// Waits until what was sent has left.
+    ///
+    /// # Errors
+    /// [`CliError::Link`] when it cannot leave.
+    pub async fn leave(mut self) -> Result<(), CliError> {
+        let seconds = Deadline::Answer.scale(LEAVE_SECONDS);
+        match timeout(Duration::from_secs(seconds), self.link.flush()).await {
+            Ok(result) => Ok(result?),
+            Err(_) => Err(CliError::Silent {
+                what: "the last message",
+                seconds,
+            }),
+        }
+    }
+
+    fn begin(
+        &mut self,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> Result<RequestId, CliError> {
+        self.last_request = self.last_request.next();
+        self.link.send(&message(self.last_request))?;
+        Ok(self.last_request)
+    }
+
+    async fn answer(&mut self, wanted: RequestId) -> Result<Answer, CliError> {
+        loop {
+            match self.link.receive().await? {
+                ServerMessage::Reply { request, answer } if request == wanted => {
+                    return answer.map_err(CliError::Answer);
+                }
+                ServerMessage::Error { error, .. } => return Err(CliError::Answer(error)),
+                message => self.aside.push_back(message),
+            }
+        }
+    }
+}
+
+/// Waits at most so many seconds for the answer to `what`.
+///
+/// # Errors
+/// [`CliError::Silent`] then; otherwise what `answer` says.
+pub async fn within<T>(
+    seconds: u64,
+    what: &'static str,
+    answer: impl Future<Output = Result<T, CliError>>,
+) -> Result<T, CliError> {
+    let seconds = Deadline::Answer.scale(seconds);
+    match timeout(Duration::from_secs(seconds), answer).await {
+        Ok(result) => result,
+        Err(_) => Err(CliError::Silent { what, seconds }),
+    }
+}
+
+/// Returns the buffer that a person means: by id, by its name, or by a name from `context`'s
+/// directory.
+///
+/// # Errors
+/// [`CliError::NoBuffer`], and [`CliError::ManyBuffers`] where a name is not enough.
+pub fn find_buffer<'a>(
+    buffers: &'a [BufferInfo],
+    wanted: &str,
+    context: &Context,
+) -> Result<&'a BufferInfo, CliError> {
+    let by_id = buffers
+        .iter()
+        .find(|buffer| buffer.id.to_string() == wanted);
+    if let Some(buffer) = by_id {
+        return Ok(buffer);
+    }
+    let path = crate::place::absolute(wanted, &context.directory)?;
+    for name in [wanted, &path] {
+        let found: Vec<_> = buffers
+            .iter()
+            .filter(|buffer| is_named(buffer, name))
+            .collect();
+        match found.as_slice() {
+            [] => {}
+            [buffer] => return Ok(buffer),
+            several => {
+                return Err(CliError::ManyBuffers {
+                    name: name.into(),
+                    ids: several.iter().map(|buffer| buffer.id.to_string()).collect(),
+                });
+            }
+        }
+    }
+    Err(CliError::NoBuffer(wanted.into()))
+}
+
+/// Names of directories end in a slash, which nobody types.
+fn is_named(buffer: &BufferInfo, name: &str) -> bool {
+    !name.is_empty() && (buffer.name == name || buffer.name.strip_suffix('/') == Some(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use apex_client::link::runtime::{RuntimeDir, Surroundings};
+    use apex_client::link::start::Launch;
+    use apex_core::ids::{BufferId, SERVER, Version};
+
+    fn buffer(id: u64, name: &str) -> BufferInfo {
+        BufferInfo {
+            id: BufferId::new(id),
+            name: name.into(),
+            version: Version::new(1),
+            len: 0,
+            is_modified: false,
+            leader: SERVER,
+        }
+    }
+
+    #[test]
+    fn a_buffer_is_found_by_id_then_name_then_name_from_here() {
+        let dir = RuntimeDir::find(&Surroundings::default()).unwrap();
+        let route = Route::Socket(dir, Launch::of_process);
+        let context = Context::new(route, "main".into(), "/src".into());
+        let buffers = [
+            buffer(1, "/src/a"),
+            buffer(2, "/src/d/"),
+            buffer(3, "+Recovered"),
+            buffer(4, "/src/twice"),
+            buffer(5, "/src/twice"),
+            buffer(6, ""),
+        ];
+        for (wanted, id) in [
+            ("1", 1),
+            ("/src/a", 1),
+            ("a", 1),
+            ("./a", 1),
+            ("d", 2),
+            ("d/", 2),
+            ("+Recovered", 3),
+        ] {
+            let found = find_buffer(&buffers, wanted, &context).unwrap();
+            assert_eq!(found.id, BufferId::new(id), "{wanted}");
+        }
+        let many = find_buffer(&buffers, "twice", &context).unwrap_err();
+        assert_eq!(
+            many.words(),
+            "apex: 2 buffers have the name \"/src/twice\"\napex: use one of these ids instead: \
+             4, 5\n"
+        );
+        for wanted in ["b", "9", ""] {
+            let error = find_buffer(&buffers, wanted, &context).unwrap_err();
+            assert!(matches!(error, CliError::NoBuffer(_)), "{wanted}: {error}");
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! `apex cat`: the bytes of a buffer, as they would be written to its file.
+
+use apex_core::protocol::v2::Query;
+
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+use crate::output::Output;
+
+/// Prints the exact contents of a buffer.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// The buffer's id or name (an absolute path, or relative to the working directory).
+    #[arg(value_parser = super::place::name_parser())]
+    buffer: String,
+}
+
+/// Runs the command.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn run(
+    context: &Context,
+    arguments: &Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut asker = Asker::connect(context, Missing::Fail).await?;
+    let buffer = super::lookup::buffer(&mut asker, context, &arguments.buffer).await?;
+    let query = Query::Text(buffer.id.to_string());
+    asker
+        .copy("the buffer contents request", context, query, output)
+        .await
+}

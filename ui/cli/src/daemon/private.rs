@@ -1,0 +1,38 @@
+//! The warning that stopping the daemon drops unsaved private text.
+
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::Request;
+
+use crate::ask::Asker;
+use crate::error::CliError;
+use crate::output::complain;
+
+/// Warns about each unsaved private buffer. On a terminal, asks first, even if a UI is listed:
+/// one that was killed stays listed for its grace time. A daemon that cannot answer must still be
+/// stoppable, so its errors are ignored.
+pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
+    let mut is_at_risk = false;
+    for session in asker.sessions().await.unwrap_or_default() {
+        let request = Request::UnsavedPrivate(session.id);
+        let answer = asker.ask_extension("the private buffer request", request);
+        let Ok(Answer::Lines(names)) = answer.await else {
+            continue;
+        };
+        let mut clients = session.attachments.iter();
+        let has_ui = clients.any(|(_, kind, ..)| *kind == AttachmentKind::Ui);
+        let fate = if has_ui {
+            "survives only if its UI keeps running until the daemon is back"
+        } else {
+            "is lost when the daemon stops"
+        };
+        for name in names {
+            complain(&format!("warning: unsaved private text in {name} {fate}\n"));
+            is_at_risk = true;
+        }
+    }
+    if is_at_risk {
+        super::terminals::confirm()?;
+    }
+    Ok(())
+}

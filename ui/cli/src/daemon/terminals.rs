@@ -1,0 +1,42 @@
+//! Terminals that a stopped daemon has left running, or would end.
+
+use std::io::{self, IsTerminal as _};
+
+use apex_client::keep::state_dir;
+
+use crate::ask::{Context, Missing};
+use crate::error::CliError;
+use crate::output::complain;
+
+/// Returns whether to start a missing daemon: only it can reach the terminals of a killed one.
+pub(crate) fn start_for_terminals(context: &Context) -> Missing {
+    let sockets = state_dir("terminals").and_then(std::fs::read_dir);
+    if !context.route.is_remote() && sockets.is_ok_and(|mut sockets| sockets.next().is_some()) {
+        Missing::Start
+    } else {
+        Missing::Fail
+    }
+}
+
+pub(super) fn warn_too_old() -> Result<(), CliError> {
+    complain(
+        "warning: the running apexd is too old to hand over its terminals; restarting it ends the \
+         programs in them\n",
+    );
+    confirm()
+}
+
+/// On a terminal, asks whether to stop the daemon.
+pub(super) fn confirm() -> Result<(), CliError> {
+    if io::stdin().is_terminal() && io::stderr().is_terminal() {
+        complain("stop anyway? [y/N] ");
+        let mut reply = String::new();
+        io::stdin()
+            .read_line(&mut reply)
+            .map_err(CliError::System)?;
+        if !matches!(reply.trim(), "y" | "Y" | "yes") {
+            return Err(CliError::Usage("the daemon was not stopped".into()));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,55 @@
+//! `apex doctor`: checks the installation and its environment, and names a fix for each problem.
+
+mod daemon;
+mod formatters;
+mod handshake;
+mod programs;
+mod report;
+mod servers;
+mod terminal;
+mod tools;
+
+use crate::ask::Context;
+use crate::error::CliError;
+use crate::output::Output;
+use report::Report;
+
+/// Checks the terminal, clipboard, daemon, tools, formatters and servers, and suggests fixes.
+///
+/// Starts the daemon if it is not running, and changes nothing else. Exits with 1 if it finds an
+/// error. Warnings, such as a missing formatter, do not affect the exit code.
+///
+/// Each installed language server is started briefly, unless it belongs to an untrusted project.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {}
+
+/// Runs the command.
+///
+/// # Errors
+/// A check found an error, or the report cannot be written.
+pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), CliError> {
+    let mut report = Report::default();
+    report.add("terminal", terminal::check());
+    report.add("clipboard", [terminal::check_clipboard().await]);
+    match daemon::Daemon::query(context).await {
+        Ok(daemon) => {
+            report.add("daemon", [daemon.check()]);
+            report.add("journals", daemon.check_journals());
+            report.add("tools", tools::check(&daemon.tools));
+        }
+        Err(error) => {
+            report.add("daemon", [daemon::unreachable(&error)]);
+            report.add("tools", [tools::unknown()]);
+        }
+    }
+    let programs = programs::Programs::new(&context.directory);
+    report.add("formatters", formatters::check(&programs));
+    report.add("servers", servers::check(programs).await);
+    output.text(&report.text())?;
+    output.flush()?;
+    match report.error_count() {
+        0 => Ok(()),
+        1 => Err(CliError::Tool("1 check failed".into())),
+        count => Err(CliError::Tool(format!("{count} checks failed"))),
+    }
+}

@@ -1,0 +1,88 @@
+//! Checks that the daemon responds and is the one that belongs to this installation.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use apex_client::link::start::Launch;
+use apex_core::protocol::v2::{Answer, Query, ToolInfo};
+use apex_sys::process::Process;
+
+use super::report::Finding;
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+use crate::status::damage_warnings;
+
+/// How to restart the daemon, and what that costs.
+pub(super) const RESTART: &str =
+    "run `apex daemon restart`; buffers and terminals are kept, other running commands are not";
+
+/// What a running daemon reports about itself.
+pub(super) struct Daemon {
+    process: String,
+    socket: String,
+    damage: Vec<String>,
+    pub(super) tools: Vec<ToolInfo>,
+}
+
+impl Daemon {
+    pub(super) async fn query(context: &Context) -> Result<Self, CliError> {
+        let what = "the request for the list of tools";
+        let mut connection = Asker::connect(context, Missing::Start).await?;
+        let mut status = connection.figures().await?;
+        let Answer::Tools(tools) = connection.query(what, None, Query::Tools).await? else {
+            return Err(CliError::Unexpected(what));
+        };
+        Ok(Self {
+            process: status.remove("process").unwrap_or_default(),
+            socket: status.remove("socket").unwrap_or_default(),
+            damage: damage_warnings(&mut connection).await?,
+            tools,
+        })
+    }
+
+    pub(super) fn check(&self) -> Finding {
+        let Self {
+            process, socket, ..
+        } = self;
+        let installed = match Launch::of_process() {
+            Ok(launch) => launch.program,
+            Err(error) => {
+                let text = "a daemon is running, but apex cannot find apexd to start another";
+                return Finding::warning(text, error.hint());
+            }
+        };
+        let identity = |path: &Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
+        let running = process
+            .parse::<u32>()
+            .ok()
+            .and_then(|pid| identity(&Process::from(pid).executable()));
+        if running.is_some() && running != identity(&installed) {
+            let installed = installed.display();
+            let text = format!("process {process} is not running the current {installed}");
+            return Finding::warning(text, RESTART);
+        }
+        Finding::ok(format!("process {process} is listening on {socket}"))
+    }
+
+    pub(super) fn check_journals(&self) -> impl Iterator<Item = Finding> {
+        let fix = "look in those files for text that you miss, then move or delete them";
+        self.damage
+            .iter()
+            .map(move |warning| Finding::warning(warning, fix))
+    }
+}
+
+/// Reports a daemon that cannot be started or does not respond.
+pub(super) fn unreachable(error: &CliError) -> Finding {
+    let causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| {
+        error.source()
+    });
+    let causes: Vec<String> = causes.map(ToString::to_string).collect();
+    let fix = match error {
+        CliError::Link(error) => error.hint(),
+        _ => None,
+    };
+    let fix = fix.unwrap_or_else(|| "look for the cause in `apex daemon logs`".into());
+    Finding::error(causes.join(": "), fix)
+}

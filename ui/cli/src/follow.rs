@@ -1,0 +1,553 @@
+//! Following a session as a command: it proposes, and reads in the logs what became of it.
+//!
+//! A leader decides on a proposal before any file is read or written. A load or save has succeeded
+//! when the buffer's log has a `Saved` entry, and has failed when the daemon replies to the
+//! command's subscription with an error.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::time::Duration;
+
+use apex_core::bytes::Bytes;
+use apex_core::exec::path::directory_of;
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version};
+use apex_core::limits;
+use apex_core::log::{Record, SharedRecord};
+use apex_core::model::buffer::errors_name;
+use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op};
+use apex_core::model::proposal::{Change, Landed, Outcome, Refusal};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::wording::is_file_error;
+use apex_core::protocol::v2::{
+    Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
+};
+use apex_core::replica::client::{Client, ClientEvent};
+use apex_core::replica::node::Node;
+use apex_core::replica::private::is_private_name;
+use apex_core::timeouts::Deadline;
+use tokio::time::Instant;
+
+use crate::ask::{ANSWER_SECONDS, Asker, Context, Missing, within};
+use crate::error::CliError;
+use crate::join::{DECIDE_SECONDS, hello};
+use crate::place::absolute;
+use apex_ui_model::fresh_window;
+
+/// How often a proposal is sent again whose leader was changing.
+const TRY_COUNT_MAX: usize = 8;
+/// For how long: a leader that was away for all of it is not just changing.
+const TRY_WAIT: Duration = Duration::from_millis(limits::PROPOSAL_WAIT_MS);
+
+/// A command that follows a session.
+#[derive(Debug)]
+pub struct Following {
+    asker: Asker,
+    client: Client,
+    /// Entries that nobody has looked at.
+    records: VecDeque<SharedRecord>,
+    /// Unread replies to a subscription.
+    pieces: VecDeque<Bytes>,
+    /// The proposal that was decided last, and how.
+    decided: Option<(ProposalId, Outcome)>,
+    file_error: FileError,
+    /// The request sent by `begin_request`, and its reply once that has arrived.
+    awaited: Option<RequestId>,
+    reply: Option<Result<Answer, ErrorMessage>>,
+}
+
+/// The state of the subscription to a failed load or save.
+#[derive(Debug, PartialEq, Eq)]
+enum FileError {
+    NotSubscribed,
+    Subscribed(RequestId),
+    Received(ErrorMessage),
+    /// The daemon predates subscriptions and reports failures only as text in `+Errors`.
+    Unsupported,
+}
+
+/// What the daemon opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Opened {
+    /// Its buffer.
+    pub buffer: BufferId,
+    /// Whether there is no such file yet.
+    pub is_new: bool,
+    /// Whether it is being read.
+    pub reading: Reading,
+}
+
+/// Whether the daemon is reading a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reading {
+    /// It is, and `Saved` comes at the end.
+    Goes,
+    /// It is, or the buffer was made of no file before; its text is told when it is not.
+    Unknown,
+    /// It is not.
+    Done,
+}
+
+impl Following {
+    /// Joins the context's session, which must exist, under the name `apex COMMAND`.
+    ///
+    /// # Errors
+    /// No daemon runs, there is no such session, or why the daemon refused.
+    pub async fn join_existing(context: &Context, command: &str) -> Result<Self, CliError> {
+        let mut asker = Asker::connect(context, Missing::Fail).await?;
+        asker.check_session(context).await?;
+        Self::join(asker, context, command).await
+    }
+
+    /// Joins the context's session under the name `apex COMMAND`. A session that does not exist is
+    /// made.
+    ///
+    /// # Errors
+    /// Why the daemon refused.
+    pub async fn join(asker: Asker, context: &Context, command: &str) -> Result<Self, CliError> {
+        Self::join_as(asker, hello(context, command, true)).await
+    }
+
+    pub(super) async fn join_as(mut asker: Asker, hello: Hello) -> Result<Self, CliError> {
+        let client = Client::new(hello);
+        asker.send(&client.hello())?;
+        let mut following = Self {
+            asker,
+            client,
+            records: VecDeque::new(),
+            pieces: VecDeque::new(),
+            decided: None,
+            file_error: FileError::NotSubscribed,
+            awaited: None,
+            reply: None,
+        };
+        let welcome = async {
+            while following.client.node().is_none() {
+                following.step().await?;
+            }
+            Ok(())
+        };
+        within(ANSWER_SECONDS, "the attach request", welcome).await?;
+        Ok(following)
+    }
+
+    /// Returns the session as this command knows it.
+    ///
+    /// # Panics
+    /// Never: it has joined.
+    #[must_use]
+    pub fn node(&self) -> &Node {
+        self.client.node().expect("the session was joined")
+    }
+
+    /// Proposes changes and waits for where they ended. A leader that was changing is asked again.
+    ///
+    /// # Errors
+    /// [`CliError::Refused`], also when a change that follows the edits was refused.
+    ///
+    /// # Panics
+    /// Never: it has joined.
+    pub async fn propose(&mut self, changes: Vec<Change>) -> Result<Vec<Landed>, CliError> {
+        let (id, message) = self
+            .client
+            .propose(changes)
+            .expect("the session was joined");
+        let (mut tries, begun) = (0, Instant::now());
+        loop {
+            tries += 1;
+            self.asker.send(&message)?;
+            let decided = async {
+                loop {
+                    match self.decided.take() {
+                        Some((decided, outcome)) if decided == id => return Ok(outcome),
+                        Some(_) | None => self.step().await?,
+                    }
+                }
+            };
+            let outcome = within(DECIDE_SECONDS, "the proposal", decided).await?;
+            match outcome {
+                // Whoever said so has asked the daemon for a fresh state before, and the daemon
+                // waits before it says that a leader is away: nothing spins here.
+                Err(Refusal::Retry(_))
+                    if tries < TRY_COUNT_MAX
+                        && begun.elapsed() < Deadline::Leader.scale_duration(TRY_WAIT) => {}
+                outcome => {
+                    let landed = outcome?;
+                    let refusal = landed.iter().find_map(|landed| landed.refusal.clone());
+                    return refusal.map_or(Ok(landed), |refusal| Err(refusal.into()));
+                }
+            }
+        }
+    }
+
+    /// Makes the daemon open a file or directory. No window may show it yet.
+    ///
+    /// # Errors
+    /// Why the daemon cannot open it.
+    pub async fn open(&mut self, path: &str) -> Result<Opened, CliError> {
+        self.open_as(path, false).await
+    }
+
+    /// As [`Self::open`], optionally as a private buffer.
+    pub(super) async fn open_as(
+        &mut self,
+        path: &str,
+        is_private: bool,
+    ) -> Result<Opened, CliError> {
+        if is_private || is_private_name(self.node().state(), path) {
+            self.asker.require_private_support()?;
+        }
+        let what = "the open request";
+        let message = |request| ClientMessage::FileOpen {
+            request,
+            directory: "/".into(),
+            path: path.into(),
+        };
+        let known: BTreeSet<BufferId> = self.node().state().buffers().map(|(id, _)| id).collect();
+        let answer = if is_private {
+            self.ask_extension(what, Request::OpenPrivate(path.into()))
+                .await?
+        } else {
+            self.asker.ask(what, message).await?
+        };
+        self.catch_up()?;
+        let Answer::Opened { buffer, is_new } = answer else {
+            return Err(CliError::Unexpected(what));
+        };
+        let found = self.node().state().buffer(buffer);
+        let lease = self.node().log().lease(Shard::Buffer(buffer));
+        let may_be_read = !is_new
+            && found.is_some_and(|b| b.kind() == BufferKind::File && b.saved().is_none())
+            && lease.is_some_and(|lease| lease.holder == SERVER);
+        let reading = match (may_be_read, known.contains(&buffer)) {
+            (false, _) => Reading::Done,
+            (true, false) => Reading::Goes,
+            (true, true) => Reading::Unknown,
+        };
+        match reading {
+            Reading::Goes => self.subscribe(Request::LoadError(buffer))?,
+            Reading::Unknown => self.subscribe(Request::NextFileError(buffer))?,
+            Reading::Done => self.file_error = FileError::NotSubscribed,
+        }
+        Ok(Opened {
+            buffer,
+            is_new,
+            reading,
+        })
+    }
+
+    /// Waits until the daemon has read a file.
+    ///
+    /// # Errors
+    /// [`CliError::Refused`] with the daemon's error if the load failed.
+    pub async fn read_to_end(&mut self, opened: Opened, name: &str) -> Result<(), CliError> {
+        if opened.reading == Reading::Unknown {
+            self.wait_for_text(opened.buffer).await?;
+        }
+        let is_saved = |following: &Self| {
+            let buffer = following.node().state().buffer(opened.buffer);
+            buffer.is_none_or(|buffer| buffer.saved().is_some())
+        };
+        while opened.reading == Reading::Goes && !is_saved(self) {
+            if let Some(failure) = self.failure(name) {
+                return Err(failure);
+            }
+            within(DECIDE_SECONDS, "the open request", self.step()).await?;
+        }
+        self.failure(name).map_or(Ok(()), Err)
+    }
+
+    /// Proposes saving a buffer, and waits until the save has succeeded or failed.
+    pub(super) async fn put(
+        &mut self,
+        buffer: BufferId,
+        version: Version,
+        name: &str,
+    ) -> Result<(), CliError> {
+        self.subscribe(Request::NextFileError(buffer))?;
+        self.propose(vec![Change::Put { buffer, version }]).await?;
+        let is_saved = |record: &SharedRecord| {
+            matches!(
+                &record.entry.op,
+                Op::Buffer(BufferOp::Saved(saved))
+                    if record.shard == Shard::Buffer(buffer) && saved.version >= version
+            )
+        };
+        while !self.records.iter().any(is_saved) {
+            if let Some(failure) = self.failure(name) {
+                return Err(failure);
+            }
+            within(DECIDE_SECONDS, "the save request", self.step()).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the daemon's error for the last load or save, if it has sent one.
+    pub(super) const fn file_error(&self) -> Option<&ErrorMessage> {
+        match &self.file_error {
+            FileError::Received(error) => Some(error),
+            _ => None,
+        }
+    }
+
+    fn subscribe(&mut self, request: Request) -> Result<(), CliError> {
+        self.file_error = FileError::Subscribed(self.asker.send_extension(request)?);
+        Ok(())
+    }
+
+    async fn wait_for_text(&mut self, buffer: BufferId) -> Result<(), CliError> {
+        let what = "the buffer contents request";
+        let query = Query::Text(buffer.to_string());
+        self.asker.skip(what, query).await?;
+        self.catch_up()
+    }
+
+    /// Waits for the next entry of the session, at most as long as a leader may take.
+    ///
+    /// # Errors
+    /// [`CliError::Silent`] when none comes, or as [`Asker::receive`].
+    pub async fn record(&mut self, what: &'static str) -> Result<SharedRecord, CliError> {
+        let next = async {
+            loop {
+                match self.records.pop_front() {
+                    Some(record) => return Ok(record),
+                    None => self.step().await?,
+                }
+            }
+        };
+        within(DECIDE_SECONDS, what, next).await
+    }
+
+    /// Waits for the next entry of the session, however long that takes.
+    ///
+    /// # Errors
+    /// As [`Asker::receive`].
+    pub async fn next_record(&mut self) -> Result<SharedRecord, CliError> {
+        loop {
+            match self.records.pop_front() {
+                Some(record) => return Ok(record),
+                None => self.step().await?,
+            }
+        }
+    }
+
+    /// Returns the next entry that has come already.
+    pub fn take_record(&mut self) -> Option<SharedRecord> {
+        self.records.pop_front()
+    }
+
+    /// Waits until the session is as it should be, however long that takes.
+    ///
+    /// # Errors
+    /// As [`Asker::receive`].
+    pub async fn until(&mut self, is_so: impl Fn(&Node) -> bool) -> Result<(), CliError> {
+        while !is_so(self.node()) {
+            self.records.clear();
+            self.step().await?;
+        }
+        Ok(())
+    }
+
+    /// Asks the metalog for an entry.
+    ///
+    /// # Errors
+    /// Why the daemon refused.
+    pub async fn request(&mut self, what: &'static str, op: MetaOp) -> Result<(), CliError> {
+        let message = |request| ClientMessage::MetaRequest { request, op };
+        self.asker.order(what, message).await?;
+        self.catch_up()
+    }
+
+    /// Returns the error of the current load or save, if it has failed. Discards unread entries.
+    fn failure(&mut self, name: &str) -> Option<CliError> {
+        let records = std::mem::take(&mut self.records);
+        let message = match &self.file_error {
+            FileError::NotSubscribed | FileError::Subscribed(_) => return None,
+            FileError::Received(error) => error.message.clone(),
+            FileError::Unsupported => records
+                .iter()
+                .find_map(|record| self.complaint(record, name))?,
+        };
+        // Scripts rely on exit code 4 for every failed load or save, whatever the cause.
+        Some(Refusal::Refused(message).into())
+    }
+
+    /// Shows the user's working directory in a session that nobody has used, in place of the
+    /// directory that the daemon laid it out with. Where the daemon has no such directory, that
+    /// one stays.
+    ///
+    /// # Errors
+    /// As [`Self::propose`].
+    pub async fn begin_in(&mut self, context: &Context) -> Result<(), CliError> {
+        let directory = absolute(".", &context.directory)?;
+        let Some(first) = fresh_window(self.node(), &directory) else {
+            return Ok(());
+        };
+        // What the daemon says against it is said against the directory, not the session.
+        let Ok(opened) = self.open(&directory).await else {
+            return Ok(());
+        };
+        let (buffer, address) = (opened.buffer, String::new());
+        let landed = self.propose(vec![Change::Show { buffer, address }]).await?;
+        let is_directory = self
+            .node()
+            .state()
+            .buffer(buffer)
+            .is_some_and(|found| found.kind() == BufferKind::Directory);
+        let shown = landed.first().and_then(|landed| landed.window);
+        let closed = if is_directory { Some(first) } else { shown };
+        if let Some(closed) = closed {
+            self.propose(vec![Change::Close(closed)]).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns what an entry adds about a file to `+Errors` of its directory.
+    ///
+    /// This is a guess from the text, for daemons that cannot report file errors directly.
+    #[must_use]
+    pub fn complaint(&self, record: &Record, name: &str) -> Option<String> {
+        let Shard::Buffer(id) = record.shard else {
+            return None;
+        };
+        let Op::Buffer(BufferOp::Edit { splices, .. }) = &record.entry.op else {
+            return None;
+        };
+        if self.node().state().buffer(id)?.name() != errors_about(name) {
+            return None;
+        }
+        let words: String = splices.iter().map(|splice| splice.text.as_str()).collect();
+        is_file_error(&words, name).then(|| words.trim().to_owned())
+    }
+
+    /// Takes what came behind an answer.
+    fn catch_up(&mut self) -> Result<(), CliError> {
+        while let Some(message) = self.asker.set_aside() {
+            self.take(message)?;
+        }
+        Ok(())
+    }
+
+    /// Sends a request and waits for its answer.
+    pub(super) async fn ask(
+        &mut self,
+        what: &'static str,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> Result<Answer, CliError> {
+        let answer = self.asker.ask(what, message).await?;
+        self.catch_up()?;
+        Ok(answer)
+    }
+
+    /// Sends an extension request and waits for its first answer.
+    pub(super) async fn ask_extension(
+        &mut self,
+        what: &'static str,
+        request: Request,
+    ) -> Result<Answer, CliError> {
+        let answer = self.asker.ask_extension(what, request).await?;
+        self.catch_up()?;
+        Ok(answer)
+    }
+
+    /// Sends a request that may take arbitrarily long. See [`Self::take_reply`].
+    pub(super) fn begin_request(&mut self, request: Request) -> Result<(), CliError> {
+        self.awaited = Some(self.asker.send_extension(request)?);
+        Ok(())
+    }
+
+    pub(super) const fn take_reply(&mut self) -> Option<Result<Answer, ErrorMessage>> {
+        self.reply.take()
+    }
+
+    /// Returns the next reply to a subscription, if one has arrived.
+    pub(super) fn take_piece(&mut self) -> Option<Bytes> {
+        self.pieces.pop_front()
+    }
+
+    /// Waits for one message and handles it.
+    pub(super) async fn step(&mut self) -> Result<(), CliError> {
+        let message = self.asker.receive().await?;
+        self.take(message)
+    }
+
+    fn take(&mut self, message: ServerMessage) -> Result<(), CliError> {
+        if let ServerMessage::Reply {
+            request,
+            answer: Err(error),
+        } = &message
+            && self.file_error == FileError::Subscribed(*request)
+        {
+            self.file_error = if error.code == ErrorCode::Protocol {
+                FileError::Unsupported
+            } else {
+                FileError::Received(error.clone())
+            };
+            return Ok(());
+        }
+        let mut answers = Vec::new();
+        let events = self.client.receive(message, &mut answers);
+        answers
+            .iter()
+            .try_for_each(|answer| self.asker.send(answer))?;
+        for event in events {
+            match event {
+                ClientEvent::Entries(records) => self.records.extend(records),
+                ClientEvent::Decided { id, outcome } => self.decided = Some((id, outcome)),
+                ClientEvent::Reply { request, answer } if self.awaited == Some(request) => {
+                    self.reply = Some(answer);
+                }
+                ClientEvent::Error(error) => return Err(CliError::Answer(error)),
+                ClientEvent::Reply {
+                    answer: Ok(Answer::Piece { bytes, .. }),
+                    ..
+                } => self.pieces.push_back(bytes),
+                ClientEvent::Welcome
+                | ClientEvent::Reply { .. }
+                | ClientEvent::LeadershipChanged
+                | ClientEvent::Overtaken { .. }
+                | ClientEvent::Resumed
+                | ClientEvent::Recovered(_)
+                | ClientEvent::Diverged(_)
+                | ClientEvent::FollowUp(_) => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the command's attachment.
+    #[must_use]
+    pub fn attachment(&self) -> AttachmentId {
+        self.node().attachment()
+    }
+
+    /// Leaves the session.
+    ///
+    /// # Errors
+    /// [`CliError::Link`] when the daemon does not hear it.
+    pub async fn leave(mut self) -> Result<(), CliError> {
+        self.asker.send(&ClientMessage::Detach)?;
+        self.asker.leave().await
+    }
+}
+
+/// Returns the name of the window that messages about a file go to.
+fn errors_about(name: &str) -> String {
+    let name = name.strip_suffix('/').unwrap_or(name);
+    errors_name(directory_of(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn messages_about_a_file_are_looked_for_in_its_directory() {
+        for (name, expect) in [
+            ("/a/b", "/a/+Errors"),
+            ("/a", "/+Errors"),
+            ("/a/b/", "/a/+Errors"),
+            ("", "/+Errors"),
+        ] {
+            assert_eq!(errors_about(name), expect, "{name}");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+//! Finds the buffer that a command-line argument names, through any path to its file.
+
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{Answer, BufferInfo};
+
+use crate::ask::{Asker, Context, find_buffer};
+use crate::error::CliError;
+use crate::place;
+
+/// Returns the buffer with this id or name, or else the one with the same canonical path.
+pub(super) async fn buffer(
+    asker: &mut Asker,
+    context: &Context,
+    wanted: &str,
+) -> Result<BufferInfo, CliError> {
+    let mut buffers = asker.buffers(context).await?;
+    let missing = match find_buffer(&buffers, wanted, context) {
+        Err(missing @ CliError::NoBuffer(_)) if !wanted.is_empty() => missing,
+        found => return found.cloned(),
+    };
+    // The daemon resolves the paths, because it may be on another machine.
+    buffers.retain(|buffer| buffer.name.starts_with('/'));
+    let mut names: Vec<String> = buffers.iter().map(|buffer| buffer.name.clone()).collect();
+    names.push(place::absolute(wanted, &context.directory)?);
+    let answer = asker.ask_extension("the path lookup", Request::ResolvePaths(names));
+    let Ok(Answer::Lines(mut paths)) = answer.await else {
+        return Err(missing);
+    };
+    let path = paths.pop();
+    let mut paths = paths.into_iter();
+    buffers.retain(|_| paths.next() == path);
+    if buffers.len() > 1 {
+        return Err(CliError::ManyBuffers {
+            name: wanted.into(),
+            ids: buffers.iter().map(|buffer| buffer.id.to_string()).collect(),
+        });
+    }
+    buffers.pop().ok_or(missing)
+}

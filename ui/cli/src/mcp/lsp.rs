@@ -1,0 +1,188 @@
+//! Runs commands of the `lsp` tool. Its side of a query is `plugins/lsp/src/features/query.rs`.
+
+use std::collections::BTreeSet;
+
+use apex_core::ids::{BufferId, Version, WindowId};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::calls::Failure;
+use super::session::Session;
+use crate::ask::within;
+use crate::join::DECIDE_SECONDS;
+
+const WHAT: &str = "the request to the language server";
+
+#[derive(Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Query<'a> {
+    Definition(At),
+    References(At),
+    Outline(BufferId),
+    Symbols {
+        root: &'a str,
+        name: &'a str,
+    },
+    Rename {
+        at: At,
+        name: &'a str,
+        checked: &'a BTreeSet<String>,
+    },
+}
+
+#[derive(Clone, Copy, Serialize)]
+pub(super) struct At {
+    pub(super) buffer: BufferId,
+    pub(super) version: Version,
+    pub(super) offset: u64,
+}
+
+/// Nothing in it has been checked, so an agent must not see it as it is.
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Answer {
+    Places {
+        places: Vec<Place>,
+        is_truncated: bool,
+    },
+    Unchecked(BTreeSet<String>),
+    Edits(Vec<Edit>),
+    Problem(Problem),
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Problem {
+    NoServer,
+    Unsupported,
+    Busy,
+    Changed,
+    Refused,
+    Failed,
+    NotLocal,
+    MovesFiles,
+    Inapplicable,
+    TooLarge,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Place {
+    pub(super) path: String,
+    /// Counted from 0, like `character`.
+    pub(super) line: u64,
+    pub(super) character: usize,
+    /// The size of the unit in which `character` counts.
+    pub(super) unit_bits: u8,
+    pub(super) symbol: Option<Symbol>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Symbol {
+    pub(super) name: String,
+    pub(super) kind: String,
+    pub(super) container: Option<String>,
+}
+
+#[derive(Deserialize, PartialEq, Eq)]
+pub(super) struct Edit {
+    pub(super) buffer: BufferId,
+    pub(super) base: Version,
+    pub(super) splices: Vec<(u64, u64, String)>,
+}
+
+impl Answer {
+    /// Returns the failure for an answer that is not the expected one.
+    pub(super) fn into_failure(self) -> Failure {
+        match self {
+            Self::Problem(problem) => problem.into(),
+            _ => Problem::Failed.into(),
+        }
+    }
+}
+
+impl From<Problem> for Failure {
+    fn from(problem: Problem) -> Self {
+        let (kind, message): (fn(String) -> Self, _) = match problem {
+            Problem::NoServer => (
+                Self::Failed,
+                "no language server for this is running, and this call starts none; use `search`, \
+                 or ask the user to open such a file",
+            ),
+            Problem::Unsupported => (
+                Self::Failed,
+                "the language server does not support this; use `search`",
+            ),
+            Problem::Busy => (Self::Failed, "the language server is busy; call again"),
+            Problem::Changed => (Self::Conflict, "a file changed meanwhile; call again"),
+            Problem::Refused => (
+                Self::Invalid,
+                "the language server refused; check the position, and that any new name is valid",
+            ),
+            Problem::Failed => (
+                Self::Failed,
+                "the language server did not answer properly; try once more, then ask the user",
+            ),
+            Problem::NotLocal => (
+                Self::Denied,
+                "nothing was changed, because the rename would touch a file that is private, \
+                 outside the project or otherwise inaccessible; ask the user to rename it",
+            ),
+            Problem::MovesFiles => (
+                Self::Failed,
+                "nothing was changed, because the rename would create, move or delete files; ask \
+                 the user to rename it",
+            ),
+            Problem::Inapplicable => (
+                Self::Failed,
+                "nothing was changed, because the server's edits do not fit the files; `save` the \
+                 modified files and call again",
+            ),
+            Problem::TooLarge => (Self::Failed, "the result is too large; ask the user"),
+        };
+        kind(message.into())
+    }
+}
+
+pub(super) async fn ask(session: &mut Session, query: &Query<'_>) -> Result<Answer, Failure> {
+    let buffers = session.buffers().await?;
+    let node = session.following.node();
+    // A server can outlive the windows of its project.
+    let others = node.state().buffers().filter(|(_, it)| !it.is_private());
+    let window = (buffers.into_keys().chain(others.map(|(id, _)| id)))
+        .find_map(|id| node.window_of_buffer(id));
+    let Some(window) = window.filter(|_| provides(session, "Lsp")) else {
+        return Ok(Answer::Problem(Problem::NoServer));
+    };
+    let output = run(session, window, format!("Lsp query {}", json!(query))).await?;
+    Ok(serde_json::from_str(&output).unwrap_or(Answer::Problem(Problem::Failed)))
+}
+
+/// Returns whether the tool has a command. Otherwise, the shell would run it.
+pub(super) fn provides(session: &Session, command: &str) -> bool {
+    session.following.node().state().meta().tool_of(command) == Some("lsp")
+}
+
+/// Returns the output of a command, which is empty if it failed.
+pub(super) async fn run(
+    session: &mut Session,
+    window: WindowId,
+    text: String,
+) -> Result<String, Failure> {
+    let (following, mode) = (&mut session.following, Mode::Wait);
+    following.begin_request(Request::RunCommand(Submission { window, text, mode }))?;
+    let reply = async {
+        loop {
+            match following.take_reply() {
+                Some(reply) => return Ok(reply),
+                None => following.step().await?,
+            }
+        }
+    };
+    let answer = within(DECIDE_SECONDS, WHAT, reply).await?.ok();
+    Ok(match answer.as_ref().and_then(Packet::from_answer) {
+        Some(Packet::Finished(report)) => report.output,
+        _ => String::new(),
+    })
+}

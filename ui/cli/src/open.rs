@@ -1,0 +1,118 @@
+//! `apex open`: shows a file in a session without being a screen.
+
+use std::ffi::OsString;
+
+use apex_core::ids::BufferId;
+use apex_core::model::proposal::Change;
+use apex_core::text::{Span, Text};
+
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+use crate::follow::{Following, Opened, Reading};
+use crate::output::Output;
+use crate::place::Place;
+
+/// Opens files or directories in a session and shows them there; prints the ids of their buffers.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// Each file with an optional address: FILE, FILE:LINE, FILE:LINE:COLUMN or FILE:#POSITION.
+    #[arg(value_name = "FILE[:ADDR]", required = true)]
+    files: Vec<OsString>,
+    /// Keeps the files out of the journal, exports and tools.
+    #[arg(long)]
+    private: bool,
+}
+
+/// Runs the command.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn run(
+    context: &Context,
+    arguments: &Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let places: Vec<Place> = arguments
+        .files
+        .iter()
+        .map(|file| context.place(file))
+        .collect::<Result<_, _>>()?;
+    let asker = Asker::connect(context, Missing::Start).await?;
+    let mut following = Following::join(asker, context, "open").await?;
+    following.begin_in(context).await?;
+    for place in &places {
+        let buffer = open(&mut following, place, arguments.private).await?;
+        output.line(buffer)?;
+    }
+    following.leave().await
+}
+
+/// Shows a file as soon as something of it is there, and where to look in it once it was read.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn open(
+    following: &mut Following,
+    place: &Place,
+    is_private: bool,
+) -> Result<BufferId, CliError> {
+    let opened = following.open_as(&place.path, is_private).await?;
+    show(following, place, opened).await
+}
+
+/// Shows a place in a file that has been opened.
+pub(super) async fn show(
+    following: &mut Following,
+    place: &Place,
+    opened: Opened,
+) -> Result<BufferId, CliError> {
+    let (Place { path, address }, buffer) = (place, opened.buffer);
+    let show = |address: &str| {
+        let address = address.into();
+        vec![Change::Show { buffer, address }]
+    };
+    if address.is_empty() || opened.reading != Reading::Done {
+        following.propose(show("")).await?;
+    }
+    following.read_to_end(opened, path).await?;
+    if address.is_empty() {
+        return Ok(buffer);
+    }
+    let text = following
+        .node()
+        .state()
+        .buffer(buffer)
+        .map(|b| b.text().clone());
+    let text = text.unwrap_or_default();
+    let Ok(Span { q0, q1 }) = super::window::resolve(following.node(), &text, Span::at(0), address)
+    else {
+        following.propose(show("")).await?;
+        return Err(CliError::NoAddress {
+            name: path.clone(),
+            address: address.clone(),
+            line_count: lines_of(&text),
+        });
+    };
+    // The leader would read a pattern in sam's syntax, so it gets positions.
+    following.propose(show(&format!("#{q0},#{q1}"))).await?;
+    Ok(buffer)
+}
+
+/// Returns how many lines a text has for people: a newline at its end begins none.
+fn lines_of(text: &Text) -> u64 {
+    let len = text.len();
+    let newlines = text.line_of(len);
+    newlines + u64::from(text.line_start(newlines) < len)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_are_counted_as_people_do() {
+        for (text, count) in [("", 0), ("a", 1), ("a\n", 1), ("a\nb", 2), ("\n\n", 2)] {
+            assert_eq!(lines_of(&Text::from(text)), count, "{text:?}");
+        }
+    }
+}

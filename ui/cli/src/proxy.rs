@@ -1,0 +1,175 @@
+//! `apex proxy`: what `apex --ssh` runs on the other machine, between ssh and the daemon there.
+
+use std::fs::File;
+use std::io::{self, Read, Write};
+use std::net::Shutdown;
+use std::os::unix::net::UnixStream;
+
+use apex_client::link::start::{Launch, connect_or_start};
+use apex_client::link::{LinkError, connect_bare, login, require_read_only};
+use apex_core::ids::RequestId;
+use apex_core::protocol::features::Features;
+use apex_core::protocol::v2::extension::{ClientFrame, Request};
+use apex_core::protocol::wire::{PreambleReader, encode_client_frame};
+use apex_ui_model::handshake::Handshake;
+
+use crate::ask::Context;
+use crate::error::CliError;
+
+/// Bytes read at once: what a pipe holds.
+const READ_LEN: usize = 64 << 10;
+
+/// Connects standard input and output to the local daemon (used by `apex --ssh`).
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// Fails if the daemon is not running, instead of starting it.
+    #[arg(long)]
+    no_start: bool,
+    /// Lets the client only view the session that --session names. Never starts the daemon.
+    #[arg(long)]
+    read_only: bool,
+}
+
+impl Arguments {
+    /// Checks that the session to expose is not left to a default or to the environment.
+    pub(super) fn check_session(&self, named: Option<&str>) -> Result<(), CliError> {
+        if self.read_only && named.is_none() {
+            let message = "--read-only needs --session NAME, the session to show";
+            return Err(CliError::Usage(message.into()));
+        }
+        Ok(())
+    }
+}
+
+/// Runs the command.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
+    let dir = super::discovery::runtime_dir()?;
+    let stream = match connect_bare(&dir).await {
+        Err(LinkError::NoDaemon { .. }) if !arguments.no_start && !arguments.read_only => {
+            connect_or_start(&dir, Launch::of_process).await?;
+            connect_bare(&dir).await?
+        }
+        stream => stream?,
+    };
+    let socket = stream.into_std().map_err(CliError::System)?;
+    // Nothing else runs in this program.
+    socket.set_nonblocking(false).map_err(CliError::System)?;
+    if !arguments.read_only {
+        return join(&socket, &[], login::request()).map_err(CliError::Output);
+    }
+    let (features, greeting) = read_greeting(&socket)?;
+    require_read_only(features)?;
+    let restriction = Request::Restrict(context.session_name());
+    join(&socket, &greeting, restriction).map_err(CliError::Output)
+}
+
+/// Reads until the daemon's features are known. Returns them, and the bytes that were read.
+fn read_greeting(mut from: impl Read) -> Result<(Features, Vec<u8>), LinkError> {
+    let (mut handshake, mut greeting) = (Handshake::default(), Vec::new());
+    let mut chunk = vec![0; READ_LEN];
+    loop {
+        let len = from.read(&mut chunk).map_err(LinkError::Io)?;
+        greeting.extend(&chunk[..len]);
+        match handshake.push(&chunk[..len])? {
+            Some(agreement) => return Ok((agreement.features, greeting)),
+            None if len == 0 => return Err(LinkError::Closed(None)),
+            None => {}
+        }
+    }
+}
+
+/// Copies both ways until the daemon has no more to say, or the input has ended that nobody hears
+/// an answer to. `greeting` is what has been read from the daemon already.
+fn join(socket: &UnixStream, greeting: &[u8], first: Request) -> io::Result<()> {
+    let input = File::from(rustix::stdio::stdin().try_clone_to_owned()?);
+    let output = File::from(rustix::stdio::stdout().try_clone_to_owned()?);
+    let to_daemon = socket.try_clone()?;
+    let listening = std::thread::spawn(move || {
+        // A daemon that takes nothing more may have said why.
+        pass_preamble(&input, &to_daemon, first)
+            .and_then(|()| pass(&input, &to_daemon))
+            .ok();
+        to_daemon.shutdown(Shutdown::Write).ok();
+    });
+    let heard = pass(greeting.chain(socket), &output);
+    if heard.is_err() {
+        // Who leaves hears nothing more, and his last words are on their way.
+        listening.join().ok();
+    }
+    heard
+}
+
+/// Passes on the client's preamble with a request directly after it. Until then nothing is sent,
+/// and a failure ends the input, so no frame of the client's can come before the request.
+fn pass_preamble(mut from: impl Read, mut to: impl Write, first: Request) -> io::Result<()> {
+    let (mut reader, mut chunk) = (PreambleReader::default(), vec![0; READ_LEN]);
+    loop {
+        let len = from.read(&mut chunk)?;
+        match reader.push(&chunk[..len]).map_err(io::Error::other)? {
+            // The daemon refuses noise, and says so.
+            Some((preamble, noise, rest)) => {
+                let first = ClientFrame::Extension(RequestId::default(), first);
+                let parts = [noise, preamble.encode(), encode_client_frame(&first), rest];
+                return to.write_all(&parts.concat());
+            }
+            None if len > 0 => {}
+            None => return Err(io::ErrorKind::UnexpectedEof.into()),
+        }
+    }
+}
+
+/// Copies what comes as it comes, until there is no more; fails when it cannot be written. Where
+/// one end is a pipe, [`io::copy`] leaves that to the system, which may wait for more than there
+/// is.
+fn pass(mut from: impl Read, mut to: impl Write) -> io::Result<()> {
+    let mut chunk = vec![0; READ_LEN];
+    loop {
+        match from.read(&mut chunk) {
+            Ok(len @ 1..) => to.write_all(&chunk[..len])?,
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+            Ok(0) | Err(_) => return Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::protocol::features::BUILD_SUFFIX;
+    use apex_core::protocol::wire::{Preamble, encode_features};
+
+    use super::*;
+
+    #[test]
+    fn only_a_daemon_that_announces_the_feature_gets_a_viewer() {
+        let accepts = |build: &str, features: Vec<u8>| {
+            let greeting = [Preamble::new(build).encode(), features].concat();
+            read_greeting(&greeting[..]).is_ok_and(|(it, _)| require_read_only(it).is_ok())
+        };
+        assert!(accepts(BUILD_SUFFIX, encode_features(Features::ALL)));
+        let older = encode_features(Features::SECOND_RELEASE);
+        assert!(!accepts(BUILD_SUFFIX, older));
+        assert!(!accepts(BUILD_SUFFIX, Vec::new()));
+        assert!(!accepts("apexd 0.1.0+ext", Vec::new()));
+        assert!(!accepts("apexd 0.1.0", Vec::new()));
+    }
+
+    #[test]
+    fn no_frame_of_the_client_precedes_the_first_request() {
+        let passed = |input: &[u8]| {
+            let mut output = Vec::new();
+            let result = pass_preamble(input, &mut output, Request::Unknown);
+            (result.is_ok(), output)
+        };
+        let preamble = Preamble::new("test").encode();
+        let first = ClientFrame::Extension(RequestId::default(), Request::Unknown);
+        let expected = [&preamble[..], &encode_client_frame(&first), b"rest"].concat();
+        assert_eq!(passed(&[&preamble[..], b"rest"].concat()), (true, expected));
+        let late = [&vec![b'x'; 2 * READ_LEN][..], &preamble].concat();
+        for input in [&late[..], &preamble[..10]] {
+            assert_eq!(passed(input), (false, Vec::new()));
+        }
+    }
+}

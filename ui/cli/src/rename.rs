@@ -1,0 +1,39 @@
+//! `apex rename`: gives a session another name.
+
+use apex_core::protocol::v2::ClientMessage;
+
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+
+/// Renames a session.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// The current name.
+    old: String,
+    /// The new name, which must not be in use.
+    new: String,
+}
+
+/// Runs the command.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
+    let named = Context {
+        session: arguments.old.clone(),
+        ..context.clone()
+    };
+    let mut asker = Asker::connect(&named, Missing::Fail).await?;
+    asker.check_session(&named).await?;
+    let (label, new_label) = (named.session, arguments.new.clone());
+    asker
+        .order("the rename request", |request| {
+            ClientMessage::SessionRename {
+                request,
+                label,
+                new_label,
+            }
+        })
+        .await
+        .map(drop)
+}

@@ -1,0 +1,266 @@
+//! `apex` without a command: a session in the terminal.
+
+use std::io::{self, IsTerminal};
+
+use apex_client::client::spool::{Orphan, SpoolFile};
+use apex_client::client::{self, Start};
+use apex_client::config;
+use apex_client::keep::spool_dir;
+use apex_client::link::connection::Connection;
+use apex_client::link::{LinkError, require_read_only};
+use apex_client::path::name_of;
+use apex_client::tui::{self, UiError};
+use apex_core::ids::SessionId;
+use apex_core::model::entry::AttachmentKind;
+use apex_core::protocol::v2::{Answer, ErrorCode, Hello, SessionName, Takeover};
+use apex_sys::process::{self, Process};
+use apex_ui_model::input::Input;
+use apex_ui_model::spool::Recording;
+use apex_ui_model::{FileArgument, Opening};
+
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+use crate::output::Output;
+use crate::place::{Place, absolute};
+
+/// How the files on the command line are treated.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct FileOptions {
+    /// Whether they become private buffers.
+    pub(super) is_private: bool,
+    /// Whether the UI exits when their windows are closed.
+    pub(super) waits: bool,
+}
+
+/// How to start a UI.
+#[derive(Clone, Debug)]
+pub(super) struct Request {
+    pub(super) takeover: Takeover,
+    pub(super) places: Vec<Place>,
+    pub(super) options: FileOptions,
+    /// Inputs to route once the files are open.
+    pub(super) inputs: Vec<Input>,
+    /// Whether the session already has something to show, such as standard input, and so needs no
+    /// directory listing.
+    pub(super) has_input: bool,
+    /// Whether the session's programs should get this process's environment.
+    pub(super) shares_environment: bool,
+    /// Whether the daemon must treat the UI as a viewer.
+    pub(super) is_read_only: bool,
+    /// The name that the user chose for the UI.
+    pub(super) name: Option<String>,
+    /// Whether the UI has vim keys, if the user chose that for it.
+    pub(super) vim_keys: Option<bool>,
+}
+
+impl Request {
+    pub(super) fn new(places: Vec<Place>) -> Self {
+        Self {
+            takeover: Takeover::Transfer,
+            places,
+            options: FileOptions::default(),
+            inputs: Vec::new(),
+            has_input: false,
+            shares_environment: false,
+            is_read_only: false,
+            name: None,
+            vim_keys: None,
+        }
+    }
+
+    /// A viewer has nothing to see in a daemon that it starts.
+    const fn missing(&self) -> Missing {
+        if self.is_read_only {
+            Missing::Fail
+        } else {
+            Missing::Start
+        }
+    }
+}
+
+/// Opens the context's session, and files in it, until the user leaves.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn run(
+    context: &Context,
+    mut request: Request,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut context = context.clone();
+    // A switch shows the other session as it is, and brings this login to it.
+    let switch = Request {
+        takeover: if request.takeover == Takeover::Watch {
+            Takeover::Watch
+        } else {
+            Takeover::Transfer
+        },
+        has_input: true,
+        shares_environment: request.shares_environment,
+        name: request.name.clone(),
+        vim_keys: request.vim_keys,
+        ..Request::new(Vec::new())
+    };
+    let directory = context.directory.clone();
+    while let Some(next) = attach(&context, request, output).await? {
+        let mut asker = Asker::connect(&context, Missing::Start).await?;
+        let exists = asker.sessions().await?.iter().any(|it| it.label == next);
+        context.first.replace(Some(asker));
+        context.session = next;
+        // The root is in no project, so each project keeps its environment. A new session starts
+        // where `apex --session` would have started it.
+        context.directory = if exists {
+            "/".into()
+        } else {
+            directory.clone()
+        };
+        request = Request {
+            has_input: exists,
+            ..switch.clone()
+        };
+    }
+    Ok(())
+}
+
+/// Runs the UI on one session. Returns the session that the user switched to, if any.
+async fn attach(
+    context: &Context,
+    request: Request,
+    output: &mut Output,
+) -> Result<Option<String>, CliError> {
+    let (takeover, options, missing) = (request.takeover, request.options, request.missing());
+    let to_file = |Place { path, address }| FileArgument { path, address };
+    let files = request.places.into_iter().map(to_file).collect();
+    let directory = absolute(".", &context.directory)?;
+    if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
+        return Err(CliError::Screen(UiError::NotATerminal));
+    }
+    let mut asker = Asker::connect(context, missing).await?;
+    if options.is_private {
+        asker.require_private_support()?;
+    }
+    let is_remote = context.route.is_remote();
+    let dir = spool_dir(is_remote).map_err(CliError::System)?;
+    let (mut left, mut words) = Orphan::find(&dir);
+    if takeover == Takeover::Watch || request.is_read_only {
+        left.clear();
+    }
+    if !left.is_empty()
+        && let Err(error) = sift(&mut left, &mut asker, context).await
+    {
+        left.clear();
+        // What was asked on the old one may still be answered there.
+        asker = Asker::connect(context, Missing::Start).await?;
+        words.push(format!(
+            "cannot recover the edits of an earlier UI: {error}"
+        ));
+    }
+    let keys = config::read(client::keys::NAME, &mut words);
+    let snippets = config::snippet_files(&mut words);
+    let mut opening = Opening::default();
+    (opening.files, opening.is_remote) = (files, is_remote);
+    opening.directory = (!request.has_input).then(|| directory.clone());
+    opening.typed = left.iter().flat_map(Orphan::typed).collect();
+    opening.complaint = words.into_iter().next();
+    (opening.is_private, opening.waits) = (options.is_private, options.waits);
+    (opening.keys, opening.snippets) = (keys, snippets);
+    (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
+    opening.vim_keys = request.vim_keys;
+    opening.keys_path = client::keys::path().map(|path| name_of(&path));
+    let hello = Hello {
+        kind: AttachmentKind::Ui,
+        name: name(),
+        takeover,
+        ..super::join::hello(context, "", true)
+    };
+    let mut connection = Connection::new(asker.into_link(), context.route.clone().behind_screen());
+    if request.is_read_only {
+        require_read_only(connection.features())?;
+        connection.restrict(context.session_name());
+    } else if request.shares_environment {
+        connection.share_environment(directory);
+    }
+    let start = Start {
+        connection,
+        hello,
+        opening,
+        spool: SpoolFile::new(dir),
+        orphans: left,
+    };
+    let (farewell, next) = tui::run(start).await.map_err(CliError::Screen)?;
+    if !farewell.is_empty() {
+        output.line(farewell)?;
+    }
+    Ok(next)
+}
+
+/// Leaves of what earlier screens left behind that of the context's session which the daemon does
+/// not have, and that of sessions which are no more: a daemon that ends in its first moment takes
+/// its new session with it.
+async fn sift(
+    left: &mut Vec<Orphan>,
+    asker: &mut Asker,
+    context: &Context,
+) -> Result<(), CliError> {
+    let sessions = asker.sessions().await?;
+    // Of other machines' sessions nobody can say which machine has them.
+    let is_gone = |id| !context.route.is_remote() && !sessions.iter().any(|info| info.id == id);
+    let session = sessions.iter().find(|info| info.label == context.session);
+    let session = session.map(|info| info.id);
+    for mut orphan in std::mem::take(left) {
+        match orphan.session() {
+            Some(of) if Some(of) == session => {
+                forget_arrived(&mut orphan.recording, asker, of).await?;
+                if orphan.typed().is_empty() {
+                    orphan.remove().map_err(CliError::System)?;
+                } else {
+                    left.push(orphan);
+                }
+            }
+            Some(of) if is_gone(of) => left.push(orphan),
+            Some(_) => {}
+            None => orphan.remove().map_err(CliError::System)?,
+        }
+    }
+    Ok(())
+}
+
+/// Removes the entries that the daemon has from a recording.
+async fn forget_arrived(
+    recording: &mut Recording,
+    asker: &mut Asker,
+    session: SessionId,
+) -> Result<(), CliError> {
+    let what = "the log request";
+    while let Some(query) = recording.next_query() {
+        let session = Some(SessionName::Id(session));
+        let entries = match asker.query(what, session, query).await {
+            Ok(Answer::Entries { entries, .. }) => entries,
+            Ok(_) => return Err(CliError::Unexpected(what)),
+            // The buffer was closed, or never reached the daemon.
+            Err(CliError::Answer(error)) if error.code == ErrorCode::NotFound => Vec::new(),
+            Err(error) => return Err(error),
+        };
+        recording
+            .forget_arrived(&entries)
+            .map_err(LinkError::Wire)?;
+    }
+    Ok(())
+}
+
+/// Returns the name that other UIs see, unless the user chooses one.
+fn user_name() -> Option<String> {
+    let mut values = ["APEX_NAME", "USER", "LOGNAME"]
+        .map(std::env::var)
+        .into_iter();
+    values.find_map(|value| value.ok().filter(|name| !name.is_empty()))
+}
+
+/// Returns what other parties see of this screen: the program, the machine and the terminal, as
+/// far as the system tells them.
+fn name() -> String {
+    let host = process::hostname();
+    let terminal = Process::current().input().unwrap_or_default();
+    let terminal = terminal.strip_prefix("/dev").unwrap_or(&terminal).display();
+    format!("apex@{host}:{terminal}")
+}

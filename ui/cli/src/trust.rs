@@ -1,0 +1,62 @@
+//! `apex trust`: decides which projects' code tools may run, and whose files a tool may change.
+
+use apex_core::protocol::v2::Answer;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::trust::Action;
+
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+use crate::output::Output;
+use crate::place::{absolute, name_parser};
+
+/// Lets tools run a project's code, such as its prettier and prettier configuration.
+///
+/// The project is the nearest version control root at or above DIR, else the nearest directory with
+/// a build manifest, else DIR itself. Repositories nested inside it are separate projects.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// A directory in the project. Defaults to the current directory.
+    #[arg(value_name = "DIR", value_parser = name_parser(), conflicts_with = "list")]
+    directory: Option<String>,
+    /// Decides only whether this tool may read and change the project's files. No code is trusted.
+    #[arg(long, value_name = "TOOL", conflicts_with = "list")]
+    files: Option<String>,
+    /// Lists the trusted and denied projects.
+    #[arg(long, group = "action")]
+    list: bool,
+    /// Forgets the decision and stops the programs that depended on it. Tools may ask again.
+    #[arg(long, group = "action")]
+    revoke: bool,
+    /// Refuses to trust the project. Tools no longer ask.
+    #[arg(long, group = "action")]
+    deny: bool,
+}
+
+/// Sends the request and prints the daemon's reply.
+pub(super) async fn run(
+    context: &Context,
+    arguments: &Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let action = match (arguments.revoke, arguments.deny) {
+        (true, _) => Action::Revoke,
+        (_, true) => Action::Deny,
+        _ => Action::Trust,
+    };
+    let named = arguments
+        .directory
+        .as_deref()
+        .filter(|name| !name.is_empty());
+    let request = if arguments.list {
+        Request::ListTrust
+    } else {
+        let directory = absolute(named.unwrap_or("."), &context.directory)?;
+        Request::set_trust(arguments.files.clone(), action, directory, named.is_some())
+    };
+    let what = "the trust request";
+    let mut asker = Asker::connect(context, Missing::Start).await?;
+    match asker.ask_extension(what, request).await? {
+        Answer::Lines(lines) => lines.iter().try_for_each(|line| output.line(line)),
+        _ => Err(CliError::Unexpected(what)),
+    }
+}

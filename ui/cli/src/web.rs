@@ -1,0 +1,181 @@
+//! `apex web`: starts and controls the gateways that serve sessions to browsers.
+
+mod control;
+mod describe;
+mod start;
+
+use std::io;
+
+use apex_client::client::keys;
+use apex_client::config;
+use apex_client::path::name_of;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_gateway_control::{Answer, Directory, Request};
+
+use crate::ask::Context;
+use crate::error::CliError;
+use crate::output::Output;
+
+pub(super) const NAME: &str = "web";
+
+/// Serves a session to browsers.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    #[command(subcommand)]
+    action: Action,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Action {
+    Start(start::Arguments),
+    /// Lists the gateways on this machine, with their logins and unused links.
+    Status {
+        /// Prints JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Stops the session's gateway and disconnects its pages. The session keeps running.
+    Stop {
+        /// Stops the gateways of all sessions.
+        #[arg(long)]
+        all: bool,
+        /// Prints JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Revokes links and logins, and disconnects their pages.
+    Revoke {
+        /// An id from `apex web status` (default: all links and logins of the session).
+        id: Option<String>,
+        /// Revokes those of all sessions.
+        #[arg(long, conflicts_with = "id")]
+        all: bool,
+        /// Prints JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Prints the configuration files that a page needs. The gateway runs it for each page.
+    #[command(hide = true)]
+    Preferences,
+}
+
+impl Arguments {
+    /// Returns whether this is `start`, the only command that needs the daemon.
+    pub(super) const fn is_start(&self) -> bool {
+        matches!(self.action, Action::Start(_))
+    }
+}
+
+pub(super) async fn run(
+    context: &Context,
+    arguments: Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let select = |all: bool| {
+        if all {
+            control::directories()
+        } else {
+            Ok(vec![control::directory(context)?])
+        }
+    };
+    match arguments.action {
+        Action::Start(arguments) => start::run(context, &arguments, output).await,
+        Action::Preferences => preferences(output),
+        Action::Status { json } => status(json, output).await,
+        Action::Stop { all, json } => stop(&select(all)?, json, output).await,
+        Action::Revoke { id, all, json } => {
+            revoke(&select(all || id.is_some())?, id, json, output).await
+        }
+    }
+}
+
+fn preferences(output: &mut Output) -> Result<(), CliError> {
+    let mut errors = Vec::new();
+    output.json_line(&serde_json::json!({
+        "keys": config::read(keys::NAME, &mut errors),
+        "keysPath": keys::path().map(name_of),
+        "snippets": config::snippet_files(&mut errors),
+        "warning": errors.first(),
+    }))
+}
+
+async fn status(json: bool, output: &mut Output) -> Result<(), CliError> {
+    let mut gateways = Vec::new();
+    for directory in control::directories()? {
+        gateways.extend(control::status(&directory).await?);
+    }
+    if json {
+        return output.json(&gateways);
+    }
+    if gateways.is_empty() {
+        return output.line("no gateway is running; start one with `apex web start`");
+    }
+    let texts: Vec<String> = gateways.iter().map(describe::gateway).collect();
+    output.text(&texts.join("\n"))
+}
+
+async fn stop(directories: &[Directory], json: bool, output: &mut Output) -> Result<(), CliError> {
+    let mut stopped = Vec::new();
+    for directory in directories {
+        if let Some(status) = control::status(directory).await? {
+            control::ask(directory, &Request::Stop).await?;
+            stopped.push(status.target);
+        }
+    }
+    if json {
+        return output.json(&serde_json::json!({ "stopped": stopped }));
+    }
+    if stopped.is_empty() {
+        return output.line("no gateway was stopped; `apex web status` lists those that run");
+    }
+    let mut names = stopped.iter().map(describe::session);
+    names.try_for_each(|name| output.line(format_args!("stopped serving {name}")))
+}
+
+async fn revoke(
+    directories: &[Directory],
+    id: Option<String>,
+    json: bool,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let (mut revoked, mut has_removed_file) = (Vec::new(), false);
+    for directory in directories {
+        match control::ask(directory, &Request::Revoke(id.clone())).await? {
+            Some(Answer::Revoked(ids)) => revoked.extend(ids),
+            Some(_) => return Err(control::unexpected()),
+            None if id.is_none() => has_removed_file |= remove_logins(directory)?,
+            None => {}
+        }
+    }
+    if let Some(id) = id.filter(|_| revoked.is_empty()) {
+        let text = format!("there is no link or login {id:?}; `apex web status` lists them");
+        return Err(CliError::Answer(ErrorMessage::new(
+            ErrorCode::NotFound,
+            text,
+        )));
+    }
+    if json {
+        return output.json(&serde_json::json!({ "revoked": revoked }));
+    }
+    if has_removed_file {
+        revoked.push("the logins that were kept for the next start".into());
+    }
+    if revoked.is_empty() {
+        return output.line("nothing was revoked; `apex web status` lists links and logins");
+    }
+    output.line(format_args!("revoked {}", revoked.join(", ")))
+}
+
+/// Deletes the logins of a gateway that is not running. Returns whether it had any.
+fn remove_logins(directory: &Directory) -> Result<bool, CliError> {
+    let path = directory.logins();
+    match std::fs::remove_file(&path) {
+        Ok(()) => Ok(true),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(CliError::File {
+            doing: "remove",
+            path,
+            source: error.into(),
+        }),
+    }
+}

@@ -1,0 +1,414 @@
+//! `apex window`: what a script does with windows: it reads and writes them, selects, executes and
+//! looks texts up in them, and hears what happens to them.
+
+mod exec;
+
+use std::collections::BTreeMap;
+use std::io::Read as _;
+
+use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
+use apex_core::log::SharedRecord;
+use apex_core::model::buffer::{Buffer, View};
+use apex_core::model::entry::{BufferOp, MetaOp, Op, SaveCause};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::exec::{Mode, Submission};
+use apex_core::replica::node::Node;
+use apex_core::replica::node::tags::split_tag;
+use apex_core::sam::address::{self, AddressError};
+use apex_core::sam::regexp::Dialect;
+use apex_core::text::edit::Splice;
+use apex_core::text::{Decoder, Span, Text, encode};
+use serde::Serialize;
+
+use crate::ask::Context;
+use crate::error::CliError;
+use crate::follow::Following;
+use crate::output::{Output, complain, table};
+
+/// The variable in which a command finds the window where it was executed.
+const WINDOW: &str = "winid";
+
+/// Reads, edits and runs commands in windows, for scripts.
+///
+/// ADDRESS is a sam address, as in the Edit command: `12`, `#34`, `/word/`, `3,7`, `.` for the
+/// selection, `,` for the whole buffer, `$` for its end.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// The window number (default: $winid, the window that the script was started from).
+    #[arg(long, short, value_name = "NUMBER", global = true)]
+    window: Option<u64>,
+    #[command(subcommand)]
+    deed: Deed,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Deed {
+    /// Lists the windows.
+    Ls {
+        /// Prints JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Prints the window's text, or the range at an address.
+    Read {
+        /// The range (default: the whole buffer).
+        #[arg(allow_hyphen_values = true)]
+        address: Option<String>,
+    },
+    /// Replaces the window's text, or the range at an address, with standard input.
+    Write {
+        /// The range (default: the whole buffer).
+        #[arg(allow_hyphen_values = true)]
+        address: Option<String>,
+    },
+    /// Selects the range at an address, or prints the current selection as `#FROM,#TO`.
+    Select {
+        /// The range to select.
+        #[arg(allow_hyphen_values = true)]
+        address: Option<String>,
+    },
+    /// Prints the window's tag, or replaces the part after the `|` with TEXT.
+    Tag {
+        /// The text.
+        text: Option<String>,
+    },
+    /// Executes a command in the window, like a middle click.
+    ///
+    /// Waits for a built-in command or a pipe, prints its output and fails if it fails. A shell
+    /// command is only started, and its output goes to +Errors.
+    Exec {
+        /// Waits for a shell command too, and exits with its status.
+        #[arg(long)]
+        wait: bool,
+        /// The command and its arguments.
+        #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
+        #[arg(value_parser = super::place::name_parser())]
+        command: Vec<String>,
+    },
+    /// Opens or searches for TEXT from the window, like a right click.
+    Look {
+        /// The text.
+        #[arg(value_parser = super::place::name_parser())]
+        text: String,
+    },
+    /// Closes the window unless it has unsaved changes.
+    Del,
+    /// Prints window events as they happen: new, del, put, get, exec and look.
+    Events {
+        /// Prints one JSON object per line.
+        #[arg(long)]
+        json: bool,
+    },
+}
+
+/// Runs the command.
+///
+/// # Errors
+/// [`CliError`].
+pub(super) async fn run(
+    context: &Context,
+    arguments: &Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut following = Following::join_existing(context, "window").await?;
+    let done = act(&mut following, arguments, output).await;
+    let left = following.leave().await;
+    done.and(left)
+}
+
+async fn act(
+    following: &mut Following,
+    arguments: &Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    match &arguments.deed {
+        Deed::Ls { json } => return list(following.node(), *json, output),
+        Deed::Events { json } => return tell_events(following, *json, output).await,
+        _ => {}
+    }
+    let window = window_of(following.node(), arguments.window)?;
+    let body = ViewId::Body(window);
+    match &arguments.deed {
+        Deed::Read { address } => {
+            let (_, buffer, at) = part(following.node(), body, address.as_deref(), ",")?;
+            output.bytes(&encode(&buffer.text().slice(at)))
+        }
+        Deed::Write { address } => {
+            let text = standard_input()?;
+            let (id, buffer, at) = part(following.node(), body, address.as_deref(), ",")?;
+            let at = buffer.text().after_bom(at);
+            let change = edit(
+                (id, buffer),
+                at,
+                buffer.text().strip_extra_bom(at.q0, &text),
+            );
+            following.propose(vec![change]).await.map(drop)
+        }
+        Deed::Select { address: None } => {
+            let (_, _, at) = part(following.node(), body, None, ".")?;
+            output.line(format_args!("#{},#{}", at.q0, at.q1))
+        }
+        Deed::Select { address } => {
+            let (_, _, at) = part(following.node(), body, address.as_deref(), ".")?;
+            let change = Change::Select { view: body, at };
+            following.propose(vec![change]).await.map(drop)
+        }
+        Deed::Tag { text: None } => output.line(tag_of(following.node(), window)),
+        Deed::Tag { text: Some(text) } => {
+            let (id, buffer, all) = part(following.node(), ViewId::Tag(window), None, ",")?;
+            let tag = buffer.text().to_string();
+            let editors = split_tag(&tag).map_or(0, |(left, _)| left.chars().count());
+            let from = (editors as u64 + 1).min(all.q1);
+            let change = edit((id, buffer), Span::new(from, all.q1), &format!(" {text}"));
+            following.propose(vec![change]).await.map(drop)
+        }
+        Deed::Exec { wait, command } => {
+            let (text, mode) = (
+                command.join(" "),
+                if *wait { Mode::Wait } else { Mode::Execute },
+            );
+            exec::run(following, Submission { window, text, mode }, output).await
+        }
+        Deed::Look { text } => {
+            let (text, mode) = (text.clone(), Mode::Look);
+            exec::run(following, Submission { window, text, mode }, output).await
+        }
+        Deed::Del => following
+            .propose(vec![Change::Close(window)])
+            .await
+            .map(drop),
+        Deed::Ls { .. } | Deed::Events { .. } => Ok(()),
+    }
+}
+
+/// Returns the window that is meant.
+fn window_of(node: &Node, given: Option<u64>) -> Result<WindowId, CliError> {
+    let inherited = || std::env::var(WINDOW).ok()?.parse().ok();
+    let number = given.or_else(inherited).ok_or_else(|| {
+        let words = format!(
+            "no window given; use -w NUMBER, or run this from a window, which sets ${WINDOW}"
+        );
+        CliError::Usage(words)
+    })?;
+    let window = WindowId::new(number);
+    let is_here = node.state().window(window).is_some();
+    is_here.then_some(window).ok_or_else(|| {
+        CliError::Usage(format!("there is no window {number}; see `apex window ls`"))
+    })
+}
+
+/// Returns the text of a view, and what is at an address of it.
+fn part<'a>(
+    node: &'a Node,
+    view: ViewId,
+    address: Option<&str>,
+    default: &str,
+) -> Result<(BufferId, &'a Buffer, Span), CliError> {
+    let state = node.state();
+    let found = state.buffer_of(view);
+    let found = found.and_then(|id| Some((id, state.buffer(id)?)));
+    let (id, buffer) = found.ok_or(CliError::Unexpected("the buffer request"))?;
+    let dot = buffer
+        .view(view)
+        .map_or(Span::default(), |View { dot, .. }| dot);
+    let address = address.unwrap_or(default);
+    let at = resolve(node, buffer.text(), dot, address);
+    let at = at.map_err(|error| CliError::Usage(format!("{address}: {error}")))?;
+    Ok((id, buffer, at))
+}
+
+/// Resolves an address in the session's dialect and prints any warning to standard error.
+pub(super) fn resolve(
+    node: &Node,
+    text: &Text,
+    dot: Span,
+    address: &str,
+) -> Result<Span, AddressError> {
+    let dialect = Dialect::from_settings(&node.state().meta().settings);
+    if let Some(warning) = address::user::warning(address, dialect) {
+        complain(&format!("apex: {warning}\n"));
+    }
+    address::user::resolve(text, dot, address, dialect)
+}
+
+fn edit((id, buffer): (BufferId, &Buffer), at: Span, text: &str) -> Change {
+    Change::Edit {
+        buffer: id,
+        base: buffer.version(),
+        splices: vec![Splice::new(at, text)],
+    }
+}
+
+fn standard_input() -> Result<String, CliError> {
+    let mut bytes = Vec::new();
+    let read = std::io::stdin().lock().read_to_end(&mut bytes);
+    read.map_err(CliError::System)?;
+    let mut decoder = Decoder::default();
+    let text = decoder.decode(&bytes);
+    Ok(text + &decoder.finish())
+}
+
+fn tag_of(node: &Node, window: WindowId) -> String {
+    node.tag_text(window).unwrap_or_default()
+}
+
+#[derive(Serialize)]
+struct WindowJson {
+    id: u64,
+    /// From 0, left to right; in it from 0, top to bottom.
+    column: usize,
+    index: usize,
+    name: String,
+    tag: String,
+    buffer: u64,
+    /// Code points.
+    length: u64,
+    is_modified: bool,
+    /// The first one that is selected, and the one behind the last.
+    selection: [u64; 2],
+}
+
+fn list(node: &Node, is_json: bool, output: &mut Output) -> Result<(), CliError> {
+    let columns = node
+        .state()
+        .layout()
+        .map_or(&[][..], |layout| &layout.columns);
+    let mut windows = Vec::new();
+    for (column, slots) in columns.iter().enumerate() {
+        for (index, slot) in slots.windows.iter().enumerate() {
+            let view = ViewId::Body(slot.window);
+            let (id, buffer, dot) = part(node, view, None, ".")?;
+            windows.push(WindowJson {
+                id: slot.window.raw(),
+                column,
+                index,
+                name: buffer.name().to_owned(),
+                tag: tag_of(node, slot.window),
+                buffer: id.raw(),
+                length: buffer.text().len(),
+                is_modified: buffer.is_unsaved(),
+                selection: [dot.q0, dot.q1],
+            });
+        }
+    }
+    if is_json {
+        return output.json(&windows);
+    }
+    let head = ["WINDOW", "COLUMN", "LENGTH", "NAME"].map(str::to_owned);
+    let row = |window: &WindowJson| {
+        let WindowJson {
+            id, column, length, ..
+        } = window;
+        let name = window.name.clone();
+        [id.to_string(), column.to_string(), length.to_string(), name]
+    };
+    let rows: Vec<_> = std::iter::once(head)
+        .chain(windows.iter().map(row))
+        .collect();
+    output.text(&table(&rows))
+}
+
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct EventJson {
+    event: &'static str,
+    /// None where no window shows what it happened to.
+    window: Option<u64>,
+    name: String,
+    /// What was executed or looked up.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    text: String,
+}
+
+/// The windows that there are, with the names of their texts.
+type Windows = BTreeMap<WindowId, String>;
+
+fn windows_of(node: &Node) -> Windows {
+    let state = node.state();
+    let windows = state.windows().map(|(id, window)| {
+        let name = state.buffer(window.body.text()).map_or("", Buffer::name);
+        (id, name.to_owned())
+    });
+    windows.collect()
+}
+
+async fn tell_events(
+    following: &mut Following,
+    is_json: bool,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut before = windows_of(following.node());
+    loop {
+        let record = following.next_record().await?;
+        let now = windows_of(following.node());
+        for event in changes(&before, &now).chain(event_of(following.node(), &record)) {
+            if is_json {
+                output.json_line(&event)?;
+            } else {
+                let window = event.window.map_or_else(|| "-".into(), |id| id.to_string());
+                let line = format!(
+                    "{:4}  {window}  {}  {}",
+                    event.event, event.name, event.text
+                );
+                output.line(output.field(line.trim_end()))?;
+            }
+        }
+        output.flush()?;
+        before = now;
+    }
+}
+
+/// Returns the windows that came and went.
+fn changes<'a>(before: &'a Windows, now: &'a Windows) -> impl Iterator<Item = EventJson> {
+    let event = |event, (id, name): (&WindowId, &String)| EventJson {
+        event,
+        window: Some(id.raw()),
+        name: name.clone(),
+        text: String::new(),
+    };
+    let new = now.iter().filter(|(id, _)| !before.contains_key(id));
+    let gone = before.iter().filter(|(id, _)| !now.contains_key(id));
+    let new = new.map(move |window| event("new", window));
+    new.chain(gone.map(move |window| event("del", window)))
+}
+
+/// Returns what an entry tells of a window.
+fn event_of(node: &Node, record: &SharedRecord) -> Option<EventJson> {
+    let (event, buffer, window, text) = match (&record.entry.op, record.shard) {
+        (Op::Buffer(BufferOp::Saved(saved)), Shard::Buffer(buffer)) => {
+            let is_read = saved.cause == SaveCause::Load;
+            let event = if is_read { "get" } else { "put" };
+            (event, buffer, node.window_of_buffer(buffer), String::new())
+        }
+        (Op::Meta(MetaOp::Exec(exec) | MetaOp::Offer(exec)), _) => {
+            let event = if exec.is_look { "look" } else { "exec" };
+            (event, exec.buffer, exec.view.window(), exec.text.clone())
+        }
+        _ => return None,
+    };
+    Some(EventJson {
+        event,
+        window: window.map(WindowId::raw),
+        name: node.state().shown_name(buffer).to_owned(),
+        text,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn windows_that_come_and_go_are_told() {
+        let window = |id, name: &str| (WindowId::new(id), name.to_owned());
+        let before = Windows::from([window(1, "/a"), window(2, "/b")]);
+        let now = Windows::from([window(2, "/b"), window(3, "/c")]);
+        let told: Vec<_> = changes(&before, &now)
+            .map(|e| (e.event, e.window, e.name))
+            .collect();
+        let want = [
+            ("new", Some(3), "/c".to_owned()),
+            ("del", Some(1), "/a".to_owned()),
+        ];
+        assert_eq!(told, want);
+    }
+}

@@ -1,0 +1,155 @@
+//! `apex window exec` and `apex window look`.
+
+use std::collections::BTreeMap;
+
+use apex_core::exec::sets_variables;
+use apex_core::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
+use apex_core::model::entry::{Exec, MetaOp, Op};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+
+use crate::error::CliError;
+use crate::follow::Following;
+use crate::output::{Output, complain};
+
+/// The exit codes of the processes that have ended since the command was sent.
+#[derive(Default)]
+struct Exits(BTreeMap<ProcessId, i32>);
+
+impl Exits {
+    /// Handles one message from the daemon.
+    async fn step(&mut self, following: &mut Following) -> Result<(), CliError> {
+        following.step().await.inspect_err(|_| {
+            complain("apex: interrupted; check whether the command took effect\n");
+        })?;
+        while let Some(record) = following.take_record() {
+            if let Op::Meta(MetaOp::ProcExit { process, code }) = record.entry.op {
+                self.0.insert(process, code);
+            }
+        }
+        Ok(())
+    }
+
+    async fn wait(
+        &mut self,
+        following: &mut Following,
+        process: ProcessId,
+    ) -> Result<i32, CliError> {
+        while following
+            .node()
+            .state()
+            .meta()
+            .processes
+            .contains_key(&process)
+        {
+            self.step(following).await?;
+        }
+        // A client that falls far behind receives a snapshot instead of the entries.
+        self.0.get(&process).copied().ok_or_else(|| {
+            failure(
+                ErrorCode::System,
+                "the command's exit status was lost; see +Errors",
+            )
+        })
+    }
+}
+
+fn failure(code: ErrorCode, message: &str) -> CliError {
+    CliError::Answer(ErrorMessage::new(code, message))
+}
+
+pub(super) async fn run(
+    following: &mut Following,
+    submission: Submission,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut exits = Exits::default();
+    following.begin_request(Request::RunCommand(submission.clone()))?;
+    let answer = loop {
+        match following.take_reply() {
+            None => exits.step(following).await?,
+            Some(Err(error))
+                if error.code == ErrorCode::Protocol && submission.mode != Mode::Wait =>
+            {
+                return run_unobserved(following, submission).await;
+            }
+            Some(answer) => break answer.map_err(CliError::Answer)?,
+        }
+    };
+    let Some(Packet::Finished(report)) = Packet::from_answer(&answer) else {
+        return Err(CliError::Unexpected("the command"));
+    };
+    output.buffer_text(&report.output)?;
+    output.flush()?;
+    for warning in &report.warnings {
+        complain(&format!("apex: {warning}\n"));
+    }
+    if let Some(error) = report.error {
+        return Err(CliError::Answer(error));
+    }
+    if let Some(process) = report.required
+        && exits.wait(following, process).await? != 0
+    {
+        return Err(failure(
+            ErrorCode::System,
+            "the command failed; the reason is in +Errors",
+        ));
+    }
+    if submission.mode == Mode::Wait {
+        for process in report.processes {
+            let code = exits.wait(following, process).await?;
+            if code != 0 {
+                return Err(CliError::from_status(code));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Sends a command through a daemon that can only pass it to a UI.
+async fn run_unobserved(following: &mut Following, submission: Submission) -> Result<(), CliError> {
+    let (node, Submission { window, text, mode }) = (following.node(), submission);
+    if node
+        .log()
+        .lease(Shard::Layout)
+        .is_none_or(|lease| lease.holder == SERVER)
+    {
+        let message = "no UI leads the session, and this daemon needs one to run commands; \
+                       start `apex`, or upgrade with `apex daemon restart`";
+        return Err(failure(ErrorCode::NotFound, message));
+    }
+    if mode == Mode::Look {
+        following
+            .propose(vec![Change::Look { window, text }])
+            .await?;
+    } else if sets_variables(&text) {
+        let message = "this daemon is too old to set variables; upgrade with `apex daemon restart`";
+        return Err(failure(ErrorCode::Protocol, message));
+    } else {
+        let view = ViewId::Body(window);
+        let found = node
+            .state()
+            .buffer_of(view)
+            .and_then(|id| Some((id, node.state().buffer(id)?)));
+        let (buffer, body) =
+            found.ok_or_else(|| failure(ErrorCode::NotFound, "the window has been closed"))?;
+        let exec = Exec {
+            id: ExecId::default(),
+            asked_by: following.attachment(),
+            view,
+            buffer,
+            version: body.version(),
+            at: body.view(view).unwrap_or_default().dot,
+            text,
+            argument: String::new(),
+            is_look: false,
+        };
+        following
+            .request("the command", MetaOp::Exec(Box::new(exec)))
+            .await?;
+    }
+    complain("apex: the command was sent, but the daemon is too old to report results\n");
+    Ok(())
+}

@@ -1,0 +1,16 @@
+//! Internal: describes this process's environment to a daemon on the same machine.
+
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
+use apex_sys::process::Process;
+
+use crate::path::name_of;
+
+/// Returns the request that carries the variables and the umask.
+pub fn request() -> Request {
+    let variables = std::env::vars_os().map(|(name, value)| (name_of(name), name_of(value)));
+    Request::Shell(ShellRequest::Login(Login {
+        variables: variables.collect(),
+        umask: Process::current().umask(),
+    }))
+}
