@@ -689,7 +689,6 @@ impl Session {
             _ => None,
         };
         self.terminals.stop(ctx, cause, &mut queue, select).await;
-        queue.close();
         rescue::log_unsaved_private(ctx.state());
         if panic.is_none() {
             self.files.flush_saves(ctx);
@@ -708,10 +707,32 @@ impl Session {
         }
         ctx.clients.close_all(None, &reason);
         self.viewers.close_all(&reason);
+        // Any sooner, a client that is typing would find the session gone, and not learn why.
+        close_queue(queue, &reason);
         self.tools.close();
         let rescued = rescued.unwrap_or_default();
         drop(stop.stopped.send(rescued.clone()));
         panic.map(|message| Failure { message, rescued })
+    }
+}
+
+/// Closes a session's queue, and refuses the connections and requests that still wait in it.
+fn close_queue(mut queue: Queue, reason: &ErrorMessage) {
+    queue.close();
+    while let Ok(event) = queue.try_recv() {
+        let Event::Input(queued) = event else {
+            continue;
+        };
+        match queued.input {
+            Input::Connect(_, peer, _) => peer.close(reason.clone()),
+            Input::Viewer(reply, _) => {
+                if let Some(peer) = reply.peer() {
+                    peer.close(reason.clone());
+                }
+            }
+            Input::Request(reply, _) => reply.send(Err(reason.clone())),
+            _ => {}
+        }
     }
 }
 

@@ -136,6 +136,28 @@ fn a_daemon_that_was_told_to_end_is_not_started_by_a_screen() {
 }
 
 #[test]
+fn typing_while_the_daemon_stops_neither_restarts_it_nor_loses_a_key() {
+    for _ in 0..3 {
+        let home = Home::new();
+        let path = home.file("a.txt", b"");
+        let mut pty = screen(&home, &path);
+        let mut typed = String::new();
+        let mut stop = home.command(&["daemon", "stop"]).spawn().unwrap();
+        while stop.try_wait().unwrap().is_none() {
+            let line = format!("<{}>", typed.len());
+            pty.keys(&format!("{line}\r"));
+            pty.wait_for(&line);
+            typed += &format!("{line}\n");
+        }
+        assert!(stop.wait().unwrap().success());
+        pty.wait_for("start apexd with `apex daemon start`");
+        home.ok(&["daemon", "start"]);
+        pty.wait_gone("offline");
+        Peer::follow(&home).wait_buffer(&path, |buffer| buffer.text().to_string() == typed);
+    }
+}
+
+#[test]
 fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_once() {
     for is_killed in [true, false] {
         let home = Home::new();
