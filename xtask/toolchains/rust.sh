@@ -43,13 +43,20 @@ install_target() {
     { own_is_ready || debian_is_ready; }
 }
 
+# write_wrapper PATH makes a script of standard input, in one step because builds may overlap.
+write_wrapper() {
+  mkdir -p "${1%/*}"
+  cat >"$1.$$"
+  chmod +x "$1.$$"
+  mv "$1.$$" "$1"
+}
+
 # Debian 12's crt1-command.o leaves constructors to the linker, which then reruns them in every
 # export. In cabi_realloc that traps once a filter is given a directory. crt1.o runs them only once.
 wrap_linker() {
   APEX_WASM_LINKER=$(command -v wasm-component-ld)
   wrapper=$folder/debian-linker/wasm-component-ld
-  mkdir -p "${wrapper%/*}"
-  cat >"$wrapper.$$" <<'END'
+  write_wrapper "$wrapper" <<'END'
 #!/bin/sh
 for argument; do
   shift
@@ -58,9 +65,21 @@ for argument; do
 done
 exec "$APEX_WASM_LINKER" "$@"
 END
-  chmod +x "$wrapper.$$"
-  mv "$wrapper.$$" "$wrapper"
   export APEX_WASM_LINKER PATH="${wrapper%/*}:$PATH"
+}
+
+# A large tree-sitter parser switches optimization off if it sees __clang__, to compile sooner. For
+# WebAssembly that takes minutes instead: one pass is quadratic in the lexer's blocks, which -Oz merges.
+wrap_clang() {
+  export APEX_WASM_CLANG="$1" CC_wasm32_wasip2="$folder/wasi-clang/clang"
+  write_wrapper "$CC_wasm32_wasip2" <<'END'
+#!/bin/sh
+for source; do :; done
+case $source in
+*/parser.c) if grep -q '^#pragma clang optimize off' "$source"; then set -- "$@" -U__clang__ -Oz; fi ;;
+esac
+exec "$APEX_WASM_CLANG" "$@"
+END
 }
 
 # Tells the cc crate how to compile C for WASI. Rust's own C library is linked, so headers suffice.
@@ -71,7 +90,8 @@ find_clang() {
   for sysroot in "$sdk/share/wasi-sysroot" /usr/share/wasi-sysroot /usr/wasm32-wasi /usr; do
     for headers in "$sysroot"/include/wasm32-wasi* "$sysroot/include"; do
       [ -f "$headers/wasi/api.h" ] || continue
-      export CC_wasm32_wasip2="$clang" CFLAGS_wasm32_wasip2="-w -nostdlibinc -isystem $headers"
+      wrap_clang "$clang"
+      export CFLAGS_wasm32_wasip2="-w -nostdlibinc -isystem $headers"
       return
     done
   done
