@@ -11,6 +11,7 @@ use apex_tests::bench::{
     edit, entries, followers, idle, journal, open, recovery, run, selections, terminals, typists,
     vim,
 };
+use apex_tests::harness::deadlines::{Deadline, with_real};
 
 #[test]
 fn the_edit_bench_ends_with_the_text_of_each_trace() {
@@ -120,7 +121,8 @@ fn the_tools_bench_counts_every_entry_and_proposal() {
 #[test]
 fn the_entries_bench_counts_what_tools_in_other_languages_are_told() {
     // A tool in Python takes too long to compile for this.
-    for component in ["sink-c", "sink-go", "sink-js"] {
+    let components = ["sink-c", "sink-go", "sink-js"];
+    for component in apex_tests::harness::of_run((&components[..1], &components[..])) {
         let all = entries::measure(component, (1, 256)).unwrap();
         assert!(all.iter().all(|figures| figures.host.count() == 1));
     }
@@ -166,7 +168,8 @@ fn the_attach_bench_comes_leads_and_comes_back() {
     assert_eq!(apex.count(), 1);
     assert_eq!(tmux.count(), usize::from(keys::is_installed("tmux")));
     for leader in [Leader::Live, Leader::Killed, Leader::Stopped] {
-        assert!(attach::takeover(leader).unwrap() > 0.0, "{leader:?}");
+        let took = with_real(Deadline::Leader, || attach::takeover(leader));
+        assert!(took.unwrap() > 0.0, "{leader:?}");
     }
     assert_eq!(attach::resume(2).unwrap().count(), 2);
     assert!(attach::idle(2).unwrap().0 > 0.0);

@@ -56,6 +56,16 @@ pub use proxy::{Proxy, Way};
 pub use pty::Pty;
 pub use skipped::skip;
 
+/// Returns whether the current test must be left to this part of a long run, and reports it if so.
+#[must_use]
+pub fn is_left_to_long(part: &str) -> bool {
+    let is_left = of_run((true, false));
+    if is_left {
+        skip(&format!("`cargo xtask test --long {part}` runs it"));
+    }
+    is_left
+}
+
 /// Returns the first of a pair, or in a long run (`APEX_LONG`) the second.
 #[must_use]
 pub fn of_run<T>((short, long): (T, T)) -> T {

@@ -18,7 +18,7 @@ stage_files() {
   copy_to bin "$here/apex" "$here/apexd" "$here/apex-gateway"
   copy_to lib/apex "$here/install.sh"
   copy_to lib/apex/plugins "$here"/plugins/*
-  copy_to lib/apex/web "$here"/web/*
+  if [ -d "$here/web" ]; then copy_to lib/apex/web "$here"/web/*; fi
   copy_to share/man/man1 "$here"/man/man1/*
   copy_to share/bash-completion/completions "$here/completions/apex"
   copy_to share/fish/vendor_completions.d "$here/completions/apex.fish"

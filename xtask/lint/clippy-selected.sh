@@ -1,4 +1,4 @@
 #!/bin/sh
-# A RUSTC_WORKSPACE_WRAPPER like clippy.sh that lints only the package named on the command line.
+# A RUSTC_WORKSPACE_WRAPPER that lints the packages named on the command line, and fails on a warning.
 [ -n "${CARGO_PRIMARY_PACKAGE-}" ] || exec "$@"
 exec clippy-driver "$@" -D warnings

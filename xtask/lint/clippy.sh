@@ -1,12 +1,16 @@
 #!/bin/sh
-# A RUSTC_WORKSPACE_WRAPPER that lints each crate while it compiles it, and fails on a warning.
-# `cargo clippy` would first have to check every dependency again, which takes minutes.
+# A RUSTC_WORKSPACE_WRAPPER that lints each crate while it compiles it. `cargo clippy` would first
+# have to check every dependency again, which takes minutes. A warning does not stop the build;
+# `cargo xtask test` counts the warnings and fails.
 #
-# With APEX_UNOPTIMIZED_TESTS, test programs are not optimized even if their package's library is.
-# Cargo has one setting for both, and optimizing the core's tests takes longer than running them.
-# The model of leases is the exception: it is small, and its tests explore millions of states.
-case ${APEX_UNOPTIMIZED_TESTS:+" $* "} in
+# It also adds options for which cargo has no setting, or only one for every package.
+case " $* " in
+# These tests explore so many states that they repay optimization.
 *" --crate-name apex_model "*) ;;
-*" --test "*) set -- "$@" -C opt-level=0 -C debug-assertions=off ;;
+*" --crate-name apex_ui_model "*) set -- "$@" -C lto=off ;;
+# Optimizing other tests, such as the core's, takes longer than running them.
+*" -C opt-level="*" --test "*) set -- "$@" -C opt-level=0 -C debug-assertions=off ;;
+# The tests start these thousands of times, and relocation is much of each start.
+*" --crate-name apex "* | *" --crate-name apexd "*) set -- "$@" -C relocation-model=static ;;
 esac
-exec clippy-driver "$@" -D warnings
+exec clippy-driver "$@"

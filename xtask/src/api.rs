@@ -22,17 +22,17 @@ use list::List;
 const RELEASED: &str = "tests/data/released-api.txt";
 /// The crates whose items are promised.
 const PROMISED: [&str; 11] = [
-    "apex_config",
-    "apex_core",
-    "apex_gateway_control",
-    "apex_host",
-    "apex_oci",
-    "apex_sdk",
-    "apex_sys",
-    "apex_ui",
-    "apex_ui_model",
-    "apex_wasi",
-    "syntax_engine",
+    "apex-config",
+    "apex-core",
+    "apex-gateway-control",
+    "apex-host",
+    "apex-oci",
+    "apex-sdk",
+    "apex-sys",
+    "apex-ui",
+    "apex-ui-model",
+    "apex-wasi",
+    "syntax-engine",
 ];
 /// Each workspace, and the arguments that select its libraries.
 const LIBRARIES: [(&str, &str); 2] = [
@@ -58,6 +58,12 @@ pub(crate) fn run() -> Result<(), ChoreError> {
     let wrapper = files::root().join("xtask/lint/without-compat.sh");
     let check = cargo("", "check --workspace --bin apex --bin apexd");
     Ok(check.env("RUSTC_WORKSPACE_WRAPPER", wrapper).run()?)
+}
+
+/// Fails if rustdoc warns of anything in the packages that these arguments select.
+pub(crate) fn check_documentation(packages: &str) -> Result<(), ChoreError> {
+    let cargo = cargo("", "doc --no-deps").words(packages);
+    Ok(cargo.env("RUSTDOCFLAGS", "-D warnings").run()?)
 }
 
 /// Records today's items as the released ones.

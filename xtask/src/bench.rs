@@ -43,15 +43,18 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         "core-bench"
     } else {
         Step::new("cargo")
-            .words("build --release --workspace --bins")
+            .words("build --release --workspace --no-default-features")
+            .words("--bin apex --bin apexd --bin bench --bin rope")
             .folder(&files::root())
             .run()?;
         guests::build()?;
+        let is_polyglot = |name: &OsString| name == "entries" || name == "languages";
+        if names.is_empty() || names.iter().any(is_polyglot) {
+            guests::build_all()?;
+        }
         toolchain::require("rg")?;
         if names.is_empty() || names.iter().any(|name| name == "lsp") {
-            toolchain::of("servers")
-                .arg("rust-analyzer")
-                .run_quietly()?;
+            toolchain::require_servers("rust-analyzer")?;
         }
         for (package, program) in [("helix=25.07.1", "hx"), ("nvim=0.12.2", "nvim")] {
             let install = toolchain::of("conda").arg(package).arg(program);

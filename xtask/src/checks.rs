@@ -2,207 +2,86 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
-use std::process::Output;
-use std::thread;
 
 use crate::ChoreError;
-use crate::api;
-use crate::bench;
 use crate::browser;
+use crate::daily::{self, Suite};
 use crate::files;
 use crate::guests;
-use crate::process::{ProcessError, Step};
-use crate::quick;
+use crate::parallel::both;
+use crate::process::Step;
 use crate::say::say;
-use crate::stages::Stages;
 use crate::toolchain;
 use crate::web;
+
+mod inputs;
+mod long;
+mod report;
+mod usual;
+
+use inputs::Snapshot;
+use report::Report;
 
 /// The programs that the checks need. They are installed together, so that sudo is needed once.
 const PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpriv sha256sum \
                         shellcheck strip tar rg tmux git top vim fish ssh /usr/sbin/sshd";
-const CLIPPY: &str = "xtask/lint/clippy.sh";
 
-/// Runs every check, stops at the first that fails, and prints the time of each stage. A long run
-/// sets `APEX_LONG`, with which the tests use their large inputs.
-pub(crate) fn run(is_long: bool) -> Result<(), ChoreError> {
-    let mut stages = Stages::default();
-    let skipped = files::target().join("skipped-tests");
-    files::write_if_changed(&skipped, b"")?;
-    let result = run_stages(&mut stages, &skipped, is_long);
-    say(&stages.table());
-    result?;
-    match files::read_or_empty(&skipped)?.trim_end() {
-        "" => say("every check passed"),
-        tests => say(&format!(
-            "no check failed, but these tests could not run:\n{tests}"
-        )),
+/// Runs the stages whose inputs have changed since they passed, or with `is_all` and in CI every
+/// stage. A failed build ends the run; after any other failure, the remaining stages still run.
+pub(crate) fn run(is_all: bool) -> Result<(), ChoreError> {
+    let may_skip = !is_all && env::var_os("CI").is_none_or(|it| it.is_empty());
+    let mut report = Report::new(files::target().join("checks"));
+    report.require("set-up", set_up)?;
+    // Taken before the build, so that a file that is saved during the run counts as changed.
+    let snapshot = Snapshot::take(&files::root(), inputs::machine()?);
+    let suites = report.require("build and lint", build)?;
+    usual::check_coverage(&suites)?;
+    for stage in usual::STAGES {
+        let inputs = snapshot.as_ref().map(|it| stage.fingerprint(it, &suites));
+        if may_skip && report.skip_if_passed(stage.name, inputs.as_deref())? {
+            continue;
+        }
+        report.check(stage.name, inputs.as_deref(), |skips| {
+            stage.run(&suites, skips)
+        })?;
     }
-    Ok(())
+    report.finish()
 }
 
-fn run_stages(stages: &mut Stages, skipped: &Path, is_long: bool) -> Result<(), ChoreError> {
-    stages.run("set-up", || set_up(is_long))?;
-    stages.run("format", check_format)?;
-    stages.run("build the tools", guests::build)?;
-    stages.run("build and lint the programs and tests", || {
-        let build = workspace("build", is_long);
-        build
-            .words("--bin apex --bin apexd --bin apex-gateway --tests")
-            .run()
-    })?;
-    let build_page = if is_long {
-        web::build
-    } else {
-        web::build_quick
-    };
-    let page = stages.run("build and lint the page's module", build_page)?;
-    stages.run("API documentation", || check_documentation(is_long))?;
-    if is_long {
-        stages.run("released API", api::run)?;
+/// Runs the named parts of the long check. Without a name, it runs the usual check and every part.
+pub(crate) fn run_long(names: &[OsString]) -> Result<(), ChoreError> {
+    let parts = long::select(names)?;
+    if names.is_empty() {
+        run(true)?;
     }
-    stages.run("unit tests of the tools", test_tools)?;
-    stages.run("tests, and lints of the tools and scripts", || {
-        thread::scope(|scope| {
-            let lints = scope.spawn(lint_when_idle);
-            let tests = run_tests(skipped, is_long);
-            let browser_tests = browser::test(&programs(is_long), &page, "");
-            let lints = lints.join().expect("running the lints does not panic")?;
-            say(String::from_utf8_lossy(&lints.stdout).trim_end());
-            tests.and(browser_tests)?;
-            let failure = ChoreError::Lint(vec!["cargo xtask lint".into()]);
-            lints.status.success().then_some(()).ok_or(failure)
-        })
-    })
-}
-
-/// Runs `cargo xtask lint` on the time that the tests leave while they wait for their daemons.
-fn lint_when_idle() -> Result<Output, ProcessError> {
-    let xtask = env::current_exe().unwrap_or_else(|_| files::target().join("release/xtask"));
-    let script = r#"exec nice -n 19 "$0" lint 2>&1"#;
-    Step::new("sh").arg("-c").arg(script).arg(xtask).capture()
-}
-
-fn run_tests(skipped: &Path, is_long: bool) -> Result<(), ProcessError> {
-    let tests = workspace("test --no-fail-fast", is_long).env("APEX_SKIPPED", skipped);
-    if is_long {
-        // Each long test uses the whole machine.
-        return tests
-            .env("APEX_LONG", "1")
-            .words("-- --test-threads=1")
-            .run();
+    let mut report = Report::new(files::target().join("checks/long"));
+    report.require("set-up", set_up)?;
+    let suites = report.require("build and lint", build)?;
+    for part in parts {
+        report.require(&format!("build for {}", part.name), part.prepare)?;
+        report.check(part.name, None, |skips| part.run(&suites, skips))?;
     }
-    // Integration tests spend much of their time waiting for a daemon.
-    let threads = 2 * thread::available_parallelism().map_or(1, usize::from);
-    tests.words(&format!("-- --test-threads={threads}")).run()
+    report.finish()
 }
 
-fn programs(is_long: bool) -> PathBuf {
-    if is_long {
-        files::target().join("release")
-    } else {
-        quick::programs()
-    }
+/// Builds the tools, the programs and the tests.
+fn build() -> Result<Vec<Suite>, ChoreError> {
+    let cargo = daily::cargo("build --tests").words(daily::PROGRAMS);
+    let (built, ()) = both(|| daily::compile(cargo), || Ok(guests::build()?))?;
+    built.deny_warnings()?;
+    Ok(built.suites)
 }
 
-fn cargo(words: &str) -> Step {
-    Step::new("cargo").words(words).folder(&files::root())
-}
-
-/// Returns a cargo command for the whole workspace. Building a crate also runs clippy on it.
-///
-/// Optimizing apex takes longer than it saves, except in a long run. Everything is built with the
-/// simulator's planted bugs, which are off until a test switches one on, to build the core once.
-fn workspace(command: &str, is_long: bool) -> Step {
-    let step = if is_long {
-        cargo(command)
-            .arg("--release")
-            .env("APEX_BIN", programs(is_long))
-    } else {
-        quick::cargo(command)
-            .words("--config profile.release.debug=false")
-            .env("CARGO_INCREMENTAL", "0")
-            .env("APEX_UNOPTIMIZED_TESTS", "1")
-    };
-    step.words("--workspace --features apex-sim/canaries")
-        .env("PATH", toolchain::path())
-        .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
-}
-
-/// Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
-fn check_documentation(is_long: bool) -> Result<(), ProcessError> {
-    cargo("doc --no-deps --release")
-        .words(if is_long {
-            "--workspace"
-        } else {
-            "-p apex-core"
-        })
-        .env("RUSTDOCFLAGS", "-D warnings")
-        .run()
-}
-
-fn check_format() -> Result<(), ChoreError> {
-    let tools = ["plugins", "tests/guests"].map(|folder| files::root().join(folder));
-    for folder in tools
-        .into_iter()
-        .chain([files::root(), bench::peers_folder()])
-    {
-        cargo("fmt --all --check").folder(&folder).run()?;
-    }
-    Ok(())
-}
-
-/// Lints and runs the tests of the tools that need no apex.
-fn test_tools() -> Result<(), ChoreError> {
-    let target = files::target().join("guests-native");
-    for folder in guests::packages()? {
-        cargo("test --target-dir")
-            .arg(&target)
-            .env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
-            .env("CLIPPY_CONF_DIR", files::root().join("xtask/lint"))
-            .folder(&folder)
-            .run()?;
-    }
-    Ok(guests::test_foreign()?)
-}
-
-/// Installs everything that the checks need.
-fn set_up(is_long: bool) -> Result<(), ChoreError> {
+/// Installs everything that the usual checks need.
+fn set_up() -> Result<(), ChoreError> {
     toolchain::require(PROGRAMS)?;
+    guests::set_up()?;
+    web::set_up()?;
     browser::set_up()?;
     toolchain::of("sharing").run_quietly()?;
-    let more_servers = if is_long {
-        "gopls clangd typescript-language-server tsc ruff pylsp ty vscode yaml-language-server \
-         bash-language-server docker-langserver lua-language-server taplo marksman"
-    } else {
-        ""
-    };
-    toolchain::of("servers")
-        .words("rust-analyzer pyright-langserver")
-        .words(more_servers)
-        .run_quietly()?;
+    toolchain::require_servers(toolchain::USUAL_SERVERS)?;
     need_component("rustfmt", "fmt")?;
     need_component("clippy", "clippy")
-}
-
-/// Runs files of cases for the Edit command language.
-pub(crate) fn vectors(files: &[OsString]) -> Result<(), ChoreError> {
-    let cargo = Step::new("cargo").words("run --release --quiet --package apex-vectors --");
-    Ok(files.iter().fold(cargo, Step::arg).run()?)
-}
-
-/// Runs worlds of the simulator.
-pub(crate) fn sim(words: &[OsString]) -> Result<(), ChoreError> {
-    let is_canaries = words.iter().any(|word| word == "--canaries");
-    let features = if is_canaries {
-        "--features canaries --"
-    } else {
-        "--"
-    };
-    let cargo = Step::new("cargo").words("run --release --quiet --package apex-sim");
-    let cargo = cargo.words(features);
-    Ok(words.iter().fold(cargo, Step::arg).run()?)
 }
 
 /// Makes sure of a part of the Rust toolchain.

@@ -8,9 +8,11 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
+use crate::daily;
 use crate::files;
 use crate::guests;
 use crate::notices;
+use crate::parallel::both;
 use crate::process::Step;
 use crate::say::say;
 use crate::toolchain;
@@ -18,6 +20,9 @@ use crate::web;
 
 const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
 const INSTALLER: &str = "xtask/dist/install.sh";
+const PAGE_VARIABLE: &str = "APEX_WEB_ASSETS";
+const NO_PAGE: &str = "the browser page is left out, because Node.js, npm or Rust's \
+    wasm32-unknown-unknown target is not available; to get it, install them and run this again";
 /// Each shell, and the file name under which it looks for apex's completions.
 const COMPLETIONS: [(&str, &str); 3] = [("bash", "apex"), ("fish", "apex.fish"), ("zsh", "_apex")];
 
@@ -67,27 +72,33 @@ pub(crate) fn uninstall(arguments: &[OsString]) -> Result<(), ChoreError> {
 
 /// Returns the directory of `apex` and `apexd`: `APEX_BIN` if it is set, or else a fresh build.
 pub(crate) fn programs() -> Result<PathBuf, ChoreError> {
-    build_programs("-p apex-host -p apex-ui")
+    build_programs(daily::EDITOR)
 }
 
 /// Like [`programs`], with the gateway. Also returns the directory of the page, which
 /// `APEX_WEB_ASSETS` can supply.
 pub(crate) fn programs_and_page() -> Result<(PathBuf, PathBuf), ChoreError> {
     // The page's set-up may ask a question or fail, so it comes before the longer build.
-    let page = prebuilt("APEX_WEB_ASSETS").map_or_else(web::build, Ok)?;
-    Ok((
-        build_programs("-p apex-host -p apex-ui -p apex-gateway")?,
-        page,
-    ))
+    let page = page()?;
+    Ok((build_programs(daily::PROGRAMS)?, page))
 }
 
-fn build_programs(packages: &str) -> Result<PathBuf, ChoreError> {
-    if let Some(directory) = prebuilt("APEX_BIN") {
-        return Ok(directory);
+fn page() -> Result<PathBuf, ChoreError> {
+    prebuilt(PAGE_VARIABLE).map_or_else(web::build, Ok)
+}
+
+/// Builds the programs that these cargo arguments select, unless `APEX_BIN` supplies them.
+pub(crate) fn build_programs(programs: &str) -> Result<PathBuf, ChoreError> {
+    if prebuilt("APEX_BIN").is_none() {
+        let cargo = Step::new("cargo").words("build --release --no-default-features");
+        cargo.words(programs).folder(&files::root()).run()?;
     }
-    let cargo = Step::new("cargo").words("build --release --bins");
-    cargo.words(packages).folder(&files::root()).run()?;
-    Ok(files::target().join("release"))
+    Ok(directory())
+}
+
+/// Returns the directory of the optimized programs.
+pub(crate) fn directory() -> PathBuf {
+    prebuilt("APEX_BIN").unwrap_or_else(|| files::target().join("release"))
 }
 
 fn prebuilt(variable: &str) -> Option<PathBuf> {
@@ -124,16 +135,29 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
     let root = files::root();
     // Set-up may ask a question or fail, so it comes before the long build.
     toolchain::require("strip")?;
+    guests::set_up()?;
+    let has_page = prebuilt(PAGE_VARIABLE).is_some() || web::set_up().is_ok();
     let third_party = notices::for_distribution()?;
     let themes = notices::for_themes()?;
-    let tools = guests::build_bundled()?;
-    let (programs, page) = programs_and_page()?;
+    // The tools and the page each use one core for most of their time.
+    let (programs, (tools, page)) = both(
+        || build_programs(daily::PROGRAMS),
+        || {
+            both(
+                || Ok(guests::build_bundled()?),
+                || has_page.then(page).transpose(),
+            )
+        },
+    )?;
     files::remove_folder(tree)?;
     for program in ["apexd", "apex", "apex-gateway"] {
         files::copy(&programs.join(program), &tree.join(program))?;
         Step::new("strip").arg(tree.join(program)).run_quietly()?;
     }
-    files::copy_all(&page, &tree.join("web"))?;
+    match page {
+        Some(page) => files::copy_all(&page, &tree.join("web"))?,
+        None => say(NO_PAGE),
+    }
     for name in tools.iter().flat_map(|tool| guests::files_of(tool)) {
         let file = Path::new("plugins").join(name);
         files::copy(&root.join(&file), &tree.join(&file))?;

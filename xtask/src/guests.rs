@@ -54,11 +54,29 @@ pub(crate) enum GuestError {
     NoTool(String),
 }
 
-/// Builds all tools.
+/// Installs the compilers for the bundled tools, of which syntax needs the most. It may ask a
+/// question, so it belongs before any long build.
+pub(crate) fn set_up() -> Result<(), ProcessError> {
+    let syntax = files::root().join("plugins/syntax");
+    toolchain::of("rust")
+        .arg("setup")
+        .folder(&syntax)
+        .run_quietly()
+}
+
+/// Builds the tools in Rust and C, which are those that the usual tests need.
 pub(crate) fn build() -> Result<(), GuestError> {
-    let foreign = makefiles()?;
+    build_with(&in_c()?)
+}
+
+/// Also builds the tools in Go, JavaScript and Python.
+pub(crate) fn build_all() -> Result<(), GuestError> {
+    build_with(&makefiles()?)
+}
+
+fn build_with(foreign: &[Foreign]) -> Result<(), GuestError> {
     // Before the threads start, because a package manager cannot run twice at once.
-    for tool in &foreign {
+    for tool in foreign {
         if tool.changes()?.is_some() {
             tool.makefile.set_up()?;
         }
@@ -90,9 +108,18 @@ pub(crate) fn build_named(names: &[OsString]) -> Result<(), GuestError> {
     Ok(())
 }
 
-/// Runs the tests of the tools in other languages that need no apex.
+/// Runs the unit tests of the tools in C.
+pub(crate) fn test_c() -> Result<(), GuestError> {
+    test(&in_c()?)
+}
+
+/// Runs the unit tests of all tools that are not in Rust.
 pub(crate) fn test_foreign() -> Result<(), GuestError> {
-    for tool in makefiles()? {
+    test(&makefiles()?)
+}
+
+fn test(tools: &[Foreign]) -> Result<(), GuestError> {
+    for tool in tools {
         tool.makefile.set_up()?;
         tool.makefile.make("test")?;
     }
@@ -173,6 +200,12 @@ fn makefiles() -> Result<Vec<Foreign>, GuestError> {
     Ok(tools)
 }
 
+fn in_c() -> Result<Vec<Foreign>, GuestError> {
+    let mut tools = makefiles()?;
+    tools.retain(|tool| tool.makefile.is_c());
+    Ok(tools)
+}
+
 impl Foreign {
     fn component(&self) -> PathBuf {
         self.folder.join(format!("{}.wasm", self.name))
@@ -239,7 +272,13 @@ fn make(build: &Build) -> Result<(), GuestError> {
             builds.join(TARGET).join("release").join(file)
         })
         .collect();
-    let shared = ["wit", SDK, "plugins/Cargo.toml", "plugins/Cargo.lock"];
+    let shared = [
+        "wit",
+        SDK,
+        "plugins/Cargo.toml",
+        "plugins/Cargo.lock",
+        "xtask/toolchains/rust.sh",
+    ];
     let shared = shared.map(|path| files::root().join(path));
     let sources = shared.iter().chain([&build.folder]).map(PathBuf::as_path);
     let now = files::fingerprint(&sources.collect::<Vec<_>>())?;

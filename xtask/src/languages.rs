@@ -35,6 +35,10 @@ impl Makefile {
         })
     }
 
+    pub(crate) fn is_c(&self) -> bool {
+        self.language == "c"
+    }
+
     /// Installs the toolchain of its language.
     pub(crate) fn set_up(&self) -> Result<(), ProcessError> {
         toolchain::of(self.language).run_quietly()

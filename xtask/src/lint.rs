@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
 use crate::files::{self, FileError};
+use crate::guests;
 use crate::process::Step;
 use crate::say::say;
 
@@ -24,7 +25,7 @@ const WEB: &str = "ui/web";
 /// The template whose types are checked here, because building it takes too long for every run.
 const PYTHON_TEMPLATE: &str = "ui/templates/python";
 
-/// Runs every checker that has a file to check. The tools must be built, for their bindings.
+/// Runs every checker that has a file to check.
 pub(crate) fn run() -> Result<(), ChoreError> {
     let root = files::root();
     let mut jobs: BTreeMap<(&str, PathBuf), Vec<PathBuf>> = BTreeMap::new();
@@ -39,6 +40,10 @@ pub(crate) fn run() -> Result<(), ChoreError> {
     for ((checker, directory), checked) in jobs {
         let job = format!("{checker} in {}", directory.display());
         say(&job);
+        if checker == "vet" {
+            // Building a tool generates its bindings.
+            guests::build_all()?;
+        }
         let script = || {
             let script = Step::new("sh").arg(root.join("xtask/lint/run.sh"));
             let script = script.arg(files::toolchains()).arg(checker);
@@ -60,6 +65,15 @@ pub(crate) fn run() -> Result<(), ChoreError> {
         return Ok(());
     }
     Err(ChoreError::Lint(failures))
+}
+
+/// Returns whether a file, given by its path from the root, can affect the result.
+pub(crate) fn may_read(path: &Path) -> bool {
+    let is_checked_elsewhere = path.extension().is_some_and(|it| it == "rs" || it == "md");
+    !is_checked_elsewhere
+        || ["plugins", TEST_TOOLS, "xtask"]
+            .iter()
+            .any(|place| path.starts_with(place))
 }
 
 fn source_files(root: &Path) -> Result<Vec<PathBuf>, FileError> {

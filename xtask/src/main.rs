@@ -15,6 +15,8 @@ mod stages;
 
 mod process;
 
+mod parallel;
+
 mod files;
 
 mod toolchain;
@@ -31,6 +33,8 @@ mod browser;
 
 mod lint;
 
+mod daily;
+
 mod dist;
 
 mod run;
@@ -38,6 +42,8 @@ mod run;
 mod bench;
 
 mod quick;
+
+mod simulate;
 
 mod api;
 
@@ -51,9 +57,14 @@ use say::say;
 /// The chores, as `help` shows them.
 const CHORES: &str = "the tasks are
   run [FILE[:ADDR]...]   build apex and open the files, while the tools build in the background
+  run --quick [FILE...]  the same, on the incremental and mostly unoptimized build of the tests
   run web start          also build the gateway and the page, and serve the session to a browser
-  test [--long]          all checks: format, lints, tests, documentation
-  test --quick [FILTER]  incremental tests; FILTER is [core:|host:|ui:|all:|web:|setup:]NAME
+  test [--all]           the usual checks; without --all, only those whose inputs have changed
+  test --quick [FILTER]  only some tests; FILTER is a part of their names, after one optional
+                         prefix: config: core: host: tools: model: ui: all: setup: web:
+  test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
+                         simulator-3, simulator-4, editing, programs, browser, languages, servers,
+                         recipes, install
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail
@@ -83,6 +94,8 @@ enum ChoreError {
     Lint(Vec<String>),
     /// The Rust items could not be listed, or differ from the released ones.
     Api(String),
+    /// No stage of the usual check runs the test program with this source file.
+    NoStage(PathBuf),
     /// Something other than an earlier distribution is where the new one goes.
     InTheWay(PathBuf),
     /// A dependency has no accepted licence, or its notice cannot be generated.
@@ -109,20 +122,18 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("run", files) => run::run(files),
         (run::BACKGROUND_TASK, [apex]) => run::provide_tools(apex.as_ref()),
         ("test", []) => checks::run(false),
-        ("test", [long]) if long == "--long" => checks::run(true),
+        ("test", [flag]) if flag == "--all" => checks::run(true),
+        ("test", [flag, parts @ ..]) if flag == "--long" => checks::run_long(parts),
         ("test", [flag]) if flag == "--quick" => quick::run(""),
         ("test", [flag, filter]) if flag == "--quick" => quick::run(&filter.to_string_lossy()),
-        ("vectors", files @ [_, ..]) => checks::vectors(files),
-        ("sim", words) => checks::sim(words),
+        ("vectors", files @ [_, ..]) => simulate::vectors(files),
+        ("sim", words) => simulate::sim(words),
         ("bench", names) => bench::run(names),
-        ("plugins", []) => Ok(guests::build()?),
+        ("plugins", []) => Ok(guests::build_all()?),
         ("plugins", names) => Ok(guests::build_named(names)?),
         ("web", []) => web::build().map(drop),
         ("web", [flag]) if flag == "--quick" => web::build_quick().map(drop),
-        ("lint", []) => {
-            guests::build()?;
-            lint::run()
-        }
+        ("lint", []) => lint::run(),
         ("api", []) => api::run(),
         ("api", [flag]) if flag == "--record" => api::record(),
         ("notices", []) => notices::run(),
@@ -166,6 +177,11 @@ impl fmt::Display for ChoreError {
             Self::File(error) => error.fmt(f),
             Self::Guest(error) => error.fmt(f),
             Self::Lint(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
+            Self::NoStage(source) => write!(
+                f,
+                "no stage runs the tests of {}; add them in xtask/src/checks/usual.rs",
+                source.display()
+            ),
             Self::Api(problem) | Self::Licence(problem) => f.write_str(problem),
             Self::InTheWay(path) => {
                 write!(

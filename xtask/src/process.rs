@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 use std::fmt;
-use std::io;
+use std::io::{self, BufRead as _, BufReader};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitStatus, Output, Stdio};
@@ -122,6 +122,20 @@ impl Step {
             Ok(text) => Ok(text.trim().to_owned()),
             Err(_) => Err(ProcessError::NotText { line: self.line }),
         }
+    }
+
+    /// Runs it to its end, saying so, and passes on each line of its standard output.
+    pub(crate) fn read_lines(mut self, mut each: impl FnMut(&str)) -> Result<(), ProcessError> {
+        say(&self.line);
+        let child = self.command.stdout(Stdio::piped()).spawn();
+        let status = child.and_then(|mut child| {
+            let output = child.stdout.take().expect("the output is piped");
+            for line in BufReader::new(output).lines() {
+                each(&line?);
+            }
+            child.wait()
+        });
+        self.judge(status)
     }
 
     /// Starts it away from the terminal with its output in a file, and does not wait for it.

@@ -1,30 +1,30 @@
-//! `cargo xtask test --quick [FILTER]`: tests on an incremental, unoptimized build.
+//! `cargo xtask test --quick [FILTER]`: builds and runs only some tests.
 //!
-//! A filter is a part of a test's name. The prefix `config:`, `core:`, `host:`, `model:`, `ui:`,
-//! `all:` or `setup:` builds and runs only that suite, and `web:` runs tests in Chromium. Without a
-//! filter, the unit tests run.
-
-use std::path::PathBuf;
+//! A filter is a part of a test's name. A prefix such as `core:` builds and runs only that suite,
+//! and `web:` runs tests in Chromium. Without a filter, the unit tests run.
 
 use crate::ChoreError;
 use crate::browser;
-use crate::files;
+use crate::daily;
 use crate::guests;
-use crate::process::Step;
+use crate::toolchain;
 use crate::web;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
-const SUITES: [(&str, &str); 7] = [
-    ("config", "-p apex-config -p xtask --lib"),
-    ("core", "-p apex-core -p xtask --lib"),
-    ("host", "-p apex-host -p xtask --lib"),
-    ("model", "-p apex-ui-model -p xtask --lib"),
-    ("ui", "-p apex-ui -p xtask --lib"),
-    ("all", "-p apex-tests -p xtask --test all"),
-    ("setup", "-p xtask --test setup"),
+const SUITES: [(&str, &str); 8] = [
+    ("config", "-p xtask -p apex-config --lib"),
+    ("core", "-p xtask -p apex-core --lib"),
+    ("host", "-p xtask -p apex-daemon --lib"),
+    ("tools", "-p xtask -p apex-tool-host --lib"),
+    ("model", "-p xtask -p apex-ui-model --lib"),
+    ("ui", "-p xtask -p apex-client -p apex-cli --lib"),
+    ("all", "--workspace --test all"),
+    ("setup", "--workspace --test setup"),
 ];
-
-const BUILD_PROGRAMS: &str = "build -p apex-host -p apex-ui -p apex-gateway --bins";
+/// The suites that run the programs.
+const INTEGRATION: [&str; 2] = ["all", "setup"];
+/// Parts of the names of the tests that start a language server.
+const WITH_SERVERS: [&str; 3] = ["lsp::real::", "lsp_bench", "docs::screenshot::"];
 
 /// Builds and runs the tests that match a filter.
 pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
@@ -34,36 +34,23 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
     {
         browser::set_up()?;
         guests::build()?;
-        cargo(BUILD_PROGRAMS).run()?;
-        return Ok(browser::test(&programs(), &web::build_quick()?, name)?);
+        daily::cargo("build").words(daily::PROGRAMS).run()?;
+        return Ok(browser::test(
+            &daily::programs(),
+            &web::build_quick()?,
+            name,
+        )?);
     }
-    let (suites, name) = select(filter);
-    if suites
-        .iter()
-        .any(|suite| ["host", "all", "setup"].contains(suite))
-    {
-        guests::build()?;
-    }
+    let (selected, name) = select(filter);
     let mut has_run = false;
-    for (suite, arguments) in SUITES.iter().filter(|(suite, _)| suites.contains(suite)) {
-        let tests = || cargo("test").words(arguments).arg("--").arg(name);
-        let listed = tests().arg("--list").output()?;
-        if !listed.contains(": test") {
-            continue;
+    for (prefix, arguments) in SUITES.iter().filter(|(it, _)| selected.contains(it)) {
+        for suite in daily::compile(daily::cargo("test --no-run").words(arguments))?.suites {
+            if let Some(listed) = suite.list(name)? {
+                prepare(prefix, &listed)?;
+                suite.command().words(name).run()?;
+                has_run = true;
+            }
         }
-        if ["lsp::real::", "lsp_bench", "docs::screenshot::"]
-            .iter()
-            .any(|name| listed.contains(name))
-        {
-            crate::toolchain::of("servers")
-                .words("rust-analyzer pyright-langserver")
-                .run_quietly()?;
-        }
-        if ["all", "setup"].contains(suite) {
-            cargo(BUILD_PROGRAMS).run()?;
-        }
-        tests().run()?;
-        has_run = true;
     }
     if has_run {
         return Ok(());
@@ -71,34 +58,34 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
     Err(ChoreError::Words(format!("no test matches `{filter}`")))
 }
 
+/// Builds and installs what the listed tests of a suite run.
+fn prepare(prefix: &str, listed: &str) -> Result<(), ChoreError> {
+    let is_integration = INTEGRATION.contains(&prefix);
+    if is_integration || prefix == "tools" {
+        guests::build()?;
+    }
+    if is_integration {
+        daily::cargo("build").words(daily::PROGRAMS).run()?;
+    }
+    if WITH_SERVERS.iter().any(|name| listed.contains(name)) {
+        toolchain::require_servers(toolchain::USUAL_SERVERS)?;
+    }
+    Ok(())
+}
+
 /// Splits a filter into the suites to search and the test name to search for.
 fn select(filter: &str) -> (Vec<&str>, &str) {
-    let suites = SUITES.map(|(suite, _)| suite);
-    match filter.split_once(':') {
-        Some((suite, name)) if suites.contains(&suite) && !name.starts_with(':') => {
-            (vec![suite], name)
-        }
-        _ if filter.is_empty() => (vec!["config", "core", "host", "model", "ui"], filter),
-        _ => (suites.into(), filter),
+    let mut suites = Vec::from(SUITES.map(|(suite, _)| suite));
+    if let Some((suite, name)) = filter.split_once(':')
+        && suites.contains(&suite)
+        && !name.starts_with(':')
+    {
+        return (vec![suite], name);
     }
-}
-
-/// Returns the directory of the unoptimized programs.
-pub(crate) fn programs() -> PathBuf {
-    files::target().join("quick/release")
-}
-
-/// Returns a cargo command that builds this workspace without optimizing it.
-pub(crate) fn cargo(command: &str) -> Step {
-    let target = files::target();
-    Step::new("cargo")
-        .words(command)
-        .words("--release --config .cargo/quick.toml --target-dir")
-        .arg(target.join("quick"))
-        .arg("--config")
-        .arg(format!("build.build-dir={target:?}"))
-        .env("APEX_BIN", programs())
-        .folder(&files::root())
+    if filter.is_empty() {
+        suites.retain(|suite| !INTEGRATION.contains(suite));
+    }
+    (suites, filter)
 }
 
 #[cfg(test)]
@@ -107,14 +94,19 @@ mod tests {
 
     #[test]
     fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
-        let every = vec!["config", "core", "host", "model", "ui", "all", "setup"];
+        let unit = vec!["config", "core", "host", "tools", "model", "ui"];
+        let every = [&unit[..], &["all", "setup"]].concat();
         assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
         assert_eq!(select("all:"), (vec!["all"], ""));
         assert_eq!(select("host::put"), (every.clone(), "host::put"));
         assert_eq!(select("mouse"), (every, "mouse"));
-        assert_eq!(
-            select(""),
-            (vec!["config", "core", "host", "model", "ui"], "")
-        );
+        assert_eq!(select(""), (unit, ""));
+    }
+
+    #[test]
+    fn the_help_lists_every_prefix() {
+        for (prefix, _) in SUITES {
+            assert!(crate::CHORES.contains(&format!("{prefix}:")), "{prefix}");
+        }
     }
 }

@@ -4,12 +4,13 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
+use crate::daily;
 use crate::dist;
 use crate::files;
 use crate::guests;
 use crate::process::Step;
 use crate::say::say;
-use crate::toolchain;
+use crate::web;
 
 /// The internal task that runs [`provide_tools`].
 pub(crate) const BACKGROUND_TASK: &str = "provide-tools";
@@ -17,21 +18,20 @@ pub(crate) const BACKGROUND_TASK: &str = "provide-tools";
 const FIRST: [&str; 2] = ["find", "syntax"];
 
 /// Builds apex and replaces this process with it. The tools are built in the background.
-pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
-    // Set-up may ask a question, so it comes before the long build. syntax needs the most packages.
-    let syntax = files::root().join("plugins/syntax");
-    if let Err(error) = toolchain::of("rust")
-        .arg("setup")
-        .folder(&syntax)
-        .run_quietly()
-    {
+pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
+    let (is_quick, files) = match arguments {
+        [flag, files @ ..] if flag == "--quick" => (true, files),
+        files => (false, files),
+    };
+    if let Err(error) = guests::set_up() {
         say(&format!("{error}; some tools will be missing"));
     }
     // Only the browser needs the gateway and the page, which take minutes to build.
-    let programs = if files.windows(2).any(|words| words == ["web", "start"]) {
-        dist::programs_and_page()?.0
-    } else {
-        dist::programs()?
+    let has_page = files.windows(2).any(|words| words == ["web", "start"]);
+    let programs = match (is_quick, has_page) {
+        (true, _) => build_quick(has_page)?,
+        (false, true) => dist::programs_and_page()?.0,
+        (false, false) => dist::programs()?,
     };
     let program = programs.join("apex");
     // Started from the background task, the daemon would inherit its low priority.
@@ -47,6 +47,19 @@ pub(crate) fn run(files: &[OsString]) -> Result<(), ChoreError> {
         .fold(apex(&program), Step::arg)
         .replace_us()
         .into())
+}
+
+fn build_quick(has_page: bool) -> Result<PathBuf, ChoreError> {
+    if has_page {
+        web::build_quick()?;
+    }
+    let programs = if has_page {
+        daily::PROGRAMS
+    } else {
+        daily::EDITOR
+    };
+    daily::cargo("build").words(programs).run()?;
+    Ok(daily::programs())
 }
 
 /// Builds the bundled tools. The daemon loads each as soon as it is built.

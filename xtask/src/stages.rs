@@ -14,20 +14,21 @@ pub(crate) struct Stages(Vec<Stage>);
 
 #[derive(Debug)]
 struct Stage {
-    name: &'static str,
+    name: String,
     elapsed: Duration,
     cpu: Duration,
 }
 
 impl Stages {
     /// Announces a stage and runs it. Its time is recorded even if it fails.
-    pub(crate) fn run<T>(&mut self, name: &'static str, work: impl FnOnce() -> T) -> T {
+    pub(crate) fn run<T>(&mut self, name: &str, work: impl FnOnce() -> T) -> T {
         say(&format!("---- {name} ----"));
         #[expect(clippy::disallowed_methods, reason = "the time is only printed")]
         let (start, cpu_before) = (Instant::now(), cpu_of_children());
         let result = work();
         let (elapsed, cpu) = (start.elapsed(), cpu_of_children() - cpu_before);
         say(&format!("{name} took {}", minutes(elapsed)));
+        let name = name.to_owned();
         self.0.push(Stage { name, elapsed, cpu });
         result
     }
@@ -35,7 +36,7 @@ impl Stages {
     /// Returns a table of the stages' times, with their total.
     pub(crate) fn table(&self) -> String {
         let total = Stage {
-            name: "total",
+            name: "total".into(),
             elapsed: self.0.iter().map(|stage| stage.elapsed).sum(),
             cpu: self.0.iter().map(|stage| stage.cpu).sum(),
         };
@@ -67,8 +68,8 @@ mod tests {
 
     #[test]
     fn the_table_has_every_stage_and_the_total() {
-        let stage = |name, elapsed, cpu| Stage {
-            name,
+        let stage = |name: &str, elapsed, cpu| Stage {
+            name: name.into(),
             elapsed: Duration::from_secs(elapsed),
             cpu: Duration::from_secs(cpu),
         };

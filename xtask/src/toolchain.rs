@@ -8,6 +8,8 @@ use crate::process::{ProcessError, Step};
 
 /// The target that components are built for.
 pub(crate) const TARGET: &str = "wasm32-wasip2";
+/// The language servers that every run of the tests uses.
+pub(crate) const USUAL_SERVERS: &str = "rust-analyzer pyright-langserver";
 
 /// Returns the script for a language, which installs under `target/toolchains` where it can.
 pub(crate) fn of(language: &str) -> Step {
@@ -17,6 +19,11 @@ pub(crate) fn of(language: &str) -> Step {
 /// Installs the system packages for those of the space-separated programs that are not on `PATH`.
 pub(crate) fn require(programs: &str) -> Result<(), ProcessError> {
     script("packages").words(programs).run_quietly()
+}
+
+/// Installs the space-separated language servers.
+pub(crate) fn require_servers(servers: &str) -> Result<(), ProcessError> {
+    of("servers").words(servers).run_quietly()
 }
 
 /// Returns `PATH` with the installed toolchains first.

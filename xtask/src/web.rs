@@ -14,6 +14,11 @@ const MODULE: &str = "apex.wasm";
 const COMPRESSED: &str = "apex.wasm.br";
 const CLIPPY: &str = "xtask/lint/clippy-selected.sh";
 
+/// Installs the compiler and the npm packages. It may ask a question.
+pub(crate) fn set_up() -> Result<(), ChoreError> {
+    Ok(toolchain::of("web").arg("setup").run_quietly()?)
+}
+
 /// Builds the assets that users get, and returns their directory.
 pub(crate) fn build() -> Result<PathBuf, ChoreError> {
     let out = assemble("web", |cargo| cargo)?;
@@ -38,7 +43,7 @@ pub(crate) fn build_quick() -> Result<PathBuf, ChoreError> {
 fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf, ChoreError> {
     let (root, out) = (files::root(), files::target().join("web"));
     let builds = files::target().join("web-build");
-    toolchain::of("web").arg("setup").run_quietly()?;
+    set_up()?;
     let cargo = toolchain::of("web").words("build --package").arg(PACKAGE);
     let cargo = cargo
         .arg("--profile")

@@ -34,4 +34,4 @@ find_clang || { sh "$here/packages.sh" --missing wasi-clang && find_clang; } || 
   echo "clang cannot compile for WASI. To use wasi-sdk instead, set WASI_SDK_PATH to it." >&2
   exit 1
 }
-sh "$here/wit-tools.sh" "$1"
+sh "$here/wit-tools.sh" "$1" c

@@ -33,4 +33,4 @@ install_go() {
 
 sh "$here/packages.sh" make go
 is_recent || install_go "$1"
-sh "$here/wit-tools.sh" "$1"
+sh "$here/wit-tools.sh" "$1" go

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Installs what turns the interface in wit/ into C and Go, and modules into components:
-# wit-tools.sh FOLDER puts the commands into FOLDER/bin. What is there already stays.
+# wit-tools.sh FOLDER c|go puts the commands that the language needs into FOLDER/bin. What is there
+# already stays.
 set -eu
 folder=$1
 
@@ -16,4 +17,4 @@ install() {
   esac
 }
 install wit-bindgen wit-bindgen-cli 0.63.0 c,go
-install wasm-tools wasm-tools 1.263.0 component
+[ "$2" = c ] || install wasm-tools wasm-tools 1.263.0 component

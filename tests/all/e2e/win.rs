@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::{Home, Proxy, Pty, Way};
 
 use super::private::{SECRET, assert_not_stored, paste, run};
@@ -142,7 +143,7 @@ fn a_password_with_lost_keys_is_not_submitted() {
 
 #[test]
 fn no_line_follows_a_lost_interrupt() {
-    let home = Home::new();
+    let home = with_real(Deadline::Keys, Home::new);
     let _daemon = home.daemon();
     let proxy = Proxy::new(&home);
     let mut pty = start_through(&home, &proxy, "echo begin; read l; echo \"got [$l]\"; cat");

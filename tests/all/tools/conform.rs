@@ -8,7 +8,7 @@ use std::path::Path;
 use apex_core::model::entry::SaveCause;
 use apex_tests::harness::home::{built, tag_of, text};
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, is_left_to_long};
 use flate2::read::GzDecoder;
 
 use crate::e2e::{PUT, TO_END, screen, wait_end, wait_saved};
@@ -115,16 +115,25 @@ fn a_component_in_c_sees_the_whole_interface() {
 
 #[test]
 fn a_component_in_go_sees_the_whole_interface() {
+    if is_left_to_long("languages") {
+        return;
+    }
     check("conform-go");
 }
 
 #[test]
 fn a_component_in_python_sees_the_whole_interface() {
+    if is_left_to_long("languages") {
+        return;
+    }
     check("conform-py");
 }
 
 #[test]
 fn a_component_in_javascript_sees_the_whole_interface() {
+    if is_left_to_long("languages") {
+        return;
+    }
     check("conform-js");
 }
 

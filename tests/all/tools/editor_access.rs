@@ -200,7 +200,7 @@ fn a_lease_excludes_other_proposals_until_it_is_released_or_expires() {
 
 #[test]
 fn the_user_keeps_or_takes_back_a_buffer_that_a_tool_wants() {
-    let ws = Workspace::new("caller", false);
+    let ws = with_real(Deadline::Leader, || Workspace::new("caller", false));
     ws.check(&[("lease,60000", "ok"), ("insert,tool", "ok")]);
     let mut ui = crate::e2e::screen(&ws.home, &ws.path("a.txt"));
     ui.keys("typed");

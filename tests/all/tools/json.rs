@@ -3,7 +3,7 @@
 use apex_core::model::buffer::Buffer;
 use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, is_left_to_long};
 
 use crate::e2e::{PUT, TO_END, execute, screen, wait_end};
 
@@ -20,6 +20,9 @@ fn marks(buffer: &Buffer) -> Vec<(u64, u64, &str)> {
 
 #[test]
 fn json_is_formatted_by_its_command_and_a_fault_is_told_with_its_place() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let _daemon = home.daemon();
     home.add_tool("json");
@@ -48,6 +51,9 @@ fn json_is_formatted_by_its_command_and_a_fault_is_told_with_its_place() {
 
 #[test]
 fn a_script_pipes_a_text_through_the_command_of_a_tool() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let _daemon = home.daemon();
     home.add_tool("json");
@@ -65,6 +71,9 @@ fn a_script_pipes_a_text_through_the_command_of_a_tool() {
 
 #[test]
 fn what_is_put_is_marked_until_it_is_mended() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let _daemon = home.daemon();
     home.add_tool("json");

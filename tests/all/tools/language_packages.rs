@@ -10,7 +10,7 @@ use std::{env, fs};
 use apex_core::editing::claims;
 use apex_core::text::Span;
 use apex_tests::harness::home::{built, target, text};
-use apex_tests::harness::{Editor, Ended, Home, Peer, Pty, of_run};
+use apex_tests::harness::{Editor, Ended, Home, Peer, Pty, is_left_to_long};
 
 use super::state;
 use super::syntax::wait_colours;
@@ -167,7 +167,7 @@ fn a_long_run_builds_every_recipe_and_refuses_wrong_ones() {
     );
     let recipes = recipes.as_array().unwrap();
     assert!(recipes.len() >= 20);
-    if !of_run((false, true)) {
+    if is_left_to_long("recipes") {
         return;
     }
     for [right, wrong, message] in [

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use apex_core::text::Span;
 use apex_tests::harness::home::text;
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Home, Peer, Pty, is_left_to_long};
 
 use crate::e2e::{TO_END, execute, screen, wait_end};
 
@@ -45,6 +45,9 @@ fn wait_outline(peer: &mut Peer, path: &Path, expect: &str) {
 
 #[test]
 fn an_outline_lists_the_headings_follows_the_text_and_leads_back_to_it() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let path = home.file("a.md", NOTES.as_bytes());
     let (mut pty, mut peer) = start(&home, &path);
@@ -68,6 +71,9 @@ fn an_outline_lists_the_headings_follows_the_text_and_leads_back_to_it() {
 
 #[test]
 fn an_outline_outlives_its_tool_and_stays_closed_when_it_is_closed() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let path = home.file("a.md", NOTES.as_bytes());
     let (mut pty, mut peer) = start(&home, &path);
@@ -96,6 +102,9 @@ fn an_outline_outlives_its_tool_and_stays_closed_when_it_is_closed() {
 
 #[test]
 fn a_text_that_is_no_markdown_has_no_outline_and_the_user_is_told() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let path = home.file("a.txt", b"Outline\n");
     let (mut pty, mut peer) = start(&home, &path);

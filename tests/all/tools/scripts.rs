@@ -1,5 +1,7 @@
 //! One-file tools: their life in the plugin directory, their errors, and the SDK.
 
+mod docs;
+
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
@@ -358,36 +360,6 @@ fn a_new_script_passes_its_test_and_reloads_under_dev() {
     let source = fs::read_to_string(&script).unwrap();
     fs::write(script, source + "console.log('saved', 6 * 7);").unwrap();
     dev.wait_for("saved 42");
-}
-
-#[test]
-fn the_examples_in_the_manual_work_by_keyboard() {
-    let page = include_str!("../../../docs/one-file-tools.md");
-    let blocks = page.split("```js\n").skip(1);
-    let blocks = blocks.filter_map(|rest| Some(rest.split_once("```")?.0));
-    let source: String = blocks.filter(|block| block.contains("apex.")).collect();
-    let author = Author::new("🦀 fixme");
-    fs::write(&author.script, source).unwrap();
-    author.start("BufferClose");
-    let mut ui = Pty::apex(&author.home, &[text(&author.home.files().join("a.txt"))]);
-    ui.wait_for("fixme");
-    ui.keys("\x1b[H\x1b[1;2F\x1b[19~Upper\r");
-    ui.wait_for("unfinished");
-    ui.keys("\x1b[19~Insert\r");
-    ui.wait_for("via t");
-    ui.keys("Zoë\r");
-    ui.wait_for("Goodbye");
-    ui.keys("bye\r");
-    ui.wait_for("Goodbye, Zoë!");
-    ui.keys("\x1b[19~BufferList\r");
-    let panel = |peer: &Peer| {
-        peer.buffer(Path::new("+buffers"))
-            .map(|it| it.1.text().to_string())
-    };
-    let mut peer = Peer::follow(&author.home);
-    peer.wait(|peer| panel(peer).filter(|rows| rows.contains("a.txt")));
-    ui.keys("q");
-    peer.wait(|peer| panel(peer).is_none().then_some(()));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use apex_tests::harness::home::program;
-use apex_tests::harness::{Ended, Home, of_run};
+use apex_tests::harness::{Ended, Home, is_left_to_long};
 
 /// A new project named `probe`.
 struct Project {
@@ -61,24 +61,32 @@ fn fixture(name: impl AsRef<Path>) -> String {
     fs::read_to_string(tests.join("data/templates").join(name)).unwrap()
 }
 
+fn check_new_project(language: &str, source: &str) {
+    let project = Project::new(language);
+    project.make("test");
+    project.probe(source);
+}
+
 #[test]
-fn a_new_project_passes_its_tests_and_its_sdk_delivers_events() {
-    let all = [
-        ("c", "src/tool.c"),
-        ("js", "src/tool.ts"),
-        ("go", "main.go"),
-        ("python", "src/tool.py"),
-    ];
-    // Python takes too long for every run, and the next test builds Go.
-    for (language, source) in of_run((&all[..2], &all[..])) {
-        let project = Project::new(language);
-        project.make("test");
-        project.probe(source);
+fn a_new_project_in_c_passes_its_tests_and_its_sdk_delivers_events() {
+    check_new_project("c", "src/tool.c");
+}
+
+#[test]
+fn new_projects_in_other_languages_pass_their_tests_and_their_sdks_deliver_events() {
+    if is_left_to_long("languages") {
+        return;
     }
+    check_new_project("js", "src/tool.ts");
+    check_new_project("go", "main.go");
+    check_new_project("python", "src/tool.py");
 }
 
 #[test]
 fn go_reads_the_variables_and_files_that_are_granted_and_no_others() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let project = Project::new("go");
     project.probe("main.go");
     let open = project.home.files().join("open");

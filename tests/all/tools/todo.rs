@@ -4,7 +4,7 @@ use std::path::Path;
 
 use apex_core::text::Span;
 use apex_tests::harness::pty::Button;
-use apex_tests::harness::{Home, Peer};
+use apex_tests::harness::{Home, Peer, is_left_to_long};
 
 use super::plumbing::dot;
 use crate::e2e::{TO_END, execute, screen};
@@ -24,6 +24,9 @@ fn wait_list(peer: &mut Peer, path: &Path, lines: &[(u32, &str)]) {
 
 #[test]
 fn a_window_follows_the_lines_to_do_until_it_is_closed() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let path = home.file("a.txt", "Todo\nä // TODO: one\nTODOLIST\n".as_bytes());
     let mut pty = screen(&home, &path);
@@ -64,6 +67,9 @@ fn a_window_follows_the_lines_to_do_until_it_is_closed() {
 
 #[test]
 fn a_long_text_with_very_many_edits_at_once_does_not_end_the_tool() {
+    if is_left_to_long("languages") {
+        return;
+    }
     let home = Home::new();
     let path = home.file("a.txt", "Todo\n".repeat(100_000).as_bytes());
     let mut pty = screen(&home, &path);

@@ -108,8 +108,8 @@ fn granting_a_version_that_is_being_compiled_does_not_restart_the_running_one() 
     home.ok(&["new", "main"]);
     home.add_tool("heir");
     home.wait_tool("heir", |tool| state(tool) == "running");
-    // Go's runtime takes long to compile.
-    replace(&home, &built("sink-go", "wasm"));
+    // A large tool takes long to compile.
+    replace(&home, &built("lsp", "wasm"));
     let old = home.tool("heir").unwrap()["sha256"].take();
     home.ok(&["tool", "grant", "heir"]);
     let log = home.ok(&["tool", "log", "heir"]);

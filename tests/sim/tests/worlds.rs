@@ -11,8 +11,8 @@ use apex_sim::run::{Choice, Kind, Report, SHARED_SEED, run};
 const SEED_COUNT: u64 = 200;
 /// How many more have sharing UIs. Each takes as long as two others.
 const SHARED_COUNT: u64 = 150;
-/// The number of each sort in a long run (`APEX_LONG`).
-const LONG_SEED_COUNT: u64 = 70_000;
+/// The number of each sort in one part of a long run (`APEX_LONG`).
+const LONG_SEED_COUNT: u64 = 17_500;
 
 #[test]
 fn the_same_seed_is_the_same_world() {
@@ -40,6 +40,13 @@ fn worlds_that_failed_once_hold() {
     }
 }
 
+/// Returns 2 in the part `simulator-2` of a long run, and so on. Each part has its own seeds.
+fn part_number() -> u64 {
+    let part = std::env::var("APEX_LONG").unwrap_or_default();
+    let number = part.strip_prefix("simulator-");
+    number.map_or(1, |it| it.parse().expect("the part ends in a number"))
+}
+
 #[test]
 fn worlds_hold() {
     let counts = [SEED_COUNT, SHARED_COUNT];
@@ -50,8 +57,10 @@ fn worlds_hold() {
             count
         }
     });
+    let first = LONG_SEED_COUNT * (part_number() - 1);
     let part = |from: u64| -> Vec<Report> {
         let seeds = (1..=count).chain(SHARED_SEED..SHARED_SEED + shared);
+        let seeds = seeds.map(|seed| seed + first);
         let seeds = seeds.skip(usize::try_from(from).unwrap());
         let reports = seeds
             .step_by(2)

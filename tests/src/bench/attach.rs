@@ -117,7 +117,7 @@ fn text_of(kib: usize) -> String {
 /// # Errors
 /// One of them does not show it.
 pub fn attach(kib: usize, rounds: usize) -> Result<(Samples, Samples), BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let _daemon = home.daemon();
     let path = home.file("bench.txt", text_of(kib).as_bytes());
     home.ok(&["open", text(&path)]);
@@ -159,7 +159,7 @@ pub fn attach(kib: usize, rounds: usize) -> Result<(Samples, Samples), BenchErro
 /// # Errors
 /// There is no such text.
 pub fn takeover(leader: Leader) -> Result<f64, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let _daemon = home.daemon();
     let path = home.file("bench.txt", text_of(10).as_bytes());
     let mut command = CommandBuilder::new(built("apex")?);
@@ -187,7 +187,7 @@ pub fn takeover(leader: Leader) -> Result<f64, BenchError> {
 /// # Errors
 /// There is no such session.
 pub fn resume(rounds: usize) -> Result<Samples, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let _daemon = home.daemon();
     let path = home.file("bench.txt", text_of(1 << 10).as_bytes());
     home.ok(&["open", text(&path)]);
@@ -206,7 +206,7 @@ pub fn resume(rounds: usize) -> Result<Samples, BenchError> {
 /// # Errors
 /// They are not there.
 pub fn idle(count: usize) -> Result<(f64, f64), BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let daemon = home.daemon();
     for number in 0..count {
         home.ok(&["new", &format!("s{number}")]);

@@ -86,7 +86,7 @@ pub fn measure(
     let mut figures = vec![Samples::default(); all.len()];
     for _ in 0..rounds {
         for (company, samples) in all.iter().zip(&mut figures) {
-            let home = Home::new().unscaled();
+            let home = Home::new();
             let _daemon = home.daemon();
             home.ok(&["new", "main"]);
             company.join(&home);
@@ -141,7 +141,7 @@ pub struct Cost {
 /// # Errors
 /// apex does not show what was typed.
 pub fn cost(tool: &str, count: usize) -> Result<Cost, BenchError> {
-    let home = Home::with_empty_cache().unscaled();
+    let home = Home::with_empty_cache();
     let is_running = |tool: &serde_json::Value| tool["state"] == "running";
     let daemon = home.daemon();
     home.ok(&["new", "main"]);

@@ -82,7 +82,7 @@ fn lines_of(part: &str, count: usize) -> String {
 
 /// Returns the milliseconds per key of the UI and of the daemon, between two parts of a file.
 fn apex_cpu([before, after]: [&str; 2], key_count: usize) -> Result<Vec<f64>, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let path = home.file("typed.rs", [before, PROBE, after].concat().as_bytes());
     home.commit_files();
     let daemon = home.daemon();
@@ -98,7 +98,7 @@ fn apex_cpu([before, after]: [&str; 2], key_count: usize) -> Result<Vec<f64>, Be
 
 /// Neovim's UI and its server are two processes.
 fn neovim_cpu([before, after]: [&str; 2], key_count: usize) -> Result<f64, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let path = home.file("typed.rs", [before, PROBE, after].concat().as_bytes());
     let mut command = CommandBuilder::new("nvim");
     command.args(["--clean", &format!("+{}", before.lines().count() + 2)]);
@@ -145,7 +145,7 @@ fn rest(terminal: &mut Terminal, pids: &[u32]) -> Result<Vec<Work>, BenchError> 
 
 /// Returns the milliseconds until the last line appears, and until it has colours.
 fn jump(line_count: usize) -> Result<[f64; 2], BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let source = lines_of(RUBY_PART, line_count) + "while finished do end\n";
     let path = home.file("long.rb", source.as_bytes());
     home.add_tool("syntax");

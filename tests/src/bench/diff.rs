@@ -43,7 +43,7 @@ pub fn run(rounds: usize, line_count: usize) -> Result<Table, BenchError> {
         format!("diff: milliseconds for {line_count} lines and for 10x as many"),
         &["change", "apex", "apex, 10x", "growth", "git", "git, 10x"],
     );
-    let home = Home::new().unscaled();
+    let home = Home::new();
     home.git(&["init"]);
     home.ok(&["trust"]);
     home.add_tool("git");

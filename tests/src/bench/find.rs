@@ -46,7 +46,7 @@ struct Project {
 
 impl Project {
     fn new(file_count: usize, contents: &str) -> Result<Self, BenchError> {
-        let home = Home::new().unscaled();
+        let home = Home::new();
         write_project(&home, file_count, contents)?;
         let path = home.file(".gitignore", b"/target\n*.o\n");
         home.ok(&["open", ".gitignore"]);

@@ -92,7 +92,7 @@ fn type_one(ui: &mut Peer, view: ViewId, shard: Shard) -> Result<Seq, BenchError
 /// # Errors
 /// A follower does not get all of them, or the system refuses.
 pub fn measure(count: usize, entries: u64) -> Result<Figures, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let daemon = home.daemon();
     let path = home.file("bench.txt", b"");
     let mut ui = Peer::join(&home, AttachmentKind::Ui, Takeover::Transfer);

@@ -132,7 +132,7 @@ fn round(
     keys: usize,
     figures: &mut Figures,
 ) -> Result<(), BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let command = command(editor, &home, &prepare(editor, &home, source))?;
     let has_colours = editor != Editor::WithoutTools;
     let start = now();

@@ -57,7 +57,7 @@ pub fn run(counts: &[usize], time: Duration) -> Result<Table, BenchError> {
         );
     };
     for count in counts {
-        let home = Home::new().unscaled();
+        let home = Home::new();
         let daemon = terminals::daemon(&home);
         let mut screen = Place::Window.start(&home)?;
         let windows = home.json(&["window", "ls", "--json"]);

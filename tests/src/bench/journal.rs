@@ -41,7 +41,7 @@ pub struct Figures {
 /// # Errors
 /// The daemon has something else than what was typed, or the system refuses.
 pub fn measure(count: usize) -> Result<Figures, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let _daemon = home.daemon();
     let wrong = |error: std::io::Error| BenchError::Wrong(error.to_string());
     let path = home.file("bench.txt", b"");

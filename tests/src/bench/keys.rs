@@ -289,7 +289,7 @@ pub fn round(
     count: usize,
     samples: &mut Samples,
 ) -> Result<Vec<u8>, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     match (program, place) {
         (Program::Apex, Place::Source) => start_bundled_tools(&home),
         (Program::Apex, Place::Blocks { .. }) => home.add_tool("caller"),

@@ -108,7 +108,7 @@ fn measure(
     requests: usize,
     keys: usize,
 ) -> Result<Figures, BenchError> {
-    let (home, mut figures) = (Home::new().unscaled(), Figures::default());
+    let (home, mut figures) = (Home::new(), Figures::default());
     let command = prepare(editor, &home)?;
     let mut terminal = Terminal::spawn_for(&home, command.clone())?;
     terminal.until(shows("let shape"))?;

@@ -23,7 +23,7 @@ const SILENCE: Duration = Duration::from_secs(3);
 /// # Errors
 /// An editor does not show the file.
 pub fn run() -> Result<Table, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let path = home.file("rope.rs", SOURCE);
     home.commit_files();
     home.ok(&["trust"]);

@@ -99,7 +99,7 @@ pub fn run(rounds: usize, lens: &[usize]) -> Result<Table, BenchError> {
         let mut samples = Samples::default();
         for _ in 0..rounds {
             // Each time for a user who has nothing running.
-            let home = Home::new().unscaled();
+            let home = Home::new();
             let (took, _) = painted(&home, program.command(None)?, program.greeting)?;
             samples.push(took);
         }
@@ -107,7 +107,7 @@ pub fn run(rounds: usize, lens: &[usize]) -> Result<Table, BenchError> {
     }
     add_rows(&mut table, "start, nothing running", &medians);
     for len in lens {
-        let home = Home::new().unscaled();
+        let home = Home::new();
         let daemon = home.daemon();
         let path = long_file(&home, "long.log", *len)?;
         let mut medians = Vec::new();

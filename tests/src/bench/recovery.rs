@@ -34,7 +34,7 @@ pub struct Figures {
 /// # Errors
 /// Not all of them are there again.
 pub fn measure(entries: u64) -> Result<Figures, BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let daemon = home.daemon();
     let path = home.file("bench.txt", b"");
     let mut ui = Peer::join(&home, AttachmentKind::Ui, Takeover::Transfer);

@@ -13,7 +13,7 @@ use crate::harness::{Home, Peer};
 /// # Errors
 /// A file cannot be written, or the daemon's memory cannot be read.
 pub fn run(count: u32) -> Result<Table, BenchError> {
-    let home = Home::with_empty_cache().unscaled();
+    let home = Home::with_empty_cache();
     let daemon = home.daemon();
     home.ok(&["new", "main"]);
     let mut peer = Peer::follow(&home);

@@ -125,7 +125,7 @@ fn print(terminal: &mut Terminal, file: &Path, number: usize) -> Result<f64, Ben
 /// Types letters into `cat`, on and on as one line, and adds how long each took to come
 /// back, in microseconds.
 fn type_keys(place: Place, count: usize, samples: &mut Samples) -> Result<(), BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let mut terminal = place.start(&home)?;
     terminal.press(b"clear; stty raw -echo; printf '> '; exec cat\r")?;
     terminal.until(|screen| screen.find("ready>").is_none() && screen.find("> ").is_some())?;
@@ -173,7 +173,7 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
         let text = stream.text(len);
         let mut all = Vec::new();
         for place in &places {
-            let home = Home::new().unscaled();
+            let home = Home::new();
             let file = home.file("output", text.as_bytes());
             let mut terminal = place.start(&home)?;
             let mut samples = Samples::default();
@@ -203,7 +203,7 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
 
 /// Adds what a terminal holds with 10,000 lines of scrollback, in MiB.
 fn add_memory(table: &mut Table) -> Result<(), BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let daemon = daemon(&home);
     let file = home.file("output", STREAMS[0].text(2_000_000).as_bytes());
     let mut terminal = Place::Window.start(&home)?;
@@ -219,7 +219,7 @@ fn add_memory(table: &mut Table) -> Result<(), BenchError> {
 fn add_typing(table: &mut Table, count: usize) -> Result<(), BenchError> {
     let mut figures = Vec::new();
     for is_printing in [false, true] {
-        let home = Home::new().unscaled();
+        let home = Home::new();
         let mut terminal = Place::Window.start(&home)?;
         terminal.press(if is_printing {
             b"yes 0123456789\r"

@@ -69,7 +69,7 @@ struct Stage {
 
 impl Stage {
     fn new() -> Result<Self, BenchError> {
-        let home = Home::new().unscaled();
+        let home = Home::new();
         for name in ["sink.wasm", "sink.toml"] {
             let (from, to) = (built(name), home.path().join("plugins").join(name));
             fs::copy(&from, to).map_err(|error| BenchError::Read(from, error))?;

@@ -39,7 +39,7 @@ struct Project {
 
 impl Project {
     fn new(file_count: usize) -> Result<Self, BenchError> {
-        let home = Home::new().unscaled();
+        let home = Home::new();
         write_project(&home, file_count, "")?;
         home.commit_files();
         home.ok(&["trust"]);

@@ -103,7 +103,7 @@ pub fn run(amount: Amount) -> Result<Table, BenchError> {
 }
 
 fn round(company: Company, amount: Amount, samples: &mut Samples) -> Result<(), BenchError> {
-    let home = Home::new().unscaled();
+    let home = Home::new();
     let _daemon = home.daemon();
     let proxy = Proxy::slow(&home, amount.round_trip);
     let source = format!(" {SIGN}{}", "\n".repeat(12));

@@ -51,7 +51,7 @@ struct Editor {
 impl Editor {
     /// A Rust file gets syntax highlighting in vim, and all bundled tools in apex.
     fn start(program: Program, name: &'static str, text: &str) -> Result<Self, BenchError> {
-        let (home, is_source) = (Home::new().unscaled(), text.contains(SOURCE));
+        let (home, is_source) = (Home::new(), text.contains(SOURCE));
         let mut command = match program {
             Program::Vim => CommandBuilder::new("vim"),
             Program::Apex => CommandBuilder::new(keys::built("apex")?),

@@ -12,6 +12,7 @@ use mimalloc::MiMalloc;
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
+    apex_tests::harness::deadlines::use_real();
     let mut names: Vec<String> = std::env::args().skip(1).collect();
     if names.is_empty() {
         names = bench::NAMES.map(String::from).to_vec();

@@ -9,6 +9,11 @@ thread_local! {
     static FOR_NEW_HOMES: Cell<Timeouts> = const { Cell::new(Timeouts::scaled(20)) };
 }
 
+/// Gives every deadline its real length in this thread's later homes, as a benchmark needs.
+pub fn use_real() {
+    FOR_NEW_HOMES.set(Timeouts::REAL);
+}
+
 /// Gives one deadline its real length in every home that `create` makes, also inside a fixture.
 pub fn with_real<T>(deadline: Deadline, create: impl FnOnce() -> T) -> T {
     with_factor(deadline, 1, create)

@@ -100,13 +100,6 @@ impl Home {
         home
     }
 
-    /// Gives every deadline its real length, as a benchmark needs.
-    #[must_use]
-    pub const fn unscaled(mut self) -> Self {
-        self.timeouts = Timeouts::REAL;
-        self
-    }
-
     /// The directory that everything of this user is in.
     #[must_use]
     pub fn path(&self) -> &Path {

@@ -4,6 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+/// Starts the documentation of an item that is public only for apex's other crates.
+const INTERNAL: &str = "Internal: ";
+
 /// An item: the position of a crate's document, and an id in that document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Key {
@@ -43,9 +46,13 @@ impl Crates {
         }
     }
 
-    /// Returns an item, or null if it is private or not the workspace's.
+    /// Returns an item, or null if it is private, internal or not the workspace's.
     pub(super) fn item(&self, key: Key) -> &Value {
-        &self.documents[key.document]["index"][key.id.to_string()]
+        let item = &self.documents[key.document]["index"][key.id.to_string()];
+        if text(&item["docs"]).starts_with(INTERNAL) {
+            return &Value::Null;
+        }
+        item
     }
 
     /// Returns the kind and path of an item's definition.
@@ -68,7 +75,7 @@ impl Crates {
         for (document, json) in self.documents.iter().enumerate() {
             let root = Key { document, id: 0 }.beside(&json["root"]);
             let name = text(&self.item(root)["name"]);
-            if names.contains(&name) {
+            if names.contains(&name.replace('_', "-").as_str()) {
                 self.walk(name, root, &[], &mut paths);
             }
         }

@@ -1,65 +1,25 @@
 //! Each way to install apex gives a working editor.
 
-use std::ffi::OsStr;
-use std::fs::{self, Permissions};
-use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
+use std::os::unix::fs::symlink;
+use std::path::Path;
 use std::process::Command;
+use std::{env, fs};
 
 use apex_tests::harness::home::program;
-use apex_tests::harness::{Home, Peer, Pty, of_run, skip};
+use apex_tests::harness::{Ended, Home, Peer, Pty};
 
 use crate::user::User;
-use crate::{fail, root, succeed};
+use crate::{bundled_files, command, fail, files_in, root, scratch, succeed};
 
-const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
+pub(crate) const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
 
-/// Returns a temporary directory that other users can enter.
-fn scratch() -> Home {
-    let scratch = Home::new();
-    fs::set_permissions(scratch.path(), Permissions::from_mode(0o755)).unwrap();
-    scratch
-}
-
-#[expect(clippy::disallowed_methods, reason = "builds need the real home")]
-fn command(program: impl AsRef<OsStr>) -> Command {
-    Command::new(program)
-}
-
-fn xtask(task: &str, option: &str, directory: &Path) -> Command {
+pub(crate) fn xtask(task: &str, option: &str, directory: &Path) -> Command {
     let mut xtask = command(env!("CARGO_BIN_EXE_xtask"));
     xtask.args([task, option]).arg(directory);
     xtask.env("APEX_BIN", program("apex").parent().unwrap());
     // The files that need no build stand in for the whole page.
     xtask.env("APEX_WEB_ASSETS", root().join("ui/web/page/static"));
     xtask
-}
-
-/// Returns the sorted relative paths of all files below a directory.
-fn files_in(directory: &Path) -> Vec<String> {
-    let found = succeed(
-        command("find")
-            .arg(directory)
-            .args(["-type", "f", "-printf", "%P\n"]),
-    );
-    let mut files: Vec<String> = found.lines().map(String::from).collect();
-    files.sort();
-    files
-}
-
-/// Returns the files that an installation has for the Rust tools in `plugins/`.
-fn bundled_files() -> Vec<String> {
-    let sources = files_in(&root().join("plugins"));
-    let tools = sources
-        .iter()
-        .filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let tools = tools.filter(|tool| !tool.contains('/') && *tool != "sdk");
-    tools
-        .flat_map(|tool| match tool {
-            "script" => vec!["script.engine".to_owned()],
-            _ => vec![format!("{tool}.toml"), format!("{tool}.wasm")],
-        })
-        .collect()
 }
 
 #[test]
@@ -143,8 +103,9 @@ fn uninstall_reads_the_first_list_format_and_refuses_a_damaged_list() {
 fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
     let scratch = scratch();
     let out = scratch.files();
-    succeed(&mut xtask("dist", "--out", &out));
-    let archive = format!("{NAME}-{}-linux.tar.gz", std::env::consts::ARCH);
+    // The unoptimized programs are large.
+    succeed(xtask("dist", "--out", &out).env("GZIP", "-1"));
+    let archive = format!("{NAME}-{}-linux.tar.gz", env::consts::ARCH);
     let checksum = format!("{archive}.sha256");
     succeed(
         command("sha256sum")
@@ -172,6 +133,8 @@ fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
     let local = scratch.path().join(".local");
     succeed(command(moved.join("install.sh")).env("HOME", scratch.path()));
     fs::remove_dir_all(moved).unwrap();
+    let notices = fs::read_to_string(local.join("share/doc/apex/LICENSE-THIRD-PARTY")).unwrap();
+    assert!(notices.contains("quickjs/LICENSE"));
     let notices = fs::read_to_string(local.join("share/doc/apex/LICENSE-THEMES")).unwrap();
     assert!(notices.contains("Ethan Schoonover") && notices.contains("Apache License"));
     assert!(
@@ -184,67 +147,33 @@ fn the_archive_matches_its_checksum_and_works_after_it_is_unpacked_and_moved() {
     assert_eq!(files_in(&local), [""; 0]);
 }
 
-/// Installs only `apex` and `apexd`, as `cargo install` does, and returns their directory.
-fn install_programs(scratch: &Home) -> PathBuf {
-    let bin = scratch.path().join("bin");
-    succeed(
-        command("install")
-            .arg("-Dt")
-            .arg(&bin)
-            .args(["apex", "apexd"].map(program)),
-    );
-    bin
-}
-
 #[test]
-fn the_two_programs_alone_know_every_bundled_tool() {
+fn without_node_an_installation_lacks_only_the_page() {
     let scratch = scratch();
-    let report = User::of(&install_programs(&scratch).join("apex")).run(&["doctor"]);
-    let report = report.split_whitespace().collect::<Vec<_>>().join(" ");
-    let files = bundled_files();
-    let tools: Vec<_> = files
-        .iter()
-        .filter_map(|file| file.strip_suffix(".wasm"))
-        .collect();
-    let expected = format!("{} fix: apex tool install --bundled", tools.join(", "));
-    assert!(report.contains(&expected), "see ui/build.rs: {report}");
-}
-
-/// A short run builds only the Rust template from the embedded sources; see the next test.
-#[test]
-fn the_two_programs_alone_can_add_the_bundled_tools() {
-    if of_run((true, false)) {
-        return skip("building every tool again is tested by `cargo xtask test --long`");
+    // With no package manager either, even root cannot install Node.js.
+    let hidden = ["node", "npm", "apt-get", "dnf", "pacman"];
+    for directory in env::split_paths(&env::var_os("PATH").unwrap()) {
+        for entry in fs::read_dir(directory).into_iter().flatten().flatten() {
+            let link = scratch.files().join(entry.file_name());
+            if !link.is_symlink() && !hidden.iter().any(|name| link.ends_with(name)) {
+                symlink(entry.path(), link).unwrap();
+            }
+        }
     }
-    let scratch = scratch();
-    let bin = install_programs(&scratch);
-    let user = User::of(&bin.join("apex"));
-
-    // Starting from a copy of the tools' build directory saves compiling their dependencies.
-    let target = std::env::var_os("CARGO_TARGET_DIR").map_or("target".into(), PathBuf::from);
-    let cache = scratch.path().join("guests-build");
-    succeed(
-        command("cp")
-            .arg("-aH")
-            .arg(root().join(target).join("guests-build"))
-            .arg(&cache),
-    );
-    let install = || {
-        let mut install = command("sh");
-        install.args(["-c", "umask 022; exec \"$0\" tool install --bundled"]);
-        install.arg(bin.join("apex")).current_dir(scratch.files());
-        install.env("CARGO_TARGET_DIR", &cache).env_remove("APEXD");
-        install
-    };
-    let plugins = scratch.path().join("lib/apex/plugins");
+    let prefix = scratch.path().join("prefix");
+    let mut install = xtask("install", "--prefix", &prefix);
+    install
+        .env_remove("APEX_WEB_ASSETS")
+        .env("PATH", scratch.files());
+    let ended = Ended::new(install.output().unwrap());
+    assert_eq!(ended.code, Some(0), "{}", ended.stderr);
+    assert!(ended.stderr.contains("the browser page is left out"));
+    assert_eq!(files_in(&prefix.join("lib/apex/plugins")), bundled_files());
+    let start = ["web", "start", "--no-open"];
     fail(
-        install().env("APEX_GUESTS", "none"),
-        "no tool was installed",
+        &mut scratch.program(&prefix.join("bin/apex"), &start),
+        "Node.js",
     );
-    assert_eq!(files_in(&plugins), [""; 0]);
-    succeed(&mut install());
-    assert_eq!(files_in(&plugins), bundled_files(), "see ui/build.rs");
-    user.edit_with_tidy(&plugins);
 }
 
 #[test]
@@ -259,13 +188,16 @@ fn the_rust_template_builds_and_runs_outside_the_checkout() {
     )
     .unwrap();
     let target = apex_tests::harness::home::target();
-    let builds = home.path().join("builds");
-    succeed(
-        command("cp")
-            .arg("-aH")
-            .arg(target.join("guests-build"))
-            .arg(&builds),
-    );
+    // It is a copy, because cargo would take the project's SDK for that of the checkout.
+    let builds = target.join("template-build");
+    if !builds.exists() {
+        succeed(
+            command("cp")
+                .arg("-aH")
+                .arg(target.join("guests-build"))
+                .arg(&builds),
+        );
+    }
     let mut build = command("sh");
     build
         .arg(root().join("xtask/toolchains/rust.sh"))

@@ -1,15 +1,20 @@
 //! Tests of installation and set-up. They reuse the programs and tools that are already built.
 #![expect(clippy::unwrap_used, reason = "a failed step fails the test")]
 
+mod bundled;
 mod doctor;
 mod install;
+mod outside;
 mod packages;
 mod user;
 
+use std::ffi::OsStr;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use apex_tests::harness::Ended;
+use apex_tests::harness::{Ended, Home};
 
 /// The bundled components.
 const TOOLS: [&str; 8] = [
@@ -43,4 +48,43 @@ fn fail(command: &mut Command, message: &str) {
     let ended = Ended::new(command.output().unwrap());
     assert_eq!(ended.code, Some(1), "{command:?}\n{}", ended.stderr);
     assert!(ended.stderr.contains(message), "{}", ended.stderr);
+}
+
+/// Returns a temporary directory that other users can enter.
+fn scratch() -> Home {
+    let scratch = Home::new();
+    fs::set_permissions(scratch.path(), Permissions::from_mode(0o755)).unwrap();
+    scratch
+}
+
+#[expect(clippy::disallowed_methods, reason = "builds need the real home")]
+fn command(program: impl AsRef<OsStr>) -> Command {
+    Command::new(program)
+}
+
+/// Returns the sorted relative paths of all files below a directory.
+fn files_in(directory: &Path) -> Vec<String> {
+    let found = succeed(
+        command("find")
+            .arg(directory)
+            .args(["-type", "f", "-printf", "%P\n"]),
+    );
+    let mut files: Vec<String> = found.lines().map(String::from).collect();
+    files.sort();
+    files
+}
+
+/// Returns the files that an installation has for the Rust tools in `plugins/`.
+fn bundled_files() -> Vec<String> {
+    let sources = files_in(&root().join("plugins"));
+    let tools = sources
+        .iter()
+        .filter_map(|path| path.strip_suffix("/Cargo.toml"));
+    let tools = tools.filter(|tool| !tool.contains('/') && *tool != "sdk");
+    tools
+        .flat_map(|tool| match tool {
+            "script" => vec!["script.engine".to_owned()],
+            _ => vec![format!("{tool}.toml"), format!("{tool}.wasm")],
+        })
+        .collect()
 }

@@ -4,78 +4,123 @@ use std::fs::{self, DirBuilder};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
-use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::home::{Patience, tag_of, text};
 use apex_tests::harness::ordinary::{NOBODY, is_root};
 use apex_tests::harness::{Home, Pty};
 
-use crate::{TOOLS, root, succeed};
+use crate::{TOOLS, command, root, succeed};
 
 pub(crate) struct User {
-    home: Home,
-    file: PathBuf,
-    /// The arguments that make `env` run apex as this user.
-    apex: Vec<String>,
+    pub(crate) home: Home,
+    apex: PathBuf,
 }
 
 impl User {
+    /// Returns a user of this program, for whom the bundled tools are already compiled.
     pub(crate) fn of(apex: &Path) -> Self {
         let home = Home::new();
-        let file = home.file("a.txt", b"");
-        let mut prefix = "-u APEX_PLUGINS -u TMUX".to_owned();
         if is_root() {
             copy_shared_cache(&home);
-            let owner = format!("{NOBODY}:{NOBODY}");
-            succeed(&mut home.program(Path::new("chown"), &["-R", &owner, text(home.path())]));
-            prefix += &format!(" setpriv --reuid={NOBODY} --regid={NOBODY} --clear-groups");
         }
-        let apex = prefix
-            .split(' ')
-            .chain([text(apex)])
-            .map(String::from)
-            .collect();
-        Self { home, file, apex }
+        let user = Self {
+            home,
+            apex: apex.into(),
+        };
+        user.own_files();
+        user
+    }
+
+    /// Returns a user who has nothing yet, and will install apex at this path in their home.
+    pub(crate) fn before_installing(apex: &str) -> Self {
+        let home = Home::with_empty_cache();
+        let apex = home.path().join(apex);
+        Self { home, apex }
+    }
+
+    /// Gives the user the files that the test has put in their home.
+    pub(crate) fn own_files(&self) {
+        if is_root() {
+            let owner = format!("{NOBODY}:{NOBODY}");
+            succeed(command("chown").args(["-R", &owner]).arg(self.home.path()));
+        }
     }
 
     #[track_caller]
     pub(crate) fn run(&self, arguments: &[&str]) -> String {
-        succeed(
-            self.home
-                .program(Path::new("env"), &self.apex)
-                .args(arguments),
-        )
+        let mut env = self.home.program(Path::new("env"), &as_user(&self.apex));
+        succeed(env.args(arguments))
     }
 
-    /// Opens a file, types and saves, and checks that `tidy` from `plugins` cleans the file up.
-    pub(crate) fn edit_with_tidy(&self, plugins: &Path) {
-        let tools = self.run(&["tools", "--json"]);
-        assert!(tools.contains(text(&plugins.join("tidy.wasm"))), "{tools}");
-        self.run(&["tool", "grant", "tidy"]);
-        let mut arguments: Vec<&str> = self.apex.iter().map(String::as_str).collect();
-        arguments.push(text(&self.file));
-        let mut ui = Pty::program(
+    #[track_caller]
+    pub(crate) fn shell(&self, script: &str) {
+        self.own_files();
+        let mut env = self
+            .home
+            .program(Path::new("env"), &as_user(Path::new("sh")));
+        succeed(env.args(["-ec", script]));
+    }
+
+    pub(crate) fn open(&self, file: &Path) -> Pty {
+        let words = as_user(&self.apex);
+        let mut arguments: Vec<&str> = words.iter().map(String::as_str).collect();
+        arguments.push(text(file));
+        let ui = Pty::program(
             &self.home,
             (Path::new("env"), &arguments),
             (200, 60),
             |_| {},
         );
-        ui.wait_for("a.txt Del");
+        ui.wait_for(&tag_of(file));
+        ui
+    }
+
+    /// Waits until the tool with this file name runs in a session.
+    pub(crate) fn wait_attached(&self, file: &str) {
         let patience = Patience::new();
-        let is_attached = |name: &str| {
-            let tools = self.run(&["tools", "--json"]);
-            let mut tools = tools.split("\"name\"");
-            tools.any(|tool| tool.contains(name) && tool.contains("\"attachment\""))
-        };
-        while !["tidy.wasm", "syntax.wasm", "find.wasm"]
-            .into_iter()
-            .all(is_attached)
+        let is_attached = |tool: &str| tool.contains(file) && tool.contains("\"attachment\"");
+        while !self
+            .run(&["tools", "--json"])
+            .split("\"name\"")
+            .any(is_attached)
         {
             patience.check(|| self.run(&["tools"]));
         }
-        ui.keys("installed  \x13");
-        while fs::read(&self.file).unwrap() != b"installed\n" {
+    }
+
+    pub(crate) fn wait_saved(ui: &Pty, file: &Path, expected: &str) {
+        let patience = Patience::new();
+        while fs::read_to_string(file).unwrap() != expected {
             patience.check(|| ui.text());
         }
     }
+
+    /// Opens a file, types and saves, and checks that `tidy` from `plugins` cleans the file up.
+    pub(crate) fn edit_with_tidy(&self, plugins: &Path) {
+        let file = self.home.file("a.txt", b"");
+        self.own_files();
+        let tools = self.run(&["tools", "--json"]);
+        assert!(tools.contains(text(&plugins.join("tidy.wasm"))), "{tools}");
+        self.run(&["tool", "grant", "tidy"]);
+        let mut ui = self.open(&file);
+        for tool in ["tidy.wasm", "syntax.wasm", "find.wasm"] {
+            self.wait_attached(tool);
+        }
+        ui.keys("installed  \x13");
+        Self::wait_saved(&ui, &file, "installed\n");
+    }
+}
+
+/// Returns the arguments that make `env` run a program as the user.
+fn as_user(program: &Path) -> Vec<String> {
+    let mut words = "-u APEX_PLUGINS -u TMUX".to_owned();
+    if is_root() {
+        words += &format!(" setpriv --reuid={NOBODY} --regid={NOBODY} --clear-groups");
+    }
+    words
+        .split(' ')
+        .chain([text(program)])
+        .map(String::from)
+        .collect()
 }
 
 /// Replaces the link to the tests' cache, which only its owner can use, by a copy of the bundled

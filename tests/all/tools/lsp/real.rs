@@ -1,6 +1,6 @@
 //! The built-in servers on projects with CRLF line endings and characters outside the BMP.
 
-use apex_tests::harness::{Home, of_run, servers, skip};
+use apex_tests::harness::{Home, is_left_to_long, servers};
 use serde_json::json;
 
 use super::{Window, assert_contains, on_disk, path, start, wait_text, write};
@@ -53,8 +53,7 @@ fn check(files: &[(&str, &str)]) -> Home {
 }
 
 fn check_in_long_run(files: &[(&str, &str)]) -> Option<Home> {
-    if of_run((true, false)) {
-        skip("this server is tested by `cargo xtask test --long`");
+    if is_left_to_long("servers") {
         return None;
     }
     Some(check(files))

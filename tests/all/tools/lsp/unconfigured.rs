@@ -1,6 +1,6 @@
 //! Real servers without any configuration. Each must find a real mistake.
 
-use apex_tests::harness::{Home, of_run, servers, skip};
+use apex_tests::harness::{Home, is_left_to_long, servers};
 
 use super::{Window, assert_contains, start_with, wait_text};
 
@@ -10,8 +10,7 @@ const OFFLINE: &str = "server.yaml-language-server.settings.schemaStore.enable =
 
 /// Opens the first file, and waits for a diagnostic from the server with this name.
 fn check(name: &str, files: &[(&str, &str)], problem: &str) -> Option<Home> {
-    if of_run((true, false)) {
-        skip("this server is tested by `cargo xtask test --long`");
+    if is_left_to_long("servers") {
         return None;
     }
     let package = if name.starts_with("vscode") {

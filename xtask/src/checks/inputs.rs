@@ -1,0 +1,71 @@
+//! Describes what a stage reads, as a text that differs whenever any of that has changed.
+
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use crate::files;
+use crate::process::{ProcessError, Step};
+
+/// The prefixes of the environment variables that can change a result.
+const VARIABLES: [&str; 7] = ["APEX", "CARGO", "LANG", "LC_", "PATH", "RUST", "WASI"];
+
+/// The state of the checkout and the machine at one moment.
+#[derive(Debug)]
+pub(super) struct Snapshot {
+    machine: String,
+    /// The description of each file that git does not ignore, by its path from the root.
+    files: BTreeMap<PathBuf, String>,
+}
+
+impl Snapshot {
+    /// Returns `None` if git cannot list the files.
+    pub(super) fn take(root: &Path, machine: String) -> Option<Self> {
+        let git = Step::new("git").words("ls-files -z --cached --others --exclude-standard");
+        let listed = git.folder(root).output().ok()?;
+        let paths = listed.split_terminator('\0');
+        let files: BTreeMap<_, _> = paths
+            .map(|path| (path.into(), describe(&root.join(path))))
+            .collect();
+        // A copy inside another repository may be ignored as a whole.
+        (!files.is_empty()).then_some(Self { machine, files })
+    }
+
+    /// Describes the machine and the files that are read.
+    pub(super) fn fingerprint(&self, is_read: impl Fn(&Path) -> bool) -> String {
+        let read = self.files.iter().filter(|(path, _)| is_read(path));
+        read.fold(self.machine.clone(), |text, (_, line)| text + line)
+    }
+}
+
+/// Describes the compiler, the user, the environment and the installed programs.
+pub(super) fn machine() -> Result<String, ProcessError> {
+    let mut lines = vec![
+        Step::new("rustc")
+            .arg("--version")
+            .folder(&files::root())
+            .output()?,
+        Step::new("id").output()?,
+    ];
+    for (name, value) in env::vars_os().collect::<BTreeMap<_, _>>() {
+        let name = name.to_string_lossy();
+        if VARIABLES.iter().any(|prefix| name.starts_with(prefix)) {
+            lines.push(format!("{name}={}", value.display()));
+        }
+    }
+    // Installing, upgrading or removing a program changes its directory.
+    let path = env::var_os("PATH").unwrap_or_default();
+    lines.extend(env::split_paths(&path).map(|directory| describe(&directory)));
+    // The stamps must not store a variable such as a registry's token.
+    let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(lines);
+    Ok(format!("machine {hash:x}\n"))
+}
+
+/// Returns a line with a file's length and the time of its last change. Unlike the time of
+/// modification, that also follows permissions, and a copy of an old file cannot set it back.
+pub(super) fn describe(path: &Path) -> String {
+    let state = fs::metadata(path).map(|it| (it.len(), it.ctime(), it.ctime_nsec()));
+    format!("{} {:?}\n", path.display(), state.ok())
+}

@@ -1,0 +1,200 @@
+//! The parts of `cargo xtask test --long`.
+//!
+//! Their tests run with `APEX_LONG`, which selects large inputs and enables the tests that the
+//! usual check reports as skipped. The programs and the page are those that users get.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use crate::ChoreError;
+use crate::api;
+use crate::browser;
+use crate::daily::{self, Suite};
+use crate::dist;
+use crate::guests;
+use crate::toolchain;
+
+const INTEGRATION: &str = "tests/all";
+const SERVERS: &str = "gopls clangd typescript-language-server tsc ruff pylsp ty vscode \
+    yaml-language-server bash-language-server docker-langserver lua-language-server taplo marksman";
+
+type Job = fn() -> Result<(), ChoreError>;
+
+#[derive(Debug)]
+pub(super) struct Part {
+    pub(super) name: &'static str,
+    /// Compiles and installs what the part needs.
+    pub(super) prepare: Job,
+    steps: &'static [Work],
+}
+
+#[derive(Debug)]
+enum Work {
+    /// Runs the tests in a place whose names contain one of these space-separated texts.
+    Named(&'static str, &'static str),
+    /// Runs the tests in a place that no part names.
+    Others(&'static str),
+    Job(Job),
+}
+
+const PARTS: &[Part] = &[
+    Part {
+        name: "api",
+        prepare: || Ok(()),
+        steps: &[Work::Job(api::run), Work::Job(check_documentation)],
+    },
+    Part {
+        name: "models",
+        prepare: || Ok(()),
+        steps: &[Work::Others("tests/model"), Work::Others("tests/sim")],
+    },
+    Part::simulator("simulator-1"),
+    Part::simulator("simulator-2"),
+    Part::simulator("simulator-3"),
+    Part::simulator("simulator-4"),
+    Part {
+        name: "editing",
+        prepare: || Ok(()),
+        steps: &[Work::Named("ui/model", "random")],
+    },
+    Part {
+        name: "programs",
+        prepare: build_programs,
+        steps: &[Work::Others(INTEGRATION)],
+    },
+    Part {
+        name: "browser",
+        prepare: build_page,
+        steps: &[Work::Job(test_page)],
+    },
+    Part {
+        name: "languages",
+        prepare: || {
+            guests::build_all()?;
+            build_programs()
+        },
+        steps: &[
+            Work::Named(
+                INTEGRATION,
+                "tools::conform:: tools::json:: tools::markdown:: tools::templates:: \
+                 tools::todo:: the_entries_bench",
+            ),
+            Work::Job(|| Ok(guests::test_foreign()?)),
+        ],
+    },
+    Part {
+        name: "servers",
+        prepare: || {
+            toolchain::require_servers(SERVERS)?;
+            build_programs()
+        },
+        steps: &[Work::Named(INTEGRATION, "lsp::real:: lsp::unconfigured::")],
+    },
+    Part {
+        name: "recipes",
+        prepare: build_programs,
+        steps: &[Work::Named(INTEGRATION, "language_packages::")],
+    },
+    Part {
+        name: "install",
+        prepare: build_page,
+        steps: &[Work::Others("xtask/tests")],
+    },
+];
+
+/// Returns the parts with these names, or all parts if there is no name.
+pub(super) fn select(names: &[OsString]) -> Result<Vec<&'static Part>, ChoreError> {
+    if names.is_empty() {
+        return Ok(PARTS.iter().collect());
+    }
+    let find = |name: &OsString| {
+        let part = PARTS.iter().find(|part| name == part.name);
+        part.ok_or_else(|| ChoreError::Words(format!("`--long` has no part `{}`", name.display())))
+    };
+    names.iter().map(find).collect()
+}
+
+impl Part {
+    /// Returns a part whose name selects a range of the simulator's seeds.
+    const fn simulator(name: &'static str) -> Self {
+        Self {
+            name,
+            prepare: || Ok(()),
+            steps: &[Work::Named("tests/sim", "worlds_hold")],
+        }
+    }
+
+    pub(super) fn run(&self, suites: &[Suite], skips: &Path) -> Result<(), ChoreError> {
+        self.steps.iter().try_for_each(|work| match *work {
+            Work::Named(place, names) => self.run_tests(suites, place, names, skips),
+            Work::Others(place) => self.run_tests(suites, place, &skip_named(place), skips),
+            Work::Job(job) => job(),
+        })
+    }
+
+    fn run_tests(
+        &self,
+        suites: &[Suite],
+        place: &str,
+        filters: &str,
+        skips: &Path,
+    ) -> Result<(), ChoreError> {
+        let mut result = Err(ChoreError::Words(format!(
+            "no test in {place} matches `{filters}`"
+        )));
+        for suite in suites.iter().filter(|it| it.source.starts_with(place)) {
+            if suite.list(filters)?.is_some() {
+                let tests = suite.command().words(filters).env("APEX_SKIPPED", skips);
+                tests
+                    .env("APEX_LONG", self.name)
+                    .env("APEX_BIN", dist::directory())
+                    .run()?;
+                result = Ok(());
+            }
+        }
+        result
+    }
+}
+
+/// Returns the arguments that leave out the tests that some part names.
+fn skip_named(place: &str) -> String {
+    let mut arguments = Vec::new();
+    for work in PARTS.iter().flat_map(|part| part.steps) {
+        if let Work::Named(other, names) = *work
+            && other == place
+        {
+            arguments.extend(names.split_whitespace().map(|it| format!("--skip={it}")));
+        }
+    }
+    arguments.join(" ")
+}
+
+fn check_documentation() -> Result<(), ChoreError> {
+    api::check_documentation("--workspace")?;
+    Ok(daily::cargo("test --workspace --doc").run()?)
+}
+
+fn build_programs() -> Result<(), ChoreError> {
+    dist::build_programs(daily::PROGRAMS).map(drop)
+}
+
+fn build_page() -> Result<(), ChoreError> {
+    dist::programs_and_page().map(drop)
+}
+
+fn test_page() -> Result<(), ChoreError> {
+    let (programs, page) = dist::programs_and_page()?;
+    Ok(browser::test(&programs, &page, "")?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_help_lists_every_part() {
+        let help = Vec::from_iter(crate::CHORES.split_whitespace()).join(" ");
+        let names = Vec::from_iter(PARTS.iter().map(|part| part.name)).join(", ");
+        assert!(help.contains(&names), "{names}");
+    }
+}
