@@ -46,7 +46,14 @@ impl List {
                 None => lines.push(path.clone()),
             }
         }
+        lines.retain(|line| !self.is_listed_under_its_target(line));
         lines
+    }
+
+    /// Rustdoc lists a conversion under its source type too, but only within one crate.
+    fn is_listed_under_its_target(&self, line: &str) -> bool {
+        line.split_once(": impl From<Self> for ")
+            .is_some_and(|(_, target)| self.has(&format!("apex_{target}")))
     }
 }
 
@@ -72,6 +79,20 @@ impl fmt::Display for List {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_conversion_is_checked_under_its_target() {
+        let source = "apex_a::A\n\tstruct\n";
+        let target = "apex_a::B\n\tis From<a::A>\n";
+        let released = List::parse(&format!("{source}\timpl From<Self> for a::B\n{target}"));
+        let moved = List::parse(&format!("{source}{target}"));
+        assert_eq!(released.missing_from(&moved), [""; 0]);
+        let removed = List::parse(&format!("{source}apex_a::B\n\tstruct\n"));
+        assert_eq!(
+            released.missing_from(&removed),
+            ["apex_a::B: is From<a::A>"]
+        );
+    }
 
     #[test]
     fn what_is_lost_is_a_break_and_what_is_added_is_not() {
