@@ -1,4 +1,4 @@
 #!/bin/sh
-# A RUSTC_WORKSPACE_WRAPPER that lints the packages named on the command line, and fails on a warning.
+# A RUSTC_WORKSPACE_WRAPPER that lints only the packages named on the command line.
 [ -n "${CARGO_PRIMARY_PACKAGE-}" ] || exec "$@"
-exec clippy-driver "$@" -D warnings
+exec clippy-driver "$@"

@@ -7,6 +7,7 @@
 case " $* " in
 # These tests explore so many states that they repay optimization.
 *" --crate-name apex_model "*) ;;
+# With ThinLTO, an edit would also optimize every module again that inlines from the edited one.
 *" --crate-name apex_ui_model "*) set -- "$@" -C lto=off ;;
 # Optimizing other tests, such as the core's, takes longer than running them.
 *" -C opt-level="*" --test "*) set -- "$@" -C opt-level=0 -C debug-assertions=off ;;

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use crate::ChoreError;
 use crate::browser;
+use crate::daily;
 use crate::dist;
 use crate::files;
 use crate::guests;
@@ -42,15 +43,14 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
             .run()?;
         "core-bench"
     } else {
-        Step::new("cargo")
-            .words("build --release --workspace --no-default-features")
-            .words("--bin apex --bin apexd --bin bench --bin rope")
-            .folder(&files::root())
+        dist::cargo_build(daily::EDITOR)
+            .words("--bin bench --bin rope")
             .run()?;
-        guests::build()?;
         let is_polyglot = |name: &OsString| name == "entries" || name == "languages";
         if names.is_empty() || names.iter().any(is_polyglot) {
             guests::build_all()?;
+        } else {
+            guests::build()?;
         }
         toolchain::require("rg")?;
         if names.is_empty() || names.iter().any(|name| name == "lsp") {

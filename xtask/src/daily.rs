@@ -55,10 +55,15 @@ pub(crate) fn cargo(command: &str) -> Step {
         .env("CARGO_TARGET_DIR", target.join("quick"))
         .env("CARGO_BUILD_BUILD_DIR", target)
         .folder(&files::root());
+    with_clippy(cargo, CLIPPY)
+}
+
+/// Makes cargo compile apex's crates through a script that runs clippy, if clippy is installed.
+pub(crate) fn with_clippy(cargo: Step, script: &str) -> Step {
     if !Step::new("clippy-driver").arg("--version").succeeds() {
         return cargo;
     }
-    cargo.env("RUSTC_WORKSPACE_WRAPPER", files::root().join(CLIPPY))
+    cargo.env("RUSTC_WORKSPACE_WRAPPER", files::root().join(script))
 }
 
 /// Runs a cargo command that compiles tests without running them.

@@ -90,10 +90,17 @@ fn page() -> Result<PathBuf, ChoreError> {
 /// Builds the programs that these cargo arguments select, unless `APEX_BIN` supplies them.
 pub(crate) fn build_programs(programs: &str) -> Result<PathBuf, ChoreError> {
     if prebuilt("APEX_BIN").is_none() {
-        let cargo = Step::new("cargo").words("build --release --no-default-features");
-        cargo.words(programs).folder(&files::root()).run()?;
+        cargo_build(programs).run()?;
     }
     Ok(directory())
+}
+
+/// Returns the command for an optimized build of the programs that these cargo arguments select.
+pub(crate) fn cargo_build(programs: &str) -> Step {
+    Step::new("cargo")
+        .words("build --release --no-default-features")
+        .words(programs)
+        .folder(&files::root())
 }
 
 /// Returns the directory of the optimized programs.

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::fs;
 use std::io;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 /// Why a file could not be read or written.
 #[derive(Debug)]
@@ -128,15 +128,16 @@ pub(crate) fn fingerprint(folders: &[&Path]) -> Result<String, FileError> {
             left.extend(inside.rev());
             continue;
         }
-        let changed = meta
-            .modified()
-            .map_err(|source| failed("look at", &path, source))?;
-        let nanos = changed
-            .duration_since(SystemTime::UNIX_EPOCH)
-            .map_or(0, |age| age.as_nanos());
-        lines.push_str(&format!("{} {} {nanos}\n", path.display(), meta.len()));
+        lines += &describe(&path);
     }
     Ok(lines)
+}
+
+/// Returns a line with a file's length and the time of its last change. Unlike the time of
+/// modification, that also follows permissions, and a copy of an old file cannot set it back.
+pub(crate) fn describe(path: &Path) -> String {
+    let state = fs::metadata(path).map(|it| (it.len(), it.ctime(), it.ctime_nsec()));
+    format!("{} {:?}\n", path.display(), state.ok())
 }
 
 /// Returns whether a path is hidden or the output of a build.

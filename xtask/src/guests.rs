@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use crate::files::{self, FileError};
 use crate::languages::Makefile;
+use crate::parallel::both;
 use crate::process::ProcessError;
 use crate::say::say;
 use crate::toolchain::{self, TARGET};
@@ -82,14 +83,11 @@ fn build_with(foreign: &[Foreign]) -> Result<(), GuestError> {
         }
     }
     // The other languages' builds mostly use one core or wait for downloads.
-    std::thread::scope(|scope| {
-        let others = scope.spawn(|| foreign.iter().try_for_each(make_foreign));
-        bundled()?
-            .iter()
-            .chain([&for_tests()?])
-            .try_for_each(make)?;
-        others.join().expect("building a tool does not panic")
-    })
+    both(
+        || bundled()?.iter().chain([&for_tests()?]).try_for_each(make),
+        || foreign.iter().try_for_each(make_foreign),
+    )?;
+    Ok(())
 }
 
 /// Builds the tools in `plugins/` that have these names.

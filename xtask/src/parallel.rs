@@ -2,13 +2,11 @@
 
 use std::{panic, thread};
 
-use crate::ChoreError;
-
 /// Runs both jobs to their end, and returns their results or the first one's error.
-pub(crate) fn both<A, B: Send>(
-    first: impl FnOnce() -> Result<A, ChoreError>,
-    second: impl FnOnce() -> Result<B, ChoreError> + Send,
-) -> Result<(A, B), ChoreError> {
+pub(crate) fn both<A, B: Send, E: Send>(
+    first: impl FnOnce() -> Result<A, E>,
+    second: impl FnOnce() -> Result<B, E> + Send,
+) -> Result<(A, B), E> {
     thread::scope(|scope| {
         let second = scope.spawn(second);
         let first = first();

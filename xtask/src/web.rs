@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use crate::ChoreError;
+use crate::daily;
 use crate::files;
 use crate::notices;
 use crate::process::Step;
@@ -12,6 +13,7 @@ const PAGE: &str = "ui/web/page";
 const PACKAGE: &str = "apex-ui-web";
 const MODULE: &str = "apex.wasm";
 const COMPRESSED: &str = "apex.wasm.br";
+const QUICK: &str = "web-quick";
 const CLIPPY: &str = "xtask/lint/clippy-selected.sh";
 
 /// Installs the compiler and the npm packages. It may ask a question.
@@ -21,7 +23,7 @@ pub(crate) fn set_up() -> Result<(), ChoreError> {
 
 /// Builds the assets that users get, and returns their directory.
 pub(crate) fn build() -> Result<PathBuf, ChoreError> {
-    let out = assemble("web", |cargo| cargo)?;
+    let out = assemble("web", |cargo| Ok(cargo.run()?))?;
     // With gzip, the module alone would exceed the 2 MB that the first load may take.
     if !out.join(COMPRESSED).exists() {
         let compressed = files::target().join("web-build").join(COMPRESSED);
@@ -32,15 +34,22 @@ pub(crate) fn build() -> Result<PathBuf, ChoreError> {
     Ok(out)
 }
 
-/// Builds the assets without optimizing the module, and lints its crate.
+/// Builds the assets without optimizing the module. Its crate is linted, if clippy is installed.
 pub(crate) fn build_quick() -> Result<PathBuf, ChoreError> {
-    let clippy = files::root().join(CLIPPY);
-    assemble("web-quick", |cargo| {
-        cargo.env("RUSTC_WORKSPACE_WRAPPER", clippy)
+    assemble(QUICK, |cargo| Ok(daily::with_clippy(cargo, CLIPPY).run()?))
+}
+
+/// Like [`build_quick`], but fails on a warning.
+pub(crate) fn check() -> Result<PathBuf, ChoreError> {
+    assemble(QUICK, |cargo| {
+        daily::compile(daily::with_clippy(cargo, CLIPPY))?.deny_warnings()
     })
 }
 
-fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf, ChoreError> {
+fn assemble(
+    profile: &str,
+    compile: impl FnOnce(Step) -> Result<(), ChoreError>,
+) -> Result<PathBuf, ChoreError> {
     let (root, out) = (files::root(), files::target().join("web"));
     let builds = files::target().join("web-build");
     set_up()?;
@@ -50,7 +59,7 @@ fn assemble(profile: &str, adjust: impl FnOnce(Step) -> Step) -> Result<PathBuf,
         .arg(profile)
         .arg("--target-dir")
         .arg(&builds);
-    adjust(cargo).folder(&root).run()?;
+    compile(cargo.folder(&root))?;
 
     // A gateway may start at any moment, so each file is replaced in one step.
     let scripts = builds.join("scripts");

@@ -69,14 +69,17 @@ END
 }
 
 # A large tree-sitter parser switches optimization off if it sees __clang__, to compile sooner. For
-# WebAssembly that takes minutes instead: one pass is quadratic in the lexer's blocks, which -Oz merges.
+# WebAssembly that takes minutes instead: one pass is quadratic in the lexer's blocks, which -Oz
+# merges.
 wrap_clang() {
   export APEX_WASM_CLANG="$1" CC_wasm32_wasip2="$folder/wasi-clang/clang"
   write_wrapper "$CC_wasm32_wasip2" <<'END'
 #!/bin/sh
 for source; do :; done
 case $source in
-*/parser.c) if grep -q '^#pragma clang optimize off' "$source"; then set -- "$@" -U__clang__ -Oz; fi ;;
+*/parser.c)
+  if grep -q '^#pragma clang optimize off' "$source"; then set -- "$@" -U__clang__ -Oz; fi
+  ;;
 esac
 exec "$APEX_WASM_CLANG" "$@"
 END

@@ -1,12 +1,11 @@
 //! Describes what a stage reads, as a text that differs whenever any of that has changed.
 
 use std::collections::BTreeMap;
+use std::env;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::{env, fs};
 
-use crate::files;
+use crate::files::{self, describe};
 use crate::process::{ProcessError, Step};
 
 /// The prefixes of the environment variables that can change a result.
@@ -61,11 +60,4 @@ pub(super) fn machine() -> Result<String, ProcessError> {
     // The stamps must not store a variable such as a registry's token.
     let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(lines);
     Ok(format!("machine {hash:x}\n"))
-}
-
-/// Returns a line with a file's length and the time of its last change. Unlike the time of
-/// modification, that also follows permissions, and a copy of an old file cannot set it back.
-pub(super) fn describe(path: &Path) -> String {
-    let state = fs::metadata(path).map(|it| (it.len(), it.ctime(), it.ctime_nsec()));
-    format!("{} {:?}\n", path.display(), state.ok())
 }

@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use super::inputs::{self, Snapshot};
+use super::inputs::Snapshot;
 use crate::ChoreError;
 use crate::api;
 use crate::bench;
@@ -144,7 +144,7 @@ impl Stage {
         let mut text = snapshot.fingerprint(|path| self.reads(path));
         text.extend(
             self.suites(suites)
-                .map(|suite| inputs::describe(&suite.executable)),
+                .map(|suite| files::describe(&suite.executable)),
         );
         text
     }
@@ -233,7 +233,7 @@ fn test_tools() -> Result<(), ChoreError> {
 }
 
 fn test_page() -> Result<(), ChoreError> {
-    Ok(browser::test(&daily::programs(), &web::build_quick()?, "")?)
+    Ok(browser::test(&daily::programs(), &web::check()?, "")?)
 }
 
 #[cfg(test)]
