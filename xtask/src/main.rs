@@ -27,13 +27,13 @@ mod guests;
 
 mod notices;
 
+mod daily;
+
 mod web;
 
 mod browser;
 
 mod lint;
-
-mod daily;
 
 mod dist;
 

@@ -169,11 +169,8 @@ fn without_node_an_installation_lacks_only_the_page() {
     assert_eq!(ended.code, Some(0), "{}", ended.stderr);
     assert!(ended.stderr.contains("the browser page is left out"));
     assert_eq!(files_in(&prefix.join("lib/apex/plugins")), bundled_files());
-    let start = ["web", "start", "--no-open"];
-    fail(
-        &mut scratch.program(&prefix.join("bin/apex"), &start),
-        "Node.js",
-    );
+    let mut start = scratch.program(&prefix.join("bin/apex"), &["web", "start", "--no-open"]);
+    fail(start.env_remove("APEX_WEB_ASSETS"), "Node.js");
 }
 
 #[test]

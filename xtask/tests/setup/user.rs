@@ -112,7 +112,7 @@ impl User {
 
 /// Returns the arguments that make `env` run a program as the user.
 fn as_user(program: &Path) -> Vec<String> {
-    let mut words = "-u APEX_PLUGINS -u TMUX".to_owned();
+    let mut words = "-u APEX_PLUGINS -u APEX_WEB_ASSETS -u TMUX".to_owned();
     if is_root() {
         words += &format!(" setpriv --reuid={NOBODY} --regid={NOBODY} --clear-groups");
     }
