@@ -77,16 +77,19 @@ impl Node {
     fn replace_but_last(
         &mut self,
         (id, view): (BufferId, ViewId),
-        mut splice: Splice,
+        splice: Splice,
         group: Option<GroupId>,
     ) -> Result<Splice, NodeError> {
-        while splice.text.len() > limits::PIECE_LEN_MAX {
-            let end = splice.text.floor_char_boundary(limits::PIECE_LEN_MAX);
-            let (piece, rest) = splice.text.split_at(end);
-            let first = Splice::new(splice.at, piece);
-            let end = Span::at(splice.at.q0 + first.count());
-            splice = Splice::new(end, rest);
-            let (splices, dot) = (first.into(), Some(Dot { view, at: end }));
+        if splice.text.len() <= limits::PIECE_LEN_MAX {
+            return Ok(splice);
+        }
+        let (mut at, mut rest) = (splice.at, splice.text.as_str());
+        while rest.len() > limits::PIECE_LEN_MAX {
+            let len = rest.floor_char_boundary(limits::PIECE_LEN_MAX);
+            let piece = Splice::new(at, &rest[..len]);
+            at = Span::at(at.q0 + piece.count());
+            rest = &rest[len..];
+            let (splices, dot) = (piece.into(), Some(Dot { view, at }));
             let edit = BufferOp::Edit {
                 splices,
                 group,
@@ -94,7 +97,7 @@ impl Node {
             };
             self.append_buffer(id, edit)?;
         }
-        Ok(splice)
+        Ok(Splice::new(at, rest))
     }
 
     /// Replaces a view's selection by typed text and puts the cursor behind it.
