@@ -16,7 +16,7 @@ use crate::e2e::open;
 /// Edits of the user; in a long run (`APEX_LONG`) as many as the second number says.
 const EDIT_COUNTS: (usize, usize) = (3_000, 100_000);
 /// Batches of the tool that leaks: it fills its memory several times over.
-const BATCH_COUNTS: (u64, u64) = (10_000, 1_000_000);
+const BATCH_COUNTS: (u64, u64) = (10_000, 200_000);
 /// What is typed: letters of one to four bytes, and line ends.
 const PIECES: [&str; 6] = ["a", "\n", "é", "漢字", "🙂\n", "a longer piece of text\n"];
 

@@ -2,7 +2,6 @@
 
 use std::fs;
 
-use apex_tests::bench::processes::memory;
 use apex_tests::harness::home::{Patience, built};
 use apex_tests::harness::{Home, of_run};
 use serde_json::Value;
@@ -116,6 +115,23 @@ fn granting_a_version_that_is_being_compiled_does_not_restart_the_running_one() 
     assert_eq!(log.matches(old.as_str().unwrap()).count(), 1, "{log}");
 }
 
+/// Returns the MiB that a process has allocated, and those of the compiled components that it has
+/// mapped. Its resident size would include the program's pages, which the kernel drops at will.
+fn own_memory(pid: u32) -> f64 {
+    let mappings = fs::read_to_string(format!("/proc/{pid}/smaps")).unwrap();
+    let (mut total, mut is_component) = (0.0, false);
+    for line in mappings.lines() {
+        let counted = if is_component { "Size:" } else { "Anonymous:" };
+        let (field, value) = line.split_once(' ').unwrap();
+        if field == counted {
+            total += value.trim_end_matches("kB").trim().parse::<f64>().unwrap();
+        } else if !field.ends_with(':') {
+            is_component = line.contains("components/");
+        }
+    }
+    total / 1024.0
+}
+
 #[test]
 fn new_versions_one_after_the_other_leave_nothing_behind() {
     let home = Home::new();
@@ -132,7 +148,7 @@ fn new_versions_one_after_the_other_leave_nothing_behind() {
         replace(&home, &[&good[..], &section].concat());
         let is_new = |tool: &Value| state(tool) == "running" && tool["sha256"] != sha256;
         sha256 = home.wait_tool("heir", is_new)["sha256"].take();
-        lens.push(memory(daemon.pid()).unwrap());
+        lens.push(own_memory(daemon.pid()));
     }
     // What was freed goes back to the system now and then: what counts is the least of some.
     let least = |until: usize| {

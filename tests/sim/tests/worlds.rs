@@ -4,15 +4,12 @@ use std::collections::BTreeMap;
 use std::thread;
 
 use apex_sim::cases::Case;
-use apex_sim::is_long_run;
 use apex_sim::run::{Choice, Kind, Report, SHARED_SEED, run};
 
 /// How many worlds a test run has. They are enough for every kind of fault to occur.
 const SEED_COUNT: u64 = 200;
 /// How many more have sharing UIs. Each takes as long as two others.
 const SHARED_COUNT: u64 = 150;
-/// The number of each sort in one part of a long run (`APEX_LONG`).
-const LONG_SEED_COUNT: u64 = 17_500;
 
 #[test]
 fn the_same_seed_is_the_same_world() {
@@ -40,27 +37,10 @@ fn worlds_that_failed_once_hold() {
     }
 }
 
-/// Returns 2 in the part `simulator-2` of a long run, and so on. Each part has its own seeds.
-fn part_number() -> u64 {
-    let part = std::env::var("APEX_LONG").unwrap_or_default();
-    let number = part.strip_prefix("simulator-");
-    number.map_or(1, |it| it.parse().expect("the part ends in a number"))
-}
-
 #[test]
 fn worlds_hold() {
-    let counts = [SEED_COUNT, SHARED_COUNT];
-    let [count, shared] = counts.map(|count| {
-        if is_long_run() {
-            LONG_SEED_COUNT
-        } else {
-            count
-        }
-    });
-    let first = LONG_SEED_COUNT * (part_number() - 1);
     let part = |from: u64| -> Vec<Report> {
-        let seeds = (1..=count).chain(SHARED_SEED..SHARED_SEED + shared);
-        let seeds = seeds.map(|seed| seed + first);
+        let seeds = (1..=SEED_COUNT).chain(SHARED_SEED..SHARED_SEED + SHARED_COUNT);
         let seeds = seeds.skip(usize::try_from(from).unwrap());
         let reports = seeds
             .step_by(2)

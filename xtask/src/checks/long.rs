@@ -12,11 +12,17 @@ use crate::browser;
 use crate::daily::{self, Suite};
 use crate::dist;
 use crate::guests;
+use crate::parallel::both;
+use crate::process::Step;
 use crate::toolchain;
 
 const INTEGRATION: &str = "tests/all";
 const SERVERS: &str = "gopls clangd typescript-language-server tsc ruff pylsp ty vscode \
     yaml-language-server bash-language-server docker-langserver lua-language-server taplo marksman";
+/// The simulator's first seed with exclusive UIs, and its first with sharing UIs.
+const FIRST_SEEDS: [u64; 2] = [1, 1_000_000_000];
+/// How many seeds of each sort a batch has.
+const BATCH_LEN: u64 = 17_500;
 
 type Job = fn() -> Result<(), ChoreError>;
 
@@ -34,6 +40,8 @@ enum Work {
     Named(&'static str, &'static str),
     /// Runs the tests in a place that no part names.
     Others(&'static str),
+    /// Runs the batch of the simulator's seeds that has this index.
+    Simulate(u64),
     Job(Job),
 }
 
@@ -48,10 +56,10 @@ const PARTS: &[Part] = &[
         prepare: || Ok(()),
         steps: &[Work::Others("tests/model"), Work::Others("tests/sim")],
     },
-    Part::simulator("simulator-1"),
-    Part::simulator("simulator-2"),
-    Part::simulator("simulator-3"),
-    Part::simulator("simulator-4"),
+    Part::simulator("simulator-1", &[Work::Simulate(0)]),
+    Part::simulator("simulator-2", &[Work::Simulate(1)]),
+    Part::simulator("simulator-3", &[Work::Simulate(2)]),
+    Part::simulator("simulator-4", &[Work::Simulate(3)]),
     Part {
         name: "editing",
         prepare: || Ok(()),
@@ -61,6 +69,14 @@ const PARTS: &[Part] = &[
         name: "programs",
         prepare: build_programs,
         steps: &[Work::Others(INTEGRATION)],
+    },
+    Part {
+        name: "pressure",
+        prepare: build_programs,
+        steps: &[Work::Named(
+            INTEGRATION,
+            "pressure:: tools::load:: tools::versions::",
+        )],
     },
     Part {
         name: "browser",
@@ -115,12 +131,11 @@ pub(super) fn select(names: &[OsString]) -> Result<Vec<&'static Part>, ChoreErro
 }
 
 impl Part {
-    /// Returns a part whose name selects a range of the simulator's seeds.
-    const fn simulator(name: &'static str) -> Self {
+    const fn simulator(name: &'static str, steps: &'static [Work]) -> Self {
         Self {
             name,
-            prepare: || Ok(()),
-            steps: &[Work::Named("tests/sim", "worlds_hold")],
+            prepare: || dist::build_programs("--workspace --bin sim").map(drop),
+            steps,
         }
     }
 
@@ -128,6 +143,7 @@ impl Part {
         self.steps.iter().try_for_each(|work| match *work {
             Work::Named(place, names) => self.run_tests(suites, place, names, skips),
             Work::Others(place) => self.run_tests(suites, place, &skip_named(place), skips),
+            Work::Simulate(batch) => simulate(batch),
             Work::Job(job) => job(),
         })
     }
@@ -167,6 +183,18 @@ fn skip_named(place: &str) -> String {
         }
     }
     arguments.join(" ")
+}
+
+fn simulate(batch: u64) -> Result<(), ChoreError> {
+    let half = BATCH_LEN / 2;
+    let run_half = |from: u64| {
+        let sim = Step::new(dist::directory().join("sim"));
+        sim.words(&format!("--from {from} --seeds {half}")).run()
+    };
+    for first in FIRST_SEEDS.map(|seed| seed + batch * BATCH_LEN) {
+        both(|| run_half(first), || run_half(first + half))?;
+    }
+    Ok(())
 }
 
 fn check_documentation() -> Result<(), ChoreError> {
