@@ -293,6 +293,11 @@ impl Client {
             || self.node().is_some_and(Node::has_overtaken_names)
     }
 
+    /// Returns whether a snapshot that will replace the node is on its way.
+    pub(super) fn awaits_snapshot(&self) -> bool {
+        self.connection.is_resyncing() && !self.is_disconnected()
+    }
+
     /// Returns whether a proposal restores text that was typed here before a takeover.
     #[must_use]
     pub fn is_recovery(&self, origin: Origin) -> bool {
@@ -467,7 +472,9 @@ impl Client {
             tails: &mut self.tails,
         };
         let forks = reconciler.run();
-        fresh.bridge_from(&mut old, &forks, |id| self.tails.collected(id));
+        fresh.bridge_from(&mut old, &forks, continuity.has_restarted, |id| {
+            self.tails.collected(id)
+        });
         if continuity.link != Link::Connected {
             self.proposals.clear_forked_bases(&forks);
         }

@@ -58,7 +58,7 @@ impl Reconciler<'_> {
         let mut kept = shared_mark.map_or_else(|| self.last_accepted(shard), |mark| mark.seq);
         let has_unaccepted = has_own(old, shard, kept);
         if has_unaccepted {
-            if shared_mark.is_some() && self.fresh.leads(shard) {
+            if shared_mark.is_some() && self.fresh.leads(shard) && !self.would_split(shard, kept) {
                 kept = self.append_again(shard, kept);
             }
             self.delete_if_empty(shard);
@@ -85,6 +85,16 @@ impl Reconciler<'_> {
         let reclaimed = self.leases.last_accepted(shard).unwrap_or_default();
         let acked = self.outbox.acked(self.old, shard);
         acked.max(reclaimed).max(base_of(self.old, shard))
+    }
+
+    /// Returns whether a buffer was overtaken, and only its entries before a proposal's could be
+    /// appended again. The tail would be based on those, which the next reclaim can take away.
+    fn would_split(&self, shard: Shard, kept: Seq) -> bool {
+        let entries = self.old.log.after(shard, kept).map(|record| &record.entry);
+        let mut rest = entries.skip_while(|entry| entry.origin.is_none());
+        matches!(shard, Shard::Buffer(_))
+            && self.leases.last_accepted(shard).is_some()
+            && rest.any(|entry| entry.origin.is_none())
     }
 
     /// Appends the old node's entries after `kept` to the fresh node. Returns the last that fits.

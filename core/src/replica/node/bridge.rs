@@ -18,6 +18,36 @@ pub(in crate::replica) enum Move {
     Gap { at: Span, count: u64 },
 }
 
+/// Removes each pair of neighbouring moves in which one applies an edit and the other retracts it.
+pub(super) fn without_detours(moves: Vec<Move>) -> Vec<Move> {
+    let mut direct: Vec<Move> = Vec::with_capacity(moves.len());
+    for step in moves {
+        if direct
+            .pop_if(|last| last.retracts(&step) || step.retracts(last))
+            .is_none()
+        {
+            direct.push(step);
+        }
+    }
+    direct
+}
+
+impl Move {
+    fn retracts(&self, other: &Self) -> bool {
+        let (
+            Self::Retract { splices, is_own },
+            Self::Apply {
+                splices: applied,
+                is_own: was_own,
+            },
+        ) = (self, other)
+        else {
+            return false;
+        };
+        (splices, is_own) == (applied, was_own)
+    }
+}
+
 /// Leads from a buffer in the previous node to the same buffer in the current one.
 #[derive(Clone, Debug)]
 pub(super) struct Bridge {

@@ -72,6 +72,7 @@ impl Node {
         &mut self,
         old: &mut Self,
         forks: &BTreeMap<BufferId, Version>,
+        has_restarted: bool,
         overtaken: impl Fn(BufferId) -> Option<Overtaken<'a>>,
     ) {
         self.generation = old.generation + 1;
@@ -96,6 +97,12 @@ impl Node {
                 }
             }
             let version = shared.unwrap_or(after.version());
+            // As a leader, this node must still carry proposals from before the snapshot. A
+            // restarted daemon may have given their bases' numbers to other texts.
+            if shared.is_some() && !has_restarted {
+                let own = self.recent.get_or_insert_with(id, || Recent::at(version));
+                own.extend_back(&recent);
+            }
             let bridge = Bridge {
                 recent,
                 moves,

@@ -71,6 +71,19 @@ impl Recent {
         self.dropped <= after
     }
 
+    /// Adds the changes before `floor`, from a list that has the same history up to there.
+    pub(super) fn extend_back(&mut self, earlier: &Self) {
+        if earlier.since(self.floor).is_none() {
+            return;
+        }
+        let mut whole = Self::at(earlier.floor);
+        whole.dropped = earlier.dropped;
+        for change in earlier.until(self.floor).chain(&self.changes) {
+            whole.push(change.clone());
+        }
+        *self = whole;
+    }
+
     /// Forgets the last change.
     pub(super) fn take_back(&mut self) {
         if let Some(change) = self.changes.pop_back() {

@@ -125,6 +125,9 @@ impl<T: Task> Pending<T> {
         index: usize,
         out: &mut Vec<ClientMessage>,
     ) -> Option<Progress<T>> {
+        if client.awaits_snapshot() {
+            return Some(Progress::Waiting);
+        }
         let (node, step) = (client.node_mut()?, &mut self.steps[index]);
         let (buffer, has_arrived) = (step.buffer, step.has_arrived(node));
         let sent = Sent {

@@ -1,8 +1,8 @@
 //! Carries a draft over the changes in its buffer's log.
 //!
 //! The strokes that were sent are carried exactly as their leader carries them, so their entries
-//! are recognized and change nothing on the screen. After a snapshot, or if the leader has put them
-//! somewhere else, the texts are compared instead.
+//! are recognized and change nothing on the screen. If a snapshot has unknown changes, or the leader
+//! has put the strokes somewhere else, the texts are compared instead.
 
 use alloc::vec::Vec;
 
@@ -11,7 +11,7 @@ use triomphe::Arc;
 use super::show;
 use crate::ids::{BufferId, Shard};
 use crate::replica::node::Node;
-use crate::replica::node::bridge::Move;
+use crate::replica::node::bridge::{Move, without_detours};
 use crate::replica::node::moves::Revision;
 use crate::replica::node::strokes;
 use crate::replica::node::trail::{Draft, Stroke};
@@ -112,15 +112,24 @@ impl Node {
         let changes = self
             .logged_moves_since(trail.base)
             .ok_or(Obstacle::Unexplained)?;
-        let mut strokes = draft.strokes.clone();
-        if strokes.is_empty() {
+        if draft.strokes.is_empty() {
             return Ok(Followed {
-                strokes,
+                strokes: Vec::new(),
                 moves: changes,
             });
-        } else if trail.base.generation != self.generation {
-            return Err(Obstacle::Unexplained);
         }
+        if trail.base.generation == self.generation {
+            return draft.carry(changes, sent);
+        }
+        // An edit that the snapshot lacked may conflict only on its way out.
+        let followed = draft.carry(without_detours(changes), sent);
+        followed.map_err(|_| Obstacle::Unexplained)
+    }
+}
+
+impl Draft {
+    fn carry(&self, changes: Vec<Move>, sent: Sent) -> Result<Followed, Obstacle> {
+        let mut strokes = self.strokes.clone();
         let mut unsent = strokes.split_off(sent.count);
         let (mut first, mut second) = (strokes::hunks(&strokes), strokes::hunks(&unsent));
         let (mut moves, mut is_arriving) = (Vec::new(), false);
@@ -157,9 +166,7 @@ impl Node {
         strokes.append(&mut unsent);
         Ok(Followed { strokes, moves })
     }
-}
 
-impl Draft {
     /// Carries the draft over the differences between the text under it and `logged`.
     fn compare(&self, logged: &Text, sent: Sent, landmarks: &[(u64, u64)]) -> Option<Followed> {
         let (arrived, rest) =

@@ -5,6 +5,8 @@ mod reference;
 mod selections;
 mod session;
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use super::*;
 use crate::input::vim::command::Verb;
 use crate::input::vim::notation;
@@ -52,9 +54,23 @@ impl Dice {
 }
 
 /// Returns the first `count` seeds, or in a long run (`APEX_LONG`) twenty times as many.
-pub(super) fn seeds(count: u64) -> std::ops::Range<u64> {
+/// `APEX_SEEDS` replaces them with a list, such as `7,129`.
+pub(super) fn seeds(count: u64) -> Vec<u64> {
+    if let Ok(list) = std::env::var("APEX_SEEDS") {
+        return list
+            .split(',')
+            .map(|it| it.trim().parse().unwrap())
+            .collect();
+    }
     let is_long = std::env::var_os("APEX_LONG").is_some_and(|long| !long.is_empty());
-    0..if is_long { 20 * count } else { count }
+    Vec::from_iter(0..if is_long { 20 * count } else { count })
+}
+
+/// Checks [`seeds`], and names the first ten that fail.
+pub(super) fn check_seeds(count: u64, mut check: impl FnMut(u64)) {
+    let fails = |seed: &u64| catch_unwind(AssertUnwindSafe(|| check(*seed))).is_err();
+    let failed = Vec::from_iter(seeds(count).into_iter().filter(fails).take(10));
+    assert!(failed.is_empty(), "these seeds failed: {failed:?}");
 }
 
 impl World {

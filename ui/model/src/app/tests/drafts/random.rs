@@ -1,7 +1,7 @@
 //! Several typists in one buffer, with random delays and moves of the lease.
 
 use super::*;
-use crate::app::tests::random::{Dice, seeds};
+use crate::app::tests::random::{Dice, check_seeds};
 
 const DELAYS_MS: [u64; 6] = [0, 50, 100, 100, 200, 700];
 /// Each typist's letters, and the sign that ends their words.
@@ -26,40 +26,57 @@ fn stir(room: &mut Room, dice: &mut Dice) {
 
 #[test]
 fn words_typed_from_one_position_stay_whole() {
-    for seed in seeds(40) {
-        let mut dice = Dice(seed);
-        let mut room = room(&mut dice, "<|>");
-        let mut typed = vec![String::new(); room.links.len()];
-        for index in 0..50 {
-            // Everybody's first key is typed before anybody's arrives, or each in its own time.
-            let is_racing = seed % 2 == 0 && index < typed.len();
-            let ui = if is_racing {
-                index
-            } else {
-                dice.below(typed.len())
-            };
-            let (letters, end) = ALPHABETS[ui];
-            if typed[ui].len() > 1 && dice.below(8) == 0 {
-                room.press(ui, "Backspace");
-                typed[ui].pop();
-            } else {
-                let c = dice.of(&letters.chars().chain([end]).collect::<Vec<_>>());
-                room.input(ui, Input::typed(c));
-                typed[ui].push(c);
-            }
-            let shown = room.shown(ui);
-            let expected = format!("{}|", typed[ui]);
-            assert!(shown.contains(&expected), "seed {seed}: {shown} {expected}");
-            if !is_racing {
-                stir(&mut room, &mut dice);
-            }
+    check_seeds(40, type_words);
+}
+
+#[test]
+fn a_leader_carries_typing_from_before_its_snapshot() {
+    [129, 194, 765].into_iter().for_each(type_words);
+}
+
+#[test]
+fn a_draft_survives_when_another_leader_applies_its_strokes_again() {
+    [382, 481, 659].into_iter().for_each(type_words);
+}
+
+#[test]
+fn overtaken_typing_survives_a_second_reclaim() {
+    [276, 611].into_iter().for_each(type_words);
+}
+
+fn type_words(seed: u64) {
+    let mut dice = Dice(seed);
+    let mut room = room(&mut dice, "<|>");
+    let mut typed = vec![String::new(); room.links.len()];
+    for index in 0..50 {
+        // Everybody's first key is typed before anybody's arrives, or each in its own time.
+        let is_racing = seed.is_multiple_of(2) && index < typed.len();
+        let ui = if is_racing {
+            index
+        } else {
+            dice.below(typed.len())
+        };
+        let (letters, end) = ALPHABETS[ui];
+        if typed[ui].len() > 1 && dice.below(8) == 0 {
+            room.press(ui, "Backspace");
+            typed[ui].pop();
+        } else {
+            let c = dice.of(&letters.chars().chain([end]).collect::<Vec<_>>());
+            room.input(ui, Input::typed(c));
+            typed[ui].push(c);
         }
-        let text = room.finish();
-        assert_eq!(room.recovered(), None, "seed {seed}");
-        let is_whole = typed.iter().all(|typed| text.contains(typed));
-        assert!(is_whole, "seed {seed}: {text} {typed:?}");
-        assert_eq!(text.len(), typed.concat().len() + 2, "seed {seed}: {text}");
+        let shown = room.shown(ui);
+        let expected = format!("{}|", typed[ui]);
+        assert!(shown.contains(&expected), "seed {seed}: {shown} {expected}");
+        if !is_racing {
+            stir(&mut room, &mut dice);
+        }
     }
+    let text = room.finish();
+    assert_eq!(room.recovered(), None, "seed {seed}");
+    let is_whole = typed.iter().all(|typed| text.contains(typed));
+    assert!(is_whole, "seed {seed}: {text} {typed:?}");
+    assert_eq!(text.len(), typed.concat().len() + 2, "seed {seed}: {text}");
 }
 
 /// Returns a typist's function in a text.
@@ -74,7 +91,7 @@ fn each_typist_sees_what_typing_alone_would_show() {
     let keys: Vec<_> = inputs(keys)
         .chain([Input::Edit(Edit::Insert("p\nq".into()))])
         .collect();
-    for seed in seeds(20) {
+    check_seeds(20, |seed| {
         let (mut dice, source) = (Dice(seed), FUNCTION.repeat(3));
         let mut room = room(&mut dice, &source);
         let mut alone: Vec<_> = room
@@ -109,5 +126,5 @@ fn each_typist_sees_what_typing_alone_would_show() {
         for (ui, alone) in alone.iter_mut().enumerate() {
             assert_eq!(part(&text, ui), part(&alone.finish(), ui), "seed {seed}");
         }
-    }
+    });
 }
