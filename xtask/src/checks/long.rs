@@ -63,7 +63,7 @@ const PARTS: &[Part] = &[
     Part {
         name: "editing",
         prepare: || Ok(()),
-        steps: &[Work::Named("ui/model", "random")],
+        steps: &[Work::Others("ui/model")],
     },
     Part {
         name: "programs",

@@ -53,6 +53,7 @@ use apex_core::ids::{
 };
 use apex_core::model::entry::BufferKind;
 use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
+use apex_core::model::format::{EOL, Eol, EolCounts};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::request::{DaemonRequest, FileRequest, ProcessRequest, Request, Save};
 use apex_core::protocol::v2::extension::{self, ClientFrame};
@@ -430,6 +431,10 @@ impl World {
             Some(text) => (text.as_str(), ""),
             None => ("", ""),
         };
+        let ending = EolCounts::of(&first.into()).majority();
+        if let Some(setting) = ending.and_then(Eol::setting) {
+            node.set_buffer(buffer, EOL, Some(setting)).unwrap();
+        }
         let load = |text: &str| BufferOp::Load { text: text.into() };
         if !first.is_empty() {
             node.append_buffer(buffer, load(first)).unwrap();

@@ -1,7 +1,7 @@
 //! Random decorations and input, against a layout of the whole text that knows no shortcuts.
 
 use super::*;
-use crate::app::tests::random::{Dice, seeds};
+use crate::app::tests::random::{Dice, check_seeds};
 use crate::layout::wrap::{Top, Wrap};
 use crate::view::grid::Content;
 
@@ -225,8 +225,13 @@ impl Rig {
     }
 
     fn check_key(&mut self, key: &str, case: &str) {
-        let before = self.shown();
+        let head = |rig: &Self| rig.ws().selections(rig.view).primary().head;
+        let (before, old_head) = (self.shown(), head(self));
         self.check_hidden(case, |rig| rig.keys(key));
+        // A page of only virtual lines ends the selection, and leaves the cursor behind.
+        if key.starts_with("Page") && head(self) == old_head {
+            return;
+        }
         let has_moved = self.shown() != before && self.ws().dot(self.view).is_empty();
         assert!(
             !has_moved || self.cursor().is_some(),
@@ -239,7 +244,7 @@ impl Rig {
 #[test]
 fn the_screen_the_cursor_and_the_mouse_agree_with_a_naive_layout() {
     let keys: Vec<_> = KEYS.split_whitespace().collect();
-    for seed in seeds(12) {
+    check_seeds(12, |seed| {
         let mut dice = Dice(seed);
         let pieces = ["word ", "\t", "漢", "\n", "\n", "abcdefghijklm"];
         let piece = |number: u32| {
@@ -275,5 +280,5 @@ fn the_screen_the_cursor_and_the_mouse_agree_with_a_naive_layout() {
             rig.world.check_frame(0);
             rig.check_screen(&case);
         }
-    }
+    });
 }

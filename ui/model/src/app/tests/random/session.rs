@@ -3,7 +3,6 @@
 //! end up as the reference editor says, and undoing everything restores the files.
 
 use std::collections::BTreeSet;
-use std::panic::catch_unwind;
 
 use apex_core::editing::clip::Clip;
 use apex_core::journal::Checkpoint;
@@ -432,6 +431,11 @@ impl Run {
     }
 
     fn check_undo(&mut self) {
+        // If the other UI has restored a foreign edit that a crash lost, it owns that edit.
+        if self.steps.contains(&Step::Crash) {
+            self.world.tell_daemon(1, ClientMessage::Detach);
+            self.world.uis.pop();
+        }
         self.take(Step::TakeOver(0));
         self.settle();
         for file in &self.files {
@@ -516,14 +520,15 @@ fn sessions(excluded: &[Step]) -> impl FnMut(u64) -> Vec<Step> + use<> {
 
 fn check_sessions(seed_count: u64, excluded: &[Step]) {
     let (mut taken, mut conflict_count, mut pause_count) = (Vec::new(), 0, 0);
-    let mut steps_of = sessions(excluded);
-    for seed in seeds(seed_count) {
-        let steps = steps_of(seed);
+    let last = seeds(seed_count).into_iter().max().unwrap();
+    let steps_of = Vec::from_iter((0..=last).map(sessions(excluded)));
+    check_seeds(seed_count, |seed| {
+        let steps = steps_of[usize::try_from(seed).unwrap()].clone();
         let run = attempt(seed, &steps).unwrap_or_else(|_| panic!("{}", shrink(seed, steps)));
         conflict_count += run.conflict_count;
         pause_count += run.pause_count;
         taken.extend(run.steps);
-    }
+    });
     for (step, _) in STEPS {
         let is_exempt =
             excluded.contains(&step) || matches!(step, Step::Edit("") | Step::Other(""));

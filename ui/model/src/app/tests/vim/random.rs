@@ -1,8 +1,6 @@
 //! Random commands, among delayed messages and takeovers.
 
-use std::panic::catch_unwind;
-
-use super::super::random::{Dice, seeds};
+use super::super::random::{Dice, check_seeds};
 use super::*;
 
 const TEXT: &str = "fn one(a) {\n    two(\"b c\", [漢字 e\u{301}]);\n\n\t// Two. One 7\n}\nend";
@@ -118,7 +116,5 @@ fn run(seed: u64) {
 
 #[test]
 fn takeovers_change_no_result_and_one_undo_takes_back_one_command() {
-    for seed in seeds(8) {
-        assert!(catch_unwind(|| run(seed)).is_ok(), "seed {seed}");
-    }
+    check_seeds(8, run);
 }
