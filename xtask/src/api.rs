@@ -62,7 +62,7 @@ pub(crate) fn run() -> Result<(), ChoreError> {
 
 /// Fails if rustdoc warns of anything in the packages that these arguments select.
 pub(crate) fn check_documentation(packages: &str) -> Result<(), ChoreError> {
-    let cargo = cargo("", "doc --no-deps").words(packages);
+    let cargo = cargo("", "doc --no-deps --keep-going").words(packages);
     Ok(cargo.env("RUSTDOCFLAGS", "-D warnings").run()?)
 }
 
