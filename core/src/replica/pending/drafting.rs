@@ -149,9 +149,13 @@ impl<T: Task> Pending<T> {
         } else if sent.count > 0 {
             return Some(Progress::Waiting);
         }
+        // If the buffer has lost its windows, only a proposal makes the layout's leader open one.
+        let is_hidden = matches!(self.steps[index].view, ViewId::Body(_))
+            && node.state().windows_of(buffer).next().is_none();
+        let may_commit = node.leads(Shard::Buffer(buffer)) && !is_hidden;
         let is_done = match has_followed {
             true if !node.has_draft(buffer) => true,
-            true if node.leads(Shard::Buffer(buffer)) => node.commit_draft(buffer).is_ok(),
+            true if may_commit => node.commit_draft(buffer).is_ok(),
             true => return self.send_draft(client, index, out),
             false => false,
         };

@@ -58,6 +58,14 @@ impl Turns {
         self.activities.retain(|activity| activity.0 != ui);
     }
 
+    /// Expects nothing of a UI's report, which the daemon forgets only if it suspends the UI. The
+    /// report keeps its place, because it may still outrank the earlier ones.
+    fn doubt_activity(&mut self, ui: AttachmentId) {
+        if let Some((_, buffer, _)) = self.activities.iter_mut().find(|it| it.0 == ui) {
+            *buffer = None;
+        }
+    }
+
     pub(crate) fn hear(&mut self, from: AttachmentId) {
         self.silent.retain(|(holder, _), _| *holder != from);
     }
@@ -158,7 +166,7 @@ impl Turns {
                 Op::Meta(MetaOp::LeaseReclaim { shard, .. }) => {
                     self.end_waits(*shard);
                     if let Some(holder) = self.holders.remove(shard) {
-                        self.forget_activity(holder);
+                        self.doubt_activity(holder);
                     }
                 }
                 Op::Meta(MetaOp::ShardDel(shard)) => {
@@ -167,7 +175,7 @@ impl Turns {
                 }
                 Op::Meta(MetaOp::LeaseRefuse { shard, by }) => {
                     self.transfers.remove(shard);
-                    self.forget_activity(*by);
+                    self.doubt_activity(*by);
                 }
                 Op::Meta(MetaOp::Detach(id)) => {
                     self.answer(*id);
