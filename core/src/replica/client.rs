@@ -48,7 +48,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use self::connection::{Connection, Progress};
-use self::continuity::{Continuity, Link};
+use self::continuity::Continuity;
 use self::decisions::{Decision, Decisions};
 pub use self::event::ClientEvent;
 use self::leases::{LeaseState, Leases, Reclaim};
@@ -475,9 +475,7 @@ impl Client {
         fresh.bridge_from(&mut old, &forks, continuity.has_restarted, |id| {
             self.tails.collected(id)
         });
-        if continuity.link != Link::Connected {
-            self.proposals.clear_forked_bases(&forks);
-        }
+        self.proposals.clear_forked_bases(&forks);
         if old.attachment != fresh.attachment {
             self.abandon_proposals();
         }

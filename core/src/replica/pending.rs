@@ -397,6 +397,9 @@ impl<T: Task> Pending<T> {
     /// Sends the proposals and lease requests that are due, and begins the turn of the first task
     /// that can have one.
     pub fn next(&mut self, client: &mut Client, out: &mut Vec<ClientMessage>) -> Option<Due<T>> {
+        // A place that the last message has lost must not pass for a known one.
+        let node = client.node()?;
+        self.runs.values_mut().for_each(|at| at.update(node));
         let (mut index, mut ahead) = (0, Ahead::default());
         while let Some(step) = self.steps.get(index) {
             let is_blocked = ahead.holds(client, step.buffer, step.role())

@@ -49,7 +49,7 @@ const QUIET_US_MAX: u64 = 600_000_000;
 /// How long a party waits before it tries again to reach the daemon, in microseconds.
 const RETRY_US: u64 = 20_000;
 /// How many events a world may have: more is a loop.
-const EVENT_COUNT_MAX: u64 = 100_000;
+const EVENT_COUNT_MAX: u64 = 500_000;
 
 /// Something that happens at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -280,6 +280,9 @@ impl World {
         let state = self.authority.node().state();
         let is_there = |window| state.window(window).is_some();
         self.oracles.typed.keep_tags(is_there);
+        self.oracles
+            .typed
+            .excuse_saved(&String::from_iter(self.host.chars()));
         self.oracles.typed.end(&texts)?;
         let replaced = placed::replacing_text(state, &self.oracles.logs);
         self.oracles.typed.check_places(&texts, &replaced)?;

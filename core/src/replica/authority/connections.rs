@@ -125,10 +125,9 @@ impl Authority {
                 out.extend(catch_up.missed_entries().into_iter().map(send));
                 marks = log.marks();
             } else {
-                let lost = obstacles
-                    .iter()
-                    .filter(|(_, why)| *why == Standing::Mismatch);
-                self.mirrors.note_forked(id, lost.map(|(shard, _)| *shard));
+                // Its marks say nothing of the entries that it has not sent yet.
+                let shards = resume.marks.iter().map(|mark| mark.shard);
+                self.mirrors.note_forked(id, shards);
             }
         }
         let needs_snapshot = !obstacles.is_empty();

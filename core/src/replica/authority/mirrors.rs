@@ -9,7 +9,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::bytes::Bytes;
-use crate::ids::{AttachmentId, Shard};
+use crate::ids::{AttachmentId, BufferId, Shard};
 use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::proposal::{Change, NO_VERSION};
@@ -94,14 +94,17 @@ impl Mirrors {
         mirror.is_some_and(|mirror| !mirror.rejected.is_empty() || !mirror.forked.is_empty())
     }
 
+    /// Returns whether a client's version numbers of a buffer may stand for other text.
+    pub(super) fn has_forked_in(&self, id: AttachmentId, buffer: BufferId) -> bool {
+        let mirror = self.0.get(&id);
+        mirror.is_some_and(|mirror| mirror.forked.contains(&Shard::Buffer(buffer)))
+    }
+
     /// Clears the base versions that may exist only in the author's mirror. Such a change is then
     /// refused as stale, unless it was applied earlier.
     pub(super) fn clear_forked_bases(&self, author: AttachmentId, changes: &mut [Change]) {
-        let Some(mirror) = self.0.get(&author) else {
-            return;
-        };
         for (buffer, base) in changes.iter_mut().filter_map(Change::base_mut) {
-            if mirror.forked.contains(&Shard::Buffer(buffer)) {
+            if self.has_forked_in(author, buffer) {
                 *base = NO_VERSION;
             }
         }

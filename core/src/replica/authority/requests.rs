@@ -16,19 +16,27 @@ use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
 use crate::protocol::v2::adapter::NO_REPLY;
-use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
+use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Pipe, ServerMessage};
 use crate::replica::node::Node;
 
 impl Authority {
     /// Checks a request before the daemon serves it.
     ///
     /// # Errors
-    /// It is a save under a lease that has ended, or it comes from a UI that only watches.
+    /// It is a save under a lease that has ended, a pipe of text that the daemon does not have, or
+    /// it comes from a UI that only watches.
     pub fn check_request(&self, from: AttachmentId, request: &Request) -> Result<(), ErrorMessage> {
         let action = match request {
             Request::File(FileRequest::Save(save)) => {
                 self.may_put(from, save.buffer, save.epoch)?;
                 "make changes"
+            }
+            Request::Process(ProcessRequest::Pipe(Pipe {
+                input: Some(input), ..
+            })) if self.mirrors.has_forked_in(from, input.buffer) => {
+                let message = "the command did not run, because your latest edits have not \
+                    reached the daemon; run it again";
+                return Err(ErrorMessage::new(ErrorCode::Fenced, message));
             }
             Request::Process(
                 ProcessRequest::Build(_)

@@ -60,7 +60,8 @@ impl Typed {
             let origin = entry.origin;
             origin.is_some_and(|origin| !has_restarted || origin.author != SERVER)
         };
-        // Undoing and redoing a proposal's changes does not make them typing.
+        // Undoing and redoing a proposal's changes does not make them typing. But typing can
+        // continue the group of a draft that was proposed.
         let proposed = entries().filter(|entry| is_proposed(entry));
         let proposed_groups: BTreeSet<GroupId> = proposed.filter_map(group_of).collect();
         let mut bars = node.bars_before(id, &changes).into_iter();
@@ -75,7 +76,7 @@ impl Typed {
             let is_left_of_bar = bar.is_some_and(|bar| splices.iter().all(|s| s.at.q0 <= bar));
             if entry.attachment != node.attachment
                 || is_proposed(entry)
-                || group_of(entry).is_some_and(|group| proposed_groups.contains(&group))
+                || stepped_group(entry).is_some_and(|group| proposed_groups.contains(&group))
                 || is_left_of_bar
                 || is_tag_update(entry)
             {
@@ -104,6 +105,12 @@ pub(super) fn name_after(node: &Node, id: BufferId, accepted: Seq) -> Option<Str
 const fn group_of(entry: &Entry) -> Option<GroupId> {
     match &entry.op {
         Op::Buffer(BufferOp::Edit { group, .. } | BufferOp::Name { group, .. }) => *group,
+        _ => stepped_group(entry),
+    }
+}
+
+const fn stepped_group(entry: &Entry) -> Option<GroupId> {
+    match &entry.op {
         Op::Buffer(BufferOp::Undo { group, .. } | BufferOp::Redo { group, .. }) => Some(*group),
         _ => None,
     }

@@ -11,7 +11,7 @@
 
 pub(in crate::replica) mod following;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
@@ -22,7 +22,7 @@ use super::bridge::Move;
 use super::moves::Revision;
 use super::refusals::refused;
 use super::trail::{Draft, Stroke, Trail};
-use crate::ids::{BufferId, GroupId, Shard, Version};
+use crate::ids::{AttachmentId, BufferId, GroupId, Shard, Version};
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferOp;
@@ -204,6 +204,7 @@ impl Node {
     /// Returns as many of a draft's strokes as fit into one proposal. `is_sticky` says whether the
     /// leader keeps a stroke next to the text that it continues.
     pub(in crate::replica) fn batch(&mut self, id: BufferId, is_sticky: bool) -> Option<Batch> {
+        self.renew_groups(id)?;
         let trail = self.trails.get_mut(&id)?;
         let (mut changes, mut typed_len, mut weight) = (Vec::new(), 0, 0);
         for stroke in &mut trail.draft.as_mut()?.strokes {
@@ -222,6 +223,20 @@ impl Node {
             changes,
             typed_len,
         })
+    }
+
+    /// Replaces the undo groups of an attachment that has expired. A proposal can join only those
+    /// of its author.
+    fn renew_groups(&mut self, id: BufferId) -> Option<()> {
+        let groups = self.draft(id)?.strokes.iter().map(|it| it.joining.group);
+        let is_expired = |it: &GroupId| AttachmentId::issuer_of(it.raw()) != self.attachment;
+        let expired: BTreeSet<GroupId> = groups.filter(is_expired).collect();
+        let renew = |old| (old, GroupId::new(self.alloc()));
+        let renewed: BTreeMap<_, _> = expired.into_iter().map(renew).collect();
+        for Stroke { joining, .. } in &mut self.trails.get_mut(&id)?.draft.as_mut()?.strokes {
+            joining.group = *renewed.get(&joining.group).unwrap_or(&joining.group);
+        }
+        Some(())
     }
 
     /// Appends a draft that has followed the log to a buffer that this node leads, and ends it.

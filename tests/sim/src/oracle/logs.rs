@@ -55,6 +55,8 @@ pub(crate) struct Logs {
     ended_runs: Vec<EndedRun>,
     /// What was granted since anybody could join.
     new_grants: Vec<(Shard, Epoch)>,
+    /// The accepted entries that each connection has sent. It has them even if a snapshot does not.
+    sent: BTreeSet<(ConnectionId, Shard, u64)>,
     /// First leaders of shards that were lost with the daemon: only they make them again.
     makers: BTreeMap<Shard, AttachmentId>,
 }
@@ -149,6 +151,8 @@ impl Logs {
         for record in records {
             let known = reader.entry(record.shard).or_default();
             *known = (*known).max(record.entry.seq.raw());
+            self.sent
+                .insert((except, record.shard, record.entry.seq.raw()));
         }
         Ok(())
     }
@@ -508,7 +512,8 @@ impl Logs {
             format!("connection {at} hears of {shard} {seq} before its shard")
         })?;
         let known = known.unwrap_or_default();
-        hold(seq <= known + 1, ORDER, || {
+        let is_own = |seq| self.sent.contains(&(at, shard, seq));
+        hold((known + 1..seq).all(is_own), ORDER, || {
             format!("connection {at} hears of {shard} {seq} after {known}")
         })?;
         reader.insert(shard, known.max(seq));

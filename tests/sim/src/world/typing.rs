@@ -1,9 +1,9 @@
 //! Typing through the core's queue of pending input, as the UI does.
 
 use apex_core::editing::Plan;
-use apex_core::ids::{BufferId, Shard, ViewId};
+use apex_core::ids::{BufferId, Seq, Shard, ViewId};
 use apex_core::log::SharedRecord;
-use apex_core::model::entry::{MetaOp, Op};
+use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::replica::node::Node;
 use apex_core::replica::pending::{Due, Notice, Task};
 use apex_core::text::Span;
@@ -45,14 +45,14 @@ impl World {
     fn note_meant_place(
         &mut self,
         process: &mut Process,
-        (view, buffer): (ViewId, BufferId),
+        (view, id): (ViewId, BufferId),
         typed: &str,
     ) {
         let Some(node) = process.client.node() else {
             return;
         };
         let selections = process.pending.views.selections(node, view);
-        let Some((selections, buffer)) = selections.zip(node.shown(buffer)) else {
+        let Some((selections, buffer)) = selections.zip(node.shown(id)) else {
             return;
         };
         let (at, text) = (selections.primary().span(), buffer.text());
@@ -73,8 +73,14 @@ impl World {
         oracle.expect_order(previous.filter(is_drafted), first);
         oracle.expect_order(text.chars_before(at.q0).next(), first);
         // Overtaken text is reapplied after what others inserted at its place, and this follows it.
+        // A proposal that only this replica has applied is such an insertion too.
+        let logged = self.authority.node().state().buffer(id);
+        let is_logged =
+            |c| logged.is_some_and(|it| it.text().chars_from(0).any(|other| other == c));
+        let next = text.char_at(at.q1);
+        let next = next.filter(|c| !has_accepted(node, id, *c) || is_logged(*c));
         if !process.client.is_recovering() {
-            oracle.expect_order(last, text.char_at(at.q1));
+            oracle.expect_order(last, next);
         }
     }
 
@@ -93,6 +99,8 @@ impl World {
     /// Carries out the steps whose turn has come.
     pub(super) fn run_pending(&mut self, process: &mut Process) {
         let mut out = Vec::new();
+        let was_pending = !process.pending.is_empty();
+        let unsynced_count = was_pending.then(|| process.client.unsynced_count());
         while let Some(due) = process.pending.next(&mut process.client, &mut out) {
             match due {
                 Due::Ready(view, Input::Keys(text)) => self.type_in_turn(process, view, &text),
@@ -114,7 +122,8 @@ impl World {
             }
         }
         self.say(process, out);
-        if process.pending.views.local().len() != local_count {
+        let has_appended = unsynced_count.is_some_and(|it| it < process.client.unsynced_count());
+        if has_appended || process.pending.views.local().len() != local_count {
             self.flush_soon(process, 700);
         }
     }
@@ -158,4 +167,18 @@ pub(super) fn note_refusals(process: &mut Process, records: &[SharedRecord]) {
             process.pending.on_refused(&process.client, buffer);
         }
     }
+}
+
+/// Returns whether a character came with a proposal that a node has applied as the leader, in an
+/// entry that is not confirmed yet.
+fn has_accepted(node: &Node, buffer: BufferId, c: char) -> bool {
+    let records = node.log().after(Shard::Buffer(buffer), Seq::default());
+    records.map(|record| &record.entry).any(|entry| {
+        let Op::Buffer(BufferOp::Edit { splices, .. }) = &entry.op else {
+            return false;
+        };
+        entry.attachment == node.attachment()
+            && entry.origin.is_some()
+            && splices.iter().any(|splice| splice.text.contains(c))
+    })
 }

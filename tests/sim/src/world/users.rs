@@ -368,6 +368,10 @@ impl World {
             ClientEvent::Welcome => {
                 process.pending.on_reconnect();
                 process.stand_anew();
+                if let Some(node) = process.client.node() {
+                    let drafted: String = process.pending.unapplied_texts().collect();
+                    self.oracles.typed.renew_groups(&drafted, node.attachment());
+                }
                 if core::mem::take(&mut process.is_back) {
                     self.go_on_as_before(process);
                 }

@@ -5,6 +5,7 @@
 //! has put the strokes somewhere else, the texts are compared instead.
 
 use alloc::vec::Vec;
+use core::iter::empty;
 
 use triomphe::Arc;
 
@@ -176,6 +177,10 @@ impl Draft {
         let mapping = Mapping::new(&arrived);
         let ends = landmarks.iter().map(|(q, to)| (mapping.carry(*q), *to));
         let (mut hunks, changed) = (strokes::hunks(rest), differences(&old, logged, ends));
+        // Landmarks that make the texts differ more than they do are in the wrong places.
+        if !landmarks.is_empty() && size(&changed) > size(&differences(&old, logged, empty())) {
+            return None;
+        }
         // A landmark can be on the wrong side of text that came with a snapshot, so the text before
         // each hunk must be intact. Without landmarks, so must the text after it.
         let is_torn = |at: Span| {
@@ -242,6 +247,11 @@ fn differences(old: &Text, new: &Text, landmarks: impl Iterator<Item = (u64, u64
         start = (from.q1, to.q1);
     }
     splices
+}
+
+/// Returns how many code points an edit removes and inserts.
+fn size(splices: &[Splice]) -> u64 {
+    splices.iter().map(|it| it.at.len() + it.count()).sum()
 }
 
 fn same_count(
