@@ -602,12 +602,17 @@ impl Client {
                 }
                 Some(shard)
             }
-            MetaOp::LeaseGrant { shard, .. } => Some(shard),
+            MetaOp::LeaseGrant { shard, head, .. } if !has_own(node, shard, head) => Some(shard),
             MetaOp::LeaseRequest { shard, .. } => {
                 let is_requested = self.leases.state(node, shard) == LeaseState::Requested;
                 (is_requested && self.release(shard, out)).then_some(shard)
             }
-            MetaOp::LeaseReclaim {
+            // A node leads again when a request is withdrawn, although its release may still arrive
+            // in time for the next request. That grant overtakes it as a reclaim does.
+            MetaOp::LeaseGrant {
+                shard, head, chain, ..
+            }
+            | MetaOp::LeaseReclaim {
                 shard, head, chain, ..
             } => {
                 let reclaim = self.leases.reclaim(node, shard, head, chain);

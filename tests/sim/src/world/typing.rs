@@ -85,7 +85,12 @@ impl World {
     }
 
     /// Moves the cursor in a view that has pending input or another leader.
-    pub(super) fn click(process: &mut Process, view: ViewId, random: &mut Random) -> bool {
+    pub(super) fn click(
+        &mut self,
+        process: &mut Process,
+        view: ViewId,
+        random: &mut Random,
+    ) -> bool {
         let Some(node) = process.client.node_mut() else {
             return false;
         };
@@ -93,7 +98,14 @@ impl World {
         let buffer = buffer.and_then(|id| node.state().buffer(id));
         let at = Span::at(random.below(buffer.map_or(0, |it| it.text().len()) + 1));
         process.typed_ahead.remove(&view);
-        process.pending.views.select(node, view, at.into()).is_ok()
+        let is_logged = node
+            .buffer_of(view)
+            .is_ok_and(|id| node.leads(Shard::Buffer(id)));
+        let is_selected = process.pending.views.select(node, view, at.into()).is_ok();
+        if is_logged {
+            self.flush_soon(process, 700);
+        }
+        is_selected
     }
 
     /// Carries out the steps whose turn has come.

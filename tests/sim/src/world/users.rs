@@ -262,7 +262,7 @@ impl World {
             return false;
         };
         if !is_idle || !node.leads(Shard::Buffer(buffer)) {
-            return kind == Kind::Select && Self::click(process, view, random);
+            return kind == Kind::Select && self.click(process, view, random);
         }
         process.focus = Some(view);
         if matches!(kind, Kind::Undo | Kind::Redo) {
