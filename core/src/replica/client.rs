@@ -607,8 +607,8 @@ impl Client {
                 let is_requested = self.leases.state(node, shard) == LeaseState::Requested;
                 (is_requested && self.release(shard, out)).then_some(shard)
             }
-            // A node leads again when a request is withdrawn, although its release may still arrive
-            // in time for the next request. That grant overtakes it as a reclaim does.
+            // A node can lead again while its release is still on its way, for example after a
+            // snapshot. The grant that follows the release then overtakes it as a reclaim does.
             MetaOp::LeaseGrant {
                 shard, head, chain, ..
             }

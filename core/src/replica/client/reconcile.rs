@@ -10,6 +10,7 @@ use super::proposals::Forks;
 use super::tails::Tails;
 use super::typed::{Typed, name_after};
 use crate::ids::{BufferId, Seq, Shard, Version};
+use crate::limits;
 use crate::protocol::v2::Mark;
 use crate::replica::node::Node;
 
@@ -89,12 +90,14 @@ impl Reconciler<'_> {
 
     /// Returns whether a buffer was overtaken, and only its entries before a proposal's could be
     /// appended again. The tail would be based on those, which the next reclaim can take away.
+    /// Entries that are too large for one tail are split all the same.
     fn would_split(&self, shard: Shard, kept: Seq) -> bool {
-        let entries = self.old.log.after(shard, kept).map(|record| &record.entry);
-        let mut rest = entries.skip_while(|entry| entry.origin.is_none());
+        let records = || self.old.log.after(shard, kept);
+        let mut rest = records().skip_while(|it| it.entry.origin.is_none());
         matches!(shard, Shard::Buffer(_))
             && self.leases.last_accepted(shard).is_some()
-            && rest.any(|entry| entry.origin.is_none())
+            && rest.any(|it| it.entry.origin.is_none())
+            && records().map(|it| it.bytes.len()).sum::<usize>() <= limits::PIECE_LEN_MAX
     }
 
     /// Appends the old node's entries after `kept` to the fresh node. Returns the last that fits.

@@ -1,8 +1,8 @@
 //! Carries a draft over the changes in its buffer's log.
 //!
 //! The strokes that were sent are carried exactly as their leader carries them, so their entries
-//! are recognized and change nothing on the screen. If a snapshot has unknown changes, or the leader
-//! has put the strokes somewhere else, the texts are compared instead.
+//! are recognized and change nothing on the screen. If a snapshot has unknown changes, or the
+//! leader has put the strokes somewhere else, the texts are compared instead.
 
 use alloc::vec::Vec;
 use core::iter::empty;
