@@ -93,8 +93,8 @@ pub(crate) struct Process {
     /// The step of undo that typing goes on with: its view, and where.
     pub(crate) typing: Option<(ViewId, GroupId, u64)>,
     pub(crate) pending: Pending<Input>,
-    /// The last character that was queued in each view, unless the cursor has been moved since.
-    pub(crate) typed_ahead: BTreeMap<ViewId, char>,
+    /// The last character that was typed in each view, unless the cursor has been moved since.
+    pub(crate) last_typed: BTreeMap<ViewId, char>,
     pub(crate) requests: BTreeMap<RequestId, Request>,
     /// How many windows it has named.
     pub(crate) named: u64,
@@ -138,7 +138,7 @@ impl Process {
             focus: None,
             typing: None,
             pending: Pending::default(),
-            typed_ahead: BTreeMap::new(),
+            last_typed: BTreeMap::new(),
             requests: BTreeMap::new(),
             named: 0,
             run: None,

@@ -210,7 +210,23 @@ impl Logs {
         hold(is_current, FENCE, || format!("{}, now {lease:?}", told()))
     }
 
+    /// Forgets a deleted shard that is created again. Its creator does that if it has heard of
+    /// neither the creation nor the deletion, because it cannot tell them from a lost request.
+    fn forget_deleted(&mut self, shard: Shard) {
+        if let Some(&maker) = self.granted.get(&(shard, Epoch::new(1)))
+            && self.ended.contains(&shard)
+        {
+            self.made.remove(&shard);
+            self.shards.remove(&shard);
+            self.granted.retain(|(other, _), _| *other != shard);
+            self.makers.insert(shard, maker);
+        }
+    }
+
     fn note(&mut self, op: &MetaOp) -> Result<(), Failure> {
+        if let MetaOp::ShardNew(shard) = op {
+            self.forget_deleted(*shard);
+        }
         let found = self.check(op);
         self.book(op);
         found
@@ -242,6 +258,7 @@ impl Logs {
         match op {
             MetaOp::ShardNew(shard) => {
                 self.made.insert(*shard);
+                self.ended.remove(shard);
                 self.lend(*shard, SERVER, Epoch::new(0));
             }
             MetaOp::ShardDel(shard) => {

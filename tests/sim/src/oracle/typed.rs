@@ -68,6 +68,8 @@ pub(crate) struct Typed {
     tags: Vec<(WindowId, String)>,
     /// Pairs of characters that must be in this order.
     ordered: Vec<(char, char)>,
+    /// For a character that was typed while the one before it was retracted, that one.
+    continued: BTreeMap<char, char>,
 }
 
 /// Two ranges of ideographs, of three and of four bytes.
@@ -335,6 +337,12 @@ impl Typed {
         self.ordered.extend(left.zip(right));
     }
 
+    /// Records that a user went on typing while a snapshot lacked their previous character. The
+    /// place right after that character is then correct, whatever was shown around the cursor.
+    pub(crate) fn allow_continuation(&mut self, previous: Option<char>, next: Option<char>) {
+        self.continued.extend(next.zip(previous));
+    }
+
     /// Checks the expected orders among characters that nobody has removed, moved or `replaced`.
     pub(crate) fn check_places(
         &self,
@@ -353,7 +361,12 @@ impl Typed {
                 .filter(|(name, _)| !name.ends_with("+Recovered"))
             {
                 let places = text.find(*left).zip(text.find(*right));
-                hold(places.is_none_or(|(a, b)| a < b), MEANT, || {
+                let is_continued = |at: usize| {
+                    let previous = self.continued.get(right);
+                    previous.is_some_and(|c| text[..at].trim_end_matches('\n').ends_with(*c))
+                };
+                let is_meant = places.is_none_or(|(a, b)| a < b || is_continued(b));
+                hold(is_meant, MEANT, || {
                     format!("{right} is before {left} in {name}: {text}")
                 })?;
             }

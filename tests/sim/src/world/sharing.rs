@@ -71,7 +71,7 @@ impl World {
         let (view, command) = (ViewId::Body(window), Input::Command(kind, random.next()));
         self.leave_tag(process);
         process.focus = Some(view);
-        process.typed_ahead.clear();
+        process.last_typed.clear();
         if !process.pending.must_wait(&process.client, view, &command) {
             return self.act(process, kind, random);
         }

@@ -28,6 +28,7 @@ impl World {
         }
         if !process.pending.must_wait(&process.client, view, &keys) {
             self.type_here(process, (view, buffer), text);
+            note_last_typed(process, view, text);
             return true;
         }
         if process.is_watcher {
@@ -48,6 +49,7 @@ impl World {
         (view, id): (ViewId, BufferId),
         typed: &str,
     ) {
+        let previous = note_last_typed(process, view, typed);
         let Some(node) = process.client.node() else {
             return;
         };
@@ -56,12 +58,11 @@ impl World {
             return;
         };
         let (at, text) = (selections.primary().span(), buffer.text());
-        let last = typed.chars().rfind(|c| *c != '\n');
-        let previous = last.and_then(|last| process.typed_ahead.insert(view, last));
+        let last = process.last_typed.get(&view).copied();
         let tasks = || process.pending.tasks().map(|(_, task)| task);
         // The text goes where that command leaves the cursor.
         if tasks().any(|task| matches!(task, Input::Command(..))) {
-            process.typed_ahead.clear();
+            process.last_typed.clear();
             return;
         }
         let is_queued = |c: &char| tasks().filter_map(Task::text).any(|it| it.contains(*c));
@@ -71,6 +72,8 @@ impl World {
         }
         let is_drafted = |c: &char| process.pending.unapplied_texts().any(|it| it.contains(*c));
         oracle.expect_order(previous.filter(is_drafted), first);
+        let is_retracted = |c: &char| text.chars_from(0).all(|shown| shown != *c);
+        oracle.allow_continuation(previous.filter(is_retracted), first);
         oracle.expect_order(text.chars_before(at.q0).next(), first);
         // Overtaken text is reapplied after what others inserted at its place, and this follows it.
         // A proposal that only this replica has applied is such an insertion too.
@@ -97,7 +100,7 @@ impl World {
         let buffer = node.state().buffer_of(view);
         let buffer = buffer.and_then(|id| node.state().buffer(id));
         let at = Span::at(random.below(buffer.map_or(0, |it| it.text().len()) + 1));
-        process.typed_ahead.remove(&view);
+        process.last_typed.remove(&view);
         let is_logged = node
             .buffer_of(view)
             .is_ok_and(|id| node.leads(Shard::Buffer(id)));
@@ -110,6 +113,10 @@ impl World {
 
     /// Carries out the steps whose turn has come.
     pub(super) fn run_pending(&mut self, process: &mut Process) {
+        // A crash can bring a closed window back, with its cursor somewhere else.
+        if let Some(node) = process.client.node() {
+            (process.last_typed).retain(|view, _| node.buffer_of(*view).is_ok());
+        }
         let mut out = Vec::new();
         let was_pending = !process.pending.is_empty();
         let unsynced_count = was_pending.then(|| process.client.unsynced_count());
@@ -164,6 +171,12 @@ impl World {
         });
         self.oracles.take(found);
     }
+}
+
+/// Remembers the last character of a text, and returns the one that it replaces.
+fn note_last_typed(process: &mut Process, view: ViewId, text: &str) -> Option<char> {
+    let last = text.chars().rfind(|c| *c != '\n')?;
+    process.last_typed.insert(view, last)
 }
 
 /// Tells the queue of the leases that were refused to this process.
