@@ -1,7 +1,7 @@
 //! A session: one task that takes events from one ordered queue and hands each to a service.
 //!
 //! The task never waits while it handles an event. Slow work runs elsewhere and posts its result to
-//! the same queue. Services queue their effects in the [`Context`], and the loop carries them out
+//! the same queue. Services queue their effects in the `Context`, and the loop carries them out
 //! in order, so a client always has the entries that a reply refers to. A panic stops only this
 //! session, and its unsaved text is rescued.
 

@@ -18,7 +18,7 @@ use tokio::sync::{Semaphore, oneshot};
 use super::reply::{Peer, Reply};
 use crate::mailbox::Mailbox;
 
-/// The most inputs from [`SessionHandle::send`] that wait for one session.
+/// The most inputs from `SessionHandle::send` that wait for one session.
 pub const SESSION_QUEUE_COUNT_MAX: usize = 1024;
 
 #[derive(Debug)]

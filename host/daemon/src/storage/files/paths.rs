@@ -1,4 +1,4 @@
-//! Internal: resolves names as the kernel does. All but [`join`] read the file system and may
+//! Internal: resolves names as the kernel does. All but `join` read the file system and may
 //! block.
 
 use std::io;
