@@ -29,7 +29,7 @@ build/system.wasm: $(SHARED)/wasi.wat $(SHARED)/wasi.wit
 	wasm-tools component embed --world system $(SHARED)/wasi.wit $(SHARED)/wasi.wat -o $@
 
 # The stubs of what a tool offers become variables, which main.go sets.
-$(bindings): world.wit $(wildcard $(WIT)/*.wit)
+$(bindings): world.wit $(wildcard $(WIT)/*.wit) $(MAKEFILE_LIST)
 	$(call need,wit-bindgen,cargo install --locked wit-bindgen-cli@0.63.0)
 	rm -rf build/exports build/imports build/wit
 	mkdir -p build/wit/deps

@@ -12,7 +12,7 @@ SOURCES := $(filter-out %.test.js,$(wildcard src/*.js))
 NEED_NODE := command -v npm >/dev/null || \
 	{ echo "Node.js 18 or later with npm is missing: apt-get install nodejs npm" >&2; exit 1; }
 
-$(NAME).wasm: $(SOURCES) world.wit $(wildcard $(WIT)/*.wit) $(PACKAGES)
+$(NAME).wasm: $(SOURCES) world.wit $(wildcard $(WIT)/*.wit) $(MAKEFILE_LIST) $(PACKAGES)
 	@test -f $(WIT)/worlds.wit || \
 		{ echo "no interface in $(WIT): make WIT=FOLDER, the wit/ of apex" >&2; exit 1; }
 	rm -rf build

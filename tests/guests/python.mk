@@ -5,7 +5,7 @@ WIT ?= ../../../wit
 COMPONENTIZE ?= componentize-py
 PYTHON ?= python3
 
-$(NAME).wasm: $(wildcard src/*.py) world.wit $(wildcard $(WIT)/*.wit)
+$(NAME).wasm: $(wildcard src/*.py) world.wit $(wildcard $(WIT)/*.wit) $(MAKEFILE_LIST)
 	@command -v $(COMPONENTIZE) >/dev/null || { \
 		echo "$(COMPONENTIZE) is missing: pip install componentize-py==0.25.1" >&2; exit 1; }
 	$(COMPONENTIZE) --quiet --wit-path $(WIT) --wit-path world.wit --world apex:tests/$(WORLD) \

@@ -90,7 +90,7 @@ impl Built {
     pub(crate) fn deny_warnings(&self) -> Result<(), ChoreError> {
         match self.warning_count {
             0 => Ok(()),
-            _ => Err(ChoreError::Lint(vec!["clippy".into()])),
+            _ => Err(ChoreError::Failed(vec!["clippy".into()])),
         }
     }
 }

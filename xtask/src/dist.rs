@@ -21,8 +21,8 @@ use crate::web;
 const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
 const INSTALLER: &str = "xtask/dist/install.sh";
 const PAGE_VARIABLE: &str = "APEX_WEB_ASSETS";
-const NO_PAGE: &str = "the browser page is left out, because Node.js, npm or Rust's \
-    wasm32-unknown-unknown target is not available; to get it, install them and run this again";
+const NO_PAGE: &str = "the browser page is left out, because its set-up failed; it needs Node.js, \
+    npm, the npm registry and Rust's wasm32-unknown-unknown target; with those, run this again";
 /// Each shell, and the file name under which it looks for apex's completions.
 const COMPLETIONS: [(&str, &str); 3] = [("bash", "apex"), ("fish", "apex.fish"), ("zsh", "_apex")];
 
@@ -144,6 +144,10 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
     toolchain::require("strip")?;
     guests::set_up()?;
     let has_page = prebuilt(PAGE_VARIABLE).is_some() || web::set_up().is_ok();
+    if !has_page {
+        // Now, so that the user can stop before the build, and again after the build's output.
+        say(NO_PAGE);
+    }
     let third_party = notices::for_distribution()?;
     let themes = notices::for_themes()?;
     // The tools and the page each use one core for most of their time.

@@ -21,6 +21,22 @@ use crate::toolchain::{self, TARGET};
 const SDK: &str = "plugins/sdk";
 /// The engine of one-file tools. It is built like a bundled tool, but has no manifest.
 pub(crate) const ENGINE: &str = "script";
+/// What a tool in Rust is built from, besides its own folder.
+const RUST_SOURCES: &[&str] = &[
+    "wit",
+    SDK,
+    "plugins/Cargo.toml",
+    "plugins/Cargo.lock",
+    "xtask/toolchains/rust.sh",
+];
+/// What a tool in another language may be built from, besides its own folder.
+const FOREIGN_SOURCES: &[&str] = &[
+    "wit",
+    "plugins/todo/component",
+    "tests/guests/go.mk",
+    "tests/guests/js.mk",
+    "tests/guests/python.mk",
+];
 
 /// One run of cargo, which builds one or more tools.
 #[derive(Debug)]
@@ -215,7 +231,7 @@ impl Foreign {
 
     /// Returns the fingerprint of its sources if it needs to be built.
     fn changes(&self) -> Result<Option<String>, FileError> {
-        let now = files::fingerprint(&[&self.folder, &files::root().join("wit")])?;
+        let now = fingerprint(&self.folder, FOREIGN_SOURCES)?;
         let is_current = self.component().is_file() && files::read_or_empty(&self.stamp())? == now;
         Ok((!is_current).then_some(now))
     }
@@ -258,7 +274,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
     Ok(tools)
 }
 
-/// Runs a build if its sources have changed, and copies its components into place.
+/// Runs a build if its sources or compiler have changed, and copies its components into place.
 fn make(build: &Build) -> Result<(), GuestError> {
     let builds = files::target().join("guests-build");
     let stamp = builds.join(format!("{}.stamp", build.name));
@@ -270,16 +286,7 @@ fn make(build: &Build) -> Result<(), GuestError> {
             builds.join(TARGET).join("release").join(file)
         })
         .collect();
-    let shared = [
-        "wit",
-        SDK,
-        "plugins/Cargo.toml",
-        "plugins/Cargo.lock",
-        "xtask/toolchains/rust.sh",
-    ];
-    let shared = shared.map(|path| files::root().join(path));
-    let sources = shared.iter().chain([&build.folder]).map(PathBuf::as_path);
-    let now = files::fingerprint(&sources.collect::<Vec<_>>())?;
+    let now = fingerprint(&build.folder, RUST_SOURCES)? + &toolchain::describe_rust()?;
     let is_built = components.iter().all(|component| component.is_file());
     if !is_built || files::read_or_empty(&stamp)? != now {
         say(&format!("building {} for {TARGET}", build.folder.display()));
@@ -292,6 +299,13 @@ fn make(build: &Build) -> Result<(), GuestError> {
         land(name, folder, component, &build.out)?;
     }
     Ok(())
+}
+
+/// Describes the files in a folder and in these places of the checkout.
+fn fingerprint(folder: &Path, shared: &[&str]) -> Result<String, FileError> {
+    let shared = Vec::from_iter(shared.iter().map(|path| files::root().join(path)));
+    let sources = shared.iter().map(PathBuf::as_path).chain([folder]);
+    files::fingerprint(&Vec::from_iter(sources))
 }
 
 /// Puts a component and its manifest where they belong.

@@ -64,7 +64,7 @@ pub(crate) fn run() -> Result<(), ChoreError> {
     if failures.is_empty() {
         return Ok(());
     }
-    Err(ChoreError::Lint(failures))
+    Err(ChoreError::Failed(failures))
 }
 
 /// Returns whether a file, given by its path from the root, can affect the result.

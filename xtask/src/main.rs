@@ -61,7 +61,7 @@ const CHORES: &str = "the tasks are
   run web start          also build the gateway and the page, and serve the session to a browser
   test [--all]           the usual checks; without --all, only those whose inputs have changed
   test --quick [FILTER]  only some tests; FILTER is a part of their names, after one optional
-                         prefix: config: core: host: tools: model: ui: all: setup: web:
+                         prefix: config: core: host: tools: model: ui: misc: all: setup: web:
   test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
                          simulator-3, simulator-4, editing, programs, pressure, browser, languages,
                          servers, recipes, install
@@ -90,8 +90,8 @@ enum ChoreError {
     File(FileError),
     /// The tools were not built.
     Guest(GuestError),
-    /// These checkers reported problems.
-    Lint(Vec<String>),
+    /// These checks failed.
+    Failed(Vec<String>),
     /// The Rust items could not be listed, or differ from the released ones.
     Api(String),
     /// No stage of the usual check runs the test program with this source file.
@@ -176,7 +176,7 @@ impl fmt::Display for ChoreError {
             Self::Process(error) => error.fmt(f),
             Self::File(error) => error.fmt(f),
             Self::Guest(error) => error.fmt(f),
-            Self::Lint(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
+            Self::Failed(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
             Self::NoStage(source) => write!(
                 f,
                 "no stage runs the tests of {}; add them in xtask/src/checks/usual.rs",

@@ -11,13 +11,17 @@ use crate::toolchain;
 use crate::web;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
-const SUITES: [(&str, &str); 8] = [
+const SUITES: [(&str, &str); 9] = [
     ("config", "-p xtask -p apex-config --lib"),
     ("core", "-p xtask -p apex-core --lib"),
     ("host", "-p xtask -p apex-daemon --lib"),
     ("tools", "-p xtask -p apex-tool-host --lib"),
     ("model", "-p xtask -p apex-ui-model --lib"),
     ("ui", "-p xtask -p apex-client -p apex-cli --lib"),
+    (
+        "misc",
+        "-p xtask -p apex-sys -p apex-oci -p apex-wasi -p apex-gateway --lib --bins",
+    ),
     ("all", "--workspace --test all"),
     ("setup", "--workspace --test setup"),
 ];
@@ -94,7 +98,7 @@ mod tests {
 
     #[test]
     fn a_prefix_selects_one_suite_and_a_module_path_does_not() {
-        let unit = vec!["config", "core", "host", "tools", "model", "ui"];
+        let unit = vec!["config", "core", "host", "tools", "model", "ui", "misc"];
         let every = [&unit[..], &["all", "setup"]].concat();
         assert_eq!(select("ui:app::mouse"), (vec!["ui"], "app::mouse"));
         assert_eq!(select("all:"), (vec!["all"], ""));

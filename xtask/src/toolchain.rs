@@ -2,6 +2,7 @@
 
 use std::env;
 use std::ffi::OsString;
+use std::path::Path;
 
 use crate::files;
 use crate::process::{ProcessError, Step};
@@ -24,6 +25,15 @@ pub(crate) fn require(programs: &str) -> Result<(), ProcessError> {
 /// Installs the space-separated language servers.
 pub(crate) fn require_servers(servers: &str) -> Result<(), ProcessError> {
     of("servers").words(servers).run_quietly()
+}
+
+/// Describes the compilers that `rust.sh` chooses from, and the variables that affect its choice.
+pub(crate) fn describe_rust() -> Result<String, ProcessError> {
+    let rustc = Step::new("rustc").arg("--version").folder(&files::root());
+    let own = rustc.output()?;
+    let system = files::describe(Path::new("/usr/bin/rustc"));
+    let variables = ["APEX_GUESTS", "CC_wasm32_wasip2", "WASI_SDK_PATH"].map(env::var_os);
+    Ok(format!("{own} {variables:?} {system}"))
 }
 
 /// Returns `PATH` with the installed toolchains first.

@@ -9,7 +9,7 @@ use crate::files::{self, describe};
 use crate::process::{ProcessError, Step};
 
 /// The prefixes of the environment variables that can change a result.
-const VARIABLES: [&str; 7] = ["APEX", "CARGO", "LANG", "LC_", "PATH", "RUST", "WASI"];
+const VARIABLES: &[&str] = &["APEX", "CARGO", "CC", "LANG", "LC_", "PATH", "RUST", "WASI"];
 
 /// The state of the checkout and the machine at one moment.
 #[derive(Debug)]

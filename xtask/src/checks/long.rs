@@ -155,9 +155,7 @@ impl Part {
         filters: &str,
         skips: &Path,
     ) -> Result<(), ChoreError> {
-        let mut result = Err(ChoreError::Words(format!(
-            "no test in {place} matches `{filters}`"
-        )));
+        let mut has_run = false;
         for suite in suites.iter().filter(|it| it.source.starts_with(place)) {
             if suite.list(filters)?.is_some() {
                 let tests = suite.command().words(filters).env("APEX_SKIPPED", skips);
@@ -165,10 +163,14 @@ impl Part {
                     .env("APEX_LONG", self.name)
                     .env("APEX_BIN", dist::directory())
                     .run()?;
-                result = Ok(());
+                has_run = true;
             }
         }
-        result
+        if !has_run {
+            let check = format!("`{filters}`, which matches no test in {place}");
+            return Err(ChoreError::Failed(vec![check]));
+        }
+        Ok(())
     }
 }
 

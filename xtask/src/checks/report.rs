@@ -82,7 +82,7 @@ impl Report {
             ));
         }
         if !self.failed.is_empty() {
-            return Err(ChoreError::Lint(self.failed));
+            return Err(ChoreError::Failed(self.failed));
         }
         say("no check failed");
         Ok(())

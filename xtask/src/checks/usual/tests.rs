@@ -182,7 +182,7 @@ fn a_rebuilt_test_program_or_a_changed_machine_reruns_a_stage() {
 fn a_stage_that_fails_after_it_passed_is_not_skipped() {
     let checkout = Checkout::new("failure");
     let mut report = checkout.report();
-    let fail = |_: &Path| Err(ChoreError::Lint(Vec::new()));
+    let fail = |_: &Path| Err(ChoreError::Failed(Vec::new()));
     report.check("host", None, fail).unwrap();
     assert_eq!(
         report.finish().unwrap_err().to_string(),
