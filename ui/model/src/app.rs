@@ -360,9 +360,10 @@ impl App {
                 &mut self.router.gate,
                 &self.router.bindings.keymap,
             );
+            let focused = std::mem::take(&mut self.router.commands.focused);
             if let Some(awaited) = &mut self.awaited {
                 if was_starting {
-                    awaited.note_opened(&mut self.ws, &self.router.commands);
+                    awaited.note_opened(&mut self.ws, &focused);
                 }
                 if self.startup.is_finished() {
                     awaited.exit_if_closed(&mut self.ws);

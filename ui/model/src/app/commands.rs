@@ -28,6 +28,8 @@ pub(super) struct Commands {
     /// When the user last started a command.
     started: Option<Millis>,
     tally: Tally,
+    /// The views that commands have focused since the last step of the app.
+    pub(super) focused: Vec<ViewId>,
     /// The windows that commands have printed to, until the panel has been told.
     pub(super) printed: Vec<WindowId>,
 }
@@ -102,6 +104,7 @@ impl Commands {
             }
             Effect::Focus { view, rows } => {
                 self.tally.focused += 1;
+                self.focused.push(view);
                 ws.set_focus(view);
                 if let Some(window) = view.window().filter(|_| rows > 0) {
                     uncover_rows(ws, window, rows);

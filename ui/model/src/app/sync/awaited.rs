@@ -5,7 +5,6 @@ use apex_core::ids::{AttachmentId, BufferId, ViewId};
 use apex_core::model::records::AWAITED;
 use apex_core::protocol::v2::ClientMessage;
 
-use crate::app::commands::Commands;
 use crate::app::events::Exit;
 use crate::app::workspace::Workspace;
 
@@ -13,22 +12,21 @@ pub(crate) const ABORTED: &str = "the edit was aborted";
 
 #[derive(Debug, Default)]
 pub(crate) struct Awaited {
-    /// How many files have been shown.
-    shown_count: usize,
-    /// The focus before the first of them.
+    /// The focus before the first file was shown.
     previous: Option<ViewId>,
     is_done: bool,
 }
 
 impl Awaited {
-    pub(crate) fn note_opened(&mut self, ws: &mut Workspace, commands: &Commands) {
-        let count = commands.tally().focused;
-        if count == 0 {
-            self.previous = ws.focus;
-        } else if count > std::mem::replace(&mut self.shown_count, count) {
+    /// Awaits the files in the views that start-up has focused. Several can arrive in one step.
+    pub(crate) fn note_opened(&mut self, ws: &mut Workspace, focused: &[ViewId]) {
+        for view in focused {
             // The buffer's name may differ from the argument if the file is open through a link.
-            let buffer = ws.focus.and_then(|view| ws.state().buffer_of(view));
+            let buffer = ws.state().buffer_of(*view);
             ws.awaited.extend(buffer);
+        }
+        if ws.awaited.is_empty() {
+            self.previous = ws.focus;
         }
     }
 

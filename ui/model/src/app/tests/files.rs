@@ -418,8 +418,8 @@ fn begin(directory: &str, files: &[&str]) -> World {
     world
 }
 
-#[test]
-fn the_last_file_on_the_command_line_is_shown_even_if_it_opens_first() {
+/// Starts a second UI on two files, which the daemon opens in the reverse order.
+fn begin_in_reverse(waits: bool) -> World {
     let mut world = World::new(80, 24);
     world.disk.insert("/here/mine".into(), "text\n".into());
     world.enter(80, 24, Takeover::Transfer);
@@ -428,6 +428,7 @@ fn the_last_file_on_the_command_line_is_shown_even_if_it_opens_first() {
         address: String::new(),
     });
     world.uis[1].app.startup.opening.files = files.into();
+    world.uis[1].app.awaited = waits.then(Default::default);
     let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
     let mut opens = Vec::new();
     for ui in [0, 1].repeat(20) {
@@ -448,8 +449,26 @@ fn the_last_file_on_the_command_line_is_shown_even_if_it_opens_first() {
         world.tell_daemon(1, message);
         world.run();
     }
+    world
+}
+
+#[test]
+fn the_last_file_on_the_command_line_is_shown_even_if_it_opens_first() {
+    let mut world = begin_in_reverse(false);
     world.act(1, "type !");
     assert_eq!(world.text_of("/here/mine").unwrap(), "!text\n");
+}
+
+#[test]
+fn wait_ends_with_the_last_window_in_whatever_order_the_files_opened() {
+    let mut world = begin_in_reverse(true);
+    world.act(1, "key Alt-D");
+    assert_eq!(world.text_of("/here/mine"), None);
+    assert!(world.uis[1].left.is_none());
+    world.uis[1].app.open("/here/", "new");
+    world.run();
+    world.act(1, "key Alt-D");
+    assert!(world.uis[1].left.is_some());
 }
 
 #[test]
