@@ -6,6 +6,8 @@ use std::os::unix::fs::PermissionsExt as _;
 
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Pty, of_run};
+use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
 
 use super::terminals::{execute_in_tag, open_shell};
 use super::text;
@@ -91,8 +93,13 @@ fn bytes_that_mean_nothing_and_floods_leave_a_terminal_that_works() {
     let _daemon = home.daemon();
     let mut pty = Pty::apex(&home, &[]);
     open_shell(&mut pty);
+    let mut noise = vec![0; 300_000];
+    StdRng::seed_from_u64(1).fill_bytes(&mut noise);
+    home.file("noise", &noise);
     // What the noise asks the terminal to answer is typed into the shell: it reads that away.
-    pty.keys("head -c 300000 /dev/urandom; printf '\\033c'; read -t 1 x; echo al'ive'\r");
+    pty.keys("cat noise; printf '\\033c'; echo sh'own'; read -r x; echo al'ive'\r");
+    pty.wait_for("shown");
+    pty.keys("\r");
     pty.wait_for("alive");
     // A gigabyte in a long run; a part of it at a time, which shows that it goes on.
     for part in 0..of_run((1, 100)) {
