@@ -255,6 +255,7 @@ fn a_large_file_opens_is_edited_and_put_whole() {
     // The first screen shows before the rest is read.
     let (mut pty, mut peer) = open(&home, &path);
     pty.wait_for("a line of a large file");
+    peer.wait_growing(&path, before);
     let buffer = peer.wait_buffer(&path, |buffer| buffer.saved().is_some());
     // A screen that cannot follow gets the whole text once more: its end is the file's only then.
     let (shard, screen) = (Shard::Buffer(buffer), Some(AttachmentId::new(1)));

@@ -36,16 +36,9 @@ fn paste(pty: &mut Pty) -> u64 {
 }
 
 /// Waits until a text has that many characters and these at its end, which are looked at alone.
-/// The wait fails if the text stops growing, not if a busy machine takes long for all of it.
 #[track_caller]
 fn wait_long(peer: &mut Peer, path: &Path, len: u64, end: &str) {
-    let mut received = 0;
-    while received < len {
-        received = peer.wait(|peer| {
-            let now = peer.buffer(path)?.1.text().len();
-            (now > received).then_some(now)
-        });
-    }
+    peer.wait_growing(path, len);
     peer.wait_buffer(path, |buffer| {
         let text = buffer.text();
         text.len() == len && text.slice(Span::new(len - end.len() as u64, len)) == end

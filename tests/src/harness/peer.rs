@@ -389,6 +389,19 @@ impl Peer {
         })
     }
 
+    /// Waits until a buffer has at least `len` characters. It fails if the text stops growing, not
+    /// if a busy machine takes long for all of it.
+    #[track_caller]
+    pub fn wait_growing(&mut self, path: &Path, len: u64) {
+        let mut received = 0;
+        while received < len {
+            received = self.wait(|peer| {
+                let now = peer.buffer(path)?.1.text().len();
+                (now > received).then_some(now)
+            });
+        }
+    }
+
     /// Returns who leads a shard, as far as this party has heard.
     #[must_use]
     pub fn leader(&self, shard: Shard) -> Option<AttachmentId> {
