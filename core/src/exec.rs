@@ -6,6 +6,7 @@
 
 mod builtins;
 mod call;
+mod consent;
 mod context;
 mod dispatch;
 mod effect;

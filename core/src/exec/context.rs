@@ -11,6 +11,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
+use super::consent::Question;
 use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
@@ -152,6 +153,7 @@ pub(crate) struct Runtime {
     pub(super) abandoned: BTreeSet<RequestId>,
     /// The version at which the user was warned about losing each buffer.
     pub(crate) warned: BTreeMap<BufferId, Version>,
+    pub(super) question: Option<Question>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,
     /// The clipboard when there is no UI.

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::builtins::open::{self, Target};
 use super::builtins::{edit, files, look, shell, tools};
 use super::call::Call;
+use super::consent::{self, Candidate};
 use super::context::Context;
 use super::env::{Env, directory};
 use super::error::Result;
@@ -125,6 +126,8 @@ pub(super) struct Line {
     pub(super) at: Span,
     pub(super) text: String,
     pub(super) chord: Option<String>,
+    /// Set while it may need the user's consent.
+    pub(super) unchecked: Option<Candidate>,
     /// Whether a shell command may be typed into the view's terminal.
     pub(super) may_type: bool,
 }
@@ -136,6 +139,7 @@ impl Line {
             at,
             text: LineEnding::Lf.convert(text.trim()).into_owned(),
             chord: None,
+            unchecked: None,
             may_type: true,
         }
     }
@@ -246,6 +250,15 @@ fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) 
         chord,
         ..Line::new(view, at, &text.slice(at))
     };
+    if consent::is_needed(&cx.env, view) {
+        let argument = line.chord.clone();
+        let whole = format!("{} {}", line.text, argument.as_deref().unwrap_or_default());
+        line.unchecked = Some(Candidate {
+            view,
+            line: whole.trim_end().into(),
+            invocation: Invocation::Execute { view, at, argument },
+        });
+    }
     let builtin = table::find(line.split().0);
     let completion = builtin.map_or(Completion::Files, |command| command.completion);
     let takes_file = matches!(completion, Completion::Files | Completion::Directories);
@@ -280,7 +293,8 @@ fn offer(cx: &mut Context<'_>, line: Line) -> Result {
 }
 
 /// Runs a command that no tool has claimed.
-pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
+pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
+    let unchecked = line.unchecked.take();
     let last_window = cx.env.last_window;
     commit_rename(cx.env.node_mut(), last_window)?;
     let (view, at, (word, rest)) = (line.view, line.at, line.split());
@@ -299,6 +313,13 @@ pub(super) fn run(cx: &mut Context<'_>, line: Line) -> Result {
     {
         let (body, address) = (cx.env.body(view)?, String::from(address));
         return cx.in_turn(move |cx| go_to(cx, body, &address));
+    }
+    if let Some(candidate) = unchecked {
+        // Del keeps text that arrives after the check, and the last copy of a deleted file.
+        if word == "Delete" {
+            line.text = "Del".into();
+        }
+        return consent::check(cx, candidate, |cx| run(cx, line));
     }
     if let Some(command) = table::find(word).filter(|_| !is_for_tool) {
         let argument = if rest.is_empty() {

@@ -3,6 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::dispatch::Invocation;
 use super::job::Job;
 use crate::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
 use crate::protocol::v2::ClientMessage;
@@ -156,5 +157,13 @@ pub enum Effect {
         id: u64,
         /// The result.
         report: Report,
+    },
+    /// Internal: ask whether to run text. After a yes, call `approve` and start the invocation.
+    #[doc(hidden)]
+    Confirm {
+        line: String,
+        /// Completes "it can".
+        danger: String,
+        invocation: Invocation,
     },
 }

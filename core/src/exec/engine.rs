@@ -52,6 +52,14 @@ impl Engine {
         self.enter(env, |cx| dispatch::start(cx, invocation))
     }
 
+    /// Internal: answers the latest [`Effect::Confirm`] with yes.
+    #[doc(hidden)]
+    pub const fn approve(&mut self) {
+        if let Some(question) = &mut self.runtime.question {
+            question.is_approved = true;
+        }
+    }
+
     /// Starts a script's command in the daemon. It ends with one [`Effect::Done`].
     pub fn submit(&mut self, env: Env<'_>, id: u64, submission: Submission) -> Vec<Effect> {
         self.enter(env, |cx| remote::submit(cx, id, submission))

@@ -42,6 +42,9 @@ pub struct Env<'a> {
     pub has_extensions: bool,
     /// The width of the last column, in cells.
     pub last_column_width: u16,
+    /// Internal: whether text from a file's body needs the user's consent if it could do harm.
+    #[doc(hidden)]
+    pub asks_first: bool,
 }
 
 impl<'a> Env<'a> {
@@ -71,6 +74,7 @@ impl<'a> Env<'a> {
             is_remote: false,
             has_extensions: true,
             last_column_width: u16::MAX,
+            asks_first: false,
         }
     }
 

@@ -71,6 +71,21 @@ impl Kind {
     }
 }
 
+/// The harm that a command can do if it is run by mistake.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Risk {
+    /// Discards unsaved text in its window.
+    OwnText,
+    /// Discards unsaved text in any window.
+    AnyText,
+    /// Replaces a file without a check.
+    Overwrites,
+    /// Starts a program in its directory.
+    Program,
+    /// Changes what tools may do.
+    Permits,
+}
+
 /// The capability that a tool needs to execute a command in a window that it can read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -13,7 +13,7 @@ use super::call::Call;
 use super::context::Context;
 use super::effect::UiCommand;
 use super::error::Result;
-use super::kind::{Kind, ToolAccess};
+use super::kind::{Kind, Risk, ToolAccess};
 use crate::model::records;
 use crate::model::state::State;
 use crate::model::term::program_of;
@@ -57,6 +57,7 @@ pub struct Command {
     /// The capability that a tool needs to execute it.
     pub tool_access: ToolAccess,
     kind: Kind,
+    pub(super) risks: &'static [Risk],
     /// Whether it runs without waiting for a long command in the same buffer.
     pub(super) is_immediate: bool,
     pub(super) run: Function,
@@ -72,6 +73,7 @@ impl Command {
             completion: Completion::None,
             tool_access: ToolAccess::Denied,
             kind: Kind::Other,
+            risks: &[],
             is_immediate: false,
             run,
         }
@@ -91,6 +93,10 @@ impl Command {
 
     const fn kind(self, kind: Kind) -> Self {
         Self { kind, ..self }
+    }
+
+    const fn risks(self, risks: &'static [Risk]) -> Self {
+        Self { risks, ..self }
     }
 
     const fn for_tools(self, tool_access: ToolAccess) -> Self {
@@ -121,6 +127,7 @@ const RESERVED: &str = "\
 const COMMANDS: &[Command] = &[
     Command::new("Build", build::build)
         .help("run COMMAND, or the last one, at the project root")
+        .risks(&[Risk::Program])
         .taking("[COMMAND]", Completion::Shell),
     Command::new("Changes", changes::list)
         .help("list recent edits as diffs, by author")
@@ -128,30 +135,38 @@ const COMMANDS: &[Command] = &[
         .taking("[AUTHOR]", Completion::Words(&["agent", "tool", "user"])),
     Command::new("Cut", clipboard::cut)
         .help("delete the selection and copy it to the clipboard")
+        .risks(&[Risk::AnyText])
         .kind(Kind::Cut),
     Command::new("Del", windows::del)
         .help("close the window (warns once about unsaved changes)")
+        .risks(&[Risk::OwnText])
         .kind(Kind::Focus),
     Command::new("Delcol", windows::delcol)
         .help("close the column (warns once about unsaved changes)")
+        .risks(&[Risk::AnyText])
         .kind(Kind::Focus),
     Command::new("Delete", windows::delete)
         .help("close the window and discard unsaved changes")
+        .risks(&[Risk::OwnText])
         .kind(Kind::Focus),
     Command::new("Delothers", windows::delothers)
         .help("close the other files that are saved")
         .kind(Kind::Focus),
     Command::new("Deny", permissions::deny)
         .help("deny the permissions that a tool requests")
+        .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
     Command::new("Distrust", permissions::distrust)
         .help("refuse to let tools run the project's code")
+        .risks(&[Risk::Permits])
         .taking("[DIR]", Completion::Directories),
     Command::new("Dump", dump::dump)
         .help("save the layout in acme's format (default ~/acme.dump)")
+        .risks(&[Risk::Overwrites])
         .taking("[FILE]", Completion::Files),
     Command::new("Edit", edit::edit)
         .help("run editing commands, such as ,s/old/new/g")
+        .risks(&[Risk::AnyText, Risk::Program])
         .taking("SCRIPT", Completion::Shell),
     Command::new("Encoding", settings::encoding)
         .help("show or set the file's encoding, such as latin1")
@@ -186,12 +201,15 @@ const COMMANDS: &[Command] = &[
     .kind(Kind::Follow),
     Command::new("FormatOnSave", permissions::format_on_save)
         .help("format and tidy each file when you save it")
+        .risks(&[Risk::Permits])
         .taking("[on|off]", Completion::Words(&["on", "off"])),
     Command::new("Get", edit::get)
         .help("reload the file, or load FILE into this window")
+        .risks(&[Risk::OwnText])
         .taking("[FILE]", Completion::Files),
     Command::new("Grant", permissions::grant)
         .help("grant the permissions that a tool requests")
+        .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
     Command::new("Grants", |cx, call| cx.in_ui(call.view, UiCommand::Grants))
         .help("show permission requests from tools")
@@ -235,10 +253,12 @@ const COMMANDS: &[Command] = &[
         .taking("[NAME]", Completion::None),
     Command::new("Load", dump::load)
         .help("restore a layout saved by Dump or by acme")
+        .risks(&[Risk::AnyText, Risk::Program])
         .taking("[FILE]", Completion::Files)
         .kind(Kind::Layout),
     Command::new("Local", local::local)
         .help("set a variable for the session's new programs")
+        .risks(&[Risk::Program])
         .taking("NAME=VALUE", Completion::Shell)
         .kind(Kind::Variables),
     Command::new("Look", look::look)
@@ -273,6 +293,7 @@ const COMMANDS: &[Command] = &[
     .kind(Kind::Palette),
     Command::new("Paste", clipboard::paste)
         .help("replace the selection with the clipboard")
+        .risks(&[Risk::OwnText])
         .kind(Kind::Paste),
     Command::new("PrevError", next_error::previous)
         .help("go to the previous error, match or diagnostic")
@@ -283,7 +304,8 @@ const COMMANDS: &[Command] = &[
     .help("in a browser, show Markdown or a picture beside its source")
     .kind(Kind::Focus),
     Command::new("Private", settings::private)
-        .help("keep the buffer out of the journal and away from tools"),
+        .help("keep the buffer out of the journal and away from tools")
+        .risks(&[Risk::Permits]),
     Command::new("Put", files::put)
         .help("save the buffer, or write it to FILE")
         .taking("[FILE]", Completion::Files)
@@ -291,6 +313,7 @@ const COMMANDS: &[Command] = &[
         .for_tools(ToolAccess::Put),
     Command::new("Put!", files::force_put)
         .help("save even if the file changed on disk")
+        .risks(&[Risk::Overwrites])
         .taking("[FILE]", Completion::Files)
         .kind(Kind::Overwrite),
     Command::new("Putall", files::put_all)
@@ -299,9 +322,11 @@ const COMMANDS: &[Command] = &[
         .for_tools(ToolAccess::PutAll),
     Command::new("Redo", history::redo)
         .help("redo the last undone change")
+        .risks(&[Risk::OwnText])
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Revert", changes::revert)
         .help("take back one edit from Changes, keeping later ones")
+        .risks(&[Risk::AnyText])
         .taking("[ID]", Completion::None),
     Command::new("Send", clipboard::send)
         .help("send TEXT or the selection to the window's program")
@@ -328,6 +353,7 @@ const COMMANDS: &[Command] = &[
         .for_tools(ToolAccess::Propose),
     Command::new("Term", shell::term)
         .help("open a terminal that runs COMMAND or a shell")
+        .risks(&[Risk::Program])
         .taking("[COMMAND]", Completion::Shell)
         .kind(Kind::Terminal),
     Command::new("Theme", |cx, call| {
@@ -339,9 +365,11 @@ const COMMANDS: &[Command] = &[
     .immediate(),
     Command::new("Trust", permissions::trust)
         .help("let tools run the project's code (--files, --list, --revoke)")
+        .risks(&[Risk::Permits])
         .taking("[DIR]", Completion::Directories),
     Command::new("Undo", history::undo)
         .help("undo the last change")
+        .risks(&[Risk::OwnText])
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Windows", |cx, call| {
         cx.in_ui(call.view, UiCommand::Windows)
@@ -355,6 +383,7 @@ const COMMANDS: &[Command] = &[
         .for_tools(ToolAccess::Propose),
     Command::new("win", shell::win)
         .help("run COMMAND or a shell in an editable window")
+        .risks(&[Risk::Program])
         .kind(Kind::Terminal)
         .taking("[COMMAND]", Completion::Shell),
 ];

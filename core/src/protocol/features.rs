@@ -62,10 +62,13 @@ pub enum Feature {
     ReadOnly,
     /// The daemon tells UIs of each other's names and positions.
     Presence,
+    /// Internal: the daemon says whether a project is trusted.
+    #[doc(hidden)]
+    RequireTrust,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 21] = [
+const NAMES: [(Feature, &str); 22] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -87,6 +90,7 @@ const NAMES: [(Feature, &str); 21] = [
     (Feature::Sharing, "sharing"),
     (Feature::ReadOnly, "read-only"),
     (Feature::Presence, "presence"),
+    (Feature::RequireTrust, "require-trust"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -114,6 +114,9 @@ pub enum DaemonRequest {
     FindProject(String),
     /// Creates the settings file unless it exists, and replies with a line that is its path.
     SettingsFile,
+    /// Internal: fails unless this absolute directory is in a trusted project.
+    #[doc(hidden)]
+    RequireTrust(String),
 }
 
 /// A read-only request to a session.

@@ -61,6 +61,8 @@ pub enum TrustError {
     NotListed(String),
     #[error("{0:?} is not a tool's name; see `apex tools`")]
     NotTool(String),
+    #[error("{0} is not trusted; run Trust to change that")]
+    NotTrusted(PathBuf),
 }
 
 impl From<TrustError> for ErrorMessage {
@@ -69,7 +71,7 @@ impl From<TrustError> for ErrorMessage {
             TrustError::NotDirectory(_) | TrustError::NotListed(_) | TrustError::NotTool(_) => {
                 ErrorCode::NotFound
             }
-            TrustError::NotProject(_) => ErrorCode::Denied,
+            TrustError::NotProject(_) | TrustError::NotTrusted(_) => ErrorCode::Denied,
             TrustError::Read(_) | TrustError::Invalid(..) | TrustError::Write(..) => {
                 ErrorCode::System
             }
@@ -114,6 +116,18 @@ impl TrustStore {
     /// Returns the decision for a project root.
     pub fn status(&self, root: &Path) -> Result<TrustStatus, TrustError> {
         Ok(read::<Decisions>(&self.path)?.normalized().status(root))
+    }
+
+    /// Fails unless the project that contains a directory is trusted.
+    pub(crate) fn require(&self, directory: &str) -> Result<(), TrustError> {
+        let directory = project::resolve(&path_of(directory));
+        let root = project::root(&directory).unwrap_or(&directory);
+        match self.status(root)? {
+            TrustStatus::Trusted => Ok(()),
+            TrustStatus::Denied | TrustStatus::Undecided => {
+                Err(TrustError::NotTrusted(root.into()))
+            }
+        }
     }
 
     /// Returns the decision about one tool's access to a project's files, whatever its trust.

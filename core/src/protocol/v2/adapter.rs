@@ -125,6 +125,7 @@ fn from_extension(request: extension::Request) -> Request {
         |buffer, includes_past| Request::Subscribe(Topic::FileError { buffer, includes_past });
     match request {
         E::Unknown => Request::Unknown,
+        E::RequireTrust(directory) => Request::Daemon(DaemonRequest::RequireTrust(directory)),
         E::ListTrust => Request::Daemon(DaemonRequest::ListTrust),
         E::SetTrust { action, directory, is_explicit } => {
             Request::Daemon(DaemonRequest::SetTrust { action, directory, is_explicit })

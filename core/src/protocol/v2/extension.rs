@@ -139,6 +139,9 @@ pub enum Request {
     Restrict(super::SessionName),
     /// Tells the session's other UIs about this one.
     Presence(presence::PresenceRequest),
+    /// Internal: replies `Answer::Done` only if this absolute directory is in a trusted project.
+    #[doc(hidden)]
+    RequireTrust(String),
 }
 
 impl Request {
@@ -183,6 +186,7 @@ impl Request {
             Self::Share | Self::Active(_) => Feature::Sharing,
             Self::Restrict(_) => Feature::ReadOnly,
             Self::Presence(_) => Feature::Presence,
+            Self::RequireTrust(_) => Feature::RequireTrust,
             _ => Feature::Extensions,
         }
     }

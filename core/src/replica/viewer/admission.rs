@@ -115,6 +115,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         R::ToTool(ToTool::Disconnected | ToTool::Overlay(..) | ToTool::Origin(..))
         | R::Unknown
         | R::ListTrust
+        | R::RequireTrust(_)
         | R::SetTrust { .. }
         | R::ResolvePaths(_)
         | R::NextFileError(_)

@@ -83,6 +83,9 @@ impl DaemonHandle {
                 lines(move || Ok(locate::project(&directory))).await
             }
             DaemonRequest::ListTrust => lines(move || Ok(trust?.list()?)).await,
+            DaemonRequest::RequireTrust(directory) => {
+                blocking(move || Ok(trust?.require(&directory).map(|()| Answer::Done)?)).await
+            }
             DaemonRequest::SetTrust {
                 action,
                 directory,
@@ -118,15 +121,20 @@ impl DaemonHandle {
     }
 }
 
-/// Runs blocking work on another thread.
+/// Like [`blocking`], for an answer of lines.
 async fn lines<F>(work: F) -> Response
 where
     F: FnOnce() -> Result<Vec<String>, ErrorMessage> + Send + 'static,
 {
+    blocking(|| work().map(Answer::Lines)).await
+}
+
+/// Runs blocking work on another thread.
+async fn blocking(work: impl FnOnce() -> Response + Send + 'static) -> Response {
     let result = tokio::task::spawn_blocking(work).await;
     let failed =
         |error: tokio::task::JoinError| ErrorMessage::new(ErrorCode::System, error.to_string());
-    result.map_err(failed)?.map(Answer::Lines)
+    result.map_err(failed)?
 }
 
 pub(crate) fn stopping() -> ErrorMessage {

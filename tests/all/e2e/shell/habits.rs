@@ -23,6 +23,21 @@ fn plus_goes_to_a_position_without_selecting_text() {
 }
 
 #[test]
+fn a_word_of_a_file_starts_a_program_unasked_only_in_a_trusted_project() {
+    const F5: &str = "\x1b[15~";
+    let home = Home::new();
+    write(&home, "p/Makefile", "");
+    write(&home, "p/src/f", "uname\n");
+    let mut ui = terminal(&home, "exec apex p/src/f");
+    ui.wait_for("uname");
+    ui.keys(F5);
+    ui.wait_for("uname  can start a program in an untrusted project");
+    home.ok(&["trust", "p"]);
+    ui.keys(F5);
+    ui.wait_for("Linux");
+}
+
+#[test]
 fn piped_input_gets_a_window_and_the_keyboard_still_works() {
     let home = Home::new();
     let bytes = [b"first\n\xff", "é\n".repeat(100_000).as_bytes()].concat();

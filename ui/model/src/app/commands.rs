@@ -48,7 +48,9 @@ impl Commands {
         call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<Effect>,
     ) -> Vec<Effect> {
         ws.placement.is_paused |= self.engine.is_busy_with(Kind::Layout);
+        let asks_first = !ws.session.is_acme();
         let mut env = Env::client(&mut ws.session.client, ws.now);
+        env.asks_first = asks_first;
         env.focus = ws.focus;
         env.selected = ws.selected;
         env.last_window = ws.last_window;

@@ -148,7 +148,7 @@ impl Obstacles {
         };
         let command = Some(attempt.command);
         Some(Remedy::Ask(Question {
-            root,
+            subject: root,
             need,
             command,
         }))

@@ -48,6 +48,7 @@ use super::sync::recovery::Recovery;
 use super::task::Task;
 use super::terminal::{self, TerminalInput, attention, win};
 use super::themes::Themes;
+use super::trust::Question;
 use super::vim::Vim;
 use super::workspace::Workspace;
 use super::{
@@ -509,6 +510,7 @@ impl Router {
         if self.pointer.is_idle() && self.terminal.mouse(ws, mouse) {
             return;
         }
+        let mouse = self.pointer.resolve_ctrl_click(ws, mouse);
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
@@ -721,6 +723,15 @@ impl Router {
                 }
                 exec::Effect::Type { view, term, bytes } => {
                     self.terminal.send(ws, view, term, &bytes);
+                }
+                // Held keys would have closed the question.
+                exec::Effect::Confirm {
+                    line,
+                    danger,
+                    invocation,
+                } if self.gate.is_empty() => {
+                    let question = Question::before_running(line, danger, invocation);
+                    self.overlays.trust.ask(question);
                 }
                 exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
                 exec::Effect::Ui {

@@ -4,6 +4,7 @@
 mod coding;
 mod commands;
 mod company;
+mod consent;
 mod decorations;
 mod drafts;
 mod each;
@@ -149,6 +150,8 @@ pub(super) struct World {
     pub(super) piped: Vec<(String, String)>,
     /// Commands named `slow` that have not printed what they read.
     slow: Vec<(Asker, String)>,
+    /// The requests that only a real daemon can serve.
+    unserved: Vec<Request>,
 }
 
 impl World {
@@ -178,6 +181,7 @@ impl World {
             reading: Vec::new(),
             piped: Vec::new(),
             slow: Vec::new(),
+            unserved: Vec::new(),
         };
         world.join_sharing(width, height);
         world
@@ -369,10 +373,11 @@ impl World {
                 names.retain(|name| self.disk.contains_key(name));
                 Ok(Answer::Lines(names))
             }
-            other => Err(ErrorMessage::new(
-                ErrorCode::System,
-                format!("no host: {other:?}"),
-            )),
+            other => {
+                let message = format!("no host: {other:?}");
+                self.unserved.push(other);
+                Err(ErrorMessage::new(ErrorCode::System, message))
+            }
         };
         let mut out = Vec::new();
         self.authority.settle(self.now, &mut out);

@@ -1,5 +1,5 @@
-//! Asks whether to trust a project or to let one tool access its files, and then continues the
-//! command that needed it.
+//! Asks whether to trust a project, to let one tool access its files or to run text from a file,
+//! and then continues the command that needed it.
 //!
 //! A yes can let the project run code as the user, so it must not be given by accident:
 //!
@@ -35,12 +35,13 @@ const REACTION_MS: u64 = 400;
 const PAUSE_MS: u64 = 1000;
 /// A narrower screen needs the room for the keys.
 const TITLE_SCREEN_WIDTH_MIN: u16 = 72;
-/// The columns that a long root leaves for the name of a tool that asks about files.
-const TOOL_WIDTH: u16 = 30;
+/// The columns that a long subject leaves for the name of a tool, or for the danger.
+const DETAIL_WIDTH: u16 = 30;
 
 #[derive(Debug)]
 pub(super) struct Question {
-    pub(super) root: String,
+    /// The root of the project, or the text to run.
+    pub(super) subject: String,
     pub(super) need: Need,
     pub(super) command: Option<Command>,
 }
@@ -53,18 +54,31 @@ pub(super) enum Need {
         tool: String,
         may_change: bool,
     },
+    /// Consent to run text once, which is not stored. The text completes "it can".
+    Consent(String),
 }
 
 /// The root that an answer applies to, and the tool if it applies to only one.
 type Topic = (String, Option<String>);
 
 impl Question {
+    pub(super) fn before_running(line: String, danger: String, invocation: Invocation) -> Self {
+        Self {
+            subject: line.clone(),
+            need: Need::Consent(danger),
+            command: Some(Command {
+                name: line,
+                invocation,
+            }),
+        }
+    }
+
     fn topic(&self) -> Topic {
         let tool = match &self.need {
-            Need::Code(_) => None,
+            Need::Code(_) | Need::Consent(_) => None,
             Need::Files { tool, .. } => Some(tool.clone()),
         };
-        (self.root.clone(), tool)
+        (self.subject.clone(), tool)
     }
 
     /// Returns the title, its short form, and the line after the root.
@@ -87,6 +101,11 @@ impl Question {
                 let detail = format!("{tool} wants to {verb} files in this project{waiting}");
                 (title, "Allow?", detail)
             }
+            Need::Consent(danger) => (
+                "Run this text as a command?",
+                "Run?",
+                format!("can {danger}"),
+            ),
         }
     }
 }
@@ -101,7 +120,7 @@ fn open_questions(ws: &Workspace) -> impl Iterator<Item = Question> {
         (it.root, Need::Files { tool, may_change })
     });
     code.chain(files).map(|(root, need)| Question {
-        root: root.into(),
+        subject: root.into(),
         need,
         command: None,
     })
@@ -137,6 +156,8 @@ pub(super) struct TrustPrompt {
     question: Option<Question>,
     stage: Stage,
     sent: Option<Sent>,
+    /// The text that the user has just agreed to run.
+    approved: Option<Command>,
     /// The topics that the user has been asked about. Only a command asks again.
     asked: BTreeSet<Topic>,
     /// When the current pause in input is long enough.
@@ -163,7 +184,7 @@ impl TrustPrompt {
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
         // Another UI may be working in another project.
         let is_relevant = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
-        open_questions(ws).find(|it| !self.asked.contains(&it.topic()) && is_relevant(&it.root))
+        open_questions(ws).find(|it| !self.asked.contains(&it.topic()) && is_relevant(&it.subject))
     }
 
     /// Picks up the tools' questions, and shows or hides the current one. With `is_busy`, an
@@ -189,8 +210,9 @@ impl TrustPrompt {
                 && (ws.session.is_leading() || has_appeared)
                 && ws.last_error().is_none()
                 && !terminal::has_focus(ws);
+        let can_be_answered = !ws.session.is_offline() || matches!(question.need, Need::Consent(_));
         self.stage = match self.stage {
-            _ if is_busy || !is_welcome || ws.session.is_offline() => Stage::Hidden,
+            _ if is_busy || !is_welcome || !can_be_answered => Stage::Hidden,
             Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
             Stage::Appearing(until) if ws.now < until => self.stage,
             Stage::Appearing(_) | Stage::Answerable => {
@@ -231,6 +253,12 @@ impl TrustPrompt {
         let Some(question) = self.question.take() else {
             return;
         };
+        if matches!(question.need, Need::Consent(_)) {
+            if action == Action::Trust {
+                self.approved = question.command;
+            }
+            return;
+        }
         let (request, (root, tool)) = (ws.session.client.next_request(), question.topic());
         let set = Request::set_trust(tool, action, root, true);
         ws.session.extensions.push((request, set));
@@ -240,6 +268,10 @@ impl TrustPrompt {
             topic: question.topic(),
             command: question.command,
         });
+    }
+
+    pub(super) fn take_approved(&mut self) -> Option<Invocation> {
+        self.approved.take().map(|command| command.invocation)
     }
 
     /// Closes the question, and drops the waiting command, because the user has moved on.
@@ -299,21 +331,24 @@ impl Overlay for TrustPrompt {
             return;
         };
         let (title, short_title, detail) = asked.wording();
-        let answers = [(YES, "yes"), (NO, "no"), ("Esc", "later")];
+        let answers: &[_] = match asked.need {
+            Need::Consent(_) => &[(YES, "yes"), ("Esc", "no")],
+            Need::Code(_) | Need::Files { .. } => &[(YES, "yes"), (NO, "no"), ("Esc", "later")],
+        };
         let contents = Contents {
             title: match grid.size.width {
                 TITLE_SCREEN_WIDTH_MIN.. => title,
                 _ => short_title,
             },
             answers: match self.stage {
-                Stage::Answerable => &answers,
+                Stage::Answerable => answers,
                 Stage::Hidden | Stage::Appearing(_) => &[],
             },
-            subject: &asked.root,
+            subject: &asked.subject,
             detail: &detail,
             detail_width_min: match asked.need {
                 Need::Code(_) => 0,
-                Need::Files { .. } => TOOL_WIDTH.min(grid.size.width / 2),
+                Need::Files { .. } | Need::Consent(_) => DETAIL_WIDTH.min(grid.size.width / 2),
             },
         };
         question::paint(grid, &contents);

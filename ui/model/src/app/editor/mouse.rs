@@ -5,11 +5,13 @@ use apex_core::editing::enclosed::double_click;
 use apex_core::editing::{Selection, Selections};
 use apex_core::exec::Invocation;
 use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
 use apex_core::model::panel::Side;
 use apex_core::text::Span;
 
 use crate::app::intent::Intent;
 use crate::app::scroll::{scroll_rows, scroll_to_part, sideways};
+use crate::app::tools::bundled::DEFINITION;
 use crate::app::workspace::Workspace;
 use crate::app::{clipboard, columns, panes, windows};
 use crate::input::{Button, Edit, Mouse, MouseKind};
@@ -31,6 +33,8 @@ pub(crate) struct Pointer {
     held: Option<(Button, Gesture)>,
     repeat: Option<(Millis, Repeat)>,
     last_click: Option<Click>,
+    /// Whether the latest gesture began as a Ctrl-click that does not execute.
+    is_ctrl_click: bool,
 }
 
 #[derive(Debug)]
@@ -125,6 +129,33 @@ impl Pointer {
                 self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), repeat));
             }
             None => {}
+        }
+    }
+
+    /// Front ends report Ctrl-click as the second button. In the standard preset, this turns it back
+    /// into the first, in a body and on the row of files.
+    pub(crate) fn resolve_ctrl_click(&mut self, ws: &Workspace, mouse: Mouse) -> Mouse {
+        if matches!(mouse.kind, MouseKind::Down(_)) && (self.is_idle() || self.is_ctrl_click) {
+            let target = ws.geometry.target(mouse.x, mouse.y);
+            let is_on_files = mouse.y == 0 && ws.geometry.top_view().is_none();
+            self.held = None;
+            self.is_ctrl_click = mouse.kind == MouseKind::Down(Button::Second)
+                && mouse.is_marked
+                && !ws.session.is_acme()
+                && (is_on_files || matches!(target, Target::Text(ViewId::Body(_))));
+        }
+        let kind = match mouse.kind {
+            MouseKind::Down(Button::Second) if self.is_ctrl_click => {
+                self.last_click = None;
+                MouseKind::Down(Button::First)
+            }
+            MouseKind::Up(Button::Second) if self.is_ctrl_click => MouseKind::Up(Button::First),
+            _ => return mouse,
+        };
+        Mouse {
+            kind,
+            is_marked: false,
+            ..mouse
         }
     }
 
@@ -283,6 +314,9 @@ impl Pointer {
                 scroll: Some((view, rows)),
                 ..
             } => scroll_rows(ws, view, rows),
+            Gesture::Select { view, .. } if self.is_ctrl_click && ws.dot(view).is_empty() => {
+                return follow(ws, view);
+            }
             Gesture::Select { view, .. } => clipboard::set_primary(ws, view),
             _ => {}
         }
@@ -325,6 +359,18 @@ impl Pointer {
         }
         None
     }
+}
+
+/// Goes to the definition of the word at a file's cursor. Other windows have locations and links.
+fn follow(ws: &Workspace, view: ViewId) -> Option<Intent> {
+    let (_, buffer, shown) = ws.text(view)?;
+    Some(match buffer.kind() {
+        BufferKind::File => Intent::command(view, DEFINITION),
+        _ => Intent::Run(Invocation::Look {
+            view,
+            at: shown.dot,
+        }),
+    })
 }
 
 /// Adds a cursor, or removes the one that is there. The first click in a view only places it.

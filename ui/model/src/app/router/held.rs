@@ -4,12 +4,14 @@ use apex_core::exec::Engine;
 
 use super::Router;
 use crate::app::bindings::Keyboard;
+use crate::app::intent::Intent;
 use crate::app::sync::gate::{Target, Verdict, Wait};
 use crate::app::sync::pending;
 use crate::app::sync::startup::Startup;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
+use crate::view::Status;
 
 impl Router {
     /// Returns why input cannot be routed now.
@@ -64,6 +66,11 @@ impl Router {
             && ws.has_vim_keys()
             && !(self.vim.is_idle() && self.gate.is_empty());
         let is_answer = !may_be_two && self.overlays.trust.on_arrival(ws, &input);
+        if let Some(invocation) = self.overlays.trust.take_approved() {
+            ws.message = Status::default();
+            self.commands.engine.approve();
+            self.route(ws, Some(Intent::Run(invocation)));
+        }
         if is_answer || self.interrupts_macro(ws, &input) {
             return;
         }

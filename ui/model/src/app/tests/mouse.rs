@@ -35,7 +35,10 @@ fn one_two_cuts_and_one_three_pastes() {
 fn the_second_button_executes_a_word_a_sweep_or_the_selection() {
     let mut world = World::new(80, 24);
     let window = world.open("/t/f", "make all; date|");
-    world.act(0, "b2 date\nb2 make .. ;\nb1 all .. ;\nb2 all");
+    for gesture in ["b2 date", "b2 make .. ;", "b1 all .. ;\nb2 all"] {
+        world.act(0, gesture);
+        world.agree();
+    }
     let ran: Vec<&str> = world
         .ran
         .iter()
@@ -54,6 +57,7 @@ fn a_two_one_chord_passes_the_selection_as_one_argument() {
         0,
         "b1 it .. HOME\npress2 echo\npress1 echo\nrelease1 echo\nrelease2 echo",
     );
+    world.agree();
     assert_eq!(
         world.ran,
         [("/t/".to_owned(), "echo 'it'\\''s $'".to_owned())]

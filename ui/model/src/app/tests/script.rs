@@ -273,19 +273,23 @@ fn the_mouse_pipes_too() {
     let view = ViewId::Body(world.open("/t/f", "|"));
     world.act(0, "paste b\\na\\nend |sort <names >upper |nosuch");
     world.act(0, "press1 b\ndrag end\nrelease1 end\nb2 |sort");
+    world.agree();
     assert!(
         world.shown(0, view).starts_with("«a\nb\n»end |sort"),
         "{}",
         world.shown(0, view)
     );
     world.act(0, "b2 >upper");
+    world.agree();
     assert_eq!(world.piped[1], ("upper".into(), "a\nb\n".into()));
     world.act(0, "b2 |nosuch");
+    world.agree();
     assert_eq!(
         world.status(0),
         "|nosuch: the command could not be run; nothing was changed"
     );
     world.act(0, "b2 <names");
+    world.agree();
     assert!(
         world
             .shown(0, view)

@@ -2,6 +2,8 @@
 
 use crate::input::key::Key;
 
+/// Goes to the definition.
+pub(crate) const DEFINITION: &str = "Def";
 /// Formats with a language server.
 pub(crate) const FORMAT: &str = "Format";
 /// Formats with the language's own formatter.
@@ -41,7 +43,7 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("lsp", "Callers", "Alt-Shift-F12"),
     ("lsp", "Completions", ""),
     ("lsp", "Decl", ""),
-    ("lsp", "Def", "F12"),
+    ("lsp", DEFINITION, "F12"),
     ("lsp", "Diagnostics", "Alt-Shift-Q"),
     ("lsp", FORMAT, "Alt-="),
     ("lsp", "Hover", "Ctrl-K"),

@@ -106,6 +106,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
     vec![
         R::Unknown,
         R::ListTrust,
+        R::RequireTrust(root()),
         R::SetTrust { action, directory: root(), is_explicit: true },
         R::ResolvePaths(vec![root()]),
         R::NextFileError(buffer),
