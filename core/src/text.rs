@@ -9,6 +9,8 @@ mod builder;
 pub mod charset;
 pub mod cluster;
 mod code_points;
+#[doc(hidden)]
+pub mod diff;
 pub mod digest;
 pub mod edit;
 pub mod lines;

@@ -20,7 +20,7 @@ const FOLDERS_LEFT_OUT: [&str; 6] = [
 /// Kinds of text files that the rules look at.
 const KINDS: [&str; 6] = ["rs", "toml", "wit", "md", "sh", ""];
 /// All that core may depend on: it has no clock, no files, no network and no chance.
-const CORE_DEPENDENCIES: [&str; 16] = [
+const CORE_DEPENDENCIES: [&str; 17] = [
     "blake3",
     "crc32fast",
     "ecow",
@@ -31,6 +31,7 @@ const CORE_DEPENDENCIES: [&str; 16] = [
     "ropey",
     "rpds",
     "serde",
+    "similar",
     "siphasher",
     "thiserror",
     "triomphe",

@@ -16,8 +16,8 @@
 //! [`Anchor::get`] returns it anyway, which suits a place to look at. [`Anchor::exact`] does not,
 //! and must be used for a place to change. All positions are lost if the buffer is closed, or if
 //! the anchor is older than the buffer's recent changes or than the snapshot before the last. If a
-//! snapshot has changes that this replica never saw, only the positions between the first and the
-//! last difference are lost.
+//! snapshot has changes that this replica never saw, only the positions in the text that differs
+//! are lost.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;

@@ -9,6 +9,7 @@ pub mod decide;
 pub mod decorations;
 pub(super) mod drafts;
 pub mod editing;
+mod gaps;
 pub mod hashes;
 pub mod marks;
 mod mending;

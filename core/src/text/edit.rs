@@ -696,6 +696,12 @@ fn head_of(text: &str, len_max: usize) -> &str {
 /// Returns the smallest single splice that turns `old` into `new`; none when they are equal.
 #[must_use]
 pub fn difference(old: &Text, new: &Text) -> Option<Splice> {
+    let (from, to) = differing(old, new)?;
+    Some(Splice::new(from, new.slice(to)))
+}
+
+/// Returns each text without the start and the end that both have; none when they are equal.
+pub(super) fn differing(old: &Text, new: &Text) -> Option<(Span, Span)> {
     let (old_len, new_len) = (old.len(), new.len());
     let same = |a: &mut dyn Iterator<Item = char>, b: &mut dyn Iterator<Item = char>| {
         a.zip(b).take_while(|(a, b)| a == b).count() as u64
@@ -709,8 +715,10 @@ pub fn difference(old: &Text, new: &Text) -> Option<Splice> {
         &mut new.chars_before(new_len),
     );
     let tail = tail.min(old_len.min(new_len) - head);
-    let text = new.slice(Span::new(head, new_len - tail));
-    Some(Splice::new(Span::new(head, old_len - tail), text))
+    Some((
+        Span::new(head, old_len - tail),
+        Span::new(head, new_len - tail),
+    ))
 }
 
 #[cfg(test)]

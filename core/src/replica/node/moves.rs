@@ -4,14 +4,13 @@ use alloc::collections::BTreeMap;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::Node;
 use super::bridge::{Bridge, Move};
 pub use super::revision::Revision;
 use super::splices::{Applied, Recent};
+use super::{Node, gaps};
 use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
-use crate::text::Span;
-use crate::text::edit::{self, Bias, Splice};
+use crate::text::edit::Splice;
 
 /// Typing that a snapshot lacks, and that will be proposed again.
 #[derive(Clone, Copy, Debug)]
@@ -91,10 +90,7 @@ impl Node {
             let shared = shared.filter(|version| self.changes_since(id, *version).is_some());
             // A terminal's text changes without edits, and its views are moved separately.
             if shared.is_none() && self.state.term(id.term()).is_none() {
-                match edit::difference(before.text(), after.text()) {
-                    Some(Splice { at, .. }) => moves.push(gap(before, at, &moves, after)),
-                    None => moves.clear(),
-                }
+                moves = gaps::complete(moves, before.text(), after.text());
             }
             let version = shared.unwrap_or(after.version());
             // As a leader, this node must still carry proposals from before the snapshot. A
@@ -147,36 +143,4 @@ fn retract_since(recent: &Recent, fork: Version) -> (Vec<Move>, Option<Version>)
         is_own: change.is_own,
     };
     (changes.rev().map(retract).collect(), Some(fork))
-}
-
-/// Returns the gap that leads to `after` from `before` with `moves` applied. Outside `differing`,
-/// `before` has the same text as `after`.
-fn gap(before: &Buffer, differing: Span, moves: &[Move], after: &Buffer) -> Move {
-    let (mut at, mut len) = (differing, before.text().len());
-    // The gap includes the text of the moves, because `after` may have that text after all.
-    let widen = |at: Span, splices: &[Splice]| match splices.first().zip(splices.last()) {
-        Some((first, last)) => Span::new(at.q0.min(first.at.q0), at.q1.max(last.at.q1)),
-        None => at,
-    };
-    for step in moves {
-        match step {
-            Move::Apply { splices, .. } => {
-                let Span { q0, q1 } = widen(at, splices);
-                let end = |q| edit::map(splices, q, Bias::Right);
-                (at, len) = (
-                    Span::new(edit::map(splices, q0, Bias::Left), end(q1)),
-                    end(len),
-                );
-            }
-            Move::Retract { splices, .. } => {
-                let back = |q| edit::map_back(splices, q);
-                at = widen(Span::new(back(at.q0), back(at.q1)), splices);
-                len = back(len).max(at.q1);
-            }
-            Move::Gap { .. } => {}
-        }
-    }
-    let kept = len.saturating_sub(at.len());
-    let count = after.text().len().saturating_sub(kept);
-    Move::Gap { at, count }
 }

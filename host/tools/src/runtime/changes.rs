@@ -8,8 +8,8 @@ use apex_core::model::proposal::{Change, Outcome, Refusal};
 use apex_core::model::state::State;
 use apex_core::sam::address;
 use apex_core::text::Span;
+use apex_core::text::diff;
 use apex_core::text::edit::{self, EditError, Splice};
-use apex_daemon::diff::differences;
 use apex_daemon::storage::files::path_of;
 
 use super::bindings::exports::outcomes::Landed;
@@ -182,7 +182,7 @@ impl Builder<'_> {
         Ok(Change::Edit {
             buffer: id,
             base: buffer.version(),
-            splices: differences(&buffer.text().to_string(), &new.text),
+            splices: diff::splices(buffer.text(), &new.text.as_str().into()),
         })
     }
 

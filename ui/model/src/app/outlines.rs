@@ -11,7 +11,7 @@ use apex_core::replica::anchor::Revision;
 use apex_core::replica::node::Node;
 use apex_core::replica::node::decorations::Store;
 use apex_core::text::edit::{self, Bias, Splice};
-use apex_core::text::{Span, Text};
+use apex_core::text::{Span, Text, diff};
 
 use crate::layout::folds::{Closed, Fold, line_at};
 use crate::layout::wrap::{Decor, Top};
@@ -158,7 +158,7 @@ impl Outline {
         // An anchor would give the new positions, but not whether the text between them changed.
         match node.edits_since(self.revision) {
             Some(changes) => changes.iter().for_each(|change| self.apply(change)),
-            None => self.apply(edit::difference(&self.text, buffer.text()).as_slice()),
+            None => self.apply(&diff::splices(&self.text, buffer.text())),
         }
         self.revision = now;
         self.text = buffer.text().clone();

@@ -94,8 +94,17 @@ impl Fold {
         let start = mapping.position(hidden.q0);
         self.head = mapping.position(head);
         self.hidden = Span::new(start, start + hidden.len());
-        rest.first().is_none_or(|next| next.at.q0 > hidden.q1)
-            && !in_header.any(|splice| splice.text.contains('\n'))
+        let is_below = |next: &Splice| {
+            // New lines may be inserted before the last line's ending.
+            let ending = match hidden.q1.checked_sub(next.at.q0) {
+                None => return true,
+                Some(0) => "\n",
+                Some(1) => "\r\n",
+                Some(_) => return false,
+            };
+            next.at.is_empty() && next.text.starts_with(ending)
+        };
+        rest.first().is_none_or(is_below) && !in_header.any(|splice| splice.text.contains('\n'))
     }
 }
 

@@ -6,7 +6,7 @@ use crate::permissions::testing::granted;
 use crate::runtime::testing::Script;
 
 fn applied(old: &str, new: &str) -> Vec<Splice> {
-    let splices = differences(old, new);
+    let splices = diff::splices(&old.into(), &new.into());
     let mut text = apex_core::text::Text::from(old);
     edit::check(&splices, text.len()).unwrap();
     edit::apply(&mut text, &splices);

@@ -6,11 +6,10 @@ use apex_core::model::buffer::history::Standing;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::history::{ChangeId, Reversal};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::Text;
 use apex_core::text::edit::Splice;
+use apex_core::text::{Text, diff};
 use similar::TextMerge;
 
-use crate::diff::differences;
 use crate::session::services::files::steps;
 
 pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Reversal>, ErrorMessage> {
@@ -49,8 +48,8 @@ pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Revers
     Ok(reversals)
 }
 
-/// Rebases the group's undo over the later edits. Where they overlap, as a reload's one large
-/// splice always does, the lines may still merge. The error is the line of a conflict.
+/// Rebases the group's undo over the later edits. Where they overlap, the lines may still merge.
+/// The error is the line of a conflict.
 fn reverse(buffer: &Buffer, group: GroupId) -> Result<Vec<Splice>, usize> {
     let current = buffer.text().to_string();
     let merged = merge_lines(buffer, group, current.clone());
@@ -59,7 +58,7 @@ fn reverse(buffer: &Buffer, group: GroupId) -> Result<Vec<Splice>, usize> {
     }
     match buffer.reversal(group) {
         Some(splices) => Ok(splices),
-        None => Ok(differences(&current, &merged?)),
+        None => Ok(diff::splices(buffer.text(), &merged?.as_str().into())),
     }
 }
 

@@ -9,12 +9,12 @@ use apex_core::model::format::EolCounts;
 use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::Text;
 use apex_core::text::edit::{self, Splice};
+use apex_core::text::{Text, diff};
 use rustix::io::Errno;
 
 use super::{listing, merging};
-use crate::diff::{TEXT_LEN_MAX, differences};
+use crate::diff::TEXT_LEN_MAX;
 use crate::session::services::files::{lookup, merge_mark};
 use crate::storage::disk::{self, DiskError};
 use crate::storage::files::decoding::TextFile;
@@ -62,7 +62,7 @@ impl Difference {
             return refuse(too_large);
         }
         let (merged, conflicts) = merging::merge(buffer, base, &self.disk);
-        let splices = differences(&buffer.text().to_string(), &merged);
+        let splices = diff::splices(buffer.text(), &merged.as_str().into());
         // Each step would be an Undo of its own.
         if edit::steps(splices.clone()).len() > 1 {
             return refuse(too_large);
@@ -123,7 +123,7 @@ pub(super) fn compare(
             match goal {
                 Goal::Disk => {
                     difference.settings.push(LATEST_MERGE.clear());
-                    Vec::from_iter(edit::difference(buffer.text(), &difference.disk))
+                    diff::splices(buffer.text(), &difference.disk)
                 }
                 Goal::Merge(base) => difference.merge(buffer, base)?,
             }
