@@ -445,7 +445,9 @@ impl App {
         self.router.panel.on_message(&message);
         self.router.calls.on_message(ws, &message);
         let focused = Focused::before(ws, &message);
+        let watched = editor::rewrites::watch(ws, &message);
         let events = receive(ws, message);
+        self.router.editor.after_message(ws, watched);
         if let Some(focused) = focused {
             focused.report_if_closed(ws, &mut self.router.gate);
         }

@@ -8,6 +8,7 @@ mod history;
 pub(super) mod motion;
 pub(super) mod mouse;
 mod paging;
+pub(super) mod rewrites;
 pub(super) mod splices;
 
 use apex_core::editing::clip::Clip;
@@ -182,7 +183,7 @@ impl Editor {
         // That is acme's way, but only for a plain edit at one selection.
         let is_plain = before.len() == 1 && !matches!(edit, Edit::Change(_));
         let is_restored = matches!(view, ViewId::Body(_)) && !(is_plain && ws.session.is_acme());
-        if self.history.is_open(group) || is_restored && start.is_some() {
+        if self.history.has(group) || is_restored && start.is_some() {
             self.history.record(Step {
                 group,
                 view,
@@ -248,7 +249,7 @@ impl Editor {
         let can_redo = ws
             .text(view)
             .is_some_and(|(_, it, _)| it.redo_group().is_some());
-        if can_redo && self.history.is_open(self.held?) {
+        if can_redo && self.history.has(self.held?) {
             self.held = Some(ws.node_mut().new_group());
         }
         self.held
@@ -271,6 +272,13 @@ impl Editor {
                 before,
                 after,
             });
+        }
+    }
+
+    /// Notes what a message has done to the views that [`rewrites::watch`] returned.
+    pub(super) fn after_message(&mut self, ws: &mut Workspace, watched: Vec<rewrites::Watched>) {
+        for step in watched.into_iter().filter_map(|view| view.finish(ws)) {
+            self.history.record(step);
         }
     }
 
@@ -324,7 +332,7 @@ impl Editor {
         is_undo: bool,
     ) {
         self.reset();
-        if let Some((view, selections)) = self.history.restored(group, is_undo) {
+        for (view, selections) in self.history.restored(group, is_undo) {
             ws.set_selections(view, selections);
         }
         reveal(ws, view, ws.dot(view).q0, Reveal::Undone);

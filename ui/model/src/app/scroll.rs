@@ -163,7 +163,7 @@ pub(super) fn set_layer(ws: &mut Workspace, id: LayerId, layer: Option<Layer>) {
     }
 }
 
-fn visible_cursor(ws: &Workspace, view: ViewId) -> Option<u64> {
+pub(super) fn visible_cursor(ws: &Workspace, view: ViewId) -> Option<u64> {
     let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
     let (text, q) = (buffer.text(), ws.selections(view).primary().head);
     flow.screen_index(text, flow.top(text, shown.origin), q, height)?;

@@ -1,6 +1,6 @@
 //! The selections before and after each undo step, for Undo and Redo to restore.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::editing::Selections;
 use apex_core::ids::{GroupId, ViewId};
@@ -46,20 +46,21 @@ impl History {
         self.record(step);
     }
 
-    /// Returns whether the last step belongs to this group.
-    pub(super) fn is_open(&self, group: GroupId) -> bool {
-        self.steps.front().is_some_and(|last| last.group == group)
+    /// Returns whether a step belongs to this group.
+    pub(super) fn has(&self, group: GroupId) -> bool {
+        self.steps.iter().any(|step| step.group == group)
     }
 
     /// Returns the selections to show after a group is undone or redone.
-    pub(super) fn restored(&self, group: GroupId, is_undo: bool) -> Option<(ViewId, Selections)> {
-        let mut steps = self.steps.iter().filter(|step| step.group == group);
-        let step = if is_undo {
-            steps.next_back()
+    pub(super) fn restored(&self, group: GroupId, is_undo: bool) -> BTreeMap<ViewId, Selections> {
+        let steps = self.steps.iter().filter(|step| step.group == group);
+        let mut restored = BTreeMap::new();
+        // The newest step comes first, and the last entry for a view counts.
+        if is_undo {
+            restored.extend(steps.map(|it| (it.view, it.before.clone())));
         } else {
-            steps.next()
-        }?;
-        let selections = if is_undo { &step.before } else { &step.after };
-        Some((step.view, selections.clone()))
+            restored.extend(steps.rev().map(|it| (it.view, it.after.clone())));
+        }
+        restored
     }
 }
