@@ -13,6 +13,9 @@ pub const BUILD_SUFFIX: &str = "+features+ext";
 pub(crate) const EXTENSIONS_SUFFIX: &str = "+ext";
 /// The build string of the `apex` program in the first two releases.
 const RELEASED_CLIENT: &str = "apex 0.1.0";
+/// Internal: the number in the pings of [`Feature::Heartbeat`].
+#[doc(hidden)]
+pub const HEARTBEAT: u64 = u64::from_be_bytes(*b"apexbeat");
 /// The most names that are read from an announcement.
 const NAME_COUNT_MAX: usize = 256;
 
@@ -65,10 +68,14 @@ pub enum Feature {
     /// Internal: the daemon says whether a project is trusted.
     #[doc(hidden)]
     RequireTrust,
+    /// Internal: after a [`HEARTBEAT`] ping, the daemon repeats its answer while data arrives. Later
+    /// pings may be stuck behind that data.
+    #[doc(hidden)]
+    Heartbeat,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 22] = [
+const NAMES: [(Feature, &str); 23] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -91,6 +98,7 @@ const NAMES: [(Feature, &str); 22] = [
     (Feature::ReadOnly, "read-only"),
     (Feature::Presence, "presence"),
     (Feature::RequireTrust, "require-trust"),
+    (Feature::Heartbeat, "heartbeat"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

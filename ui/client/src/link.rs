@@ -14,7 +14,7 @@ use std::io;
 use std::time::Duration;
 
 use apex_core::ids::RequestId;
-use apex_core::protocol::features::{Feature, Features};
+use apex_core::protocol::features::{Feature, Features, HEARTBEAT};
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::protocol::wire::{self, Frames, Preamble, WireError};
@@ -25,6 +25,7 @@ use tokio::net::UnixStream;
 use tokio::time::{sleep, timeout};
 
 pub use error::{CONNECT_MS, LinkError};
+use heartbeat::Heartbeat;
 use runtime::RuntimeDir;
 
 pub mod runtime;
@@ -33,6 +34,7 @@ pub mod runtime;
 pub mod connection;
 mod destination;
 mod error;
+mod heartbeat;
 
 pub mod start;
 
@@ -72,6 +74,7 @@ pub struct Link {
     /// Extension requests that the daemon lacks the feature for, which are refused here.
     unsupported: VecDeque<RequestId>,
     write_error: Option<io::Error>,
+    heartbeat: Option<Heartbeat>,
 }
 
 impl Link {
@@ -124,6 +127,7 @@ impl Link {
             waiting: VecDeque::new(),
             unsupported: VecDeque::new(),
             write_error: None,
+            heartbeat: None,
         };
         let mut handshake = Handshake::default();
         let agreed = loop {
@@ -145,6 +149,16 @@ impl Link {
         link.out.extend(agreed.answer);
         link.flush().await?;
         Ok(link)
+    }
+
+    /// Makes [`Self::receive`] fail once the daemon stops answering. An older daemon is not watched,
+    /// because it is silent during a long upload.
+    fn start_heartbeat(&mut self) -> Result<(), LinkError> {
+        if self.heartbeat.is_some() || !self.features.has(Feature::Heartbeat) {
+            return Ok(());
+        }
+        self.heartbeat = Some(Heartbeat::start());
+        self.send(&ClientMessage::Ping(HEARTBEAT))
     }
 
     /// Returns what the daemon said of itself.
@@ -179,13 +193,18 @@ impl Link {
             return Ok(Some(ServerMessage::Reply { request, answer }));
         }
         loop {
-            if let Some(message) = self.frames.next_server()? {
-                return Ok(Some(message));
+            match self.frames.next_server()? {
+                Some(ServerMessage::Pong(HEARTBEAT)) => continue,
+                Some(message) => return Ok(Some(message)),
+                None => {}
             }
             match self.try_read()? {
                 Some(0) => return Err(LinkError::Closed(self.write_error.take())),
                 Some(len) => self.frames.push(&self.chunk[..len]),
                 None => return Ok(None),
+            }
+            if let Some(heartbeat) = &mut self.heartbeat {
+                *heartbeat = Heartbeat::start();
             }
         }
     }
@@ -268,7 +287,15 @@ impl Link {
         } else {
             Interest::READABLE | Interest::WRITABLE
         };
-        let ready = self.stream.ready(interest).await.map_err(LinkError::Io)?;
+        let beat = async { Some(self.heartbeat.as_mut()?.beat().await) };
+        let ready = tokio::select! {
+            biased;
+            ready = self.stream.ready(interest) => ready.map_err(LinkError::Io)?,
+            Some(beat) = beat => {
+                beat.map_err(LinkError::Io)?;
+                return self.send(&ClientMessage::Ping(HEARTBEAT));
+            }
+        };
         if ready.is_writable() {
             self.write_queued();
         }
@@ -430,6 +457,26 @@ mod tests {
             assert!(words.contains(&other.to_string()), "{words}");
             assert!(words.contains(&Preamble::new("").to_string()), "{words}");
         }
+    }
+
+    #[tokio::test]
+    async fn a_silent_link_is_dead_but_one_that_trickles_is_not() {
+        let fake = Fake::new();
+        let (link, mut stream) = fake.connect(&theirs().encode()).await;
+        let mut link = link.unwrap();
+        link.features = Features::ALL;
+        link.start_heartbeat().unwrap();
+        tokio::time::pause();
+        for byte in wire::encode_server(&ServerMessage::Pong(HEARTBEAT)) {
+            timeout(Duration::from_secs(9), link.receive())
+                .await
+                .unwrap_err();
+            stream.write_all(&[byte]).await.unwrap();
+            link.stream.readable().await.unwrap();
+        }
+        let ended = timeout(Duration::from_secs(15), link.receive()).await;
+        let error = ended.unwrap().unwrap_err().to_string();
+        assert!(error.contains("no answer for 12 s"), "{error}");
     }
 
     #[tokio::test]

@@ -19,7 +19,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::Notify;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::viewer::Viewer;
 use crate::channels::daemon::{self, DaemonHandle, IfMissing};
@@ -35,6 +35,8 @@ use crate::storage::files::path_of;
 pub const BUILD: &str = concat!("apexd ", env!("CARGO_PKG_VERSION"));
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(HANDSHAKE_TIMEOUT_MS);
+/// How often a client that is sending hears that its data arrives.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Why a connection closes.
 enum End {
@@ -95,6 +97,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         build: String::new(),
         has_frame: false,
         has_sent_extension: false,
+        last_heartbeat: None,
         sharing: None,
         session: None,
         origin: Origin::default(),
@@ -145,6 +148,8 @@ struct Connection {
     has_frame: bool,
     /// With `build`, it identifies a released client, which announces no features.
     has_sent_extension: bool,
+    /// Set once the client has asked for heartbeats.
+    last_heartbeat: Option<Instant>,
     /// The build string in the client's preamble.
     build: String,
     /// The request by which a UI has offered to share the session that it will attach to.
@@ -179,7 +184,18 @@ impl Connection {
                 () = drained.notified() => self.post(Input::Drained(self.id)),
                 () = &mut late, if !self.has_frame => return timed_out(),
             }
+            if self
+                .last_heartbeat
+                .is_some_and(|last| last.elapsed() >= HEARTBEAT_INTERVAL)
+            {
+                self.send_heartbeat();
+            }
         }
+    }
+
+    fn send_heartbeat(&mut self) {
+        self.last_heartbeat = Some(Instant::now());
+        self.queue.send(&ServerMessage::Pong(features::HEARTBEAT));
     }
 
     /// Reads the client's preamble.
@@ -276,6 +292,7 @@ impl Connection {
 
     async fn control(&mut self, message: ClientMessage) -> Result<(), End> {
         match message {
+            ClientMessage::Ping(features::HEARTBEAT) => self.send_heartbeat(),
             ClientMessage::Ping(number) => self.queue.send(&ServerMessage::Pong(number)),
             ClientMessage::Hello(_) if self.session.is_some() => {
                 return Err(protocol("received a second Hello; open another connection"));

@@ -128,7 +128,12 @@ impl Connection {
         if let State::Up(link) = &mut self.state
             && self.failed.is_none()
         {
-            self.failed = link.send(message).err();
+            // The heartbeat starts before the first message, which a long upload may follow.
+            let started = match self.route {
+                Route::Ssh(_) => link.start_heartbeat(),
+                Route::Socket(..) => Ok(()),
+            };
+            self.failed = started.and_then(|()| link.send(message)).err();
         }
     }
 

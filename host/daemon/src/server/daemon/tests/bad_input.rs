@@ -4,6 +4,7 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{Epoch, Seq, Shard};
 use apex_core::limits;
 use apex_core::model::entry::{BufferOp, Entry, LayoutOp, Op};
+use apex_core::protocol::features::HEARTBEAT;
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, Query, ServerMessage};
 use apex_core::protocol::wire::{self, Preamble};
 use apex_core::text::Span;
@@ -137,4 +138,18 @@ async fn queries_about_missing_things_are_answered() {
     }
     let log = query(None, Query::ToolLog("none".into()));
     assert_fails(peer.ask(log).await, "no tools");
+}
+
+#[tokio::test]
+async fn a_client_hears_a_heartbeat_while_a_long_frame_arrives() {
+    let daemon = TestDaemon::start();
+    let mut peer = daemon.peer().await;
+    peer.send(&ClientMessage::Ping(HEARTBEAT)).await;
+    assert_eq!(peer.receive().await, Some(ServerMessage::Pong(HEARTBEAT)));
+    tokio::time::pause();
+    tokio::time::advance(std::time::Duration::from_secs(2)).await;
+    tokio::time::resume();
+    peer.write(&wire::encode_client(&ClientMessage::Detach)[..1])
+        .await;
+    assert_eq!(peer.receive().await, Some(ServerMessage::Pong(HEARTBEAT)));
 }
