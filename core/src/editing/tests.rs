@@ -454,6 +454,31 @@ fn text_is_erased_once() {
 }
 
 #[test]
+fn backspace_removes_one_mark_or_a_whole_emoji() {
+    for (kept, erased) in [
+        ("e", "\u{301}"),
+        ("น\u{e35}", "\u{e48}"),
+        ("น\u{e49}", "\u{e33}"),
+        ("स\u{94d}", "त"),
+        ("ك", "\u{64e}"),
+        ("a", "\u{1100}\u{1161}\u{11a8}"),
+        ("a", "葛\u{e0100}"),
+        ("🇩🇪", "🇫🇷"),
+        ("a", "👋🏾"),
+        ("a", "1\u{fe0f}\u{20e3}"),
+        ("a", "❤\u{fe0f}"),
+        ("a", "🐈\u{200d}⬛"),
+        ("a", "🏴\u{e0067}\u{e0062}\u{e007f}"),
+        ("a", "\n"),
+    ] {
+        check(
+            "f",
+            &[[&format!("{kept}{erased}|x"), "<bs>", &format!("{kept}|x")]],
+        );
+    }
+}
+
+#[test]
 fn lines_are_edited_whole() {
     check(
         "f.rs",

@@ -13,9 +13,9 @@ use super::pairs::{self, AutoPairs};
 use super::plan::{Builder, Plan};
 use super::reindent::Indenter;
 use super::selection::Selection;
-use crate::text::Span;
 use crate::text::edit::{self, Composition};
 use crate::text::reader::Reader;
+use crate::text::{Span, cluster};
 
 /// The text that [`erase`] removes beside a cursor. A selection is removed whole instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,8 @@ use crate::text::reader::Reader;
 pub enum Extent {
     /// No text, so that only selections are removed, as by Cut.
     Selection,
-    /// The previous grapheme cluster, a soft tab, or both halves of an empty automatic pair.
+    /// The previous character, combining mark or emoji, a soft tab, or both halves of an empty
+    /// automatic pair.
     Previous,
     /// The next grapheme cluster.
     Next,
@@ -166,6 +167,11 @@ pub fn erase(cx: &Context<'_>, extent: Extent) -> Plan {
             Extent::Selection => q,
             Extent::Previous if pairs::is_in_empty_pair(text, from) => {
                 return remove(out, Span::new(q - 1, q + 1), from.closers - 1);
+            }
+            Extent::Previous
+                if to + 1 < q && text.char_at(q - 1).is_some_and(cluster::is_erased_alone) =>
+            {
+                q - 1
             }
             Extent::Previous => soft_tab_start(cx, &reader, q).unwrap_or(to),
             Extent::LineStart if to == q => cells::previous(cx, q),

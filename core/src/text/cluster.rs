@@ -41,6 +41,20 @@ pub const fn may_extend(last: char, next: char) -> bool {
     !(next.is_ascii() || is_simple(last) && is_simple(next))
 }
 
+/// Internal: returns whether Backspace removes only the last character of a cluster. Marks and the
+/// letters of a conjunct are typed one by one, so they are corrected one by one.
+#[doc(hidden)]
+#[must_use]
+pub const fn is_erased_alone(last: char) -> bool {
+    !matches!(last,
+        '\n' // CRLF
+        | '\u{1100}'..='\u{11ff}' | '\u{d7b0}'..='\u{d7ff}' // The parts of a Hangul syllable
+        | '\u{20e3}' // Keycaps
+        | '\u{2190}'..='\u{2bff}' | '\u{1f000}'..='\u{1faff}' // Emoji, skin tones and flags
+        | '\u{fe00}'..='\u{fe0f}' | '\u{e0000}'..='\u{e01ef}' // Variation selectors and tags
+    )
+}
+
 /// Splits a terminal's text into the contents of its cells.
 pub fn cells(mut text: &str) -> impl Iterator<Item = &str> {
     core::iter::from_fn(move || {

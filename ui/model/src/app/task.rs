@@ -3,8 +3,7 @@
 use apex_core::exec::{Invocation, Ticket};
 use apex_core::replica::anchor::Anchor;
 use apex_core::replica::pending::{self, Role};
-use apex_core::text::Span;
-use unicode_segmentation::UnicodeSegmentation as _;
+use apex_core::text::{Span, cluster};
 
 use crate::input::vim::command::Command;
 use crate::input::{Edit, Erase};
@@ -54,11 +53,13 @@ impl pending::Task for Task {
             return false;
         };
         let is_plain = |text: &str| text.chars().all(|c| c.is_alphanumeric() || c == ' ');
-        match (next, text.grapheme_indices(true).next_back()) {
+        match (next, text.char_indices().next_back()) {
             _ if !is_plain(text) => return false,
             (Edit::Type(more), _) if is_plain(more) => text.push_str(more),
             // The first character stays, because typing it may replace a selection.
-            (Edit::Erase(Erase::Char), Some((start @ 1.., last))) if last != " " => {
+            (Edit::Erase(Erase::Char), Some((start @ 1.., last)))
+                if last != ' ' && cluster::is_erased_alone(last) =>
+            {
                 text.truncate(start);
             }
             _ => return false,

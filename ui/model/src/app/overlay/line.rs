@@ -2,7 +2,7 @@
 
 use apex_core::editing::word;
 use apex_core::exec::Kind;
-use apex_core::text::{Span, Text};
+use apex_core::text::{Span, Text, cluster};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::app::workspace::Workspace;
@@ -71,7 +71,10 @@ fn target(entry: &Entry, motion: Motion) -> usize {
 fn erase(entry: &mut Entry, what: Erase) {
     let at = entry.at;
     let to = match what {
-        Erase::Char => target(entry, Motion::Left),
+        Erase::Char => match entry.text[..at].char_indices().next_back() {
+            Some((start, last)) if cluster::is_erased_alone(last) => start,
+            _ => target(entry, Motion::Left),
+        },
         Erase::Next => target(entry, Motion::Right),
         Erase::Word => target(entry, Motion::WordLeft),
         Erase::Line => 0,

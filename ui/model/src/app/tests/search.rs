@@ -21,6 +21,12 @@ fn searches_select_and_count_matches() {
         ["|g g g", "g\\n\nkey Ctrl-B", "g g «g»", "3 of 3, wrapped"],
         ["|a\nb", "\\t^\\n\nkey Ctrl-N", "a\n|b", "2 of 2"],
         ["«a» a", "\\n", "a «a»", "2 of 2"],
+        [
+            "|x ก",
+            "ก\u{e35}👋🏾\nkey Backspace\nkey Backspace\nkey Enter",
+            "x «ก»",
+            "1 of 1",
+        ],
         ["a| b", "b\nkey Esc", "a| b", ""],
         ["a| b", "bx\\n", "a| b", "no match for bx"],
     ] {
