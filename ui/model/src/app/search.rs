@@ -51,8 +51,8 @@ struct Bar {
     view: ViewId,
     /// The selections and the origin that cancelling returns to.
     start: (Anchor<Selections>, Anchor<u64>),
-    /// The selected lines that a replacement is limited to.
-    scope: Option<Anchor<Span>>,
+    /// The selections that a replacement is limited to.
+    scope: Option<Anchor<Vec<Span>>>,
     stage: Stage,
     line: Prompt,
     /// The query to use while the line is empty.
@@ -113,13 +113,17 @@ impl Search {
             _ if !is_usable => String::new(),
             _ => self.syntax(ws).escape(&text.slice(dot)),
         };
+        let selections = ws.selections(view);
+        let selected: Vec<_> = selections.spans().filter(|at| !at.is_empty()).collect();
+        // A single selection within a line is the query instead.
+        let is_scope = is_block || selections.len() > 1 && !selected.is_empty();
         self.bar = Some(Bar {
             view,
             start: (
-                Anchor::new(revision, ws.selections(view), Gravity::Left),
+                Anchor::new(revision, selections, Gravity::Left),
                 Anchor::new(revision, start.origin, Gravity::Left),
             ),
-            scope: (is_replace && is_block).then(|| Anchor::new(revision, dot, Gravity::Inward)),
+            scope: is_scope.then(|| Anchor::new(revision, selected, Gravity::Inward)),
             stage: if is_replace {
                 Stage::ReplaceWhat
             } else {
@@ -305,8 +309,9 @@ impl Search {
         let is_large = text.len() > SCAN_COUNT_MAX;
         let find_from = |q: u64| pattern.find(text, Span::new(q, q + SCAN_COUNT_MAX));
         let dot = bar.start.0.get(ws.node()).primary().span();
-        let found = match &bar.scope {
-            Some(scope) => pattern.find(text, scope.get(ws.node())),
+        let is_replace = matches!(bar.stage, Stage::ReplaceWhat);
+        let found = match bar.scope.as_ref().filter(|_| is_replace) {
+            Some(scope) => pattern.all_in(text, &scope.get(ws.node()), 1).pop(),
             // In a terminal, the latest output is the most relevant.
             None if ws.terminal(bar.view).is_some() => pattern.beside(text, dot, false),
             None if is_large => find_from(dot.q0),
@@ -383,11 +388,11 @@ impl Search {
         let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
             return Ok(Outcome::Close);
         };
-        let range = match &bar.scope {
+        let ranges = match &bar.scope {
             Some(scope) => scope.exact(ws.node()).ok_or(ReplaceError::Changed)?,
-            None => Span::new(0, buffer.text().len()),
+            None => vec![Span::new(0, buffer.text().len())],
         };
-        let matches = pattern.all(buffer.text(), range, MATCH_COUNT_MAX + 1);
+        let matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1);
         let replace = Replace::new(ws, bar.view, matches, bar.line.entry().text.clone())?;
         let Some(first) = replace.current(ws) else {
             ws.miss(format!("no match for {}", pattern.query));

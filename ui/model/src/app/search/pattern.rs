@@ -93,6 +93,15 @@ impl Pattern {
         all
     }
 
+    /// Like [`Self::all`], for sorted and disjoint ranges.
+    pub(super) fn all_in(&self, text: &Text, ranges: &[Span], count_max: usize) -> Vec<Span> {
+        let found = ranges.iter().flat_map(|at| self.all(text, *at, count_max));
+        let mut previous = None;
+        // Adjacent ranges can share an empty match.
+        let distinct = found.filter(|at| previous.replace(*at) != Some(*at));
+        distinct.take(count_max).collect()
+    }
+
     /// Returns the first `count_max` matches that start in a range of whole lines, or at its end.
     pub(crate) fn starting_in(&self, text: &Text, lines: Span, count_max: usize) -> Vec<Span> {
         let is_multiline = matches!(&self.engine, Engine::Grep(matcher) if matcher.is_multiline);

@@ -67,6 +67,23 @@ fn replacing_asks_wraps_once_and_is_one_undo() {
 }
 
 #[test]
+fn replacing_acts_in_every_selection_and_nowhere_else() {
+    const BLOCK: &str = "key Ctrl-Alt-Shift-Right\nkey Ctrl-Alt-Shift-Down";
+    for [before, select, keys, after] in [
+        ["|x x\nx x\nx", BLOCK, "x\\nyy\\na", "yy x\nyy x\nx"],
+        ["|x x\n\nx", BLOCK, "x\\ny\\na", "y x\n\nx"],
+        ["«x\né» x x\né", "key Ctrl-D", "x\\n\\nyy", "\né x \né"],
+        ["«x» x x", "key Ctrl-D", "\\nyy\\na", "yy yy x"],
+        ["«x-»x-", "key Ctrl-D", "\\t\\b\\n.\\na", ".x.-.x.-"],
+        ["|x\nx\nx", "key Ctrl-Alt-Down", "x\\ny\\na", "y\ny\ny"],
+        ["«x\nx»\nx", "key Ctrl-F", "x\\ny\\na", "y\ny\nx"],
+    ] {
+        let (world, _) = run(before, &format!("{select}\nkey Ctrl-R\ntype {keys}"));
+        assert_eq!(world.text_of("/t/f").unwrap(), after, "{before:?}");
+    }
+}
+
+#[test]
 fn replacing_stops_when_another_client_edits() {
     let (mut world, view) = run("|a a", "key Ctrl-R\ntype a\\nb\\ny");
     let (buffer, text, _) = world.uis[0].app.ws.text(view).unwrap();
