@@ -26,6 +26,8 @@ use crate::text::Span;
 const LEN_MAX: u64 = 4_000_000;
 /// How far beyond the selections a matching bracket is searched for, in characters.
 const BRACKET_REACH: u64 = 1_000_000;
+/// How far after the selections the end of a comment or string is looked for.
+pub(super) const LOOKAHEAD_COUNT: u64 = 65_536;
 /// A longer line has no structure, so that many cursors on it take linear time.
 const LINE_LEN_MAX: usize = 4096;
 

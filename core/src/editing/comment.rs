@@ -6,8 +6,8 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::cells::skip_blanks;
-use super::code::{Class, Code, Region};
+use super::cells::{margin, skip_blanks, skip_blanks_back};
+use super::code::{Class, Code, LOOKAHEAD_COUNT, Region};
 use super::context::Context;
 use super::language::Property;
 use super::plan::{Plan, PlanError};
@@ -18,8 +18,6 @@ use crate::text::edit::Splice;
 use crate::text::{Span, Text};
 
 const JSX_MARKS: Marks<'static> = ["{/*", "*/}"];
-/// How far after the selections the end of a comment is looked for.
-const LOOKAHEAD_COUNT: u64 = 65_536;
 
 /// The marks that start and end a comment. The second is empty for a line comment.
 type Marks<'a> = [&'a str; 2];
@@ -61,20 +59,19 @@ fn toggle_block(
     lines: &[Span],
     marks: Marks<'_>,
 ) -> Result<Vec<Splice>, PlanError> {
-    let is_block = |it: &Region| it.class == Class::Comment && it.spans_lines;
+    let all = Span::new(lines[0].q0, lines[lines.len() - 1].q1);
     let around = |q| code.region_around(code.index(q)?).filter(is_block);
-    let ends = [around(lines[0].q0), around(lines[lines.len() - 1].q1)];
-    let is_within_one = ends[0].map(|it| it.start) == ends[1].map(|it| it.start);
-    if let Some(comment) = ends[0]
-        .or(ends[1])
-        .filter(|_| !marks[1].is_empty() || !is_within_one)
-    {
-        let span = Span::new(code.position(comment.start), code.position(comment.end));
-        let is_inside = |line: &Span| skip_blanks(text, line.q0) >= span.q0 && line.q1 <= span.q1;
-        let is_whole = lines.iter().all(is_inside) && comment.mark_lens[1] > 0;
-        return is_whole
-            .then(|| unwrap(text, span, comment))
-            .ok_or(PlanError::PartOfComment);
+    let [first, last] = [all.q0, all.q1].map(|q| around(q).map(|it| it.start));
+    let is_cut = first.or(last).is_some();
+    // Line comments are safe between the marks of a block comment.
+    let is_nested = is_cut && first == last && marks[1].is_empty();
+    if !is_nested {
+        if let Some(splices) = unwrap_all(text, code, all, marks) {
+            return Ok(splices);
+        }
+        if is_cut {
+            return Err(PlanError::PartOfComment);
+        }
     }
     let found = lines.iter().map(|line| uncomment(text, *line, marks));
     Ok(match found.collect::<Option<Vec<_>>>() {
@@ -83,14 +80,67 @@ fn toggle_block(
     })
 }
 
-/// Removes the marks of a comment that spans lines, each with a space inside it.
-fn unwrap(text: &Text, span: Span, comment: Region) -> Vec<Splice> {
-    let [open, close] = comment.mark_lens.map(|len| len as u64);
-    let is_space = |q| u64::from(text.char_at(q) == Some(' '));
-    let start = span.q0 + open + is_space(span.q0 + open);
-    let end = (span.q1 - close - is_space(span.q1 - close - 1)).max(start);
-    let marks = [Span::new(span.q0, start), Span::new(end, span.q1)];
-    marks.map(|at| Splice::new(at, "")).into()
+fn is_block(region: &Region) -> bool {
+    region.class == Class::Comment && region.spans_lines
+}
+
+/// Removes the marks of the block comments in some lines, if those contain nothing else.
+fn unwrap_all(text: &Text, code: &Code, lines: Span, marks: Marks<'_>) -> Option<Vec<Splice>> {
+    let braces = usize::from(marks == JSX_MARKS);
+    let mut splices = Vec::new();
+    let mut q = skip_blanks(text, lines.q0);
+    loop {
+        let comment = code.region_of(code.index(q)? + braces).filter(is_block)?;
+        let start = code.position(comment.start.checked_sub(braces)?);
+        let span = Span::new(start, code.position(comment.end + braces));
+        let source = text.slice(span);
+        // Like `///`, a doc comment is commented out along with its code.
+        let is_doc = marks[1].is_empty() && source.starts_with("/**");
+        let lacks_braces = braces > 0 && !(source.starts_with('{') && source.ends_with('}'));
+        if is_doc || lacks_braces || comment.mark_lens[1] == 0 {
+            return None;
+        }
+        let is_usual = !marks[1].is_empty() && !source.contains('\n');
+        let usual = uncomment(text, span, marks).filter(|_| is_usual);
+        let mark_lens = comment.mark_lens.map(|len| (len + braces) as u64);
+        splices.extend(usual.unwrap_or_else(|| unwrap(text, span, mark_lens)));
+        let gap = text.chars_from(span.q1).take_while(|c| c.is_whitespace());
+        q = span.q1 + gap.count() as u64;
+        if q >= lines.q1 {
+            return Some(splices);
+        }
+    }
+}
+
+/// Removes the marks of a block comment and the stars that decorate it, each with a space.
+fn unwrap(text: &Text, span: Span, [open, close]: [u64; 2]) -> Vec<Splice> {
+    let past_space = |q| q + u64::from(text.char_at(q) == Some(' '));
+    let inside = Span::new(span.q0 + open, span.q1 - close);
+    let has_stars = text.char_at(inside.q1) == Some('*');
+    let leading = text
+        .chars_from(inside.q0)
+        .take_while(|c| has_stars && "*!".contains(*c));
+    let start = past_space(inside.q0 + leading.count() as u64).min(inside.q1);
+    let trailing = text
+        .chars_before(inside.q1)
+        .take_while(|c| has_stars && *c == '*');
+    let end = inside.q1 - trailing.count() as u64;
+    let end = skip_blanks_back(text, end)
+        .max(end.saturating_sub(1))
+        .max(start);
+
+    // Stars are decoration if every line has one, right below that of the opening mark.
+    let column = margin(text, span.q0).len() + 1;
+    let star = |margin: Span| {
+        let is_star = has_stars && margin.len() == column && text.char_at(margin.q1) == Some('*');
+        is_star.then(|| Span::new(margin.q1 - 1, past_space(margin.q1 + 1).min(end)))
+    };
+    let numbers = text.line_of(start) + 1..=text.line_of(end);
+    let margins = numbers.map(|number| margin(text, text.line_start(number)));
+    let stars: Option<Vec<_>> = margins.filter(|it| it.q1 < end).map(star).collect();
+    let mut removed = stars.unwrap_or_default();
+    removed.extend([Span::new(span.q0, start), Span::new(end, span.q1)]);
+    removed.into_iter().map(|at| Splice::new(at, "")).collect()
 }
 
 fn comment(text: &Text, lines: &[Span], marks @ [open, close]: Marks<'_>) -> Vec<Splice> {
@@ -115,8 +165,8 @@ fn uncomment(text: &Text, line: Span, marks @ [open, close]: Marks<'_>) -> Optio
     let start = skip_blanks(text, line.q0);
     let whole = text.slice(Span::new(start, line.q1));
     let rest = whole.strip_prefix(open)?;
-    // Removing the token from `///`, `//!` or `#!` would leave a stray character.
-    if rest.starts_with(['/', '!']) {
+    // Removing the token from `///`, `//!`, `#!` or `/**` would leave a stray character.
+    if rest.starts_with(['/', '!']) || open.ends_with('*') && rest.starts_with('*') {
         return None;
     }
     let rest = rest.strip_prefix(' ').unwrap_or(rest);

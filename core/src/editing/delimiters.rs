@@ -1,9 +1,9 @@
-//! The characters that form pairs, and the strings around many positions.
+//! The characters that form pairs, and the strings and pairs around many positions.
 
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
-use super::code::{Class, Code};
+use super::code::{Class, Code, LOOKAHEAD_COUNT};
 use super::context::Context;
 use super::language::Property;
 use super::syntax::Syntax;
@@ -13,6 +13,8 @@ use crate::text::reader::Reader;
 
 pub(super) const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
 pub(super) const QUOTES: [char; 3] = ['"', '\'', '`'];
+/// A longer string is not searched for quotations, so that many cursors in it take linear time.
+const NESTING_COUNT_MAX: u64 = 512;
 
 /// Returns the character that closes a bracket or quote.
 pub(super) fn closer_of(open: char) -> Option<char> {
@@ -24,11 +26,76 @@ pub(super) fn is_closer(c: char) -> bool {
     QUOTES.contains(&c) || BRACKETS.iter().any(|pair| pair.1 == c)
 }
 
-/// A string.
+/// A string or a pair of brackets.
 #[derive(Clone, Copy)]
-pub(super) struct Quoted {
+pub(super) struct Pair {
     pub(super) inside: Span,
-    pub(super) is_closed: bool,
+    /// The same with its marks.
+    pub(super) whole: Span,
+}
+
+impl Pair {
+    const fn is_closed(&self) -> bool {
+        self.whole.q0 < self.inside.q0 && self.inside.q1 < self.whole.q1
+    }
+
+    const fn encloses(&self, span: Span) -> bool {
+        self.inside.q0 <= span.q0 && span.q1 <= self.inside.q1
+    }
+}
+
+/// Finds the pair that a selection means.
+pub(super) struct Pairs<'a> {
+    code: Code,
+    quotes: Quotes<'a>,
+}
+
+impl<'a> Pairs<'a> {
+    pub(super) fn new(cx: &'a Context<'a>) -> Self {
+        Self {
+            code: Code::for_brackets(cx),
+            quotes: Quotes::new(cx, LOOKAHEAD_COUNT),
+        }
+    }
+
+    /// Returns the pair with a mark at a cursor, or else just before it, or else around it. A
+    /// selection means the pair that it consists of, or else the one around it.
+    pub(super) fn at(&mut self, span: Span) -> Option<Pair> {
+        let q = span.q0;
+        let opening = self.around(q + 1).filter(|it| it.whole.q0 == q);
+        let around = self.around(q);
+        if span.len() > 1 {
+            return opening.filter(|it| it.whole == span).or(around);
+        }
+        let closing = around.filter(|it| it.inside.q1 == q);
+        let before = self.around(q.saturating_sub(1));
+        let before = before.filter(|it| it.whole.q1 == span.q1);
+        opening.or(closing).or(before).or(around)
+    }
+
+    fn around(&mut self, q: u64) -> Option<Pair> {
+        let brackets = self.brackets_around(q);
+        let Some(mut string) = self.quotes.around(q).filter(Pair::is_closed) else {
+            return brackets;
+        };
+        if string.inside.len() <= NESTING_COUNT_MAX {
+            let mut nested = quotations(&self.quotes.reader, string.inside).into_iter();
+            let inner = nested.find(|it| it.is_closed() && it.encloses(Span::at(q)));
+            string = inner.unwrap_or(string);
+        }
+        brackets
+            .filter(|it| string.encloses(it.whole))
+            .or(Some(string))
+    }
+
+    fn brackets_around(&self, q: u64) -> Option<Pair> {
+        let indices = self.code.brackets.around(self.code.index(q)?)?;
+        let [open, close] = indices.map(|at| self.code.position(at));
+        Some(Pair {
+            inside: Span::new(open + 1, close),
+            whole: Span::new(open, close + 1),
+        })
+    }
 }
 
 /// Finds strings. In prose and comments, those are quotations within one line.
@@ -36,16 +103,19 @@ pub(super) struct Quotes<'a> {
     cx: &'a Context<'a>,
     pub(super) syntax: Option<Syntax<'a>>,
     code: OnceCell<Option<Code>>,
+    /// How far after the selections the end of a string is looked for.
+    lookahead: u64,
     reader: Reader<'a>,
     /// The last line or comment that was read, and its quotations.
     line: Option<Span>,
-    quotations: Vec<Quoted>,
+    quotations: Vec<Pair>,
 }
 
 impl<'a> Quotes<'a> {
-    pub(super) fn new(cx: &'a Context<'a>) -> Self {
+    pub(super) fn new(cx: &'a Context<'a>, lookahead: u64) -> Self {
         Self {
             cx,
+            lookahead,
             syntax: Syntax::of(cx),
             code: OnceCell::new(),
             reader: Reader::new(&cx.text),
@@ -55,17 +125,17 @@ impl<'a> Quotes<'a> {
     }
 
     /// Returns the string that has `q` between its quotes.
-    pub(super) fn around(&mut self, q: u64) -> Option<Quoted> {
+    pub(super) fn around(&mut self, q: u64) -> Option<Pair> {
         let mut line = self.reader.line_content(q);
         if let Some((code, at)) = self.code_at(q) {
             let region = code.region_around(at)?;
             let [start, end] = [region.start, region.end].map(|it| code.position(it));
             let [open, close] = region.mark_lens.map(|len| len as u64);
             if region.class == Class::String {
-                // Removing one character of a longer mark would not end the string.
-                let is_closed = [open, close] == [1, 1];
-                let inside = Span::new(start + open, end - close);
-                return Some(Quoted { inside, is_closed });
+                return Some(Pair {
+                    inside: Span::new(start + open, end - close),
+                    whole: Span::new(start, end),
+                });
             }
             line.q0 = line.q0.max(start + open);
         }
@@ -85,6 +155,13 @@ impl<'a> Quotes<'a> {
         Some(code.region_around(at)?.class)
     }
 
+    /// Returns whether `q` is in code, before a bracket `close` that lacks its opener.
+    pub(super) fn is_unmatched(&self, q: u64, close: char) -> bool {
+        let lacks_partner = |(code, at): (&Code, usize)| code.brackets.partner(at).is_none();
+        self.reader.chars_from(q).next() == Some(close)
+            && self.code_at(q).is_some_and(lacks_partner)
+    }
+
     /// Returns whether the word before `q` can introduce a string, like Python's `f`.
     pub(super) fn follows_prefix(&self, q: u64) -> bool {
         let letters = self
@@ -96,26 +173,28 @@ impl<'a> Quotes<'a> {
 
     fn code_at(&self, q: u64) -> Option<(&Code, usize)> {
         let syntax = || self.syntax.filter(|it| !it.has(Property::Prose));
-        let read = || Some(Code::at_selections(self.cx, syntax()?, 0));
+        let read = || Some(Code::at_selections(self.cx, syntax()?, self.lookahead));
         let code = self.code.get_or_init(read).as_ref()?;
         Some((code, code.index(q)?))
     }
 }
 
-fn quotations(reader: &Reader<'_>, line: Span) -> Vec<Quoted> {
+fn quotations(reader: &Reader<'_>, line: Span) -> Vec<Pair> {
     let (mut quotations, mut previous) = (Vec::new(), ' ');
     let mut chars = (line.q0..line.q1).zip(reader.chars_from(line.q0));
     while let Some((q, c)) = chars.next() {
-        if QUOTES.contains(&c) && (c != '\'' || !is_word(previous)) {
+        if QUOTES.contains(&c) && previous != '\\' && (c != '\'' || !is_word(previous)) {
             let mut is_escaped = false;
-            let end = chars.find(|(_, inner)| {
-                let is_end = *inner == c && !is_escaped;
-                is_escaped = *inner == '\\' && !is_escaped;
+            let end = chars.find(|(at, inner)| {
+                let is_apostrophe =
+                    || c == '\'' && reader.chars_from(at + 1).next().is_some_and(is_word);
+                let is_end = *inner == c && !is_escaped && !is_apostrophe();
+                is_escaped = *inner == '\\' && c != '`' && !is_escaped;
                 is_end
             });
-            quotations.push(Quoted {
+            quotations.push(Pair {
                 inside: Span::new(q + 1, end.map_or(line.q1, |(end, _)| end)),
-                is_closed: end.is_some(),
+                whole: Span::new(q, end.map_or(line.q1, |(end, _)| end + 1)),
             });
         }
         previous = c;

@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 use ecow::EcoString;
 
 use super::cells::{margin, skip_blanks};
-use super::code::{Class, Code};
+use super::code::Class;
 use super::context::Context;
-use super::delimiters::{QUOTES, Quotes, closer_of, is_closer};
+use super::delimiters::{Pair, Pairs, QUOTES, Quotes, closer_of, is_closer};
 use super::language::Property;
 use super::plan::{Builder, Plan, PlanError};
 use super::selection::Selection;
@@ -23,6 +23,8 @@ use crate::text::{Span, Text};
 const SETTING: &str = "pairs";
 /// Besides whitespace, the characters in front of which a pair is closed. The list is VS Code's.
 const CLOSE_BEFORE: &str = ";:.,=}])>";
+/// In a sentence, a quote after one of these ends a quotation, perhaps from an earlier line.
+const CLAUSE_ENDS: &str = ".,;!?)";
 /// A cursor that moves further than this has left its automatic pairs.
 const REACH_COUNT_MAX: u64 = 256;
 
@@ -32,6 +34,8 @@ pub(super) struct AutoPairs<'a> {
     typed: char,
     reader: Reader<'a>,
     quotes: Quotes<'a>,
+    /// The end of the line on which the previous cursor has typed a quote without a closer.
+    quotation_end: Option<u64>,
 }
 
 impl<'a> AutoPairs<'a> {
@@ -45,7 +49,8 @@ impl<'a> AutoPairs<'a> {
             cx,
             typed,
             reader: Reader::new(&cx.text),
-            quotes: Quotes::new(cx),
+            quotes: Quotes::new(cx, 0),
+            quotation_end: None,
         })
     }
 
@@ -59,27 +64,24 @@ impl<'a> AutoPairs<'a> {
                 at.with_span(Span::new(start, end)).with_goal(None)
             });
         }
-        self.closes(at.head).then(|| {
-            let pair = out.replace(at.span(), EcoString::from_iter([self.typed, close]));
-            Selection::cursor(pair.q0 + 1).with_closers(at.closers.saturating_add(1))
-        })
+        if self.quotation_end.take().is_some_and(|end| at.head <= end) {
+            return None;
+        }
+        if !self.closes(at.head, close) {
+            let is_quote = close == self.typed;
+            self.quotation_end = is_quote.then(|| self.reader.line_content(at.head).q1);
+            return None;
+        }
+        let pair = out.replace(at.span(), EcoString::from_iter([self.typed, close]));
+        Some(Selection::cursor(pair.q0 + 1).with_closers(at.closers.saturating_add(1)))
     }
 
     /// Steps over a closer that was inserted automatically. If Enter has moved it to the next line,
     /// typing it on the blank line above pulls it back, so that no block is closed twice.
-    pub(super) fn type_over(&self, out: &mut Builder, at: Selection) -> Option<Selection> {
+    pub(super) fn type_over(&mut self, out: &mut Builder, at: Selection) -> Option<Selection> {
         let (text, q) = (&self.cx.text, at.head);
         let closers = at.closers.checked_sub(1).filter(|_| at.is_empty())?;
-        let raw_marks = self
-            .quotes
-            .syntax
-            .map_or("", |it| it.get(Property::RawStrings));
-        let is_raw = raw_marks
-            .split(' ')
-            .step_by(2)
-            .any(|it| it.parse() == Ok(self.typed));
-        let can_escape = QUOTES.contains(&self.typed) && !is_raw;
-        if !is_closer(self.typed) || can_escape && is_escaped(text, q) {
+        if !is_closer(self.typed) || self.is_escaped_quote(q) {
             return None;
         }
         let mut closer = q;
@@ -96,6 +98,14 @@ impl<'a> AutoPairs<'a> {
         Some(Selection::cursor(after).with_closers(closers))
     }
 
+    /// A backslash escapes nothing in prose, comments and raw strings.
+    fn is_escaped_quote(&mut self, q: u64) -> bool {
+        QUOTES.contains(&self.typed)
+            && is_escaped(&self.cx.text, q)
+            && self.quotes.class(q) == Some(Class::String)
+            && self.quotes.around(q).is_some_and(|it| it.inside.q1 != q)
+    }
+
     /// Typing replaces selected whitespace, and one quote with another.
     fn surrounds(&self, span: Span) -> bool {
         let selected = || self.cx.text.chunks_of(span).flat_map(str::chars);
@@ -104,7 +114,7 @@ impl<'a> AutoPairs<'a> {
         !swaps_quote && !selected().all(char::is_whitespace)
     }
 
-    fn closes(&mut self, q: u64) -> bool {
+    fn closes(&mut self, q: u64, close: char) -> bool {
         let typed = self.typed;
         let is_quote = QUOTES.contains(&typed);
         let has_room = self.reader.chars_from(q).next().is_none_or(|next| {
@@ -117,19 +127,20 @@ impl<'a> AutoPairs<'a> {
         let is_wanted = has_room && (listed.is_empty() || listed.contains(typed));
         let previous = self.reader.chars_before(q).next();
         let has_characters = syntax.is_some_and(|it| it.has(Property::CharLiterals));
-        if !is_wanted || has_characters && previous == Some('\'') {
+        if !is_wanted || previous == Some('\\') || has_characters && previous == Some('\'') {
             return false;
         }
         if !is_quote {
-            return self.quotes.class(q).is_none();
+            return self.quotes.class(q).is_none() && !self.quotes.is_unmatched(q, close);
         }
         let is_lone = |it: Syntax<'_>| it.has(Property::Prose) || it.has(Property::CharLiterals);
         let is_apostrophe = typed == '\''
             && (syntax.is_none_or(is_lone) || self.quotes.class(q) == Some(Class::Comment));
+        let is_sentence = self.cx.is_prose() || self.quotes.class(q) == Some(Class::Comment);
         // The third quote of `"""` must not open a fourth.
         let continues_text = previous.is_some_and(|previous| {
             previous == typed
-                || previous == '\\'
+                || is_sentence && CLAUSE_ENDS.contains(previous)
                 || is_word(previous) && !self.quotes.follows_prefix(q)
         });
         !is_apostrophe && !continues_text && self.quotes.around(q).is_none()
@@ -143,7 +154,9 @@ fn is_escaped(text: &Text, q: u64) -> bool {
 /// Returns whether a cursor is inside an empty pair whose closer was inserted automatically.
 pub(super) fn is_in_empty_pair(text: &Text, cursor: Selection) -> bool {
     let expected = || closer_of(text.chars_before(cursor.head).next()?);
-    cursor.closers > 0 && expected().is_some_and(|close| text.char_at(cursor.head) == Some(close))
+    cursor.closers > 0
+        && expected().is_some_and(|close| text.char_at(cursor.head) == Some(close))
+        && !is_escaped(text, cursor.head - 1)
 }
 
 /// Returns how many automatic closers remain after a cursor moves to `to`, or erases up to it.
@@ -163,7 +176,7 @@ pub(super) fn closers_after(text: &Text, from: Selection, to: u64) -> u8 {
     u8::try_from(left).map_or(0, |left| from.closers.saturating_sub(left))
 }
 
-/// Puts each selection between `open` and its closer. At a cursor, it changes the enclosing pair.
+/// Puts each selection between `open` and its closer. At a cursor, it changes the pair there.
 ///
 /// # Errors
 /// [`PlanError::NoPair`] if nothing is selected or enclosed.
@@ -177,7 +190,7 @@ pub fn surround(cx: &Context<'_>, open: char) -> Result<Plan, PlanError> {
     sorted_plan(cx, splices)
 }
 
-/// Removes the innermost brackets or quotes around each selection.
+/// Removes the innermost brackets or quotes at or around each selection.
 ///
 /// # Errors
 /// [`PlanError::NoPair`] if there are none.
@@ -185,42 +198,31 @@ pub fn unwrap(cx: &Context<'_>) -> Result<Plan, PlanError> {
     sorted_plan(cx, replace_enclosing(cx, [None; 2], |_| true))
 }
 
-/// Returns unsorted splices that replace the pair around each wanted selection, once for each pair.
+/// Returns unsorted splices that replace the pair at each wanted selection.
 fn replace_enclosing(
     cx: &Context<'_>,
     [open, close]: [Option<char>; 2],
     is_wanted: fn(Selection) -> bool,
 ) -> Vec<Splice> {
-    let wanted = || cx.selections.iter().filter(|at| is_wanted(**at));
-    let points: Vec<_> = wanted().map(|at| point_inside(&cx.text, *at)).collect();
-    let code = Code::for_brackets(cx);
-    let in_brackets = |q| {
-        let [open, close] = code.brackets.around(code.index(q)?)?;
-        Some(Span::new(code.position(open + 1), code.position(close)))
+    let mut pairs = Pairs::new(cx);
+    let wanted = cx.selections.iter().filter(|at| is_wanted(**at));
+    let replace = |at: Span, new: Option<char>| {
+        let is_quote = |c| QUOTES.contains(&c);
+        // Triple quotes stay triple, because their text can span lines.
+        let is_triple = at.len() == 3 && cx.text.slice(at).chars().chain(new).all(is_quote);
+        let count = if is_triple { 3 } else { 1 };
+        Splice::new(at, EcoString::from_iter(new).repeat(count))
     };
-    let mut quotes = Quotes::new(cx);
-    let innermost = |q: &u64| {
-        let string = quotes.around(*q).filter(|string| string.is_closed);
-        let (string, bracketed) = (string.map(|string| string.inside), in_brackets(*q));
-        let is_in_string = |at: &Span| string.is_none_or(|all| all.q0 < at.q0 && at.q1 < all.q1);
-        bracketed.filter(is_in_string).or(string)
+    let both = |Pair { inside, whole }| {
+        [
+            replace(Span::new(whole.q0, inside.q0), open),
+            replace(Span::new(inside.q1, whole.q1), close),
+        ]
     };
-    let mut insides: Vec<_> = points.iter().filter_map(innermost).collect();
-    insides.sort();
-    insides.dedup();
-    let replace = |q, new: Option<char>| {
-        Splice::new(Span::new(q, q + 1), new.into_iter().collect::<EcoString>())
-    };
-    let both = |inside: &Span| [replace(inside.q0 - 1, open), replace(inside.q1, close)];
-    insides.iter().flat_map(both).collect()
-}
-
-/// Returns the position whose enclosing pair a selection means. A selection that includes its own
-/// delimiters means those.
-fn point_inside(text: &Text, selection: Selection) -> u64 {
-    let span = selection.span();
-    let close = text.char_at(span.q0).and_then(closer_of);
-    span.q0 + u64::from(span.len() > 1 && close.is_some() && close == text.char_at(span.q1 - 1))
+    wanted
+        .filter_map(|at| pairs.at(at.span()))
+        .flat_map(both)
+        .collect()
 }
 
 fn sorted_plan(cx: &Context<'_>, mut splices: Vec<Splice>) -> Result<Plan, PlanError> {
@@ -228,5 +230,7 @@ fn sorted_plan(cx: &Context<'_>, mut splices: Vec<Splice>) -> Result<Plan, PlanE
         return Err(PlanError::NoPair);
     }
     splices.sort_by_key(|splice| splice.at);
+    // Several cursors can mean one pair.
+    splices.dedup_by(|next, last| next.at.q0 < last.at.q1);
     Ok(Plan::in_place(splices, &cx.selections))
 }

@@ -56,6 +56,7 @@ const ACTIONS: &[(&str, Action)] = &[
     ("upper", |cx| Ok(case::change(cx, str::to_uppercase))),
     ("title", |cx| Ok(case::change(cx, case::to_titlecase))),
     ("surround", |cx| pairs::surround(cx, '[')),
+    ("quote", |cx| pairs::surround(cx, '"')),
     ("unwrap", pairs::unwrap),
     ("add-up", |cx| {
         Ok(cursors::add_on_next_line(cx, true)?.into())
@@ -290,6 +291,46 @@ fn pairs_are_added_changed_and_removed() {
             ["() | ()", "<unwrap>", "!NoPair"],
         ],
     );
+}
+
+#[test]
+#[rustfmt::skip]
+fn the_pair_at_the_cursor_changes_and_leaves_no_stray_mark() {
+    for (name, row) in [
+        ("f.py", ["f(|'a b')", "<quote>", "f(|\"a b\")"]),
+        ("f.py", ["f('a b|')", "<quote>", "f(\"a b|\")"]),
+        ("f.py", ["f('a'|)", "<surround>", "f['a'|]"]),
+        ("f.py", ["{ f(a)|\n}", "<surround>", "{ f[a]|\n}"]),
+        ("f.py", ["(a)|(b)", "<surround>", "(a)|[b]"]),
+        ("f.py", ["{«(a) + (b)»}", "<unwrap>", "«(a) + (b)»"]),
+        ("f.py", ["f('''a|\nb''')", "<quote>", "f(\"\"\"a|\nb\"\"\")"]),
+        ("f.py", ["f(|\"\"\"a\"\"\")", "<unwrap>", "f(|a)"]),
+        ("f.py", ["\"a |'b' c\"", "<unwrap>", "\"a |b c\""]),
+        ("f.py", ["\"a \\\"b|\\\" won't\"", "<unwrap>", "a \\\"b|\\\" won't"]),
+        ("f.rs", ["f(r#\"a|\"#)", "<unwrap>", "f(a|)"]),
+        ("f.js", ["f(`a|\nb`)", "<unwrap>", "f(a|\nb)"]),
+        ("f.md", ["|'it's é'", "<quote>", "|\"it's é\""]),
+        ("f.md", ["|", "`\\` \\[", "`\\` \\[|"]),
+        ("f.md", ["\"a\nb.|", "\"", "\"a\nb.\"|"]),
+        ("f.rs", ["|", "r\"\\\"", "r\"\\\"|"]),
+        ("f.rs", ["f(|)", "<bs>(", "f(|)"]),
+        ("f.rs", ["|", "\"a\\\"<bs>", "\"a\\|\""]),
+        ("f.js", ["|a ${b}|", "`", "`|a ${b}`|"]),
+        ("f.css", ["«/* a {\n  b\n} */ \n»", "<comment>", "«a {\n  b\n} \n»"]),
+        ("f.css", ["«/* a\nb */\n\n/* c */»", "<comment>", "«a\nb\n\nc»"]),
+        ("f.css", ["/** a| **/", "<comment>", "a|"]),
+        ("f.css", ["/**/|", "<comment>", "|"]),
+        ("f.css", ["/*! a|\n * b\n */", "<comment>", "a|\nb\n"]),
+        ("f.css", ["/* a,|\n* {} */", "<comment>", "a,|\n* {}"]),
+        ("f.html", ["«<!-- a\nb -->»", "<comment>", "«a\nb»"]),
+        ("f.tsx", ["<p>\n«{/* a\nb */}»\n</p>", "<comment>", "<p>\n«a\nb»\n</p>"]),
+        ("f.lua", ["--[[ a| ]]", "<comment>", "a|"]),
+        ("f.c", ["«/* a\nb */»", "<comment>", "«a\nb»"]),
+        ("f.c", ["/*\na|\n*/", "<comment>", "/*\n// a|\n*/"]),
+        ("f.c", ["/**|\n * a\n */", "<comment>", "!PartOfComment"]),
+    ] {
+        check(name, &[row]);
+    }
 }
 
 #[test]

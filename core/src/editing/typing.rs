@@ -61,7 +61,7 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
     let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
     let text = EcoString::from(typed);
     Plan::at_each(&cx.selections, |out, selection| {
-        if let Some(after) = pairs.as_ref().and_then(|it| it.type_over(out, selection)) {
+        if let Some(after) = pairs.as_mut().and_then(|it| it.type_over(out, selection)) {
             return after;
         }
         if let Some(indenter) = &indenter {
