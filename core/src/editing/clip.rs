@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use ecow::EcoString;
 
 use super::context::Context;
+use super::lines;
 use super::motion::{self, Target};
 use super::plan::{Plan, PlanError};
 use super::selection::Selection;
@@ -70,7 +71,7 @@ impl Clip {
     pub fn of_lines(cx: &Context<'_>) -> Self {
         let starts = motion::go(cx, Target::LineStart, false);
         let pieces = starts.iter().map(|start| {
-            let line = cx.text.line_content(start.head);
+            let line = lines::content(&cx.text, &cx.row(cx.text.line_of(start.head)));
             (cx.text.chunks_of(line)).chain([cx.ending(line.q0).as_str()])
         });
         Self::of_pieces(cx, Shape::Lines, pieces)

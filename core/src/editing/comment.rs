@@ -232,5 +232,5 @@ fn before_closing_marks(cx: &Context<'_>, line_ends: &[u64], splices: Vec<Splice
             }
             _ => selection,
         });
-    Plan::new(plan.splices, selections)
+    Plan { selections, ..plan }
 }

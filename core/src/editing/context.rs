@@ -1,6 +1,8 @@
 //! The inputs of an edit: a text, its selections and the settings that apply to it.
 
 use core::cell::OnceCell;
+use core::iter::successors;
+use core::ops::Range;
 
 use super::indent::{self, Indent};
 use super::language::Property;
@@ -10,10 +12,10 @@ use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::state::State;
 use crate::model::{preset, records};
-use crate::text::Text;
 use crate::text::edit::{self, Splice};
 use crate::text::lines::LineEnding;
 use crate::text::reader::Reader;
+use crate::text::{Span, Text};
 
 /// Everything that an editing function reads.
 #[derive(Clone, Debug)]
@@ -26,6 +28,7 @@ pub struct Context<'a> {
     /// Whether the text is a terminal's, where characters without a width share a cell.
     pub(super) is_terminal: bool,
     pub(super) settings: BufferSettings<'a>,
+    folds: &'a [Span],
     // Detecting it reads the text, so it is done at most once and only on demand.
     indent: OnceCell<Indent>,
 }
@@ -40,6 +43,7 @@ impl<'a> Context<'a> {
             text: buffer.text().clone(),
             selections: selections.aligned(buffer.text()),
             is_terminal: false,
+            folds: &[],
             indent: OnceCell::new(),
             settings: BufferSettings::new(state, buffer),
         }
@@ -54,6 +58,14 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// Internal: sets the view's closed folds, sorted and disjoint. Each extends from the line feed
+    /// of its header to that of its last line.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_folds(self, folds: &'a [Span]) -> Self {
+        Self { folds, ..self }
+    }
+
     /// Returns the context for other selections in the same text.
     #[must_use]
     pub fn with_selections(self, selections: Selections) -> Self {
@@ -62,7 +74,7 @@ impl<'a> Context<'a> {
 
     /// Returns the context after a change. The selections are as before, and need replacing.
     pub(super) fn after(&self, splices: &[Splice]) -> Self {
-        let mut after = self.clone();
+        let mut after = self.clone().with_folds(&[]);
         edit::apply(&mut after.text, splices);
         after
     }
@@ -77,6 +89,24 @@ impl<'a> Context<'a> {
     #[must_use]
     pub const fn selections(&self) -> &Selections {
         &self.selections
+    }
+
+    /// Returns the row of a line: the lines that the user sees as one. That is the line alone, or
+    /// all of a closed fold with its header.
+    pub(super) fn row(&self, line: u64) -> Range<u64> {
+        let text = &self.text;
+        let index = self.folds.partition_point(|it| text.line_of(it.q1) < line);
+        let lines = |fold: &Span| text.line_of(fold.q0)..text.line_of(fold.q1) + 1;
+        let folded = self.folds.get(index).map(lines);
+        folded
+            .filter(|it| it.contains(&line))
+            .unwrap_or(line..line + 1)
+    }
+
+    /// Returns the rows of some lines.
+    pub(super) fn rows(&self, lines: Range<u64>) -> impl Iterator<Item = Range<u64>> {
+        let all = successors(Some(self.row(lines.start)), |row| Some(self.row(row.end)));
+        all.take_while(move |row| row.start < lines.end)
     }
 
     pub(super) fn is_acme(&self) -> bool {

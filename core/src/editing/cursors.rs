@@ -38,7 +38,7 @@ pub fn add_on_next_line(cx: &Context<'_>, is_up: bool) -> Result<Selections, Pla
     let (mut source, mut target) = (Ruler::new(cx), Ruler::new(cx));
     let copy = |from: &Selection| {
         let own = text.line_of(from.head);
-        let line = own.checked_add_signed(if is_up { -1 } else { 1 });
+        let line = line_beside(cx, own, if is_up { -1 } else { 1 });
         let line = line.filter(|line| *line < text.line_count())?;
         if from.is_empty() || text.line_of(from.anchor) != own {
             let goal = source.column_of(from.head).max(from.goal.unwrap_or(0));
@@ -60,6 +60,13 @@ pub fn add_on_next_line(cx: &Context<'_>, is_up: bool) -> Result<Selections, Pla
     collect(cx, all.into_iter(), |_| count + primary)
 }
 
+/// Returns the visible line that is -1, 0 or 1 rows below a line.
+fn line_beside(cx: &Context<'_>, line: u64, down: i64) -> Option<u64> {
+    let row = cx.row(line);
+    let from = if down > 0 { row.end - 1 } else { row.start };
+    Some(cx.row(from.checked_add_signed(down)?).start)
+}
+
 /// Replaces each selection with one for each of its lines.
 ///
 /// # Errors
@@ -67,8 +74,8 @@ pub fn add_on_next_line(cx: &Context<'_>, is_up: bool) -> Result<Selections, Pla
 pub fn split_into_lines(cx: &Context<'_>) -> Result<Selections, PlanError> {
     let text = &cx.text;
     let parts = cx.selections.spans().flat_map(|span| {
-        lines::touched(text, span).map(move |number| {
-            let line = cells::line(text, number);
+        cx.rows(lines::touched(text, span)).map(move |row| {
+            let line = lines::content(text, &row);
             Selection::new(line.q0.max(span.q0), line.q1.min(span.q1))
         })
     });
@@ -109,10 +116,11 @@ impl Corner {
 /// [`PlanError::TooManySelections`].
 pub fn block(cx: &Context<'_>, anchor: Corner, head: Corner) -> Result<Selections, PlanError> {
     let last = cx.text.line_count() - 1;
-    let (from, to) = (anchor.line.min(last), head.line.min(last));
+    let [from, to] = [anchor, head].map(|it| cx.row(it.line.min(last)).start);
     let columns = Selection::new(anchor.column, head.column);
     let mut ruler = Ruler::new(cx);
-    let rows = (from.min(to)..=from.max(to)).filter_map(|line| {
+    let visible = cx.rows(from.min(to)..from.max(to) + 1).map(|row| row.start);
+    let rows = visible.filter_map(|line| {
         let start = ruler.position(line, columns.span().q0);
         let is_short =
             start == cells::line(&cx.text, line).q1 && ruler.column_of(start) < columns.span().q0;
@@ -150,7 +158,7 @@ pub fn extend_block(cx: &Context<'_>, down: i64, right: i64) -> Result<Selection
             Corner::at(cx, cells::previous(cx, near.head), 0)
         }
         _ => Corner {
-            line: head.line.saturating_add_signed(down),
+            line: line_beside(cx, head.line, down).unwrap_or(0),
             column: head.column.saturating_add_signed(right),
         },
     };

@@ -1,4 +1,6 @@
 //! Edits of the whole lines that the selections touch. They do nothing in a tag.
+//!
+//! They work on rows, so a closed fold counts as one line.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -18,10 +20,16 @@ pub(super) fn touched(text: &Text, span: Span) -> Range<u64> {
     text.line_of(span.q0)..text.line_of(span.q1.saturating_sub(1).max(span.q0)) + 1
 }
 
+/// Like [`touched`], with all the lines of closed folds.
+fn covered(cx: &Context<'_>, span: Span) -> Range<u64> {
+    let lines = touched(&cx.text, span);
+    cx.row(lines.start).start..cx.row(lines.end - 1).end
+}
+
 /// Returns the runs of adjacent lines that the selections touch.
 pub(super) fn blocks(cx: &Context<'_>) -> Vec<Range<u64>> {
     let spans = cx.selections.spans().filter(|_| !cx.is_tag());
-    let mut blocks: Vec<_> = spans.map(|span| touched(&cx.text, span)).collect();
+    let mut blocks: Vec<_> = spans.map(|span| covered(cx, span)).collect();
     blocks.dedup_by(|next, last| {
         let is_adjacent = next.start <= last.end;
         if is_adjacent {
@@ -39,7 +47,7 @@ fn block_of(text: &Text, blocks: &[Range<u64>], selection: Selection) -> usize {
 }
 
 /// Returns a block without its last line ending.
-fn content(text: &Text, block: &Range<u64>) -> Span {
+pub(super) fn content(text: &Text, block: &Range<u64>) -> Span {
     let (first, last) = (block.start, block.end - 1);
     Span::new(cells::line(text, first).q0, cells::line(text, last).q1)
 }
@@ -54,7 +62,8 @@ pub(super) fn with_text(cx: &Context<'_>) -> Vec<Vec<Span>> {
     blocks(cx).into_iter().map(lines).collect()
 }
 
-/// Returns the plan in which selections grow to include text that is inserted at their ends.
+/// Returns the plan for splices within lines. Selections grow to include text that is inserted at
+/// their ends.
 pub(super) fn growing(cx: &Context<'_>, splices: Vec<Splice>) -> Plan {
     let mapping = Mapping::new(&splices);
     let mut starts = cx.selections.spans().skip(1).map(|next| next.q0);
@@ -74,7 +83,7 @@ pub(super) fn growing(cx: &Context<'_>, splices: Vec<Splice>) -> Plan {
         };
         selection.with_span(Span::new(start, end)).with_goal(None)
     });
-    Plan::new(splices, selections)
+    Plan::new(splices, selections).keeping([(0..cx.text.line_count(), 0)])
 }
 
 /// Adds a level of indentation.
@@ -112,13 +121,22 @@ pub fn duplicate(cx: &Context<'_>) -> Plan {
             cx.text.slice(at) + cx.ending(at.q1).as_str(),
         )
     };
-    Plan::following(blocks(cx).iter().map(copy).collect(), &cx.selections)
+    let blocks = blocks(cx);
+    let mut plan = Plan::following(blocks.iter().map(copy).collect(), &cx.selections);
+    let mut added = 0;
+    for block in blocks {
+        let copies = [block.start, block.end].map(|start| (block.clone(), start + added));
+        plan.kept_lines.extend(copies);
+        added += block.end - block.start;
+    }
+    plan
 }
 
 /// Swaps each block with the line above or below it. Does nothing if a block is at the edge.
 #[must_use]
 pub fn shift(cx: &Context<'_>, is_up: bool) -> Plan {
     let (text, blocks) = (&cx.text, blocks(cx));
+    let mut kept = Vec::new();
     let swap = |block: &Range<u64>| {
         let at = content(text, block);
         let number = if is_up {
@@ -130,7 +148,11 @@ pub fn shift(cx: &Context<'_>, is_up: bool) -> Plan {
         if text.line_start(number).max(at.q0) >= text.len() {
             return None;
         }
-        let other = cells::line(text, number);
+        let row = cx.row(number);
+        let other = content(text, &row);
+        let [upper, lower] = if is_up { [&row, block] } else { [block, &row] };
+        kept.push((lower.clone(), upper.start));
+        kept.push((upper.clone(), upper.start + (lower.end - lower.start)));
         let (first, second) = if is_up { (other, at) } else { (at, other) };
         let ending = Span::new(first.q1, second.q0);
         let swapped = [second, ending, first].map(|part| text.slice(part));
@@ -152,7 +174,7 @@ pub fn shift(cx: &Context<'_>, is_up: bool) -> Plan {
         };
         Selection::new(moved(selection.anchor), moved(selection.head))
     });
-    Plan::new(splices, selections)
+    Plan::new(splices, selections).keeping(kept)
 }
 
 /// Deletes the lines. Each cursor keeps its column on the line that takes their place.
@@ -187,8 +209,10 @@ pub fn delete(cx: &Context<'_>) -> Plan {
 pub fn join(cx: &Context<'_>) -> Plan {
     let text = &cx.text;
     let ends = |span: Span| {
-        let lines = touched(text, span);
-        lines.start..(lines.end - 1).max(lines.start + 1)
+        let lines = covered(cx, span);
+        let last = cx.row(lines.end - 1).start;
+        let rows = cx.rows(lines.start..last.max(lines.start + 1));
+        rows.map(|row| row.end - 1)
     };
     let spans = cx.selections.spans().filter(|_| !cx.is_tag());
     let mut numbers: Vec<_> = spans.flat_map(ends).collect();
@@ -231,14 +255,21 @@ pub fn join(cx: &Context<'_>) -> Plan {
 pub fn sort(cx: &Context<'_>) -> Plan {
     let (text, mut blocks) = (&cx.text, blocks(cx));
     if let [only] = &mut blocks[..]
-        && only.end - only.start == 1
+        && *only == cx.row(only.start)
     {
         *only = touched(text, Span::new(0, text.len()));
     }
+    let mut kept = Vec::new();
     let sorted = |block: &Range<u64>| {
-        let spans: Vec<_> = block.clone().map(|line| cells::line(text, line)).collect();
-        let mut lines: Vec<_> = spans.iter().map(|span| text.slice(*span)).collect();
-        lines.sort_by_cached_key(|line| (line.to_lowercase(), Reverse(line.clone())));
+        let rows: Vec<_> = cx.rows(block.clone()).collect();
+        let spans: Vec<_> = rows.iter().map(|row| content(text, row)).collect();
+        let mut lines: Vec<_> = spans.iter().map(|at| text.slice(*at)).zip(rows).collect();
+        lines.sort_by_cached_key(|(line, _)| (line.to_lowercase(), Reverse(line.clone())));
+        let mut start = block.start;
+        for (_, row) in &lines {
+            kept.push((row.clone(), start));
+            start += row.end - row.start;
+        }
         // The endings stay where they are, because the last line may lack one.
         let endings = spans
             .windows(2)
@@ -247,7 +278,7 @@ pub fn sort(cx: &Context<'_>) -> Plan {
         let new: String = lines
             .into_iter()
             .zip(endings)
-            .flat_map(<[_; 2]>::from)
+            .flat_map(|((line, _), ending)| [line, ending])
             .collect();
         let at = content(text, block);
         (new != text.slice(at)).then(|| Splice::new(at, new))
@@ -255,9 +286,16 @@ pub fn sort(cx: &Context<'_>) -> Plan {
     let splices: Vec<_> = blocks.iter().filter_map(sorted).collect();
     let mut after = text.clone();
     edit::apply(&mut after, &splices);
-    // Sorting keeps the number of lines, so selections stay on theirs.
+    // Sorting keeps the number of lines, so selections stay on theirs, but not inside a fold.
     let selections = cx.selections.transform(|selection| {
-        let (span, lines) = (selection.span(), touched(text, selection.span()));
+        let span = selection.span();
+        let mut lines = covered(cx, span);
+        let above = &kept[..kept.partition_point(|(_, start)| *start <= lines.start)];
+        if let Some((row, start)) = above.last()
+            && lines.start < start + (row.end - row.start)
+        {
+            lines.start = *start;
+        }
         let (start, end) = (content(&after, &lines).q0, content(&after, &lines).q1);
         let moved = match span.q1 {
             _ if splices.is_empty() => span,
@@ -267,7 +305,7 @@ pub fn sort(cx: &Context<'_>) -> Plan {
         };
         selection.with_span(moved).with_goal(None)
     });
-    Plan::new(splices, selections)
+    Plan::new(splices, selections).keeping(kept)
 }
 
 /// Extends each selection to whole lines, or if it already ends with one, by another line.
@@ -276,7 +314,7 @@ pub fn select(cx: &Context<'_>) -> Selections {
     let text = &cx.text;
     cx.selections.transform(|selection| {
         let span = selection.span();
-        let end = text.line_start(text.line_of(span.q1) + 1);
+        let end = text.line_start(cx.row(text.line_of(span.q1)).end);
         Selection::new(text.line_content(span.q0).q0, end)
     })
 }

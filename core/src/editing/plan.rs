@@ -1,6 +1,7 @@
 //! The result of an edit, before it is applied or proposed.
 
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use ecow::EcoString;
 
@@ -16,6 +17,10 @@ pub struct Plan {
     pub splices: Vec<Splice>,
     /// In positions of the text after the change.
     pub selections: Selections,
+    /// Internal: the runs of lines that a line command keeps together, each with the new number of
+    /// its first line. Folds within them stay closed.
+    #[doc(hidden)]
+    pub kept_lines: Vec<(Range<u64>, u64)>,
 }
 
 /// Why an action does nothing.
@@ -66,7 +71,13 @@ impl Plan {
         Self {
             splices,
             selections,
+            kept_lines: Vec::new(),
         }
+    }
+
+    pub(super) fn keeping(mut self, lines: impl IntoIterator<Item = (Range<u64>, u64)>) -> Self {
+        self.kept_lines.extend(lines);
+        self
     }
 
     /// Returns the plan in which the selections follow their text, and cursors end up after text

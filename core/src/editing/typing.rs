@@ -97,9 +97,11 @@ pub fn newline(cx: &Context<'_>) -> Plan {
 /// Starts a new line below the line of each cursor.
 #[must_use]
 pub fn open_below(cx: &Context<'_>) -> Plan {
-    let mut cx = cx.clone();
-    cx.selections = motion::go(&cx, Target::LineEnd, false);
-    newline(&cx)
+    let row = |at: &Selection| cx.row(cx.text.line_of(at.head));
+    let end = |at| Selection::cursor(lines::content(&cx.text, &row(&at)).q1);
+    let ends = cx.clone().with_selections(cx.selections.transform(end));
+    let rows = ends.selections.iter().map(row).zip(0..);
+    newline(&ends).keeping(rows.map(|(row, added)| (row.clone(), row.start + added)))
 }
 
 /// Starts a new line above the line of each cursor.

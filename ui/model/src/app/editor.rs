@@ -103,7 +103,8 @@ impl Editor {
         if *edit == Edit::Escape {
             return self.escape(ws, view);
         }
-        if !edit.changes_text() {
+        // A queue or a macro runs several edits in one event. Only typing does not read the folds.
+        if !matches!(edit, Edit::Type(_) | Edit::Newline | Edit::Erase(_)) {
             ws.follow_decorations();
         }
         if let Edit::Move(page @ (Motion::PageUp | Motion::PageDown))
@@ -154,12 +155,8 @@ impl Editor {
         let (dot, after) = (before.primary().span(), plan.selections.clone());
         let start = plan.splices.first().map(|splice| splice.at.q0);
         let group = self.undo_group(ws, view, dot);
-        let note = folding::replacement_note(ws, view, &plan.splices);
-        if start.is_none() && after == before || !ws.apply(view, plan, group) {
+        if start.is_none() && after == before || !folding::apply(ws, view, plan, group) {
             return;
-        }
-        if let Some(note) = note {
-            ws.info(note);
         }
         self.typed_from = match edit {
             Edit::Change(_) => None,
@@ -228,11 +225,7 @@ impl Editor {
         let group = self
             .held_group(ws, view)
             .unwrap_or_else(|| ws.node_mut().new_group());
-        let note = folding::replacement_note(ws, view, &plan.splices);
-        ws.apply(view, plan, group).then_some(())?;
-        if let Some(note) = note {
-            ws.info(note);
-        }
+        folding::apply(ws, view, plan, group).then_some(())?;
         if is_change {
             self.history.record(Step {
                 group,

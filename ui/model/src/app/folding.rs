@@ -1,7 +1,8 @@
 //! The user's ways to close and open folds: actions, and clicks on a mark or a placeholder.
+//! The user's own edits also pass through here, to keep or report the folds that they include.
 
-use apex_core::editing::Selection;
-use apex_core::ids::ViewId;
+use apex_core::editing::{Plan, Selection};
+use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use unicode_width::UnicodeWidthStr as _;
@@ -60,8 +61,46 @@ pub(super) fn click(ws: &mut Workspace, mouse: Mouse) -> bool {
     }
 }
 
+/// Like [`Workspace::apply`], but the folds that a line command keeps whole stay closed.
+pub(super) fn apply(ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> bool {
+    let kept = kept_folds(ws, view, &plan);
+    let note = replacement_note(ws, view, &plan.splices).filter(|_| kept.is_empty());
+    if !ws.apply(view, plan, group) {
+        return false;
+    }
+    if let Some(note) = note {
+        ws.info(note);
+    }
+    if !kept.is_empty()
+        && let Some((_, buffer, _)) = ws.text(view)
+    {
+        let fold = |lines| Fold::of_lines(buffer.text(), lines);
+        let folds = kept.into_iter().map(fold).collect();
+        ws.outlines.follow(ws.session.node());
+        ws.outlines.close(ws.session.node(), view, folds);
+    }
+    true
+}
+
+/// Returns the first and last lines that the closed folds in a plan's kept lines will have.
+fn kept_folds(ws: &Workspace, view: ViewId, plan: &Plan) -> Vec<[u64; 2]> {
+    let has_folds = !plan.kept_lines.is_empty() && !ws.decor(view).hidden.is_empty();
+    let Some((_, buffer, _)) = ws.text(view).filter(|_| has_folds) else {
+        return Vec::new();
+    };
+    let lines = |it: &Fold| [it.hidden.q0, it.hidden.q1].map(|q| buffer.text().line_of(q));
+    let closed: Vec<_> = ws.outlines.closed(view).iter().map(lines).collect();
+    let mut kept = Vec::new();
+    for (old, start) in &plan.kept_lines {
+        let rest = &closed[closed.partition_point(|[header, _]| *header < old.start)..];
+        let inside = rest.iter().take_while(|[_, last]| *last < old.end);
+        kept.extend(inside.map(|fold| fold.map(|line| line - old.start + start)));
+    }
+    kept
+}
+
 /// Returns a message for an edit that replaces whole folds, which leaves nothing to open.
-pub(super) fn replacement_note(ws: &Workspace, view: ViewId, change: &[Splice]) -> Option<String> {
+fn replacement_note(ws: &Workspace, view: ViewId, change: &[Splice]) -> Option<String> {
     let (text, hidden) = (ws.text(view)?.1.text(), ws.decor(view).hidden);
     let covered = change.iter().flat_map(|Splice { at, .. }| {
         let rest = &hidden[hidden.partition_point(|fold| fold.q0 < at.q0)..];

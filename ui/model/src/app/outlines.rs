@@ -67,6 +67,10 @@ impl Outlines {
         outline.is_some_and(|outline| outline.closed.contains(fold))
     }
 
+    pub(super) fn closed(&self, view: ViewId) -> &[Fold] {
+        self.views.get(&view).map_or(&[], |it| it.closed.folds())
+    }
+
     /// Moves the outlines through new edits, and forgets those of closed views.
     pub(super) fn follow(&mut self, node: &Node) {
         self.views.retain(|view, outline| {
@@ -91,7 +95,7 @@ impl Outlines {
             let mut new = outline.take_new(store, id, buffer);
             if !new.is_empty() {
                 let selections = selections();
-                new.retain(|fold| !fold.is_entered(&selections));
+                new.retain(|fold| !fold.is_entered(buffer.text(), &selections));
                 self.close(node, view, new);
             }
         }
@@ -100,7 +104,7 @@ impl Outlines {
             let selections = selections();
             let mut ends = selections.spans().flat_map(|at| [at.q0, at.q1]);
             if ends.any(|q| decor.fold_over(q).is_some()) {
-                self.open(view, |fold| fold.is_entered(&selections));
+                self.open(view, |fold| fold.is_entered(buffer.text(), &selections));
             }
         }
     }

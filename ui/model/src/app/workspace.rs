@@ -279,6 +279,7 @@ impl Workspace {
     /// Returns what the editing functions need to know about a view.
     pub(super) fn editing(&self, view: ViewId) -> Option<Context<'_>> {
         let cx = Context::new(self.state(), self.text(view)?.1, &self.selections(view));
+        let cx = cx.with_folds(self.decor(view).hidden);
         Some(cx.in_terminal(self.terminal(view).is_some()))
     }
 

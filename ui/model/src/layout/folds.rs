@@ -3,7 +3,8 @@
 //! 1. A closed fold is a pair of positions, independent of the layer that it came from. It
 //!    therefore outlives the layer and its tool.
 //! 2. It is kept only through edits that leave its text and the line feeds at both ends alone. That
-//!    one rule covers every author and every kind of edit.
+//!    one rule covers every author and every kind of edit. A line command then closes the folds
+//!    that it has kept whole.
 
 use std::cmp::Reverse;
 
@@ -68,21 +69,28 @@ impl Fold {
         // A line such as `} else {` must stay visible as the header of the next fold.
         let is_shared = last.q0 > header.q1 && range_from(layers, last).is_some();
         let end = if is_shared { last.q0 } else { last.q1 };
-        let blanks = text
-            .chars_from(header.q0)
-            .take_while(|c| " \t".contains(*c));
-        Some(Self {
-            head: header.q0 + blanks.count() as u64,
-            hidden: Span::new(header.q1 - 1, end - 1),
-        })
+        Some(Self::of_lines(
+            text,
+            [header.q0, end - 1].map(|q| text.line_of(q)),
+        ))
+    }
+
+    /// Returns the fold with these numbers of its header and its last line.
+    pub(crate) fn of_lines(text: &Text, lines: [u64; 2]) -> Self {
+        let [header, last] = lines.map(|line| text.align(text.line_start(line)));
+        let blanks = text.chars_from(header).take_while(|c| " \t".contains(*c));
+        Self {
+            head: header + blanks.count() as u64,
+            hidden: Span::new(text.line_end(header), text.line_end(last)),
+        }
     }
 
     /// Returns whether a selection has an end in the hidden text, without covering all of that.
-    pub(crate) fn is_entered(self, selections: &Selections) -> bool {
+    pub(crate) fn is_entered(self, text: &Text, selections: &Selections) -> bool {
         let hidden = self.hidden;
         selections.touching(hidden).iter().any(|selection| {
             let Span { q0, q1 } = selection.span();
-            hides(hidden, q0) || hides(hidden, q1) && q1 < hidden.q1
+            hides(hidden, q0) || hides(hidden, q1) && q1 < text.align(hidden.q1)
         })
     }
 
@@ -112,6 +120,11 @@ impl Closed {
     /// Returns the hidden text, sorted and disjoint.
     pub(crate) fn hidden(&self) -> &[Span] {
         &self.hidden
+    }
+
+    /// Returns the folds of every level, sorted by their headers.
+    pub(crate) fn folds(&self) -> &[Fold] {
+        &self.folds
     }
 
     /// Returns whether a fold with the same header is closed.

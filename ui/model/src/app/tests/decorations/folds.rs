@@ -116,14 +116,7 @@ fn whatever_touches_hidden_text_or_leads_into_it_opens_the_fold() {
         "key Right\nkey Enter",
         "key Down\nkey Backspace",
         "key Down\nkey Ctrl-W",
-        "key Down\nkey Ctrl-Up",
-        "key Up\nkey Ctrl-Down",
-        "key Ctrl-Down",
-        "key Ctrl-X",
-        "key Ctrl-Enter",
-        "key Ctrl-Shift-K",
-        "key Alt-H\nkey Down",
-        "key Alt-A\nkey Tab",
+        "key Alt-H\nkey j",
         "key End\nkey Ctrl-]",
         "key Ctrl-F\ntype one",
         "key Ctrl-G\ntype 4\nkey Enter",
@@ -133,6 +126,71 @@ fn whatever_touches_hidden_text_or_leads_into_it_opens_the_fold() {
         rig.act(script);
         assert!(rig.hidden().is_empty(), "{script}\n{}", rig.screen());
     }
+}
+
+#[test]
+fn line_commands_take_a_closed_fold_for_one_line() {
+    // Capitals stand for closed folds: `A` and `B` as they were, `C` commented and `I` indented.
+    let folds = [
+        ("A", "a\n é\n c"),
+        ("B", "b\n z"),
+        ("C", "# b\n#  z"),
+        ("I", "    b\n     z"),
+    ];
+    for (keys, after) in [
+        ("Ctrl-Down", "A\nB\nx"),
+        ("Ctrl-Down Ctrl-Down Ctrl-Down", "A\nx\nB"),
+        ("Shift-Down Ctrl-Down Ctrl-Down Ctrl-Up", "A\nB\nx"),
+        ("Down Down Ctrl-Up Ctrl-Up", "x\nB\nA"),
+        ("Alt-Y", "B\nB\nA\nx"),
+        ("Ctrl-Shift-K", "A\nx"),
+        ("Ctrl-X Down Ctrl-V", "A\nb\n z\nx"),
+        ("Alt-H l Delete", "A\nx"),
+        ("Ctrl-/", "C\nA\nx"),
+        ("Ctrl-/ Ctrl-/", "B\nA\nx"),
+        ("Shift-Right Tab Tab Shift-Tab", "I\nA\nx"),
+        ("Down Alt-H Shift-S", "A\nB\nx"),
+        ("Ctrl-Enter", "B\n \nA\nx"),
+        ("Down Alt-H j", "B\na\n é\n c x"),
+        ("Ctrl-Alt-Down Ctrl-Alt-Down Space", " B\n A\n x"),
+        ("Down Ctrl-Alt-Shift-Up Space", " B\n A\nx"),
+        ("Alt-A Alt-H i Left Space", " B\n A\n x"),
+    ] {
+        for (bom, ending, is_led) in [("", "\n", true), ("\u{feff}", "\r\n", false)] {
+            let expand = |short: &str| {
+                let long = folds
+                    .iter()
+                    .fold(short.to_owned(), |text, it| text.replace(it.0, it.1));
+                long.replace('\n', ending)
+            };
+            let mut rig = Rig::new(&expand(&format!("{bom}|B\nA\nx")));
+            rig.act("key F8\ntype Language python\\n");
+            rig.decorate(&[
+                (Kind::Folded, &expand("A"), ""),
+                (Kind::Folded, &expand("B"), ""),
+            ]);
+            rig.send(Vec::new());
+            if !is_led {
+                rig.world.join(80, 24, Takeover::Transfer);
+            }
+            rig.keys(keys);
+            assert_eq!(
+                rig.text().to_string(),
+                expand(&format!("{bom}{after}")),
+                "{keys}"
+            );
+            let count = after.matches(char::is_uppercase).count();
+            assert_eq!(rig.hidden().len(), count, "{keys} with {ending:?}");
+        }
+    }
+}
+
+#[test]
+fn inner_folds_move_along_also_in_a_macro() {
+    let mut rig = Rig::foldable();
+    rig.keys("Down Alt-H f a Alt-H q Ctrl-Up Ctrl-Down Alt-H q Alt-H p Ctrl-Down Alt-H f Right");
+    assert_eq!(rig.text().to_string(), format!("top\nlast\n{OUTER}\n"));
+    assert_eq!(rig.hidden(), ["\n    one\n  }"]);
 }
 
 #[test]
