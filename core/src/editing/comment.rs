@@ -48,7 +48,7 @@ pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
     }
     splices.sort_by_key(|splice| splice.at);
     // Several cursors can be in one comment.
-    splices.dedup_by(|one, other| one == other && !one.at.is_empty());
+    splices.dedup_by(|next, last| next.at.q0 < last.at.q1);
     let line_ends: Vec<_> = blocks.iter().flatten().map(|line| line.q1).collect();
     Ok(before_closing_marks(cx, &line_ends, splices))
 }
