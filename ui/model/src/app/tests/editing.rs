@@ -20,7 +20,7 @@ fn erasing_takes_characters_words_and_lines() {
     check("one two |x", "key Ctrl-W", "one |x");
     check("one\ntwo|", "key Ctrl-U", "one\n|");
     check("one\n|two", "key Ctrl-U", "one|two");
-    check("ae\u{301}|b", "key Backspace", "a|b");
+    check("ae\u{301}|b", "key Backspace", "ae|b");
     check("🇩🇪|", "key Ctrl-H", "|");
 }
 

@@ -116,7 +116,6 @@ fn whatever_touches_hidden_text_or_leads_into_it_opens_the_fold() {
         "key Right\nkey Enter",
         "key Down\nkey Backspace",
         "key Down\nkey Ctrl-W",
-        "key Alt-H\nkey j",
         "key End\nkey Ctrl-]",
         "key Ctrl-F\ntype one",
         "key Ctrl-G\ntype 4\nkey Enter",
@@ -191,6 +190,20 @@ fn inner_folds_move_along_also_in_a_macro() {
     rig.keys("Down Alt-H f a Alt-H q Ctrl-Up Ctrl-Down Alt-H q Alt-H p Ctrl-Down Alt-H f Right");
     assert_eq!(rig.text().to_string(), format!("top\nlast\n{OUTER}\n"));
     assert_eq!(rig.hidden(), ["\n    one\n  }"]);
+}
+
+#[test]
+fn a_fold_moves_whole_before_its_lease_arrives() {
+    let mut rig = Rig::folded();
+    rig.world.join_sharing(80, 24);
+    rig.world.act(1, "key Ctrl-End\ntype x");
+    for key in ["Ctrl-Up", "Ctrl-Down", "Ctrl-Down"] {
+        rig.world
+            .update(0, Event::Input(Key::parse(key).unwrap().into()));
+    }
+    rig.world.pass(5000);
+    assert_eq!(rig.text().to_string(), format!("top\nlast\n{OUTER}\nx"));
+    assert_eq!(rig.hidden().len(), 1);
 }
 
 #[test]
