@@ -18,6 +18,9 @@ mod selection;
 
 mod plan;
 
+#[doc(hidden)]
+pub mod markdown;
+
 mod context;
 
 mod cells;

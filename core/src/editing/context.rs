@@ -6,6 +6,7 @@ use core::ops::Range;
 
 use super::indent::{self, Indent};
 use super::language::Property;
+use super::markdown::Parser;
 use super::selection::Selections;
 use super::settings::BufferSettings;
 use crate::model::buffer::Buffer;
@@ -28,6 +29,7 @@ pub struct Context<'a> {
     /// Whether the text is a terminal's, where characters without a width share a cell.
     pub(super) is_terminal: bool,
     pub(super) settings: BufferSettings<'a>,
+    pub(super) markdown: Option<Parser>,
     folds: &'a [Span],
     // Detecting it reads the text, so it is done at most once and only on demand.
     indent: OnceCell<Indent>,
@@ -43,6 +45,7 @@ impl<'a> Context<'a> {
             text: buffer.text().clone(),
             selections: selections.aligned(buffer.text()),
             is_terminal: false,
+            markdown: None,
             folds: &[],
             indent: OnceCell::new(),
             settings: BufferSettings::new(state, buffer),
@@ -64,6 +67,14 @@ impl<'a> Context<'a> {
     #[must_use]
     pub fn with_folds(self, folds: &'a [Span]) -> Self {
         Self { folds, ..self }
+    }
+
+    /// Internal: sets the parser, without which Markdown is reflowed like plain text.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_markdown(mut self, parser: Parser) -> Self {
+        self.markdown = Some(parser);
+        self
     }
 
     /// Returns the context for other selections in the same text.

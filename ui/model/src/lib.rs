@@ -26,6 +26,8 @@ pub mod input;
 
 pub mod win;
 
+mod markdown;
+
 mod app;
 
 mod model;

@@ -32,6 +32,7 @@ mod pending;
 mod presence;
 mod random;
 mod reading;
+mod reflow;
 mod reloads;
 mod rows;
 mod screens;

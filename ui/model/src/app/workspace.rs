@@ -280,6 +280,7 @@ impl Workspace {
     pub(super) fn editing(&self, view: ViewId) -> Option<Context<'_>> {
         let cx = Context::new(self.state(), self.text(view)?.1, &self.selections(view));
         let cx = cx.with_folds(self.decor(view).hidden);
+        let cx = cx.with_markdown(crate::markdown::prose);
         Some(cx.in_terminal(self.terminal(view).is_some()))
     }
 
