@@ -12,7 +12,7 @@ use super::context::Context;
 use super::plan::Plan;
 use super::selection::{Selection, Selections};
 use crate::text::edit::{self, Bias, Mapping, Splice};
-use crate::text::{Span, Text};
+use crate::text::{Span, Text, diff};
 
 /// Returns the numbers of the lines that a span touches. One that ends at the start of a line does
 /// not touch that line.
@@ -153,11 +153,12 @@ pub fn shift(cx: &Context<'_>, is_up: bool) -> Plan {
         let [upper, lower] = if is_up { [&row, block] } else { [block, &row] };
         kept.push((lower.clone(), upper.start));
         kept.push((upper.clone(), upper.start + (lower.end - lower.start)));
-        let (first, second) = if is_up { (other, at) } else { (at, other) };
-        let ending = Span::new(first.q1, second.q0);
-        let swapped = [second, ending, first].map(|part| text.slice(part));
-        let splice = Splice::new(Span::new(first.q0, second.q1), swapped.concat());
-        Some((splice, other.len() + ending.len()))
+        let distance = if is_up {
+            at.q0 - other.q0
+        } else {
+            other.q1 - at.q1
+        };
+        Some((move_past(text, at, other), distance))
     };
     let swaps: Option<(Vec<_>, Vec<_>)> = blocks.iter().map(swap).collect();
     let Some((splices, distances)) = swaps.filter(|_| !blocks.is_empty()) else {
@@ -174,7 +175,27 @@ pub fn shift(cx: &Context<'_>, is_up: bool) -> Plan {
         };
         Selection::new(moved(selection.anchor), moved(selection.head))
     });
-    Plan::new(splices, selections).keeping(kept)
+    Plan::new(splices.into_flattened(), selections).keeping(kept)
+}
+
+/// Moves lines past their neighbour, which is left alone so that cursors in it stay.
+fn move_past(text: &Text, at: Span, other: Span) -> [Splice; 2] {
+    let moved = text.slice(at);
+    if at.q0 < other.q0 {
+        let ending = text.slice(Span::new(at.q1, other.q0));
+        return [
+            Splice::new(Span::new(at.q0, other.q0), ""),
+            Splice::new(Span::at(other.q1), ending + &moved),
+        ];
+    }
+    let ending = text.slice(Span::new(other.q1, at.q0));
+    // A cursor at the neighbour's start would stay before lines that are inserted there.
+    let above = text.align(other.q0.saturating_sub(1));
+    let insertion = match text.slice(Span::new(above, other.q0)) == ending {
+        true => Splice::new(Span::at(above), ending + &moved),
+        false => Splice::new(Span::at(other.q0), moved + &ending),
+    };
+    [insertion, Splice::new(Span::new(other.q1, at.q1), "")]
 }
 
 /// Deletes the lines. Each cursor keeps its column on the line that takes their place.
@@ -305,7 +326,7 @@ pub fn sort(cx: &Context<'_>) -> Plan {
         };
         selection.with_span(moved).with_goal(None)
     });
-    Plan::new(splices, selections).keeping(kept)
+    Plan::new(diff::splices(text, &after), selections).keeping(kept)
 }
 
 /// Extends each selection to whole lines, or if it already ends with one, by another line.

@@ -1,4 +1,4 @@
-//! What a reload does to cursors and views.
+//! What a reload, or another rewrite of many lines, does to cursors and views.
 
 use apex_core::text::diff;
 
@@ -73,5 +73,20 @@ fn only_a_view_at_the_end_follows_a_growing_file() {
             let screen = world.uis[0].app.grid().to_text();
             assert_eq!(screen.contains(last), follows, "{source:?}\n{screen}");
         }
+    }
+}
+
+#[test]
+fn moving_and_sorting_lines_leaves_other_cursors_in_the_lines_that_stay() {
+    for (before, keys, after) in [
+        ("a\nb|\nc\n", "Ctrl-Down", "b|\na\nc\n"),
+        ("a\n|b\nc\n", "Down Down Ctrl-Up", "a\nc\n|b\n"),
+        ("z\na\nb|\nc\n", "Alt-H Shift-S", "a\nb|\nc\nz\n"),
+    ] {
+        let mut world = World::new(80, 24);
+        let view = ViewId::Body(world.open(FILE, before));
+        world.join_sharing(80, 24);
+        world.keys(&format!("Ctrl-Home {keys}"));
+        assert_eq!(world.shown(1, view), after);
     }
 }
