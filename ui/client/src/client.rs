@@ -157,6 +157,8 @@ impl Driver {
             told = self.desktop.hear() => match told {
                 Told::Holds(text) => Event::Clipboard(text),
                 Told::Refused(text) => {
+                    let message = "the clipboard program failed; copying through the terminal";
+                    self.handle(Event::Failed(message.into()));
                     self.present(frontend, Effect::Copy(text));
                     Event::ClipboardProgram(false)
                 }

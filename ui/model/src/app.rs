@@ -200,7 +200,7 @@ impl App {
             Event::Foreground(has_focus) => {
                 self.terminal_views.is_in_background = !has_focus;
                 if has_focus {
-                    clipboard::request(ws);
+                    self.router.clipboard.request(ws);
                 }
             }
             Event::Message(message) => self.route_message(message),
@@ -216,7 +216,7 @@ impl App {
             Event::Fatal(why) => self.end(why),
             Event::Surroundings(surroundings) => self.router.themes.configure(surroundings),
             Event::Keys(file) => self.router.reload_keys(ws, &file),
-            Event::ClipboardProgram(is_present) => self.router.clipboard.has_program = is_present,
+            Event::ClipboardProgram(is_present) => self.router.clipboard.set_program(is_present),
             Event::JobDone(result) => self.finish_job(result),
             Event::SpoolFailed(error) => ws.error(&recovery::spool_error(&error)),
             Event::Kept(dump) => self.router.recovery.report_divergence(ws, dump),
@@ -464,7 +464,7 @@ impl App {
                 }
             }
             ws.refresh();
-            clipboard::request(ws);
+            self.router.clipboard.request(ws);
         }
         for event in &events {
             self.route_client_event(event);
@@ -559,6 +559,7 @@ impl App {
         let held = match self.wait() {
             _ if !self.router.gate.is_announced(self.ws.now) => None,
             Some(Wait::Dialog) => None,
+            Some(Wait::Clipboard) => Some("keys wait for the clipboard; Esc cancels".to_owned()),
             Some(Wait::Tool) => Some("keys wait for the tool; Esc cancels".to_owned()),
             _ => Some("keys wait for the window; Esc cancels".to_owned()),
         };
@@ -614,7 +615,11 @@ impl App {
     }
 
     pub(crate) const fn awaits_clipboard(&self) -> bool {
-        self.router.clipboard.deadline().is_some()
+        self.router.clipboard.is_awaited()
+    }
+
+    pub(crate) fn holds_input(&self) -> bool {
+        !self.router.gate.is_empty()
     }
 
     pub(crate) fn is_settled(&self) -> bool {

@@ -154,6 +154,13 @@ impl Model {
         self.app.awaits_clipboard()
     }
 
+    /// Internal: returns whether any input still waits to be interpreted.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn holds_input(&self) -> bool {
+        self.app.holds_input()
+    }
+
     /// Returns whether the UI is connected, and the daemon has confirmed all of the user's work.
     #[must_use]
     pub fn is_settled(&self) -> bool {

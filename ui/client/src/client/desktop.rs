@@ -86,6 +86,8 @@ pub struct Desktop {
     last_task: Mutex<Option<JoinHandle<()>>>,
     /// Counts copies and reads. A read reports its result only if it is still the latest.
     serial: Arc<AtomicU64>,
+    /// Counts copies. Only the latest reports a refusal, which sends its text to the terminal.
+    copy_serial: Arc<AtomicU64>,
 }
 
 impl Desktop {
@@ -101,6 +103,7 @@ impl Desktop {
             told,
             last_task: Mutex::default(),
             serial: Arc::default(),
+            copy_serial: Arc::default(),
         }
     }
 
@@ -124,10 +127,13 @@ impl Desktop {
         let (tell, text) = (self.tell.clone(), text.to_owned());
         if place == Place::Clipboard {
             self.serial.fetch_add(1, Ordering::Relaxed);
+            self.copy_serial.fetch_add(1, Ordering::Relaxed);
         }
+        let serial = Arc::clone(&self.copy_serial);
+        let own = serial.load(Ordering::Relaxed);
         self.enqueue(async move {
             let is_taken = in_time(give(words, &text)).await.is_ok();
-            if !is_taken && place == Place::Clipboard {
+            if !is_taken && place == Place::Clipboard && serial.load(Ordering::Relaxed) == own {
                 // Nobody listens any more once the screen ends.
                 let _ended = tell.send(Told::Refused(text));
             }
@@ -145,12 +151,8 @@ impl Desktop {
         let serial = Arc::clone(&self.serial);
         let own = serial.fetch_add(1, Ordering::Relaxed) + 1;
         self.enqueue(async move {
-            let text = match in_time(output(programs.paste)).await {
-                // The model has its own deadline, and must not take this for an empty clipboard.
-                Err(error) if error.kind() == io::ErrorKind::TimedOut => return,
-                // An empty clipboard is an error to most of them.
-                result => result.unwrap_or_default(),
-            };
+            // An empty clipboard is an error to most of them.
+            let text = in_time(output(programs.paste)).await.unwrap_or_default();
             if serial.load(Ordering::Relaxed) == own {
                 let _ended = tell.send(Told::Holds(text));
             }
@@ -246,6 +248,20 @@ mod tests {
 
     use super::*;
     use crate::link::scratch::Scratch;
+
+    #[tokio::test]
+    async fn a_refused_copy_is_dropped_if_there_is_a_newer_one() {
+        let mut desktop = Desktop::find();
+        desktop.programs = Some(&Programs {
+            variable: None,
+            copy: "false",
+            select: None,
+            paste: "false",
+        });
+        assert!(desktop.take(Place::Clipboard, "old"));
+        assert!(desktop.take(Place::Clipboard, "new"));
+        assert_eq!(desktop.hear().await, Told::Refused("new".into()));
+    }
 
     #[test]
     fn the_programs_are_those_of_the_desktop_that_is_there() {

@@ -1,7 +1,8 @@
 //! The snarf buffer and the desktop clipboard.
 //!
 //! The desktop clipboard is read before each paste, because tmux and some terminals do not
-//! report focus changes. Later input waits until the paste is done.
+//! report focus changes. Later input waits until the paste is done. A read that yields no text
+//! empties the snarf buffer, so that the paste cannot insert an older copy.
 
 use apex_core::editing::clip::Clip;
 use apex_core::exec;
@@ -15,7 +16,10 @@ use crate::input::Input;
 
 /// The longest text, in bytes, for the primary selection or for a copy through the terminal.
 pub const LEN_MAX: usize = 100_000;
+/// How long to wait for a terminal that may not support reading the clipboard.
 const READ_WAIT_MS: u64 = 2000;
+const NO_TEXT: &str = "nothing was pasted: the clipboard has no text, or cannot be read";
+const NO_ANSWER: &str = "nothing was pasted: the terminal did not answer; use its own paste key";
 
 /// A paste that waits for the desktop clipboard.
 #[derive(Debug)]
@@ -25,13 +29,26 @@ pub(super) enum Paste {
     Command(Box<exec::Effect>),
 }
 
-/// Whether the last read got no answer in time. Asking such a terminal again is pointless.
+/// How the user's terminal responds to a query for the clipboard.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Silence {
+enum TerminalSupport {
     #[default]
-    None,
-    Unreported,
-    Reported,
+    Unknown,
+    /// It has answered before, so a delay means that it is asking the user.
+    Answers,
+    /// Asking it again is pointless.
+    Silent,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Read {
+    #[default]
+    Idle,
+    Awaited {
+        deadline: Option<Millis>,
+    },
+    /// It yielded no text, and the user has not seen this message yet.
+    Failed(&'static str),
 }
 
 #[derive(Debug, Default)]
@@ -43,12 +60,12 @@ pub(super) struct Clipboard {
     /// Text that a program wants to copy, until the user allows it.
     offered: Option<String>,
     /// Whether the front end has a program that reads and writes the desktop clipboard.
-    pub(super) has_program: bool,
+    has_program: bool,
     /// Set while a paste that has waited is carried out.
     pub(super) is_fresh: bool,
-    silence: Silence,
-    waiting: Option<Paste>,
-    deadline: Option<Millis>,
+    terminal: TerminalSupport,
+    read: Read,
+    waiting: Vec<Paste>,
 }
 
 impl Clipboard {
@@ -62,6 +79,8 @@ impl Clipboard {
 
     pub(super) fn copy(&mut self, clip: impl Into<Clip>, effects: &mut Vec<Effect>) {
         self.clip = clip.into();
+        // This is newer than whatever a read would find.
+        self.read = Read::Idle;
         let text = self.clip.text().to_owned();
         if self.has_program || text.len() <= LEN_MAX {
             self.desktop.clone_from(&text);
@@ -69,50 +88,100 @@ impl Clipboard {
         effects.push(Effect::Copy(text));
     }
 
+    /// A paste that waits for a program that has failed gets the snarf buffer.
+    pub(super) const fn set_program(&mut self, is_present: bool) {
+        self.has_program = is_present;
+        self.read = Read::Idle;
+    }
+
     /// Returns whether a paste must wait for [`Self::read_for`].
     pub(super) fn is_stale(&self, ws: &Workspace) -> bool {
-        let is_readable = self.has_program || may_ask_terminal(ws) && self.silence == Silence::None;
-        is_readable && !self.is_fresh && self.waiting.is_none()
+        let asks_terminal = may_ask_terminal(ws) && self.terminal != TerminalSupport::Silent;
+        (self.has_program || asks_terminal) && !self.is_fresh
     }
 
     pub(super) fn read_for(&mut self, ws: &mut Workspace, paste: Paste) {
-        self.waiting = Some(paste);
-        self.deadline = Some(ws.now.after(READ_WAIT_MS));
-        request(ws);
+        self.request(ws);
+        self.waiting.push(paste);
+        let will_answer = self.has_program || self.terminal == TerminalSupport::Answers;
+        let deadline = (!will_answer).then(|| ws.now.after(READ_WAIT_MS));
+        self.read = Read::Awaited { deadline };
+    }
+
+    /// Asks the front end for the desktop clipboard, unless that could prompt the user twice.
+    pub(super) fn request(&self, ws: &mut Workspace) {
+        if !self.is_awaited() {
+            let may_ask_terminal = may_ask_terminal(ws);
+            ws.effects.push(Effect::AskClipboard { may_ask_terminal });
+        }
+    }
+
+    pub(super) const fn is_awaited(&self) -> bool {
+        matches!(self.read, Read::Awaited { .. })
     }
 
     pub(super) const fn deadline(&self) -> Option<Millis> {
-        self.deadline
-    }
-
-    /// Takes the waiting paste once the desktop has answered or the time is up.
-    pub(super) fn take_ready(&mut self, now: Millis) -> Option<Paste> {
-        if self.deadline.take_if(|end| *end <= now).is_some() {
-            self.silence = Silence::Unreported;
+        match self.read {
+            Read::Awaited { deadline } => deadline,
+            Read::Idle | Read::Failed(_) => None,
         }
-        self.waiting.take_if(|_| self.deadline.is_none())
     }
 
-    /// Reports a paste that got no answer. Call it after the input that waited for that paste,
+    /// Takes the waiting pastes once the read has ended.
+    pub(super) fn take_ready(&mut self, now: Millis) -> Vec<Paste> {
+        if self.deadline().is_some_and(|end| end <= now) {
+            self.terminal = TerminalSupport::Silent;
+            self.fail(NO_ANSWER);
+        }
+        if self.is_awaited() {
+            return Vec::new();
+        }
+        std::mem::take(&mut self.waiting)
+    }
+
+    /// Stops waiting for the desktop, and leaves the waiting pastes nothing to insert.
+    pub(super) fn cancel(&mut self) {
+        if self.is_awaited() {
+            self.terminal = TerminalSupport::Unknown;
+            self.adopt(String::new());
+        }
+    }
+
+    /// Reports a paste that got no text. Call it after the input that waited for that paste,
     /// which would clear the message.
-    pub(super) fn report_timeout(&mut self, ws: &mut Workspace) {
-        if self.silence != Silence::Unreported {
-            return;
-        }
-        self.silence = Silence::Reported;
-        if ws.last_error().is_none() {
-            ws.error(&match self.text() {
-                "" => "the clipboard did not answer; nothing was pasted",
-                _ => "the clipboard did not answer; pasted the last text that apex saw there",
-            });
+    pub(super) fn report_failure(&mut self, ws: &mut Workspace) {
+        // A cut that is queued before the paste would still give it a text.
+        if let Read::Failed(message) = self.read
+            && ws.pending.is_shown()
+        {
+            self.read = Read::Idle;
+            if ws.last_error().is_none() && self.text().is_empty() {
+                ws.error(&message);
+            }
         }
     }
 
-    /// Adopts the desktop clipboard if it has changed.
+    /// Handles the contents of the desktop clipboard.
     pub(super) fn receive(&mut self, text: String) {
-        self.deadline = None;
-        self.silence = Silence::None;
-        if !text.is_empty() && text != self.desktop {
+        if !text.is_empty() {
+            if !self.has_program {
+                self.terminal = TerminalSupport::Answers;
+            }
+            self.adopt(text);
+        } else if self.is_awaited() {
+            self.fail(NO_TEXT);
+        }
+    }
+
+    fn fail(&mut self, message: &'static str) {
+        self.adopt(String::new());
+        self.read = Read::Failed(message);
+    }
+
+    /// Ends a read, and replaces the snarf buffer if the desktop clipboard has changed.
+    fn adopt(&mut self, text: String) {
+        self.read = Read::Idle;
+        if text != self.desktop {
             self.desktop.clone_from(&text);
             self.clip = text.into();
         }
@@ -145,12 +214,6 @@ impl Clipboard {
 /// Many terminals prompt on every query, so that is opt-in.
 fn may_ask_terminal(ws: &Workspace) -> bool {
     ws.session.setting("clipboard.ask") == Some("yes")
-}
-
-/// Asks the front end for the desktop clipboard.
-pub(super) fn request(ws: &mut Workspace) {
-    let may_ask_terminal = may_ask_terminal(ws);
-    ws.effects.push(Effect::AskClipboard { may_ask_terminal });
 }
 
 /// Makes a view's selection the desktop's primary selection.

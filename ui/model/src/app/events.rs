@@ -51,7 +51,7 @@ pub enum Event {
     Message(ServerMessage),
     /// The connection closed or could not be made, for this reason.
     Lost(String),
-    /// The contents of the desktop clipboard.
+    /// The contents of the desktop clipboard; empty if it has no text or cannot be read.
     Clipboard(String),
     /// Whether the front end can read the desktop clipboard reliably.
     ClipboardProgram(bool),

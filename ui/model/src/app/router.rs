@@ -253,7 +253,7 @@ impl Router {
             (Some(Used::Chose(choice)), _) => Step::Assist(choice),
             (Some(Used::Browsed), _) | (_, None) => return,
             // This paste is routed again when the clipboard has been read.
-            _ if self.clipboard.deadline().is_some() => return,
+            _ if self.clipboard.is_awaited() => return,
             (_, Some(Input::Mouse(_))) => return self.macros.skip(ws, Some("the mouse")),
             (_, Some(input)) if was_modal || self.overlays.is_modal() => {
                 let is_picker =
@@ -394,14 +394,13 @@ impl Router {
 
     /// Carries out a paste that has waited for the desktop clipboard.
     pub(super) fn resume_paste(&mut self, ws: &mut Workspace) {
-        let Some(paste) = self.clipboard.take_ready(ws.now) else {
-            return;
-        };
         self.clipboard.is_fresh = true;
-        match paste {
-            Paste::Key(input) => self.route_input(ws, &input),
-            Paste::Chord(intent) => self.route(ws, Some(intent)),
-            Paste::Command(effect) => self.route_effects(ws, vec![*effect]),
+        for paste in self.clipboard.take_ready(ws.now) {
+            match paste {
+                Paste::Key(input) => self.route_input(ws, &input),
+                Paste::Chord(intent) => self.route(ws, Some(intent)),
+                Paste::Command(effect) => self.route_effects(ws, vec![*effect]),
+            }
         }
         self.clipboard.is_fresh = false;
     }
@@ -735,9 +734,8 @@ impl Router {
                 }
                 exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
                 exec::Effect::Ui {
-                    command: UiCommand::Paste,
-                    ..
-                } if self.clipboard.is_stale(ws) => {
+                    view, ref command, ..
+                } if self.clipboard.is_stale(ws) && reads_clipboard(ws, view, command) => {
                     self.clipboard
                         .read_for(ws, Paste::Command(Box::new(effect)));
                 }
@@ -803,5 +801,15 @@ impl Router {
         }
         let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
         self.overlays.trust.advance(ws, is_busy);
+    }
+}
+
+fn reads_clipboard(ws: &Workspace, view: ViewId, command: &UiCommand) -> bool {
+    match command {
+        UiCommand::Paste => true,
+        UiCommand::Send(text) => {
+            text.is_empty() && terminal::selection_to_send(ws, view).is_empty()
+        }
+        _ => false,
     }
 }

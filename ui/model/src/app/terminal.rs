@@ -155,11 +155,7 @@ impl TerminalInput {
             ws.error(&NO_FOCUS);
             return None;
         };
-        let mut selected = ws.selection_text(body);
-        // A selection in the command's own view is the word `Send`.
-        if selected.is_empty() && ws.selected != Some(view) {
-            selected = ws.last_selection();
-        }
+        let selected = selection_to_send(ws, view);
         let Some(text) = [argument, &selected, clipboard]
             .into_iter()
             .find(|text| !text.is_empty())
@@ -224,6 +220,17 @@ impl TerminalInput {
         }
         true
     }
+}
+
+/// Returns the selected text for a `Send` that runs in a view.
+pub(super) fn selection_to_send(ws: &Workspace, view: ViewId) -> String {
+    let body = ws.window_for(view).map_or(view, ViewId::Body);
+    let selected = ws.selection_text(body);
+    // A selection in the command's own view is the word `Send`.
+    if selected.is_empty() && ws.selected != Some(view) {
+        return ws.last_selection();
+    }
+    selected
 }
 
 /// Returns what Enter does in the focused view, if that shows a shell that has exited.

@@ -4,6 +4,7 @@ use apex_core::exec::Engine;
 
 use super::Router;
 use crate::app::bindings::Keyboard;
+use crate::app::editor::mouse::Pointer;
 use crate::app::intent::Intent;
 use crate::app::sync::gate::{Target, Verdict, Wait};
 use crate::app::sync::pending;
@@ -17,7 +18,6 @@ impl Router {
     /// Returns why input cannot be routed now.
     pub(crate) fn wait(&self, ws: &Workspace, startup: &Startup) -> Option<Wait> {
         let is_busy = ws.awaits_lead
-            || self.clipboard.deadline().is_some()
             || ws.session.delivery.direct.busy_until(ws.now).is_some()
             || self.is_behind_edits && !ws.pending.is_applied() && !ws.session.is_offline()
             || self.commands.busy_until(ws.now).is_some();
@@ -26,6 +26,7 @@ impl Router {
         let has_dialog = self.overlays.dialogs.is_open();
         starting
             .or(dialog)
+            .or(self.clipboard.is_awaited().then_some(Wait::Clipboard))
             .or(self.gate.wait())
             .or(pending::has_vim_command(ws).then_some(Wait::Command))
             .or(self.calls.wait().filter(|_| !has_dialog))
@@ -49,6 +50,8 @@ impl Router {
 
     /// Gives up on what the held input waits for, so that it cannot take the focus later.
     fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
+        self.clipboard.cancel();
+        self.resume_paste(ws);
         self.follow_ups.clear();
         self.typed_ahead.clear();
         self.calls.forget(None);
@@ -81,6 +84,10 @@ impl Router {
         let is_behind =
             !self.follow_ups.is_empty() || !self.typed_ahead.is_empty() || self.macros.is_playing();
         let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
+        if wait == Some(Wait::Clipboard) && self.gate.is_announced(ws.now) {
+            // The gate may now drop the release that ends a paste chord.
+            self.pointer = Pointer::default();
+        }
         // Keys for a tool's dialog may be a password.
         let secret = (wait == Some(Wait::Dialog)).then_some(Target::Program);
         match self.gate.admit(ws, &self.bindings.keymap, wait, input) {
@@ -136,7 +143,7 @@ impl Router {
         if !ws.pending.is_empty() {
             self.run_pending(ws);
         }
-        self.clipboard.report_timeout(ws);
+        self.clipboard.report_failure(ws);
         false
     }
 

@@ -37,6 +37,8 @@ pub(crate) enum Wait {
     Tool,
     /// A dialog has not appeared, or lacks the items to choose from.
     Dialog,
+    /// A paste needs the desktop clipboard, for which the user may be asked for permission.
+    Clipboard,
     /// The last command opened no window, or another UI closed the focused one, and the user
     /// may not have noticed.
     Failure,
@@ -296,7 +298,7 @@ impl Gate {
     pub(crate) fn observe(&mut self, ws: &Workspace, wait: Option<Wait>) {
         let is_open_ended = matches!(
             wait,
-            Some(Wait::Startup | Wait::Command | Wait::Tool | Wait::Dialog)
+            Some(Wait::Startup | Wait::Command | Wait::Tool | Wait::Dialog | Wait::Clipboard)
         );
         self.since =
             (is_open_ended && ws.session.is_attached()).then(|| self.since.unwrap_or(ws.now));

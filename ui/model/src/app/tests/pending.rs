@@ -442,23 +442,6 @@ fn every_command_that_moves_the_focus_declares_it() {
 }
 
 #[test]
-fn a_paste_without_an_answer_from_the_clipboard_says_so() {
-    let mut world = World::new(80, 24);
-    let view = ViewId::Body(world.open("/t/f", "|"));
-    world.update(0, Event::Clipboard("old".into()));
-    world.update(0, Event::ClipboardProgram(true));
-    world.act(0, "key Ctrl-V\ntype !\nwait 2000");
-    assert_eq!(world.shown(0, view), "old!|");
-    assert!(world.status(0).starts_with("the clipboard did not answer"));
-    world.act(0, "key Ctrl-V");
-    world.update(0, Event::Clipboard("new".into()));
-    assert_eq!(
-        (&*world.shown(0, view), &*world.status(0)),
-        ("old!new|", "")
-    );
-}
-
-#[test]
 fn keys_for_an_open_that_fails_are_recovered_until_the_user_pauses() {
     let mut world = after_unheard("New /forbidden");
     world.press(0, "before");
