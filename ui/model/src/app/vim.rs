@@ -167,9 +167,11 @@ impl Vim {
 
     /// Returns whether a command reads the system clipboard.
     pub(super) fn reads_clipboard(ws: &Workspace, command: &Command) -> bool {
-        command
-            .source()
-            .is_some_and(|name| scene::uses_clipboard(ws, name))
+        let source = match &command.verb {
+            Verb::Ex(line) => ex::source(line),
+            _ => command.source(),
+        };
+        source.is_some_and(|name| scene::uses_clipboard(ws, name))
     }
 }
 

@@ -14,6 +14,7 @@ use self::call::{Call, apex, play};
 pub(super) use self::global::next as next_marked_line;
 use self::line::Line;
 use super::failure::{Failure, Result};
+use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::window;
 use crate::app::macros::Step;
@@ -117,6 +118,13 @@ fn find(line: &Line<'_>) -> Option<Work> {
 /// Returns whether a line can change the text by itself, and so must wait for its turn.
 pub(crate) fn edits(text: &str) -> bool {
     Line::parse(text).is_ok_and(|line| matches!(find(&line), Some(Edit(_))))
+}
+
+/// Returns the register that a line reads.
+pub(super) fn source(text: &str) -> Option<char> {
+    let line = Line::parse(text).ok()?;
+    let (argument, _) = split_at_bar(line.name, line.rest.trim_start_matches(['!', ' ']));
+    matches!(line.name, "pu" | "put").then(|| argument.chars().next().unwrap_or(UNNAMED))
 }
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {

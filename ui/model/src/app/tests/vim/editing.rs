@@ -125,6 +125,9 @@ fn only_the_clipboard_registers_reach_the_desktop() {
     world.set("vim.clipboard", "on");
     world.vim(0, "yw");
     assert_eq!(world.uis[0].copied, "ther");
+    world.vim(0, ":put +<CR>");
+    world.event(0, Event::Clipboard("newer".into()));
+    assert_eq!(world.text_in(view), "one\nther\nnewer\n");
 }
 
 #[test]
