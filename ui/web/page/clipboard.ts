@@ -1,18 +1,19 @@
 // The system clipboard. Browsers give it away in a paste event, and otherwise only with permission.
 
-import { describe } from "./errors";
 import type { Reporter } from "./messages";
 
-/** How long the text of a paste event counts as the clipboard's. */
-const FRESH_MS = 1000;
+const NOT_COPIED = "nothing was copied: the browser refused; allow clipboard access and try again";
+const NOT_PASTED = "nothing was pasted: the browser refused; paste with its own key";
 
 export class Clipboard {
-  private pasted: { text: string; at: number } | undefined;
+  /** The text of the last paste event, or of a copy since then. */
+  private latest = "";
+  /** The number of the last paste event, until the model has handled its key. */
+  private pasteEvent: number | undefined;
   private copied = "";
   /** The last write, which a read must not overtake. */
   private writing = Promise.resolve();
-  /** Whether the browser has refused the last copy. */
-  private isUnwritten = false;
+  private readCount = 0;
   /** What has caused the paste event that may come next. */
   private cause: "ctrl-v" | "mouse" | "other" = "other";
 
@@ -26,43 +27,45 @@ export class Clipboard {
     addEventListener("mousedown", (event) => {
       blame(event.button === 1 ? "mouse" : "other");
     });
-    for (const type of ["keyup", "pointerup"]) addEventListener(type, this.retry);
     addEventListener("keyup", () => {
       blame("other");
     });
     addEventListener("paste", this.onPaste);
   }
 
+  /** A refusal is final: by the time of a retry, the user may have copied something else. */
   write(text: string): void {
-    this.copied = text;
-    this.pasted = undefined;
-    this.isUnwritten = false;
-    this.writing = navigator.clipboard.writeText(text).catch(() => {
-      this.isUnwritten = true;
+    this.writing = this.writeText(text).catch(() => {
+      this.report({ failed: NOT_COPIED });
     });
   }
 
-  /** Answers the model, which pastes its own last copy if the answer is empty. */
+  /** Answers the model, which waits for as long as the browser asks for permission. */
   async read(): Promise<void> {
-    const { pasted } = this;
-    const isFresh = pasted && performance.now() - pasted.at < FRESH_MS;
-    await this.writing;
-    const known = this.isUnwritten ? this.copied : isFresh ? pasted.text : undefined;
-    const text = known ?? (await navigator.clipboard.readText().catch(() => null));
-    this.report({ clipboard: this.normalize(text ?? "") });
-    if (text === null && !this.copied) {
-      this.report({ failed: "the browser denied access to the clipboard; paste with its own key" });
-    }
+    const own = ++this.readCount;
+    const text = await this.readText().catch(() => null);
+    // The user has cancelled this paste, and begun another.
+    if (own !== this.readCount) return;
+    if (text === null) this.report({ clipboard: "" }, { failed: NOT_PASTED });
+    else this.report({ clipboard: this.normalize(text) });
   }
 
-  /** Safari allows a write only while it handles the user's own event. */
-  private readonly retry = () => {
-    if (!this.isUnwritten) return;
-    this.isUnwritten = false;
-    this.writing = navigator.clipboard.writeText(this.copied).catch((error: unknown) => {
-      this.report({ failed: `copied within apex only: ${describe(error)}` });
-    });
-  };
+  forgetPasteEvent(serial: number): void {
+    if (serial === this.pasteEvent) this.pasteEvent = undefined;
+  }
+
+  private async writeText(text: string): Promise<void> {
+    await navigator.clipboard.writeText(text);
+    this.copied = text;
+    // A paste event can overtake the copy before it, which goes through the worker.
+    this.latest = text;
+  }
+
+  private async readText(): Promise<string> {
+    const hasEvent = this.pasteEvent !== undefined;
+    await this.writing;
+    return hasEvent ? this.latest : navigator.clipboard.readText();
+  }
 
   /** Windows adds carriage returns, even to text that was copied here. */
   private normalize(text: string): string {
@@ -74,9 +77,11 @@ export class Clipboard {
     event.preventDefault();
     // On Linux, the middle button pastes the primary selection.
     if (this.cause === "mouse") return;
-    this.pasted = { text: event.clipboardData?.getData("text/plain") ?? "", at: performance.now() };
+    this.latest = event.clipboardData?.getData("text/plain") ?? "";
+    this.pasteEvent = (this.pasteEvent ?? 0) + 1;
     // Ctrl-V has been sent as a key, because a terminal or a keymap may have another use for it.
     if (this.cause === "other") this.report({ action: "paste" });
+    this.report({ pasteEvent: this.pasteEvent });
     this.cause = "other";
   };
 }

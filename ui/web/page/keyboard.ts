@@ -100,7 +100,8 @@ export class Keyboard {
     if (event.isComposing || event.keyCode === PROCESSED) return;
     const { key, code, ctrlKey: ctrl, altKey: alt, shiftKey: shift, metaKey: meta } = event;
     const isThirdLevel = IS_MAC ? alt && this.isRightAltHeld : event.getModifierState("AltGraph");
-    const report = translate({ key, code, ctrl, alt, shift, meta, isThirdLevel }, IS_MAC);
+    const press = { key, code, keyCode: event.keyCode, ctrl, alt, shift, meta, isThirdLevel };
+    const report = translate(press, IS_MAC);
     if (report === null) {
       // A Mac would offer accents instead of repeating the key.
       if (!event.repeat || !isCharacter(key) || ctrl || alt || meta) return;

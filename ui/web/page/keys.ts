@@ -1,12 +1,14 @@
 // Decides what a key press means to the model. Text is not its business: that arrives as input
 // events, after the system has applied the layout, dead keys and the input method.
 
-import { type Modifiers, NO_MODIFIERS, type Report } from "./messages";
+import { type Key, type Modifiers, NO_MODIFIERS, type Report } from "./messages";
 
 /** The parts of a KeyboardEvent that matter. */
 export interface Press extends Modifiers {
   key: string;
   code: string;
+  /** Unlike `code`, it follows the layout. Unlike `key`, it ignores Option. */
+  keyCode: number;
   meta: boolean;
   /** Whether AltGr, or the right Option key of a Mac, is held. */
   isThirdLevel: boolean;
@@ -38,10 +40,30 @@ const PUNCTUATION: Partial<Record<string, string>> = {
   Space: "  ",
 };
 
+/** The same keys by their `keyCode` on a Mac. The first three are Firefox's. */
+const MAC_PUNCTUATION: Partial<Record<number, string>> = {
+  59: "Semicolon",
+  61: "Equal",
+  173: "Minus",
+  186: "Semicolon",
+  187: "Equal",
+  188: "Comma",
+  189: "Minus",
+  190: "Period",
+  191: "Slash",
+  192: "Backquote",
+  219: "BracketLeft",
+  220: "Backslash",
+  221: "BracketRight",
+  222: "Quote",
+};
+
 /** Zoom, full screen, a forced reload, and the keys that make the browser send a paste event. */
 const FOR_BROWSER = /^(Ctrl-(Shift-)?[-+=0]|F11|Ctrl-Shift-[rv]|Shift-Insert)$/;
 /** Cmd with these keys zooms, pastes, or acts on the browser's windows. */
 const FOR_MAC = /^(Shift-)?[-+=0-9,`hmnqtvw]$/;
+/** With Ctrl, these are other names of Tab and Enter, which nobody means by Cmd. */
+const CONTROL_ALIASES = /^[ij]$/;
 
 /** Shortcuts that run an action even in a terminal. Any other key with Cmd is that with Ctrl. */
 const COMMAND_ACTIONS: Partial<Record<string, string>> = {
@@ -66,7 +88,7 @@ const COMMAND_KEYS: Partial<Record<string, [name: string, ctrl: boolean]>> = {
 
 /** Returns the model's event for a press, or null if the browser should handle it. */
 export function translate(press: Press, isMac: boolean): Report | null {
-  const name = nameOf(press);
+  const name = isMac ? nameOnMac(press) : nameOf(press);
   if (name === null || typesText(press, isMac)) return null;
   const { ctrl, alt, shift } = press;
   if (press.meta) return isMac ? withCommand(name, press) : null;
@@ -80,18 +102,24 @@ export function translate(press: Press, isMac: boolean): Report | null {
   return key(name, { ctrl, alt, shift });
 }
 
-/** Returns the keys that type a text. */
-export function typed(text: string, held = NO_MODIFIERS): Report[] {
+/** Returns the events for text that arrives at once: its keys, or a paste if it has lines. */
+export function typed(data: string): Report[] {
+  const text = data.replace(/\r\n?/g, "\n");
+  if (text.includes("\n") && text !== "\n") return [{ paste: text }];
   const names: Partial<Record<string, string>> = { "\n": "Enter", "\t": "Tab" };
-  return Array.from(text, (character) => key(names[character] ?? character, held));
+  return Array.from(text, (character) => key(names[character] ?? character, NO_MODIFIERS));
 }
 
 export function isCharacter(name: string): boolean {
   return /^.$/su.test(name);
 }
 
-function key(name: string, held: Modifiers): Report {
+function key(name: string, held: Modifiers): { key: Key } {
   return { key: [held.shift && /^[a-z]$/.test(name) ? name.toUpperCase() : name, held] };
+}
+
+function cmdKey(name: string, held: Modifiers): Report {
+  return { cmdKey: key(name, held).key };
 }
 
 function typesText(press: Press, isMac: boolean): boolean {
@@ -107,9 +135,17 @@ function typesText(press: Press, isMac: boolean): boolean {
 function nameOf(press: Press): string | null {
   if (SAME_NAMES.test(press.key)) return press.key;
   if (/^[ -~]$/.test(press.key)) return press.key.toLowerCase();
-  // Shortcuts must work in Cyrillic too, and where Option has replaced the character.
+  // Shortcuts must work in Cyrillic too.
   if (isCharacter(press.key) || press.key === "Dead") return usCharacter(press) ?? press.key;
   return NAMES[press.key] ?? null;
+}
+
+/** Returns a key's name in the user's layout, although Option has replaced its character. */
+function nameOnMac(press: Press): string | null {
+  if (!press.alt) return nameOf(press);
+  const letter = String.fromCharCode(press.keyCode);
+  if (/^[A-Z]$/.test(letter)) return letter.toLowerCase();
+  return nameOf({ ...press, code: MAC_PUNCTUATION[press.keyCode] ?? press.code });
 }
 
 function usCharacter({ code, shift }: Press): string | undefined {
@@ -120,10 +156,10 @@ function usCharacter({ code, shift }: Press): string | undefined {
 function withCommand(name: string, { ctrl, alt, shift }: Press): Report | null {
   const chord = `${shift ? "Shift-" : ""}${name}`;
   // Option's accents hide some keys with Alt, so Cmd-Option stands for Alt.
-  if (alt) return key(name, { ctrl, alt, shift });
-  if (ctrl || FOR_MAC.test(chord) || chord === "Shift-r") return null;
+  if (alt) return cmdKey(name, { ctrl, alt, shift });
+  if (ctrl || FOR_MAC.test(chord) || CONTROL_ALIASES.test(name) || chord === "Shift-r") return null;
   const action = COMMAND_ACTIONS[chord];
   if (action) return { action };
   const [standsFor, hasCtrl] = COMMAND_KEYS[name] ?? [name, true];
-  return key(standsFor, { ctrl: hasCtrl, alt, shift });
+  return cmdKey(standsFor, { ctrl: hasCtrl, alt, shift });
 }

@@ -62,6 +62,9 @@ function present(message: Presented): void {
     case "askClipboard":
       void clipboard.read();
       break;
+    case "pasteEventOver":
+      clipboard.forgetPasteEvent(message.serial);
+      break;
     case "openUrl":
       openUrl(message.url);
   }

@@ -14,9 +14,13 @@ export const NO_MODIFIERS: Modifiers = { ctrl: false, alt: false, shift: false }
 
 export type Gesture = { down: number } | { up: number } | "drag" | "move" | { wheel: number };
 
+export type Key = [name: string, held: Modifiers];
+
 /** An event for the model. */
 export type Report =
-  | { key: [name: string, held: Modifiers] }
+  | { key: Key }
+  | { cmdKey: Key }
+  | { paste: string }
   | { action: string }
   | { mouse: [x: number, y: number, gesture: Gesture, held: Modifiers] }
   | { sideWheel: [x: number, y: number, columns: number] }
@@ -24,6 +28,7 @@ export type Report =
   | { foreground: boolean }
   | { background: Rgb }
   | { clipboard: string }
+  | { pasteEvent: number }
   | { failed: string }
   | { spoolFailed: [reason: string, isFull: boolean] }
   | "rest"
@@ -177,6 +182,7 @@ type Forwarded =
   | { type: "reconnect"; delayMs: number; mayStart: boolean }
   | { type: "copy"; text: string }
   | { type: "askClipboard" }
+  | { type: "pasteEventOver"; serial: number }
   | { type: "openUrl"; url: string }
   | { type: "rescue"; name: string; bytes: Bytes };
 

@@ -23,6 +23,7 @@ export type Presented = FromWorker & {
     | "trackMotion"
     | "copy"
     | "askClipboard"
+    | "pasteEventOver"
     | "openUrl";
 };
 
@@ -191,5 +192,6 @@ export class Session {
 }
 
 function isUserInput(report: Report): boolean {
-  return typeof report === "object" && ("key" in report || "action" in report || "mouse" in report);
+  const kinds = ["key", "cmdKey", "paste", "action", "mouse"];
+  return typeof report === "object" && kinds.some((kind) => kind in report);
 }

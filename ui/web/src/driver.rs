@@ -15,7 +15,7 @@ use apex_ui_model::{Effect, Event, Model};
 
 use crate::frame::Encoder;
 use crate::imports::{self, now};
-use crate::input::Input;
+use crate::input::{Input, Report};
 use crate::link::Link;
 use crate::media::Previews;
 use crate::output::Output;
@@ -35,6 +35,8 @@ pub(crate) struct Driver {
     job: Option<Job>,
     /// Whether the model wants its effects taken before the next message.
     is_paused: bool,
+    /// The paste event whose text the page keeps for the model.
+    paste_event: Option<u32>,
     has_spool: bool,
     snapshot_len_max: u64,
 }
@@ -52,6 +54,7 @@ impl Driver {
             Input::Received => self.receive(bytes),
             Input::Ping => self.send(&ClientFrame::Message(ClientMessage::Ping(0))),
             Input::Lost(reason) => self.lose(reason),
+            Input::Report(Report::PasteEvent(serial)) => self.paste_event = Some(serial),
             Input::Report(report) => {
                 if let Some(event) = report.into_event(&mut self.buttons) {
                     self.report(event);
@@ -81,6 +84,9 @@ impl Driver {
                     deadline,
                     has_idle_work,
                 } => {
+                    if let Some(serial) = self.paste_event.take_if(|_| !model.holds_input()) {
+                        return Output::PasteEventOver { serial };
+                    }
                     return Output::Wait {
                         delay_ms: deadline.map(|due| due.raw().saturating_sub(now().raw())),
                         has_idle_work,

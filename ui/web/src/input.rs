@@ -3,7 +3,7 @@
 use std::io;
 
 use apex_ui_model::input::key::{Code, Key};
-use apex_ui_model::input::{self, Button, Buttons, MouseKind, MouseReport};
+use apex_ui_model::input::{self, Button, Buttons, Edit, MouseKind, MouseReport};
 use apex_ui_model::layout::Size;
 use apex_ui_model::theme::rgb::Rgb;
 use apex_ui_model::theme::{Depth, Files, Surroundings};
@@ -50,6 +50,10 @@ pub(crate) struct Start {
 pub(crate) enum Report {
     /// A character, or a name such as `Esc`.
     Key(String, Modifiers),
+    /// The key that a shortcut with a Mac's Cmd stands for.
+    CmdKey(String, Modifiers),
+    /// Text to insert as it is.
+    Paste(String),
     /// An action's name, for a key that means the same whatever has the focus.
     Action(String),
     Mouse(u16, u16, Gesture, Modifiers),
@@ -59,6 +63,8 @@ pub(crate) enum Report {
     /// The colour of the page, which says whether the system is light or dark.
     Background(Rgb),
     Clipboard(String),
+    /// The last input came with the browser's paste event of this number. It is for the driver.
+    PasteEvent(u32),
     Failed(String),
     /// The reason, and whether that is a lack of space.
     SpoolFailed(String, bool),
@@ -91,6 +97,12 @@ impl Report {
     pub(crate) fn into_event(self, buttons: &mut Buttons) -> Option<Event> {
         Some(match self {
             Self::Key(name, held) => Event::Input(key(&name, held)?.into()),
+            Self::CmdKey(name, held) => {
+                let mut key = key(&name, held)?;
+                key.is_from_cmd = true;
+                Event::Input(key.into())
+            }
+            Self::Paste(text) => Event::Input(input::Input::Edit(Edit::Insert(text))),
             Self::Action(name) => Event::Input(action(&name)?),
             Self::Mouse(x, y, gesture, held) => {
                 let mut report = MouseReport::default();
@@ -105,6 +117,7 @@ impl Report {
                 Event::Surroundings(Surroundings::new(Depth::True, colour, Files::NONE))
             }
             Self::Clipboard(text) => Event::Clipboard(text),
+            Self::PasteEvent(_) => return None,
             Self::Failed(message) => Event::Failed(message),
             Self::SpoolFailed(reason, true) => {
                 Event::SpoolFailed(io::Error::new(io::ErrorKind::QuotaExceeded, reason))

@@ -45,6 +45,10 @@ pub(crate) enum Output {
         text: String,
     },
     AskClipboard,
+    /// The input of this paste event has had its turn, so later reads must not use its text.
+    PasteEventOver {
+        serial: u32,
+    },
     OpenUrl {
         url: String,
     },

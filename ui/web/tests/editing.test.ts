@@ -91,6 +91,51 @@ scenario("the three buttons, the chords and the system clipboard work", async (u
   await tab.waitFor("the other file");
 });
 
+scenario("a refused copy or paste never brings back older text", async (user) => {
+  user.write("notes", "old\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("old");
+  const refuse = (method: "readText" | "writeText") =>
+    tab.page.evaluate((name) => {
+      navigator.clipboard[name] = () => Promise.reject<never>(new Error("not allowed"));
+    }, method);
+  await refuse("writeText");
+  await tab.press("Control+c");
+  await tab.waitFor("nothing was copied");
+  await tab.page.evaluate(() => {
+    Reflect.deleteProperty(navigator.clipboard, "writeText");
+    return navigator.clipboard.writeText("newer");
+  });
+  await tab.press("Control+End", "Control+v");
+  await tab.waitFor("newer");
+
+  await refuse("readText");
+  await command(tab, "Paste");
+  await tab.waitFor("nothing was pasted: the browser refused");
+  await tab.press("Control+v", "Control+v", "Control+s");
+  await user.waitForFile("notes", "old\nnewernewernewer");
+});
+
+scenario("a terminal gets no key with Cmd, but Cmd-click and pasted lines", async (user) => {
+  const modes = String.raw`\033[?1000h\033[?1006h\033[?2004h`;
+  user.write("keys", "");
+  user.write("keys.sh", `stty raw -echo; printf '${modes}READY'; exec cat >keys`);
+  await user.apex("open", user.write("notes", "first\nsecond\n"));
+  const tab = await user.visit(await user.link(), await user.newProfile({ userAgent: "Mac" }));
+  await tab.waitFor("second");
+  await tab.press("Meta+ArrowRight", "Meta+Backspace", "Meta+s");
+  await user.waitForFile("notes", "\nsecond\n");
+
+  await command(tab, "Term sh keys.sh");
+  await pointAt(tab, "READY");
+  const keys = ["j", "d", "k", "[", "Enter", "Backspace", "ArrowUp", "Alt+d", "Shift+d"];
+  await tab.press(...keys.map((key) => `Meta+${key}`), "Control+d");
+  await tab.page.keyboard.insertText("a\nb");
+  await tab.page.keyboard.down("Meta");
+  await tab.page.mouse.down();
+  await user.waitForFile("keys", "\x04\x1b[200~a\rb\x1b[201~\x1b[<16;1;1M");
+});
+
 scenario("a tablet scrolls and selects, and a screen reader can follow", async (user) => {
   const lines = Array.from({ length: 400 }, (_, index) => `line${index + 1} word${index + 1}`);
   await user.apex("open", user.write("long", lines.join("\n")));

@@ -9,6 +9,9 @@ impl Key {
     /// Returns the bytes of the key for a program with these modes; none for a key that has none.
     #[must_use]
     pub fn encode(self, modes: u64) -> Vec<u8> {
+        if self.is_from_cmd {
+            return Vec::new();
+        }
         key(self, modes)
     }
 }

@@ -64,6 +64,9 @@ pub struct Key {
     pub shift: bool,
     /// Whether the terminal reported Alt as an Esc before it, which may have been a key itself.
     pub may_follow_escape: bool,
+    /// Internal: whether a shortcut with a Mac's Cmd stands for this key. No program receives it.
+    #[doc(hidden)]
+    pub is_from_cmd: bool,
 }
 
 impl Key {
@@ -76,6 +79,7 @@ impl Key {
             alt: false,
             shift: false,
             may_follow_escape: false,
+            is_from_cmd: false,
         }
     }
 
@@ -113,6 +117,7 @@ impl Key {
             alt: name.alt,
             shift: name.shift,
             may_follow_escape: false,
+            is_from_cmd: false,
         };
         Some(key.canonical())
     }
@@ -132,6 +137,7 @@ impl Key {
             code,
             shift,
             may_follow_escape: false,
+            is_from_cmd: false,
             ..self
         }
     }

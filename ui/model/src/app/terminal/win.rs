@@ -34,7 +34,7 @@ pub(crate) fn is_input_hidden(ws: &Workspace, view: ViewId) -> bool {
 /// Returns the text to send for a key that bypasses the bindings. With a selection, Ctrl-C copies.
 pub(crate) fn control_key(ws: &Workspace, key: Key) -> Option<&'static str> {
     let text = match key.code {
-        _ if !key.ctrl || key.alt || key.shift => return None,
+        _ if !key.ctrl || key.alt || key.shift || key.is_from_cmd => return None,
         Code::Char('c') => INTERRUPT,
         Code::Char('d') => END_OF_INPUT,
         Code::Char('g') => return warning(ws, ws.focus?).map(|_| RESUME),
