@@ -6,6 +6,9 @@ pub mod entry;
 
 pub mod role;
 
+#[doc(hidden)]
+pub mod reserved;
+
 pub mod rule;
 
 pub mod panel;

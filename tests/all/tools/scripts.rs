@@ -1,6 +1,7 @@
 //! One-file tools: their life in the plugin directory, their errors, and the SDK.
 
 mod docs;
+mod safety;
 
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};

@@ -11,6 +11,7 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::records::{FILES_QUESTION, TRUST_QUESTION};
+use crate::model::reserved;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::trust::Action;
 use crate::protocol::v2::wording::Availability;
@@ -19,7 +20,7 @@ use crate::text::Span;
 use crate::text::name::{one_line, quote, split_quoted, unquote};
 
 /// The name of the window in which a UI asks whether to trust a project.
-pub const TRUST_WINDOW: &str = "+Trust";
+pub const TRUST_WINDOW: &str = reserved::TRUST_WINDOW;
 /// The word after a tool's name that grants only its required permissions.
 const NEEDED: &str = "needed";
 /// The bundled tools that change a file when it is saved, once the user grants all that they

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use apex_core::ids::BufferId;
+use apex_core::model::reserved::is_reserved;
 use apex_daemon::lock::lock;
 use apex_wasi::network::{self, Endpoint, Endpoints};
 use wasmtime_wasi::{FsPerms, WasiCtxBuilder};
@@ -184,6 +185,9 @@ impl Permissions {
 
     /// Like [`Self::check`], but a denial says `label` instead of the subject.
     pub(crate) fn check_as(&self, cap: Cap, subject: &str, label: &str) -> Result<(), Denial> {
+        if let Some(name) = subject.strip_prefix("buffer:") {
+            check_unreserved(name)?;
+        }
         self.check_by(cap, label, |want| want.covers(cap, subject))
     }
 
@@ -308,6 +312,17 @@ impl Permissions {
     }
 }
 
+/// Refuses the names of apex's own windows, which no permission covers.
+pub(crate) fn check_unreserved(name: &str) -> Result<(), Denial> {
+    if is_reserved(name) {
+        return Err(Denial {
+            is_pending: false,
+            why: "this window's name is reserved for apex; use another window or name".into(),
+        });
+    }
+    Ok(())
+}
+
 /// Returns an item of `want` for a denied subject, or a pattern for one.
 fn example_want(cap: Cap, subject: &str) -> String {
     let name = cap.name();
@@ -378,6 +393,20 @@ mod tests {
         ] {
             assert!(granted(want).on_behalf_of(&granted("")).is_err(), "{want}");
             granted(want).on_behalf_of(&granted(want)).unwrap();
+        }
+    }
+
+    #[test]
+    fn no_scope_covers_a_reserved_window_or_its_likeness() {
+        for cap in [Cap::Follow, Cap::Propose, Cap::Put, Cap::Get, Cap::Bind] {
+            let all = granted(&format!("{{ cap = '{}', scope = 'buffer:*' }}", cap.name()));
+            let covers = |name| all.check(cap, &format!("buffer:{name}")).is_ok();
+            for name in ["+Grants", "/a/+Trust/", " +Notices Del", "+Gr\u{200b}ants"] {
+                assert!(!covers(name), "{name}");
+            }
+            for name in ["", "+Trusted", "/a/+Trust/b", "/a/Grants", "+Trust.md"] {
+                assert!(covers(name), "{name}");
+            }
         }
     }
 

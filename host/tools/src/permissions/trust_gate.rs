@@ -8,7 +8,7 @@ use apex_daemon::project;
 use apex_daemon::trust::{TrustStatus, TrustStore};
 use tokio::sync::watch;
 
-use crate::log::visible;
+use super::prompt::plain;
 
 /// The most open questions of one tool. Another one replaces the oldest.
 const QUESTION_COUNT_MAX: usize = 16;
@@ -55,7 +55,7 @@ pub(crate) enum Cause {
 
 impl Need {
     pub(crate) fn program(name: &str) -> Self {
-        Self::Program(visible(name, 100))
+        Self::Program(plain(name, 100))
     }
 
     /// Returns the line that tells the user what a tool needs consent for.

@@ -17,7 +17,7 @@ use super::bindings::wit::{proposals, types};
 use super::bindings::{Code, Error, Result, missing};
 use crate::limits;
 use crate::permissions::capability::Cap;
-use crate::permissions::live::Permissions;
+use crate::permissions::live::{Permissions, check_unreserved};
 
 /// Checks the permissions, positions and sizes of a proposal against the state that the tool sees.
 pub(super) fn convert(
@@ -226,6 +226,7 @@ impl Builder<'_> {
             return Err(Code::OutOfRange.error("the path to open must not contain `..`"));
         }
         self.check(Cap::Open, path)?;
+        check_unreserved(path)?;
         let (path, address) = (path.into(), address.into());
         Ok(Change::Open { path, address })
     }

@@ -38,7 +38,7 @@ use super::storage::Storage;
 use crate::log::{Printed, ToolLog, visible};
 use crate::packages::owner::Owner;
 use crate::permissions::capability::Cap;
-use crate::permissions::live::Permissions;
+use crate::permissions::live::{Permissions, check_unreserved};
 use crate::permissions::trust_gate::{self, Cause, Need, TrustError};
 use crate::{interface, limits};
 
@@ -206,6 +206,8 @@ impl Guest {
         let buffer = buffer.ok_or_else(|| missing("buffer", raw))?;
         let permissions = &self.identity.permissions;
         permissions.check_buffer(Cap::Follow, id, buffer.name())?;
+        // A tag has no name of its own.
+        check_unreserved(self.state.shown_name(id))?;
         Ok(buffer)
     }
 

@@ -8,6 +8,7 @@ use apex_core::ids::{AttachmentId, NoticeId, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Meta;
+use apex_core::model::reserved::NOTICES_WINDOW;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
@@ -16,7 +17,6 @@ use super::windows;
 use super::workspace::Workspace;
 use crate::view::Status;
 
-const WINDOW_NAME: &str = "+Notices";
 /// Notices from this level up are alarms. Those of level 0 are only listed.
 pub(super) const WARNING_LEVEL: u8 = 2;
 /// Cells of the top row reserved for its commands and the F3 hint.
@@ -119,7 +119,7 @@ impl Notices {
         }
         let window = match ws
             .node_mut()
-            .scratch_window(WINDOW_NAME, Placement::LastColumn)
+            .scratch_window(NOTICES_WINDOW, Placement::LastColumn)
         {
             Ok((_, window)) => window,
             Err(error) => return ws.error(&error),
@@ -134,7 +134,7 @@ impl Notices {
     }
 
     fn update_window(&self, ws: &mut Workspace) {
-        if let Some(buffer) = ws.state().buffer_named(WINDOW_NAME)
+        if let Some(buffer) = ws.state().buffer_named(NOTICES_WINDOW)
             && ws.session.is_leading()
             && ws.node().window_of_buffer(buffer).is_some()
         {

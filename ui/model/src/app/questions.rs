@@ -7,6 +7,7 @@ use apex_core::model::meta::Grant;
 use apex_core::model::records::{
     FILES_QUESTION, FilesQuestion, GRANT_DETAILS, Question, TRUST_QUESTION,
 };
+use apex_core::model::reserved::GRANTS_WINDOW;
 use apex_core::protocol::v2::wording::is_optional_permission;
 use apex_core::replica::node::NodeError;
 use apex_core::replica::node::windows::Placement;
@@ -15,7 +16,6 @@ use apex_core::text::name::one_line;
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
 
-const GRANTS_WINDOW: &str = "+Grants";
 /// The most rows that each window takes when a question arrives.
 const GRANTS_ROWS_MAX: usize = 3;
 const TRUST_ROWS_MAX: usize = 8;

@@ -7,6 +7,7 @@ use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::records::Family;
+use apex_core::model::reserved::is_reserved;
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
@@ -35,8 +36,8 @@ pub(super) fn badge(name: &str) -> String {
     format!("via {name}")
 }
 
-/// Returns whether a tool's keymaps and actions may apply in a view: a body that is not private,
-/// and whose input goes to no program and to no other tool.
+/// Returns whether a tool's keymaps and actions may apply in a view: a body that is neither private
+/// nor reserved, and whose input goes to no program and to no other tool.
 pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bool {
     let dock = ws.state().dock_of(view);
     matches!(view, ViewId::Body(_))
@@ -44,6 +45,9 @@ pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bo
         && ws.terminal(view).is_none()
         && !win::has_program(ws, view)
         && !ws.state().is_private_view(view)
+        && ws
+            .text(view)
+            .is_none_or(|(_, buffer, _)| !is_reserved(buffer.name()))
 }
 
 pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {

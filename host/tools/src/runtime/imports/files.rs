@@ -18,6 +18,7 @@ use apex_daemon::storage::files::{self, Found, name_of};
 
 use self::jobs::{Job, Work};
 use crate::permissions::capability::Cap;
+use crate::permissions::live::check_unreserved;
 use crate::runtime::bindings::wit::files::{Host, Query};
 use crate::runtime::bindings::{Code, Result, check_limit};
 use crate::runtime::effects::{Action, Effect};
@@ -140,6 +141,7 @@ impl Host for Guest {
     }
 
     fn rename(&mut self, old_path: String, new_path: String) -> Result<u64> {
+        check_unreserved(&new_path)?;
         let from = writable(self, &old_path)?;
         let to = writable(self, &new_path)?;
         operate(self, FileRequest::Rename(name_of(&from), name_of(&to)))

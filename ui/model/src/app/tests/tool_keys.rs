@@ -518,3 +518,12 @@ fn a_command_enters_a_mode_before_the_keys_that_follow_it() {
     rig.step(None, Step::Mode("m".into()));
     assert_eq!(rig.finish(), "a|b");
 }
+
+#[test]
+fn no_keymap_applies_in_a_reserved_window() {
+    let mut rig = Rig::new("|");
+    rig.bind("output", Scope::Output("+Grants".into()), &["Down=Go"]);
+    let view = rig.show_output("+Grants");
+    rig.keys("Down");
+    assert_eq!(rig.world.shown(0, view), "one\n|two\n");
+}

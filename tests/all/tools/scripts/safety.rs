@@ -1,0 +1,47 @@
+//! What a script cannot do to apex's own windows, or by accident to the user's text.
+
+use super::*;
+
+#[test]
+fn no_call_reaches_the_window_of_permission_requests() {
+    let author = Author::new("start");
+    let routes = [
+        "buffer.edit([{ start: 0, end: 1, version: 1, text: '' }])",
+        "buffer.show('$')",
+        "decorations.set(buffer.id, 1n, 'a', null, [], [])",
+        "decorations.set(tag, 1n, 'a', null, [], [])",
+        "apex.propose({ tag: 'tag-segment', val: [window.id, 'a', 'safe'] })",
+        "window.select({ start: 0, end: 1 })",
+        "window.execute('Tab 16')",
+        "window.close()",
+        "desk.takeCommands(window.id, 'port')",
+        "apex.bind({ output: '+Grants' }, { F5: 'Try' })",
+        "apex.output('+Trust', 'safe')",
+        "apex.panel('/a/+Trust').show([])",
+        "apex.open('/+Grants:1')",
+        "apex.files.rename('/a', '/+Grants')",
+    ];
+    let bodies = routes.map(|route| format!("() => {route}")).join(", ");
+    let body = format!(
+        "import * as decorations from 'apex:tool/decorations@1.2.0';
+        import * as desk from 'apex:tool/desk@1.2.0';
+        import * as session from 'apex:tool/session@1.2.0';
+        apex.command('Try', '', (call) => {{
+            const window = apex.windows().find((it) => !apex.buffers().includes(it.buffer));
+            const buffer = window.buffer;
+            const tag = session.windows().find((it) => it.id === window.id).tag;
+            return [{bodies}][call.args]();
+        }});"
+    );
+    author.write_with("{ cap = 'file.open', scope = '*' }", "", &body);
+    author.start("Try");
+    author.write("");
+    let mut pty = Pty::apex(&author.home, &[]);
+    pty.wait_for("1 tool needs permission");
+    pty.keys("\x1bxGrants\r");
+    Peer::follow(&author.home).wait(|peer| peer.state().buffer_named("+Grants"));
+    for (index, route) in routes.iter().enumerate() {
+        let error = author.exec(&format!("Try {index}")).expect_err(route);
+        assert!(error.contains("reserved for apex"), "{route}: {error}");
+    }
+}
