@@ -9,10 +9,12 @@ use apex_core::limits;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Meta;
 use apex_core::model::reserved::NOTICES_WINDOW;
+use apex_core::model::role::Role;
 use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 
 use super::scroll::{Reveal, reveal};
+use super::tools::badge;
 use super::windows;
 use super::workspace::Workspace;
 use crate::view::Status;
@@ -32,6 +34,7 @@ pub(super) struct Notices {
 struct Notice {
     level: u8,
     sender: String,
+    is_from_tool: bool,
     text: String,
     /// Whether the top row leaves it to another UI.
     is_foreign: bool,
@@ -41,7 +44,7 @@ impl Notices {
     /// Copies the notices of a snapshot.
     pub(super) fn load(&mut self, meta: &Meta) {
         for (id, notice) in &meta.notices {
-            self.add(*id, sender(meta, notice.owner), notice.level, &notice.text);
+            self.add(*id, meta, notice.owner, notice.level, &notice.text);
         }
     }
 
@@ -53,7 +56,7 @@ impl Notices {
                 level,
                 text,
             } => {
-                self.add(*notice, sender(ws.state().meta(), *owner), *level, text);
+                self.add(*notice, ws.state().meta(), *owner, *level, text);
                 let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
                 let is_addressed =
                     ws.causes.is_own(ws.now) || ws.causes.is_default(&ws.session, ws.now);
@@ -67,10 +70,14 @@ impl Notices {
         }
     }
 
-    fn add(&mut self, id: NoticeId, sender: String, level: u8, text: &str) {
+    fn add(&mut self, id: NoticeId, meta: &Meta, owner: AttachmentId, level: u8, text: &str) {
+        let sender = sender(meta, owner);
+        // Some senders name themselves.
+        let text = text.strip_prefix(&format!("{sender}: ")).unwrap_or(text);
         self.all.entry(id).or_insert_with(|| Notice {
             level,
             sender,
+            is_from_tool: is_tool(meta, owner),
             text: text.into(),
             is_foreign: false,
         });
@@ -98,6 +105,9 @@ impl Notices {
             .collect();
         if text.len() < newest.text.trim_end().len() {
             text.push('…');
+        }
+        if newest.is_from_tool {
+            text = format!("{}: {text}", badge(&newest.sender));
         }
         let text = match self.unread().count() {
             1 => format!("{text} (F3: Notices)"),
@@ -155,6 +165,19 @@ impl Notice {
             _ => "error",
         };
         format!("{}: {level}: {}\n", self.sender, self.text.trim_end())
+    }
+}
+
+/// Returns whether a sender may be anyone but apex or the user's own command.
+fn is_tool(meta: &Meta, id: AttachmentId) -> bool {
+    let Some(client) = meta.attachments.get(&id) else {
+        return id != SERVER;
+    };
+    match Role::of(client.kind, &client.name) {
+        Role::Editor => false,
+        // A tool's file can be named like a command.
+        Role::Command => meta.grants.contains_key(&client.name),
+        _ => true,
     }
 }
 

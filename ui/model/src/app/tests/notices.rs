@@ -116,3 +116,26 @@ fn what_a_tool_says_of_a_place_is_read_with_the_cursor_there() {
     assert_eq!(marks[5], Mark::Noted(Tone::Hint));
     assert_eq!(marks[9], Mark::Noted(Tone::Match));
 }
+
+#[test]
+fn a_tools_notice_names_the_tool_once() {
+    for (name, text, shown) in [
+        ("lint", "press Y", "via lint: press Y"),
+        ("lint", "lint: done", "via lint: done"),
+        ("apexd", "done", "via apexd: done"),
+        ("apex notify", "done", "done"),
+    ] {
+        let mut world = World::new(80, 24);
+        let owner = tool_keys::attach(&mut world, ConnectionId::new(100), name);
+        let node = world.authority.node_mut();
+        let op = MetaOp::Notify {
+            notice: node.new_notice(),
+            owner,
+            level: 2,
+            text: text.into(),
+        };
+        node.append_meta(op).unwrap();
+        world.pass(1);
+        assert_eq!(world.status(0), format!("{shown} (F3: Notices)"));
+    }
+}

@@ -156,7 +156,7 @@ impl Rig {
     }
 }
 
-fn attach(world: &mut World, connection: ConnectionId, name: &str) -> AttachmentId {
+pub(super) fn attach(world: &mut World, connection: ConnectionId, name: &str) -> AttachmentId {
     let hello = Hello {
         session: SessionName::Label("main".into()),
         kind: AttachmentKind::Tool,
