@@ -240,7 +240,7 @@ impl Bindings {
     }
 
     fn next_keys(&self, ws: &Workspace, to: Keyboard) -> NextKeys {
-        let layers = self.tools.layers(ws);
+        let layers = self.tool_layers(ws, to);
         let (scope, mut tools) = (self.scope(ws, to, &layers, true), Layer::default());
         if !matches!(scope, Scope::Terminal) {
             tools = tool_layer(ws.state());
@@ -327,12 +327,17 @@ impl Bindings {
         }
     }
 
+    fn tool_layers(&self, ws: &Workspace, to: Keyboard) -> ToolLayers<'_> {
+        match to {
+            Keyboard::Vim(Mode::Operator) => ToolLayers::default(),
+            Keyboard::Vim(Mode::Normal | Mode::Visual) => self.tools.layers(ws, true),
+            _ => self.tools.layers(ws, false),
+        }
+    }
+
     /// A key that a program should receive is bound to itself.
     fn lookup(&self, ws: &Workspace, key: Key, to: Keyboard, is_mapped: bool) -> Option<Lookup> {
-        let tools = match to {
-            Keyboard::Vim(Mode::Operator) => ToolLayers::default(),
-            _ => self.tools.layers(ws),
-        };
+        let tools = self.tool_layers(ws, to);
         let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();
         let for_program = || Lookup::Bound(Input::Key(key).into());

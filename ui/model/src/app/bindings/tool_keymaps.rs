@@ -12,7 +12,7 @@ use crate::app::geometry::catalog::last_component;
 use crate::app::tools;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::{Key, Sequence};
+use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Switch, Target, ToolLayers};
 
 #[derive(Debug, Default)]
@@ -28,6 +28,8 @@ pub(crate) struct ToolKeymap {
     /// Without its bindings, of which `layer` has those that may take effect.
     published: keymap::Keymap,
     pub(crate) layer: Layer,
+    /// The part of `layer` whose keys neither type nor erase.
+    shortcuts: Layer,
 }
 
 impl ToolKeymaps {
@@ -57,9 +59,11 @@ impl ToolKeymaps {
                     layer.extend([binding]);
                 }
             }
+            let shortcuts = layer.iter().filter(|it| !is_typing_key(it.keys[0]));
             self.all.push(ToolKeymap {
                 tool,
                 published,
+                shortcuts: shortcuts.cloned().collect(),
                 layer,
             });
         }
@@ -106,12 +110,20 @@ impl ToolKeymaps {
         ws.focus.map(|view| self.at(ws, view)).unwrap_or_default()
     }
 
-    /// Returns the layers that apply in the focused view.
-    pub(super) fn layers(&self, ws: &Workspace) -> ToolLayers<'_> {
+    /// Returns the layers that apply in the focused view. Where typing keys are vim's commands, a
+    /// tool has them only in its own modes and windows.
+    pub(super) fn layers(&self, ws: &Workspace, has_vim_commands: bool) -> ToolLayers<'_> {
         let found = self.at_focus(ws);
+        let layers = found.iter().map(|it| {
+            if has_vim_commands && it.is_for_users_text(ws) {
+                &it.shortcuts
+            } else {
+                &it.layer
+            }
+        });
         ToolLayers {
             is_modal: found.iter().any(|it| it.mode().is_some()),
-            layers: found.iter().map(|it| &it.layer).collect(),
+            layers: layers.collect(),
         }
     }
 
@@ -160,6 +172,16 @@ impl ToolKeymap {
         self.tool == *tool && self.mode() == Some(name)
     }
 
+    /// Returns whether this is the keymap of a window other than output that the tool has written.
+    fn is_for_users_text(&self, ws: &Workspace) -> bool {
+        let Scope::Window(window) = self.published.scope else {
+            return false;
+        };
+        ws.text(ViewId::Body(window)).is_some_and(|(_, buffer, _)| {
+            buffer.accepted(self.tool).is_none() || !is_output_of(ws, buffer, self.tool)
+        })
+    }
+
     fn covers(&self, buffer: &Buffer) -> bool {
         let covers = |patterns: &[String]| {
             let mut patterns = patterns.iter();
@@ -179,6 +201,14 @@ fn is_output_of(ws: &Workspace, buffer: &Buffer, tool: AttachmentId) -> bool {
         && !is_errors_name(buffer.name())
         && !buffer.is_unsaved()
         && (has_written(tool) || !tools.any(|(other, _)| has_written(*other)))
+}
+
+const fn is_typing_key(key: Key) -> bool {
+    let edits = matches!(
+        key.code,
+        Code::Char(_) | Code::Enter | Code::Tab | Code::BackTab | Code::Backspace | Code::Delete
+    );
+    edits && !key.ctrl && !key.alt
 }
 
 fn convert(

@@ -527,3 +527,34 @@ fn no_keymap_applies_in_a_reserved_window() {
     rig.keys("Down");
     assert_eq!(rig.world.shown(0, view), "one\n|two\n");
 }
+
+#[test]
+fn with_vim_keys_a_typing_key_is_the_tools_only_in_insert_mode() {
+    for key in ["(", "é", "Shift-W", "Enter", "Tab", "Backspace", "Delete"] {
+        for before in ["Esc", "2", "v", "d", "r", "/", ":", "i Ctrl-O", "i"] {
+            let mut rig = Rig::new("a|b\ncd\n");
+            rig.world.set("keys", "vim");
+            rig.bind_here(&[&format!("{key}=Go")]);
+            rig.keys(&format!("{before} {key}"));
+            assert_eq!(rig.commands() == ["Go"], before == "i", "{before} {key}");
+        }
+    }
+}
+
+#[test]
+fn in_normal_mode_a_tool_keeps_its_shortcuts_modes_and_output_windows() {
+    let mut rig = Rig::new("|abc");
+    rig.world.set("keys", "vim");
+    rig.bind("mode", Scope::Mode("m".into()), &["x=Go mode>"]);
+    rig.bind("output", Scope::Output("+t".into()), &["x=Go output"]);
+    rig.bind_here(&["Ctrl-T=>m"]);
+    rig.keys("Ctrl-T x");
+    rig.finish();
+    rig.show_output("+t");
+    rig.keys("x");
+    rig.finish();
+    rig.window = rig.show_output("/t/+t.txt").window().unwrap();
+    rig.bind_here(&["x=Go window"]);
+    rig.keys("x");
+    assert_eq!(rig.commands(), ["Go mode", "Go output", "Go window"]);
+}
