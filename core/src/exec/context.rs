@@ -117,7 +117,7 @@ pub(crate) struct Task {
     pub(super) kind: Kind,
     /// The directory whose error window receives the output.
     pub(crate) directory: String,
-    /// Whether errors may quote private text.
+    /// Whether its output and errors may quote private text or names.
     pub(crate) is_private: bool,
     /// The body that the command acts on.
     pub(crate) buffer: Option<BufferId>,
@@ -235,6 +235,9 @@ impl<'a> Context<'a> {
         task.started = self.env.now;
         let body = self.env.body(view).ok();
         task.buffer = body.and_then(|body| self.env.state().buffer_of(body));
+        task.is_private = task
+            .buffer
+            .is_some_and(|it| self.env.state().is_private(it));
         self.step(id, run);
     }
 
@@ -659,7 +662,7 @@ impl Context<'_> {
             is_error: error.severity != Severity::Hint,
         });
         if error.severity == Severity::Logged && self.env.is_leading() {
-            let is_private = self.task().is_private;
+            let is_private = self.is_private_output(&error.message);
             self.append(&error.message, is_private);
         }
     }
@@ -680,6 +683,7 @@ impl Context<'_> {
 
     /// Outputs lines to the error window, or to its private counterpart.
     pub(crate) fn print(&mut self, text: &str, is_private: bool) {
+        let is_private = is_private || self.is_private_output(text);
         self.expect_output(is_private);
         self.append(text, is_private);
         self.capture(text);
@@ -708,6 +712,10 @@ impl Context<'_> {
     pub(crate) fn expect_output(&mut self, is_private: bool) {
         let name = self.error_window(is_private);
         self.runtime.output.expect(&self.env, name);
+    }
+
+    fn is_private_output(&mut self, text: &str) -> bool {
+        self.task().is_private || private::names_private_buffer(self.env.state(), text)
     }
 
     fn error_window(&mut self, is_private: bool) -> String {

@@ -30,6 +30,8 @@ pub const COMMAND_PLACEHOLDER: &str = "private";
 
 const ERRORS: &str = "+Private+Errors";
 const RECOVERED: &str = "+Private+Recovered";
+/// These follow a file's name in the names of windows about it.
+const DERIVED_SUFFIXES: [&str; 2] = ["+Diff", "+Preview"];
 
 /// Returns the name of a directory's private counterpart of `+Errors`.
 #[must_use]
@@ -61,7 +63,8 @@ pub fn unsupported() -> ErrorMessage {
 /// about private text, or names a file that is open privately.
 #[must_use]
 pub fn is_private_name(state: &State, name: &str) -> bool {
-    let file = name.strip_suffix("+Diff").unwrap_or(name);
+    let source = DERIVED_SUFFIXES.iter().find_map(|it| name.strip_suffix(it));
+    let file = source.unwrap_or(name);
     if file.is_empty() || file.ends_with('/') {
         return false;
     }
@@ -73,6 +76,14 @@ pub fn is_private_name(state: &State, name: &str) -> bool {
             .buffer_named(file)
             .is_some_and(|id| state.is_private(id))
         || patterns.any(|glob| wildcard::matches_file(glob.trim(), file))
+}
+
+/// Internal: returns whether output names a private buffer, and so must be private too.
+#[doc(hidden)]
+#[must_use]
+pub fn names_private_buffer(state: &State, output: &str) -> bool {
+    let mut names = state.private_buffers().map(|(_, buffer)| buffer.name());
+    names.any(|name| !name.is_empty() && output.contains(name))
 }
 
 /// Returns whether a command's `winid` variable names the window of a private buffer.

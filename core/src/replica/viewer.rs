@@ -23,6 +23,7 @@ use crate::ids::{AttachmentId, BufferId, Epoch, Incarnation, SERVER, Secret, Sha
 use crate::log::{Record, SharedRecord};
 use crate::model::entry::{BufferOp, ChainHash, Entry, MetaOp, Op, TermOp, WindowOp};
 use crate::model::records::{Scope, Setting};
+use crate::model::reserved::is_reserved;
 use crate::model::state::State;
 use crate::model::state::snapshot::Snapshot;
 use crate::model::term::without_arguments;
@@ -110,10 +111,14 @@ impl Redactor {
 
 /// Returns whether a buffer is private or is the tag of a private one. It need not be marked yet,
 /// because the mark is an entry of its own, which only the buffer's leader can append.
+///
+/// Reserved windows count as private, since they list what [`is_public_meta`] withholds.
 pub(super) fn is_withheld(state: &State, id: BufferId) -> bool {
     let is_private = |id| {
         let buffer = state.buffer(id);
-        buffer.is_some_and(|it| it.is_private() || is_private_name(state, it.name()))
+        buffer.is_some_and(|it| {
+            it.is_private() || is_private_name(state, it.name()) || is_reserved(it.name())
+        })
     };
     let bodies = state.windows_with(id).map(ViewId::Body);
     let mut bodies = bodies.filter_map(|view| state.buffer_of(view));

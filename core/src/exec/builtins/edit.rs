@@ -41,7 +41,6 @@ pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
             "Edit needs a command, for example `Edit ,s/old/new/g`",
         ));
     }
-    protect_errors(cx, call.view);
     let parsed = Command::parse_for_user(&call.argument, &mut cx.runtime.memory, cx.env.dialect());
     let (commands, warning) = parsed.map_err(|error| Error::logged(format!("Edit: {error}")))?;
     let warning = warning.map(|warning| Error::logged(format!("Edit: {warning}")));
@@ -81,12 +80,6 @@ pub(crate) fn shell_command(
     }
 }
 
-/// Keeps errors out of the journal if they could quote a private window.
-fn protect_errors(cx: &mut Context<'_>, view: ViewId) {
-    let body = cx.env.body(view);
-    cx.task().is_private = body.is_ok_and(|body| cx.env.state().is_private_view(body));
-}
-
 fn start(
     cx: &mut Context<'_>,
     view: ViewId,
@@ -98,7 +91,6 @@ fn start(
     if cx.env.is_watcher() {
         cx.env.require_lead()?;
     }
-    protect_errors(cx, view);
     let body = cx.env.body(view).ok();
     let begin = move |cx: &mut Context<'_>| {
         let mut script = Script::new(cx, body, commands);

@@ -53,10 +53,11 @@ impl Target {
 }
 
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
-    if !cx.env.node().daemon_features.has(Feature::PrivateBuffers)
-        && (target.is_private || is_private_name(cx.env.state(), &join(directory, path)))
-    {
-        return Err(private::unsupported().into());
+    if target.is_private || is_private_name(cx.env.state(), &join(directory, path)) {
+        if !cx.env.node().daemon_features.has(Feature::PrivateBuffers) {
+            return Err(private::unsupported().into());
+        }
+        cx.task().is_private = true;
     }
     let private = target.is_private.then(|| join(directory, path));
     let then = |cx: &mut Context<'_>, reply| opened(cx, reply, target);

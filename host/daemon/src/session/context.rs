@@ -12,6 +12,7 @@ use apex_core::protocol::event::Event;
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::authority::{Asker, Authority, Output};
+use apex_core::replica::private;
 use tokio::sync::oneshot;
 
 use super::clients::Clients;
@@ -168,9 +169,14 @@ impl Context {
         self.proposals.insert(id, then);
     }
 
-    /// Appends a line to a directory's error window.
+    /// Appends a line to a directory's error window, or to its private counterpart.
     pub(super) fn report_error(&mut self, directory: &str, line: &str) {
-        let (name, text) = (errors_name(directory), format!("{line}\n"));
+        let name = if private::names_private_buffer(self.state(), line) {
+            private::errors_name(directory)
+        } else {
+            errors_name(directory)
+        };
+        let text = format!("{line}\n");
         let change = Change::Append { name, text };
         self.propose_then(vec![change], Then::Log("an error message"));
     }

@@ -31,6 +31,7 @@ mod parts;
 mod patterns;
 mod pending;
 mod presence;
+mod private;
 mod random;
 mod reading;
 mod reflow;
