@@ -446,6 +446,21 @@ pub fn resolve(text: &Text, address: &str) -> Option<Span> {
     resolve_from(text, Span::at(0), address).ok()
 }
 
+/// Internal: returns the address of the position at which an address starts.
+#[doc(hidden)]
+#[must_use]
+pub fn start_of(address: &str) -> String {
+    if address.is_empty() || line_and_column(address).is_some() {
+        return address.into();
+    }
+    let mut reader = Reader::new(address, "", Dialect::Raw);
+    match parse_chain(&mut reader) {
+        Ok(Some(_)) => alloc::format!("{}-#0", &address[..reader.offset()]),
+        Ok(None) => "#0".into(),
+        Err(_) => address.into(),
+    }
+}
+
 fn line_and_column(address: &str) -> Option<(u64, u64)> {
     let (line, column) = address.split_once(':')?;
     let number = |text: &str| -> Option<u64> {

@@ -4,7 +4,7 @@ import * as desk from "apex:tool/desk@1.2.0";
 /** @typedef {import("apex:tool/types@1.2.0").Error} ErrorRecord */
 
 export const Level = { debug: 1, info: 2, warning: 3, error: 4 };
-export const Code = { notFound: 3, stale: 5, failed: 11 };
+export const Code = { notFound: 3, stale: 5, unsupported: 7, failed: 11 };
 const FRAME_COUNT_MAX = 8;
 
 /** The name under which the engine loads the module "apex". */

@@ -7,7 +7,7 @@ import * as session from "apex:tool/session@1.2.0";
 
 import { Window, bufferOf } from "./buffers.js";
 import { command, onLook } from "./commands.js";
-import { Level, fail } from "./errors.js";
+import { Code, Level, fail, payloadOf } from "./errors.js";
 import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
 import { explainMissing } from "./names.js";
@@ -38,7 +38,13 @@ const apex = {
   windows: () => session.windows().map(({ id }) => new Window(id)),
   focused: () => (session.focus() ? new Window(session.focus()) : undefined),
   async open(address) {
-    await propose({ tag: "open", val: address });
+    try {
+      await propose({ tag: "other", val: ["jump", JSON.stringify({ place: address })] });
+    } catch (error) {
+      // A compiled tool may run on an older daemon.
+      if (payloadOf(error)?.code !== Code.unsupported) throw error;
+      await propose({ tag: "open", val: address });
+    }
   },
   async output(name, text, column = 0) {
     const board = { name, text, column: BigInt(column) };

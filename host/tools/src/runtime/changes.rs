@@ -67,7 +67,10 @@ impl Builder<'_> {
             Wit::Replace(replacement) => self.replace(&replacement)?,
             Wit::Annotate(layer) => self.annotate(layer)?,
             Wit::Board(board) => self.board(board)?,
-            Wit::Open(place) => self.open(&place)?,
+            Wit::Open(place) => {
+                let (path, address) = self.place(&place)?;
+                Change::Open { path, address }
+            }
             Wit::Close(window) => Change::Close(self.window(window)?),
             Wit::Select((window, at)) => Change::Select {
                 view: ViewId::Body(self.window(window)?),
@@ -102,6 +105,7 @@ impl Builder<'_> {
                 let window = self.window(window)?;
                 Change::Look { window, text }
             }
+            Wit::Other((kind, body)) if kind == "jump" => self.jump(&body)?,
             Wit::Other((kind, _)) => {
                 let message = format!("this apex knows no change of the kind {kind:?}");
                 return Err(Code::Unsupported.error(message));
@@ -211,7 +215,17 @@ impl Builder<'_> {
         Ok(Change::Board { name, text, column })
     }
 
-    fn open(&self, place: &str) -> Result<Change> {
+    /// Opens a file with a cursor at the start of its address, instead of a selection.
+    fn jump(&self, body: &str) -> Result<Change> {
+        let body: serde_json::Value = serde_json::from_str(body).unwrap_or_default();
+        let invalid = || Code::OutOfRange.error("a jump needs a `place` such as \"/path:12\"");
+        let (path, address) = self.place(body["place"].as_str().ok_or_else(invalid)?)?;
+        let address = address::start_of(&address);
+        Ok(Change::Open { path, address })
+    }
+
+    /// Returns the path and the address of a place that the tool may open.
+    fn place(&self, place: &str) -> Result<(String, String)> {
         // A file's name can end in what looks like an address, such as a time of day.
         let is_file = || self.check(Cap::Open, place).is_ok() && path_of(place).exists();
         let (path, address) = match address::split(place) {
@@ -227,8 +241,7 @@ impl Builder<'_> {
         }
         self.check(Cap::Open, path)?;
         check_unreserved(path)?;
-        let (path, address) = (path.into(), address.into());
-        Ok(Change::Open { path, address })
+        Ok((path.into(), address.into()))
     }
 }
 

@@ -182,3 +182,29 @@ fn a_refusal_names_a_buffer_only_to_a_tool_that_may_read_it() {
         }
     }
 }
+
+#[test]
+fn a_jump_selects_nothing() {
+    let jump = |body: &str| propose(vec![Wit::Other(("jump".into(), body.into()))]);
+    let text = apex_core::text::Text::from("é\r\nb,c\r\nd");
+    for (given, q) in [
+        ("2", 3),
+        ("2:2", 4),
+        ("2,3", 3),
+        ("#4,#6", 4),
+        ("/,c/", 4),
+        (",", 0),
+    ] {
+        let changes = jump(&format!(r#"{{"place": "/a/y:{given}"}}"#)).unwrap();
+        let [Change::Open { address, .. }] = changes.as_slice() else {
+            panic!("{changes:?}")
+        };
+        assert_eq!(
+            address::resolve(&text, address),
+            Some(Span::at(q)),
+            "{given}"
+        );
+    }
+    assert_fails(jump(r#"{"place": "/b/y"}"#), Code::NotGranted);
+    assert_fails(jump("["), Code::OutOfRange);
+}
