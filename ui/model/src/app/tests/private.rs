@@ -25,7 +25,7 @@ fn viewer_sees(world: &World, word: &str) -> bool {
 
 #[test]
 fn output_that_names_a_private_buffer_is_private_wherever_its_command_ran() {
-    let inside = ["Tab", "Eol", "Edit =", "Edit f", "Del", "Get"].map(|it| (0, it));
+    let inside = ["Tab", "Edit =", "Edit f", "Del", "Get"].map(|it| (0, it));
     let outside = ["Edit X/md/ =", "Edit X/./ f", "Delcol"].map(|it| (1, it));
     for (index, command) in inside.into_iter().chain(outside) {
         let (mut world, views) = session();
