@@ -296,7 +296,10 @@ declare module "apex" {
     replace(range: Range, text: string): Promise<void>;
     /** Replaces ranges that do not overlap, as one Undo step. */
     edit(edits: Edit[]): Promise<void>;
-    /** Replaces all text. After an await, pass the `version` that the new text was made from. */
+    /**
+     * Replaces all text, but keeps what was typed since the handler last read all of it, or else
+     * fails. With a `version`, it fails if the buffer has changed since.
+     */
     setText(text: string, version?: number): Promise<void>;
     /** Starts saving it. Needs `file.put`. */
     save(): Promise<void>;

@@ -10,7 +10,8 @@ import * as viewports from "apex:tool/viewports@1.2.0";
 import { Code, fail, refusal } from "./errors.js";
 import { explainMissing } from "./names.js";
 import { finished, propose } from "./requests.js";
-import { Snapshot } from "./text.js";
+import { currentTask } from "./tasks.js";
+import { Snapshot, difference } from "./text.js";
 import { track } from "./tracking.js";
 
 /** @import * as apex from "apex" */
@@ -79,36 +80,45 @@ export class Buffer {
     this.id = id;
   }
 
+  /** A task works from the version that it sees first. Output is replaced whatever it holds. */
+  #info() {
+    const info = session.buffer(this.id);
+    const { versions } = currentTask();
+    const isOutput = (info.marks & Mark.scratch) !== 0n;
+    if (!isOutput && !versions.has(this.id)) versions.set(this.id, Number(info.version));
+    return info;
+  }
+
   get name() {
-    return session.buffer(this.id).name;
+    return this.#info().name;
   }
 
   get directory() {
-    return session.buffer(this.id).directory;
+    return this.#info().directory;
   }
 
   get version() {
-    return Number(session.buffer(this.id).version);
+    return Number(this.#info().version);
   }
 
   get length() {
-    return Number(session.buffer(this.id).length);
+    return Number(this.#info().length);
   }
 
   get lineCount() {
-    return Number(session.buffer(this.id).lines);
+    return Number(this.#info().lines);
   }
 
   get isModified() {
-    return (session.buffer(this.id).marks & Mark.modified) !== 0n;
+    return (this.#info().marks & Mark.modified) !== 0n;
   }
 
   get isReadOnly() {
-    return (session.buffer(this.id).marks & Mark.readOnly) !== 0n;
+    return (this.#info().marks & Mark.readOnly) !== 0n;
   }
 
   get isFile() {
-    const { name, marks } = session.buffer(this.id);
+    const { name, marks } = this.#info();
     return name.startsWith("/") && (marks & (Mark.scratch | Mark.directory)) === 0n;
   }
 
@@ -126,7 +136,17 @@ export class Buffer {
   }
 
   /** @param {apex.Range} [range] */
-  read(range = { start: 0, end: this.length }) {
+  read(range) {
+    const text = this.#slice(range);
+    if (!range || range.end - range.start === this.length) {
+      currentTask().versions.set(this.id, this.version);
+      currentTask().lastRead = { id: this.id, text };
+    }
+    return text;
+  }
+
+  /** @param {apex.Range} [range] */
+  #slice(range = { start: 0, end: this.length }) {
     if (range.version !== undefined && range.version !== this.version) {
       const message = "the buffer has changed since this range was made; read it before an await";
       throw refusal({ code: Code.stale, message, retry: false });
@@ -150,7 +170,7 @@ export class Buffer {
    * @param {apex.Range} [range]
    */
   matches(pattern, range) {
-    return this.snapshot(range).matches(pattern);
+    return new Snapshot(this.#slice(range), range?.start ?? 0, this.version).matches(pattern);
   }
 
   /** @param {number} number */
@@ -186,7 +206,20 @@ export class Buffer {
     if (effective.length === 0) return;
     const sorted = effective.toSorted((a, b) => a.start - b.start || a.end - b.end);
     const splices = sorted.map((edit) => ({ at: spanOf(edit), text: edit.text }));
-    await propose({ tag: "edit", val: { buffer: this.id, base: baseOf(this, edits), splices } });
+    const base = baseOf(this, edits);
+    await this.#change({ tag: "edit", val: { buffer: this.id, base, splices } });
+  }
+
+  /**
+   * Makes one edit. The task then works from its result, unless another edit came between.
+   * @param {import("apex:tool/proposals@1.2.0").Change} change
+   */
+  async #change(change) {
+    const task = currentTask();
+    const [landed] = await propose(change);
+    const version = Number(landed.version);
+    if (task.versions.get(this.id) === version - 1) task.versions.set(this.id, version);
+    if (task.lastRead?.id === this.id) task.lastRead = undefined;
   }
 
   /**
@@ -199,10 +232,21 @@ export class Buffer {
 
   /**
    * @param {string} text
-   * @param {number} version
+   * @param {number} [version]
    */
-  async setText(text, version = this.version) {
-    await propose({ tag: "replace", val: { buffer: this.id, base: BigInt(version), text } });
+  async setText(text, version) {
+    const { versions, lastRead } = currentTask();
+    const base = version ?? versions.get(this.id) ?? this.version;
+    const old = version === undefined && lastRead?.id === this.id ? lastRead.text : undefined;
+    if (text === old) return;
+    if (version !== undefined || base === this.version) {
+      await this.#change({ tag: "replace", val: { buffer: this.id, base: BigInt(base), text } });
+    } else if (old !== undefined) {
+      await this.edit([difference(new Snapshot(old, 0, base), text)]);
+    } else {
+      const message = "the buffer was edited meanwhile, so its text was not replaced; try again";
+      throw refusal({ code: Code.stale, message, retry: false });
+    }
   }
 
   async save() {

@@ -1,6 +1,8 @@
 // Describes errors by the tool's own file and line.
 import * as desk from "apex:tool/desk@1.2.0";
 
+import { runTask } from "./tasks.js";
+
 /** @typedef {import("apex:tool/types@1.2.0").Error} ErrorRecord */
 
 export const Level = { debug: 1, info: 2, warning: 3, error: 4 };
@@ -90,7 +92,7 @@ export function report(error) {
 export function guarded(handler) {
   suspected = undefined;
   try {
-    const result = handler();
+    const result = runTask(handler);
     if (result instanceof Promise) result.catch(report);
   } catch (error) {
     report(error);
@@ -105,7 +107,7 @@ export function guarded(handler) {
 export function throwingRecord(body) {
   suspected = undefined;
   try {
-    return body();
+    return runTask(body);
   } catch (error) {
     throw toRecord(error);
   }

@@ -8,6 +8,7 @@ import { declarePrompts } from "./commands.js";
 import { guarded, report, throwingRecord } from "./errors.js";
 import { runDeferred, whenStarted } from "./requests.js";
 import { BUFFERS, followed, needSource } from "./sources.js";
+import { runTask } from "./tasks.js";
 import { advance, changesOf, releaseAll, settle } from "./tracking.js";
 
 /** @import * as apex from "apex" */
@@ -152,7 +153,7 @@ function bufferIn(shard) {
 export const saveHook = {
   beforePut(put, buffer) {
     const run = async () => saveHandler?.(bufferOf(buffer));
-    run()
+    runTask(run)
       .catch(report)
       .finally(() => editor.continuePut(put));
     return false;

@@ -1,8 +1,9 @@
-// Defines `console` and the timer functions, which the engine does not have.
+// Defines `console` and the timer functions, which the engine does not have, and wraps `Promise`.
 import * as desk from "apex:tool/desk@1.2.0";
 import * as timers from "apex:tool/timers@1.2.0";
 
 import { Level, format, guarded } from "./errors.js";
+import { resuming, withTasks } from "./tasks.js";
 
 /** @type {Map<number, {run(): unknown, interval?: bigint}>} */
 const pending = new Map();
@@ -15,7 +16,7 @@ function timerFunction(repeats) {
     if (typeof handler !== "function") throw new TypeError("a timer needs a function");
     const delay = BigInt(Math.min(Math.ceil(ms > 0 ? ms : 0), Number.MAX_SAFE_INTEGER));
     timers.set(delay, BigInt(++lastTimer));
-    const run = () => handler(...values);
+    const run = resuming(() => handler(...values));
     pending.set(lastTimer, { run, interval: repeats ? delay : undefined });
     return lastTimer;
   };
@@ -34,6 +35,7 @@ function logFunction(level) {
 }
 
 Object.assign(globalThis, {
+  Promise: withTasks(Promise),
   setTimeout: timerFunction(false),
   setInterval: timerFunction(true),
   clearTimeout: clearTimer,

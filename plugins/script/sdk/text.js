@@ -3,6 +3,7 @@
 /** @import * as apex from "apex" */
 
 const SURROGATE_PAIR = /[\ud800-\udbff][\udc00-\udfff]/g;
+const LOW_SURROGATE = /[\udc00-\udfff]/;
 /** The most arguments that are passed to a function at once. */
 const CHUNK_LENGTH = 8192;
 
@@ -52,6 +53,21 @@ export class Snapshot {
       groups: match.slice(1),
     }));
   }
+}
+
+/**
+ * Returns the shortest single edit that turns a snapshot into a text.
+ * @param {Snapshot} old
+ * @param {string} text
+ */
+export function difference(old, text) {
+  const most = Math.min(old.text.length, text.length);
+  let head = 0;
+  while (head < most && old.text.codePointAt(head) === text.codePointAt(head)) head++;
+  let tail = 0;
+  while (head + tail < most && old.text.at(-1 - tail) === text.at(-1 - tail)) tail++;
+  if (LOW_SURROGATE.test(text.charAt(text.length - tail))) tail--;
+  return { ...old.range(head, old.text.length - tail), text: text.slice(head, text.length - tail) };
 }
 
 /**

@@ -45,3 +45,76 @@ fn no_call_reaches_the_window_of_permission_requests() {
         assert!(error.contains("reserved for apex"), "{route}: {error}");
     }
 }
+
+#[test]
+fn set_text_keeps_the_edits_that_its_handler_has_not_read() {
+    let author = Author::new("");
+    // In `typing`, an event handler plays the user and reads the result.
+    let prelude = "let wanted;
+        apex.on('edit', async () => {
+            if (!wanted) return;
+            const { b, at, done } = wanted;
+            wanted = undefined;
+            await b.replace({ start: at, end: at }, '!');
+            done(b.read());
+        });
+        const typing = (b, at) => new Promise((done) => {
+            wanted = { b, at, done };
+            apex.output('+tick', String(b.version));
+        });
+        apex.command('Reset', '', (call) => call.buffer.setText('a😀 b\\r\\nc'));
+        apex.command('Show', '', (call) => call.print(call.buffer.read()));";
+    let cases = [
+        (
+            "const t = b.read(); await typing(b, 0)",
+            "t.replace('b', 'B')",
+            "!a😀 B\r\nc",
+            true,
+        ),
+        (
+            "const t = b.read(); await typing(b, 7)",
+            "t.replace('😀', '😁')",
+            "a😁 b\r\nc!",
+            true,
+        ),
+        (
+            "const t = b.read(); await typing(b, 7)",
+            "t.replace('😀', '🨀')",
+            "a🨀 b\r\nc!",
+            true,
+        ),
+        (
+            "const t = b.read(); await typing(b, 3)",
+            "t",
+            "a😀 !b\r\nc",
+            true,
+        ),
+        (
+            "const t = b.read(); await typing(b, 3)",
+            "t.toUpperCase()",
+            "a😀 !b\r\nc",
+            false,
+        ),
+        (
+            "b.read(); await typing(b, 3)",
+            "b.read().toUpperCase()",
+            "A😀 !B\r\nC",
+            true,
+        ),
+        ("await typing(b, 0)", "'unread'", "!a😀 b\r\nc", false),
+        ("b.read(); await b.setText('one')", "'two'", "two", true),
+    ];
+    let bodies = cases
+        .map(|(before, text, ..)| format!("async (b) => {{ {before}; await b.setText({text}); }}"))
+        .join(", ");
+    author.write(&format!(
+        "{prelude} apex.command('Try', '', (call) => [{bodies}][call.args](call.buffer));"
+    ));
+    author.start("Try");
+    for (index, (_, text, expected, succeeds)) in cases.into_iter().enumerate() {
+        author.exec("Reset").unwrap();
+        let result = author.exec(&format!("Try {index}"));
+        assert_eq!(result.is_ok(), succeeds, "{text}: {result:?}");
+        assert_eq!(author.exec("Show").unwrap().trim_end(), expected);
+    }
+}

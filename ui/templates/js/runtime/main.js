@@ -6,6 +6,7 @@
 // at the end of each call into the tool.
 import { report, toRecord } from '../sdk/errors.js';
 import * as sdk from '../sdk/index.js';
+import { withTasks } from '../sdk/tasks.js';
 // This must follow the SDK, which defines the `setTimeout` that it looks for.
 import Polyfill from 'promise-polyfill';
 
@@ -16,7 +17,7 @@ const jobs = [];
 /** @param {() => void} job */
 const queueMicrotask = (job) => void jobs.push(job);
 
-Object.assign(globalThis, { Promise: Polyfill, queueMicrotask });
+Object.assign(globalThis, { Promise: withTasks(Polyfill), queueMicrotask });
 Object.assign(Polyfill, {
   _immediateFn: queueMicrotask,
   _unhandledRejectionFn: report,
