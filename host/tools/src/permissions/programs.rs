@@ -179,6 +179,14 @@ pub fn is_passed_on(name: &str) -> bool {
     NAMES.contains(&name) || name.starts_with("LC_") || name.ends_with("_HOME")
 }
 
+/// Returns whether a variable is part of git's configuration. Those that choose a repository, such
+/// as `GIT_DIR`, are not: the working directory does that, and trust applies to it.
+pub(crate) fn configures_git(name: &str) -> bool {
+    const GLOBS: &str = "EMAIL TZ GIT_ATTR_* GIT_AUTHOR_* GIT_COMMITTER_* GIT_CONFIG_* \
+        GIT_EXEC_PATH GIT_INDEX_VERSION GIT_LFS_* GIT_NO_* GIT_SSH GIT_SSH_COMMAND GIT_SSL_CA*";
+    GLOBS.split(' ').any(|glob| wildcard::matches(glob, name))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -258,6 +266,16 @@ mod tests {
             "LD_PRELOAD",
         ] {
             assert!(!is_passed_on(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn git_gets_its_configuration_but_no_other_repository() {
+        for name in ["GIT_CONFIG_GLOBAL", "GIT_CONFIG_KEY_0", "GIT_AUTHOR_DATE"] {
+            assert!(configures_git(name), "{name}");
+        }
+        for name in ["GIT_DIR", "GIT_INDEX_FILE", "GIT_CONFIG", "GIT_TOKEN"] {
+            assert!(!configures_git(name), "{name}");
         }
     }
 }

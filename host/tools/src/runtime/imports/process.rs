@@ -125,7 +125,9 @@ fn inherited(identity: &Identity, program: &Program) -> Environment {
     granted.retain(|it| it.covers_run(program) || it.covers_project_run(program));
     let is_inherited = |name: &str| {
         let mut globs = granted.iter().flat_map(|it| programs::inherited(&it.scope));
-        programs::is_passed_on(name) || globs.any(|glob| wildcard::matches(glob, name))
+        programs::is_passed_on(name)
+            || program.words[0] == "git" && programs::configures_git(name)
+            || globs.any(|glob| wildcard::matches(glob, name))
     };
     let mut environment = identity.link.environments.lookup(&program.directory);
     let variables = &mut environment.variables;
