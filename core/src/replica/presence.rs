@@ -97,6 +97,14 @@ impl Roster {
         self.invalidate(|other| other != id && (is_public || !other.is_viewer()));
     }
 
+    /// Internal: returns the selections that a UI has reported.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn selections_of(&self, id: AttachmentId) -> Option<&SelectionList> {
+        let member = self.members.get(&id)?;
+        member.participant.position.selections.as_ref()
+    }
+
     /// Follows the node's edits. The node retains only recent ones, so call this for each batch.
     pub fn advance(&mut self, node: &Node) {
         for member in self.members.values_mut() {

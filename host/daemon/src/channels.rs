@@ -18,6 +18,9 @@ pub mod tool_channel;
 #[doc(hidden)]
 pub mod session;
 
+#[doc(hidden)]
+pub mod typing;
+
 pub mod session_link;
 
 #[doc(hidden)]

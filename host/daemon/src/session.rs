@@ -28,7 +28,7 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::records::PathDigest;
 use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::{
-    Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
+    FileRequest, Inspection, ProcessRequest, Request, TerminalRequest, ToolRequest,
 };
 use apex_core::protocol::v2::extension::{self, ClientFrame};
 use apex_core::protocol::v2::{
@@ -139,6 +139,7 @@ impl Session {
         ctx.clients.connect(commands.connection, commands.peer());
         let mut link = config.tools.link(handle, daemon.connections.clone());
         (link.known, link.environments) = (known.clone(), environments.clone());
+        let presence = Presence::new(link.typing.clone());
         let (holders, routes, tools) =
             (daemon.holders.clone(), daemon.routes.clone(), &config.tools);
         Self {
@@ -153,7 +154,7 @@ impl Session {
             journal: Journal::new(events.map(|()| Event::Journal), journals.clone()),
             settings: Settings::new(config.settings_path.clone()),
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
-            presence: Presence::default(),
+            presence,
             viewers: Viewers::default(),
             commands,
             ctx,
@@ -458,7 +459,12 @@ impl Session {
                 let (now, ui) = (ctx.now(), reply.attachment);
                 ctx.authority.note_activity(now, ui, buffer, &mut ctx.out);
             }
-            Request::File(request) => self.files.request(ctx, reply, request),
+            Request::File(request) => {
+                if matches!(request, FileRequest::Save(_)) {
+                    self.presence.end_typing(ctx, reply.attachment);
+                }
+                self.files.request(ctx, reply, request);
+            }
             Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {
                 ctx.answer(&reply, Ok(Answer::Done));
             }
@@ -552,7 +558,7 @@ impl Session {
     }
 
     fn unsubscribe(&mut self, connection: ConnectionId) {
-        self.presence.disconnect(connection);
+        self.presence.disconnect(&self.ctx, connection);
         self.viewers.disconnect(connection);
         for (topic, subscriber) in self.ctx.subscriptions.disconnect(connection) {
             if topic == Topic::ToolChannel {
@@ -664,7 +670,7 @@ impl Session {
     fn publish(&mut self, except: Option<ConnectionId>, records: Vec<SharedRecord>) {
         self.has_sent |= self.ctx.clients.publish(except, &records) || self.tools.is_followed();
         self.has_sent |= self.viewers.publish(&self.ctx, &self.tools, &records);
-        self.presence.published(&self.ctx);
+        self.presence.published(&self.ctx, &records);
         self.settings.published(&records);
         self.projects.published(&records);
         self.files.published(&self.ctx, &records);

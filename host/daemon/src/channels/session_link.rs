@@ -11,6 +11,7 @@ use uuid::Uuid;
 use super::reply::{Delivery, Peer};
 use super::session::{ConnectionIds, Input, Queued, SessionGone, SessionHandle};
 use super::tool_channel::Channel;
+use super::typing::Typing;
 use crate::environment::Environments;
 use crate::mailbox::Mailbox;
 use crate::storage::files::known::KnownFiles;
@@ -36,6 +37,9 @@ pub struct SessionLink {
     /// Internal: the channel between the UIs and the tools.
     #[doc(hidden)]
     pub channel: Channel,
+    /// Internal: the lines in which users are typing.
+    #[doc(hidden)]
+    pub typing: Typing,
 }
 
 impl SessionLink {
@@ -54,6 +58,7 @@ impl SessionLink {
             known: KnownFiles::default(),
             environments: Environments::default(),
             channel: Channel::default(),
+            typing: Typing::default(),
         }
     }
 

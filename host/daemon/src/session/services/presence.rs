@@ -1,15 +1,21 @@
 //! The presence service: connects the session's [`Roster`] to the UIs that have joined it.
+//!
+//! It also tells tools where users are typing. A UI types at its cursors from its first edit of a
+//! file until it saves or runs a tool's command, so it never holds back its own formatting.
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{AttachmentId, ConnectionId, Millis};
-use apex_core::model::entry::AttachmentKind;
+use apex_core::ids::{AttachmentId, BufferId, ConnectionId, Millis, Shard};
+use apex_core::log::SharedRecord;
+use apex_core::model::entry::{AttachmentKind, BufferKind, BufferOp, MetaOp, Op};
+use apex_core::model::state::State;
 use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::presence::PresenceRequest;
 use apex_core::protocol::v2::extension::{self, payload};
 use apex_core::replica::presence::Roster;
 
 use crate::channels::reply::{Peer, Reply};
+use crate::channels::typing::Typing;
 use crate::session::context::Context;
 
 /// A UI gets an update only while fewer bytes than this wait for it.
@@ -20,9 +26,19 @@ pub(in crate::session) struct Presence {
     roster: Roster,
     /// The way to each UI, and the name that it asked for.
     members: BTreeMap<AttachmentId, (Reply, String)>,
+    /// The file in which each UI is typing.
+    typists: BTreeMap<AttachmentId, BufferId>,
+    typing: Typing,
 }
 
 impl Presence {
+    pub(in crate::session) fn new(typing: Typing) -> Self {
+        Self {
+            typing,
+            ..Self::default()
+        }
+    }
+
     pub(in crate::session) fn request(
         &mut self,
         ctx: &mut Context,
@@ -46,19 +62,31 @@ impl Presence {
             PresenceRequest::Move(to) => self.roster.report(ctx.authority.node(), id, to),
             _ => reply.send(Err(extension::unsupported())),
         }
+        self.share_typing(ctx.state());
     }
 
-    pub(in crate::session) fn disconnect(&mut self, connection: ConnectionId) {
+    pub(in crate::session) fn disconnect(&mut self, ctx: &Context, connection: ConnectionId) {
         let is_gone = |_: &AttachmentId, (reply, _): &mut (Reply, String)| {
             reply.connection() == Some(connection)
         };
         for (id, _) in self.members.extract_if(.., is_gone) {
             self.roster.leave(id);
+            self.typists.remove(&id);
         }
+        self.share_typing(ctx.state());
     }
 
-    pub(in crate::session) fn published(&mut self, ctx: &Context) {
+    pub(in crate::session) fn published(&mut self, ctx: &Context, records: &[SharedRecord]) {
         self.roster.advance(ctx.authority.node());
+        for record in records {
+            self.update_typists(ctx.state(), record);
+        }
+        self.share_typing(ctx.state());
+    }
+
+    pub(in crate::session) fn end_typing(&mut self, ctx: &Context, ui: AttachmentId) {
+        self.typists.remove(&ui);
+        self.share_typing(ctx.state());
     }
 
     pub(in crate::session) fn next_deadline(&self) -> Option<Millis> {
@@ -82,5 +110,46 @@ impl Presence {
             }
         }
         !updates.is_empty()
+    }
+
+    fn update_typists(&mut self, state: &State, record: &SharedRecord) {
+        let entry = &record.entry;
+        let author = entry.origin.map_or(entry.attachment, |it| it.author);
+        let is_file = |id| {
+            state
+                .buffer(id)
+                .is_some_and(|it| it.kind() == BufferKind::File)
+        };
+        match (&entry.op, record.shard) {
+            (Op::Buffer(BufferOp::Edit { .. }), Shard::Buffer(id))
+                if self.members.contains_key(&author) && is_file(id) =>
+            {
+                self.typists.insert(author, id);
+            }
+            (Op::Meta(MetaOp::Exec(exec)), _) => {
+                self.typists.remove(&exec.asked_by);
+            }
+            _ => {}
+        }
+    }
+
+    fn share_typing(&self, state: &State) {
+        let mut lines = Vec::new();
+        for (&ui, &id) in &self.typists {
+            let Some(buffer) = state.buffer(id) else {
+                continue;
+            };
+            let text = buffer.text();
+            let line_at = |q: u64| (id, text.line_of(q.min(text.len())));
+            if self.members.len() == 1 {
+                // A UI that is alone reports no position, but the log has its cursor.
+                lines.extend(buffer.views().map(|(_, view)| line_at(view.dot.q1)));
+            } else if let Some(list) = self.roster.selections_of(ui).filter(|it| it.buffer == id)
+                && let Some(selections) = list.selections()
+            {
+                lines.extend(selections.iter().map(|it| line_at(it.head)));
+            }
+        }
+        self.typing.set(lines);
     }
 }

@@ -6,12 +6,15 @@ use std::path::PathBuf;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::language::{self, Languages, Property};
 use apex_core::editing::{BufferSettings, claims};
+use apex_core::ids::BufferId;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::{preset, records};
 use apex_daemon::project;
-use apex_daemon::storage::files::{name_of, path_of};
+use apex_daemon::storage::files::{self, Known, name_of, path_of};
 
 use crate::permissions::capability::Cap;
+use crate::permissions::programs;
 use crate::runtime::bindings::wit::project::{ConfigFile, Host};
 use crate::runtime::bindings::{Code, Result};
 use crate::runtime::guest::Guest;
@@ -27,11 +30,25 @@ const CONFIG_NAMES: &[&str] = &[
     "_clang-format",
     ".clang-format-ignore",
     ".prettierignore",
+    ".styluaignore",
     ".gitignore",
+];
+/// The files that a tool may only locate, to run a formatter beside them. Their text is withheld.
+const LOCATED_NAMES: &[&str] = &[
+    ".buildifier.json",
+    ".formatter.exs",
+    ".stylua.toml",
+    ".taplo.toml",
+    "biome.json",
+    "biome.jsonc",
+    "mix.exs",
+    "stylua.toml",
+    "taplo.toml",
 ];
 
 impl Host for Guest {
     fn buffer_settings(&mut self, buffer: u64) -> Result<Vec<(String, String)>> {
+        let id = BufferId::new(buffer);
         let buffer = self.readable(buffer)?;
         let stored = buffer
             .settings()
@@ -44,6 +61,15 @@ impl Host for Guest {
             // The stored properties date from when the file was opened.
             settings.retain(|key, _| records::EDITORCONFIG.parameter(key).is_none());
             settings.extend(project::settings(&path));
+            // The check reads the whole file, so it is made only for tools that can stage it.
+            if may_run_git(self) && is_outdated(self, id, buffer) {
+                settings.insert("outdated".into(), "on".into());
+            }
+            let typing = self.identity.link.typing.lines_in(id);
+            if !typing.is_empty() {
+                let lines: Vec<_> = typing.iter().map(u64::to_string).collect();
+                settings.insert("typing-lines".into(), lines.join(" "));
+            }
         }
         settings.remove(records::PROJECT_ID.key());
         let effective = BufferSettings::new(&self.state, buffer);
@@ -72,6 +98,14 @@ impl Host for Guest {
 
     fn config_files(&mut self, buffer: u64, name: String) -> Result<Vec<ConfigFile>> {
         let start = program_directory(self, buffer)?;
+        if LOCATED_NAMES.contains(&name.as_str()) {
+            let found = start.ancestors().filter(|it| it.join(&name).is_file());
+            let files = found.map(|directory| ConfigFile {
+                directory: name_of(directory),
+                text: String::new(),
+            });
+            return Ok(files.collect());
+        }
         if !CONFIG_NAMES.contains(&name.as_str()) {
             let message = format!("only these files can be read: {}", CONFIG_NAMES.join(", "));
             return Err(Code::NotGranted.error(message));
@@ -101,6 +135,32 @@ impl Host for Guest {
         self.check_request()?;
         self.check_trust(&directory, &directory, &program).map(drop)
     }
+}
+
+fn may_run_git(guest: &Guest) -> bool {
+    let granted = guest.identity.permissions.granted(Cap::Run);
+    granted
+        .iter()
+        .any(|it| programs::allows_program(&it.scope, "git"))
+}
+
+/// Returns whether a buffer lacks a change that another program has made to its file.
+fn is_outdated(guest: &Guest, id: BufferId, buffer: &Buffer) -> bool {
+    let path = path_of(buffer.name());
+    let known = &guest.identity.link.known;
+    let logged = buffer.saved().map(|saved| Known {
+        digest: saved.digest,
+        stamp: None,
+    });
+    let differs_from = |file: Option<Known>| files::guard(&path, file.as_ref()).is_err();
+    let latest_merge = records::LATEST_MERGE.get(buffer);
+    let is_merge_undone = latest_merge.is_some() && latest_merge != records::MERGE.get(buffer);
+    let is_deleted = logged.is_some() && !path.exists();
+    // A save reaches the log last, and a reload reaches it first.
+    let has_changed = !known.is_being_written(id)
+        && differs_from(known.get(id, buffer.name()))
+        && differs_from(logged);
+    is_merge_undone || is_deleted || has_changed
 }
 
 /// Returns a language's name and properties, as tools see them.
