@@ -113,11 +113,10 @@ impl Tool for Git {
 impl State {
     async fn run(&self, call: &Call) -> Result {
         let window = call.body().ok().as_ref().and_then(Kind::of);
+        let has_menu = window.is_some() || call.body().is_ok_and(|it| it.is_file());
         match (call.name(), window) {
             ("Commit", _) => self.commits.command(call, &locate(call)?.0).await,
-            ("Git", _) if call.is_interactive() && call.body().is_ok_and(|it| it.is_file()) => {
-                menu::open(call)
-            }
+            ("Git", _) if call.is_interactive() && has_menu => menu::open(call),
             (_, Some((Kind::Status, repository))) => self.run_in_panel(call, repository).await,
             ("Git" | "Status", _) => self.status(call).await,
             ("Log", _) => {
@@ -165,9 +164,7 @@ impl State {
 
     async fn run_in_panel(&self, call: &Call, at: Repository) -> Result {
         match call.name() {
-            "Git" | "Status" if call.is_interactive() => {
-                panels::close(&Kind::Status.name(&at.root))
-            }
+            "Status" if call.is_interactive() => panels::close(&Kind::Status.name(&at.root)),
             "Git" | "Status" => self.status(call).await,
             "Stage" => staging::move_row(call, &self.panel, &at, Stage).await,
             "Unstage" => staging::move_row(call, &self.panel, &at, Unstage).await,

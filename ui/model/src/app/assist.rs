@@ -537,7 +537,8 @@ impl Overlay for Assist {
     }
 
     fn paint(&self, ws: &Workspace, grid: &mut Grid) {
-        let Some((x, y)) = grid.cursor.or_else(|| selection_cell(ws, grid)) else {
+        let cell = grid.cursor.or_else(|| selection_cell(ws, grid));
+        let Some((x, y)) = cell.or_else(|| panel_corner(ws)) else {
             return;
         };
         let mut space = Space::around(grid.size, x, y);
@@ -573,4 +574,11 @@ fn selection_cell(ws: &Workspace, grid: &Grid) -> Option<(u16, u16)> {
             .get(usize::from(*x))
             .is_some_and(|cell| cell.role.mark == Mark::Selected)
     })
+}
+
+/// Returns the top right corner of the focused panel, which shows no cursor.
+fn panel_corner(ws: &Workspace) -> Option<(u16, u16)> {
+    let view = ws.focus.filter(|it| ws.state().dock_of(*it).is_some())?;
+    let area = ws.geometry.text_area(view)?;
+    Some((area.right(), area.y))
 }

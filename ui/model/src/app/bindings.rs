@@ -39,6 +39,8 @@ pub(super) struct Bindings {
     paused_at: Option<Millis>,
     /// Whether the next key goes to the focused program even if it is reserved.
     is_quoting: bool,
+    /// Whether the next key is meant for git's menu, even if that has failed to open.
+    pub(super) expects_menu_key: bool,
 }
 
 /// The receiver of a key, apart from a program in a terminal.
@@ -154,6 +156,7 @@ impl Bindings {
         is_mapped: bool,
     ) -> Press {
         self.paused_at = None;
+        let is_for_menu = std::mem::take(&mut self.expects_menu_key);
         let &Input::Key(key) = input else {
             if matches!(to, Keyboard::Vim(Mode::Insert))
                 && self.keymap.is_ambiguous(Mode::Insert, &self.typed)
@@ -177,6 +180,13 @@ impl Bindings {
             }
             return Press::Single(Some(input.clone()));
         };
+        if is_for_menu && to != Keyboard::Overlay && self.tools.mode_label(ws).is_none() {
+            self.tools.set_mode(None);
+            if key.text().is_some() {
+                ws.info("the key was ignored, because git's menu is not available here");
+                return Press::Used(Vec::new());
+            }
+        }
         let found = self.lookup(ws, key, to, is_mapped);
         let typed = std::mem::take(&mut self.typed);
         self.is_quoting = false;

@@ -601,6 +601,7 @@ impl Router {
             Intent::Run(it) if tools::closes_tree(ws, &it) && panes::hide_shared_dock(ws) => {}
             Intent::Run(invocation) => {
                 self.must_settle = true;
+                self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
                 let invocation = self.obstacles.admit(ws, invocation);
                 if let Some(picker) = dialog::built_in(ws, &invocation) {
                     self.route_ui_command(ws, ws.command_view(), picker);

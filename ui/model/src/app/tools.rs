@@ -159,3 +159,8 @@ pub(super) fn closes_tree(ws: &Workspace, invocation: &Invocation) -> bool {
             .is_some_and(|it| it.line == bundled::TREE && it.tool == dock.tool)
     })
 }
+
+/// Returns whether an invocation opens git's menu.
+pub(super) fn opens_menu(ws: &Workspace, invocation: &Invocation) -> bool {
+    ToolCommand::of(ws, invocation).is_some_and(|it| it.line == bundled::GIT)
+}

@@ -29,6 +29,8 @@ use crate::app::{channel, tools};
 const TYPING_WAIT_MS: u64 = 1000;
 /// How long keys wait where they are meant for the tool, and their order matters most.
 const TOOL_WAIT_MS: u64 = 5000;
+/// The key after a menu is never text, so it waits until the tool answers or the user cancels.
+const MENU_WAIT_MS: u64 = 24 * 60 * 60 * 1000;
 /// The time allowed for a round trip, until it has been measured.
 const ROUND_TRIP_MS: u64 = 2000;
 
@@ -97,7 +99,9 @@ impl Calls {
         let before = ws.selections(view.unwrap_or(exec.view));
         let selections =
             body.and_then(|(_, (id, buffer, _))| SelectionList::new(id, buffer.version(), &before));
-        let wait_ms = if is_for_tool {
+        let wait_ms = if bindings.expects_menu_key {
+            MENU_WAIT_MS
+        } else if is_for_tool {
             TOOL_WAIT_MS
         } else {
             TYPING_WAIT_MS
@@ -122,7 +126,7 @@ impl Calls {
     pub(crate) fn wait(&self) -> Option<Wait> {
         let awaited = self.0.iter().filter(|call| call.until.is_some());
         let longest = awaited.map(|call| call.wait_ms).max()?;
-        Some(if longest == TOOL_WAIT_MS {
+        Some(if longest >= TOOL_WAIT_MS {
             Wait::Tool
         } else {
             Wait::Brief

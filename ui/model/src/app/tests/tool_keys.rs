@@ -171,6 +171,25 @@ pub(super) fn attach(world: &mut World, connection: ConnectionId, name: &str) ->
 }
 
 #[test]
+fn the_key_after_the_git_menu_is_not_typed_if_the_menu_is_late_or_fails() {
+    for (opens, expected) in [(true, &["Git", "Go"][..]), (false, &["Git"])] {
+        let mut rig = Rig::new("|");
+        rig.set(COMMAND.at("Git").set(("t", "lists")));
+        rig.set(TOOL_KEYS.at("t").set(vec![("F12", "Git")]));
+        rig.bind("mode", Scope::Mode("m".into()), &["c=Go>"]);
+        rig.keys("F12 c");
+        rig.world.pass(10_000);
+        if opens {
+            rig.step(None, Step::Mode("m".into()));
+        }
+        assert_eq!(rig.finish(), "|");
+        assert_eq!(rig.commands(), expected);
+        rig.finish();
+        assert_eq!(rig.keys("c"), "c|");
+    }
+}
+
+#[test]
 fn the_daemons_lists_agree_with_the_table_of_actions() {
     let keymap = default_keymap();
     let with = |wanted| keymap.actions().iter().filter(move |it| it.tools == wanted);

@@ -9,6 +9,9 @@ pub(crate) const FORMAT: &str = "Format";
 /// Formats with the language's own formatter.
 pub(crate) const FMT: &str = "Fmt";
 
+/// Opens a menu, which takes the next key.
+pub(crate) const GIT: &str = "Git";
+
 /// Shows the file tree, or closes it if it has the focus.
 pub(crate) const TREE: &str = "Tree";
 
@@ -23,7 +26,7 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("git", "Both", ""),
     ("git", "Commit", ""),
     ("git", "Diff", ""),
-    ("git", "Git", "Alt-Shift-M"),
+    ("git", GIT, "Alt-Shift-M"),
     ("git", "InlineDiff", ""),
     ("git", "Log", ""),
     ("git", "NextConflict", ""),
