@@ -4,7 +4,7 @@
 use apex_sdk::{Span, Splice};
 
 /// The shortest marker that is recognized. The attribute `conflict-marker-size` can lengthen it.
-const MARKER_LEN_MIN: usize = 7;
+pub const MARKER_LEN_MIN: usize = 7;
 
 #[derive(Clone, Copy)]
 pub enum Choice {
@@ -21,14 +21,38 @@ pub struct Conflict {
     pub base: Option<Span>,
     pub separator: Span,
     pub end: Span,
-    /// Whether another line looks like the separator, as the underline of a heading can.
+    /// Whether another line looks like one of these, as the underline of a heading can.
     is_ambiguous: bool,
 }
 
-struct Marker {
+/// A line that has the form of a marker.
+pub struct Marker {
     sign: char,
-    len: usize,
+    pub len: usize,
+    pub has_label: bool,
     line: Span,
+}
+
+impl Marker {
+    /// Parses the line that starts at a position.
+    pub fn parse(line: &str, start: usize) -> Option<Self> {
+        let sign = line.chars().next().filter(|sign| "<|=>".contains(*sign))?;
+        let label = line.trim_start_matches(sign);
+        let has_label = !label.trim().is_empty();
+        let is_table_row = sign == '|' && label.trim_end().ends_with('|');
+        let is_marker = !has_label || sign != '=' && label.starts_with(' ') && !is_table_row;
+        is_marker.then(|| Self {
+            sign,
+            len: line.len() - label.len(),
+            has_label,
+            line: (start..start + line.chars().count()).into(),
+        })
+    }
+
+    /// Returns whether git can have written this together with an opening marker.
+    fn belongs_to(&self, start: &Self) -> bool {
+        self.len == start.len && (self.sign == '=' || self.has_label || !start.has_label)
+    }
 }
 
 impl Conflict {
@@ -50,27 +74,22 @@ impl Conflict {
         }
     }
 
-    /// Parses the markers that follow an opening one. Those of another length belong to a side.
+    /// Parses the markers that follow an opening one.
     fn parse(start: &Marker, rest: &[Marker]) -> Option<Self> {
-        let (mut base, mut separators) = (None, Vec::new());
-        for marker in rest.iter().filter(|marker| marker.len == start.len) {
-            match marker.sign {
-                '|' if base.is_none() => (base, separators) = (Some(marker.line), Vec::new()),
-                '|' => {}
-                '=' => separators.push(marker.line),
-                '>' => {
-                    return Some(Self {
-                        start: start.line,
-                        base,
-                        separator: *separators.first()?,
-                        end: marker.line,
-                        is_ambiguous: separators.len() > 1,
-                    });
-                }
-                _ => break,
-            }
-        }
-        None
+        let own = rest.iter().filter(|it| it.belongs_to(start));
+        let own: Vec<_> = own.take_while(|it| it.sign != '<').collect();
+        let end = own.iter().position(|it| it.sign == '>')?;
+        let separator = own[..end].iter().rposition(|it| it.sign == '=')?;
+        let base = own[..separator].iter().position(|it| it.sign == '|');
+        let has_others_before = separator > base.map_or(0, |base| base + 1);
+        let has_other_end = own[end + 1..].iter().any(|it| it.sign == '>');
+        Some(Self {
+            start: start.line,
+            base: base.map(|base| own[base].line),
+            separator: own[separator].line,
+            end: own[end].line,
+            is_ambiguous: has_others_before || has_other_end,
+        })
     }
 }
 
@@ -100,7 +119,7 @@ pub fn resolve(text: &str, selection: Span, choice: Choice) -> Result<Vec<Splice
     if touched.is_empty() {
         return Err("there is no conflict here; NextConflict goes to one");
     } else if touched.iter().any(|conflict| conflict.is_ambiguous) {
-        return Err("several lines of this conflict look like its separator; edit it by hand");
+        return Err("several lines of this conflict look like the same marker; edit it by hand");
     }
     let mut splices: Vec<Splice> = Vec::new();
     for at in touched.iter().flat_map(|it| it.discarded(choice)) {
@@ -120,12 +139,7 @@ fn markers(text: &str) -> Vec<Marker> {
     let marker = |line: &str| {
         let start = end;
         end += line.chars().count();
-        let sign = line.chars().next().filter(|sign| "<|=>".contains(*sign))?;
-        let label = line.trim_start_matches(sign);
-        let len = line.len() - label.len();
-        let is_ended = label.trim().is_empty() || sign != '=' && label.starts_with(' ');
-        let line = (start..end).into();
-        (is_ended && len >= MARKER_LEN_MIN).then_some(Marker { sign, len, line })
+        Marker::parse(line, start).filter(|it| it.len >= MARKER_LEN_MIN)
     };
     text.split_inclusive('\n').filter_map(marker).collect()
 }
@@ -174,11 +188,33 @@ mod tests {
 
     #[test]
     fn incomplete_and_ambiguous_conflicts_are_left_alone() {
-        for text in ["a", "< o = t", "< o >", "< o == t >", "< heading = o = t >"] {
+        for text in [
+            "a",
+            "< o = t",
+            "< o >",
+            "< o == t >",
+            "< heading = o = t >",
+            "< o | o | b = t >",
+            "< o = t > t >",
+        ] {
             assert!(check(text, Choice::Ours).is_err(), "{text}");
         }
         let text = "a\n<<<<<<< x\n=======\n>>>>>>> y\nb\n";
         let is_inside = |at: usize| resolve(text, (at..at).into(), Choice::Both).is_ok();
         assert_eq!([1, 2, 29, 30].map(is_inside), [false, true, true, false]);
+    }
+
+    #[test]
+    fn tables_and_quotations_belong_to_their_side() {
+        for line in ["|||||||\n", "||||||| a |\n", ">>>>>>>\n"] {
+            for base in ["", "||||||| base\nb\n"] {
+                let found = find(&format!(
+                    "<<<<<<< x\n{line}{base}=======\n{line}>>>>>>> y\n"
+                ));
+                let sides = [found[0].ours(), found[0].theirs()];
+                assert_eq!(sides.map(|it| it.range().len()), [line.len(); 2]);
+                assert!(!found[0].is_ambiguous);
+            }
+        }
     }
 }

@@ -16,7 +16,7 @@ use crate::index::{self, Baseline};
 use crate::marks::Marks;
 use crate::repository::{Direction, index_changed};
 use crate::windows::Kind;
-use crate::{filter, staged, staging, tasks};
+use crate::{filter, leftovers, staged, staging, tasks};
 
 /// The buffers that have an undecided edit of this tool.
 #[derive(Default)]
@@ -119,6 +119,7 @@ impl Request<'_> {
             self.marks.borrow_mut().adopt(self.buffer.id, Ok(baseline));
             return Err(index_changed());
         }
+        self.check_not_outdated()?;
         baseline.staged.check_hunks_can_move()?;
         match to {
             Direction::Stage => self.stage(&baseline, self.call.body_selection).await?,
@@ -130,6 +131,9 @@ impl Request<'_> {
     /// Stages the whole buffer, or unstages its file.
     pub async fn move_file(&self, to: Direction) -> Result {
         let file = File::locate(&self.buffer)?;
+        if to == Direction::Stage {
+            self.check_not_outdated()?;
+        }
         if to == Direction::Stage && self.buffer.is_modified() {
             // Only git can convert some files, and it does so from the disk.
             let baseline = match self.fetch().await {
@@ -169,6 +173,7 @@ impl Request<'_> {
         baseline.check_filter(&self.buffer, "staged")?;
         let entry = &baseline.staged.entry;
         let (at, path) = (&entry.file.repository, &entry.file.path);
+        leftovers::check_change(path, &baseline.staged.blob, text.as_bytes())?;
         at.replace(path, &entry.object, text.as_bytes()).await
     }
 
@@ -232,6 +237,16 @@ impl Request<'_> {
         let now = session::buffer(self.buffer.id)?;
         if now.version != self.buffer.version || !baseline.is_current(&now) {
             return Err(Error::failed("the buffer changed meanwhile; try again"));
+        }
+        Ok(())
+    }
+
+    /// Staging an outdated buffer would take back a newer change, or add one that it does not show.
+    fn check_not_outdated(&self) -> Result {
+        if self.buffer.settings()?.contains_key("outdated") {
+            return Err(Error::failed(
+                "the file changed on disk; run Get or Merge first, or use the status panel",
+            ));
         }
         Ok(())
     }

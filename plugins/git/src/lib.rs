@@ -22,6 +22,8 @@ mod comparison;
 
 mod attributes;
 
+mod flags;
+
 mod repository;
 
 mod file;
@@ -41,6 +43,8 @@ mod windows;
 mod marks;
 
 mod panel;
+
+mod leftovers;
 
 mod staging;
 

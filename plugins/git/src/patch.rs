@@ -61,6 +61,11 @@ impl<'a> Place<'a> {
         objects.split("..").nth(side as usize)
     }
 
+    /// Returns whether a diff compares the same two versions of the file.
+    pub fn is_part_of(&self, diff: &str) -> bool {
+        diff.contains(&self.header.concat())
+    }
+
     pub fn is_in_hunk(&self) -> bool {
         !self.hunk.is_empty()
     }
@@ -136,6 +141,17 @@ pub fn paths(diff: &str) -> BTreeSet<Path> {
     let lines: Vec<&str> = diff.split_inclusive('\n').collect();
     let files = lines.chunk_by(|_, next| !next.starts_with(FILE_HEADER));
     files.filter_map(path).collect()
+}
+
+/// Returns the lines that one file's diff adds. For a conflict, neither side has them.
+pub fn added_lines(diff: &str) -> impl Iterator<Item = &str> {
+    let signs = if diff.starts_with("diff --cc ") {
+        "++"
+    } else {
+        "+"
+    };
+    let hunks = diff.lines().skip_while(|line| !line.starts_with("@@"));
+    hunks.filter_map(move |line| line.strip_prefix(signs))
 }
 
 fn path(header: &[&str]) -> Option<Path> {

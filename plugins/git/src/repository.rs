@@ -1,11 +1,14 @@
 //! Reads and changes the index of one work tree.
 
-use apex_sdk::{Error, Output, Result};
+use apex_sdk::{Error, Result};
 
+use crate::flags;
 use crate::path::Path;
 use crate::program::Program;
 use crate::status::{Item, LIST_STATUS, Status};
 
+const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
+                    --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
 const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
 /// Unlike `restore --staged`, this works before the first commit.
 const RESET: &str = "--literal-pathspecs reset --quiet --pathspec-from-file=- --pathspec-file-nul";
@@ -40,6 +43,16 @@ impl Repository {
         self.git("cat-file blob").arguments(&[object]).read().await
     }
 
+    /// Returns the changes of some files that can move in a direction.
+    pub async fn diff(&self, direction: Direction, paths: &[&str]) -> Result<String> {
+        let options: &[&str] = match direction {
+            Direction::Stage => &["--"],
+            Direction::Unstage => &["--cached", "--"],
+        };
+        let diff = self.git(DIFF).arguments(options).arguments(paths);
+        Ok(String::from_utf8_lossy(&diff.read().await?).into())
+    }
+
     /// Stages files as they are on disk, or unstages them.
     pub async fn move_files(&self, direction: Direction, items: &[Item]) -> Result {
         // Without paths, `reset` would unstage everything and abandon a merge.
@@ -48,11 +61,14 @@ impl Repository {
         for Path(path) in items.iter().flat_map(Item::paths) {
             paths.extend(path.iter().chain(&[0]));
         }
-        let options = match direction {
-            Direction::Stage => ADD,
-            Direction::Unstage => RESET,
-        };
-        changed(self.git(options).input(&paths).change().await?)
+        match direction {
+            // The status never lists a file with a flag as changed.
+            Direction::Stage => change(self.git(ADD).input(&paths)).await,
+            Direction::Unstage => {
+                let names: Vec<_> = items.iter().filter_map(|it| it.path.as_str()).collect();
+                flags::keep(&self.root, &names, change(self.git(RESET).input(&paths))).await
+            }
+        }
     }
 
     /// Replaces a file's staged bytes, unless the index no longer has the object `old` for it.
@@ -65,7 +81,7 @@ impl Repository {
         let [a, b] = ["a/", "b/"].map(|prefix| path.quoted(prefix));
         let patch = format!("diff --git {a} {b}\nindex {old}..{new}\nBinary files differ\n");
         let apply = self.git("apply --cached").input(patch.as_bytes());
-        changed(apply.change().await?)
+        flags::keep(&self.root, path.as_str().as_slice(), change(apply)).await
     }
 }
 
@@ -82,7 +98,8 @@ pub fn index_changed() -> Error {
     Error::failed("the index changed meanwhile; check the changes and try again")
 }
 
-fn changed(output: Output) -> Result {
+async fn change(git: Program<'_>) -> Result {
+    let output = git.change().await?;
     let describe = |error: Error| Error::failed(format!("git refused: {}", error.message));
     output.success().map(drop).map_err(describe)
 }

@@ -9,10 +9,7 @@ use crate::patch::{self, Place, Side};
 use crate::repository::{self, Direction, Repository, index_changed};
 use crate::status::{Item, Section};
 use crate::windows::Kind;
-use crate::{paint, staging, tasks};
-
-const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
-                    --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
+use crate::{leftovers, paint, staging, tasks};
 
 /// One of the two windows.
 pub struct Review {
@@ -73,7 +70,7 @@ impl Review {
         if extent == Extent::Hunk && place.is_divisible() && !place.is_in_hunk() {
             return Err(Error::failed("there is no hunk here; move to one"));
         }
-        let result = self.move_place(&place, extent).await;
+        let result = self.move_place(&diff, &place, extent).await;
         if call.is_interactive() {
             let (status, paths) = (self.repository.status().await?, patch::paths(&diff));
             let mut items = status.section(self.section()).to_vec();
@@ -83,7 +80,7 @@ impl Review {
         result
     }
 
-    async fn move_place(&self, place: &Place<'_>, extent: Extent) -> Result {
+    async fn move_place(&self, shown: &str, place: &Place<'_>, extent: Extent) -> Result {
         let (at, to) = (&self.repository, self.direction);
         let side = match to {
             Direction::Stage => Side::Old,
@@ -95,13 +92,29 @@ impl Review {
         if object.is_some_and(|object| !item.objects[1].starts_with(object)) {
             return Err(index_changed());
         }
+        let items = std::slice::from_ref(item);
+        let current = self.diff(items).await?;
+        if !place.is_part_of(&current) {
+            return Err(Error::failed(
+                "the file changed meanwhile; check the changes and try again",
+            ));
+        }
         if extent == Extent::File || object.is_none() || !place.is_divisible() {
-            return at.move_files(to, std::slice::from_ref(item)).await;
+            if !shown.contains(&current) {
+                return Err(Error::failed(
+                    "this diff was edited or truncated; use the status panel for the whole file",
+                ));
+            }
+            return staging::move_items(at, to, items).await;
         }
         let object = &item.objects[1];
-        let bytes = place.apply(side, &at.blob(object).await?).ok_or_else(|| {
+        let staged = at.blob(object).await?;
+        let bytes = place.apply(side, &staged).ok_or_else(|| {
             Error::failed("this hunk was edited or is not UTF-8; try again, or use the whole file")
         })?;
+        if to == Direction::Stage {
+            leftovers::check_change(&place.path, &staged, &bytes)?;
+        }
         at.replace(&place.path, object, &bytes).await
     }
 
@@ -117,12 +130,7 @@ impl Review {
         if paths.is_empty() {
             return Ok(String::new());
         }
-        let options: &[&str] = match self.direction {
-            Direction::Stage => &["--"],
-            Direction::Unstage => &["--cached", "--"],
-        };
-        let diff = at.git(DIFF).arguments(options).arguments(&paths);
-        Ok(String::from_utf8_lossy(&diff.read().await?).into())
+        at.diff(self.direction, &paths).await
     }
 
     fn section(&self) -> Section {

@@ -7,7 +7,7 @@ use crate::panel::{Panel, Selection};
 use crate::path::Path;
 use crate::repository::{Direction, Repository, index_changed};
 use crate::status::{Item, Section, Status};
-use crate::{conflict, tasks};
+use crate::{conflict, leftovers, tasks};
 
 /// Stages or unstages the files of the panel's current row.
 pub async fn move_row(call: &Call, panel: &Panel, at: &Repository, to: Direction) -> Result {
@@ -54,9 +54,13 @@ pub async fn open(at: &Repository, item: &Item) -> Result {
     tasks::propose(&[Change::Open(place)]).await.map(drop)
 }
 
-async fn move_items(at: &Repository, to: Direction, items: &[Item]) -> Result {
+/// Unstages files, or stages them unless one has an unresolved conflict.
+pub async fn move_items(at: &Repository, to: Direction, items: &[Item]) -> Result {
     for item in items.iter().filter(|it| it.section == Section::Conflicts) {
-        check_resolved(at, &item.path)?;
+        check_saved(at, &item.path)?;
+    }
+    if to == Direction::Stage {
+        leftovers::check_files(at, items).await?;
     }
     at.move_files(to, items).await
 }
@@ -69,7 +73,7 @@ fn sources(direction: Direction) -> &'static [Section] {
 }
 
 /// Staging makes git forget a conflict, so the file on disk must be the user's resolution.
-fn check_resolved(at: &Repository, path: &Path) -> Result {
+fn check_saved(at: &Repository, path: &Path) -> Result {
     let Ok(name) = at.absolute(path) else {
         return Ok(());
     };
@@ -79,11 +83,6 @@ fn check_resolved(at: &Repository, path: &Path) -> Result {
         *settings.get("project.file").unwrap_or(&it.name) == name
     }) {
         return Err(unsaved_changes(path));
-    }
-    if files::read(&name).is_ok_and(|text| !conflict::find(&text).is_empty()) {
-        return Err(Error::failed(format!(
-            "{path} still has conflict markers; resolve them, or use `git add`"
-        )));
     }
     Ok(())
 }

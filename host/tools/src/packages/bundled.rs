@@ -11,7 +11,7 @@ use super::manifest::Manifest;
 use crate::hash;
 use crate::permissions::capability::{Permission, TRUSTED_PROJECT};
 use crate::permissions::grants::{Extent, is_same};
-use crate::permissions::programs::inherited;
+use crate::permissions::programs::{command_line, inherited};
 
 /// Every set of permissions that a bundled tool has requested, as manifests separated by empty
 /// lines. The grants file stores only a digest, and this list gives the permissions behind it.
@@ -96,7 +96,10 @@ pub(super) fn earlier(id: &str, digest: &str) -> Option<Manifest> {
 fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bool {
     let covers = |old: &Permission, new: &Permission| {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
-        let is_further_program = LANGUAGE_TOOLS.contains(&manifest.id.as_str())
+        // A commit runs the project's hooks.
+        let ran_any_code = LANGUAGE_TOOLS.contains(&manifest.id.as_str())
+            || command_line(&old.scope).starts_with("git commit ");
+        let is_further_program = ran_any_code
             && new.directory == TRUSTED_PROJECT
             && inherited(&new.scope).all(|glob| inherited(&old.scope).any(|it| it == glob));
         old.cap == new.cap
@@ -178,6 +181,9 @@ mod tests {
         for (answer, expected) in [(Extent::All, Extent::Needed), (Extent::None, Extent::None)] {
             assert_eq!(inherit(current, &marks_only, answer), Some(expected));
         }
+        let could_commit = current.wants_digest();
+        let inherited = inherit(&versions[3], &could_commit, Extent::All);
+        assert_eq!(inherited, Some(Extent::All));
         let fewer_required = versions[0].wants_digest();
         assert_eq!(inherit(current, &fewer_required, Extent::All), None);
     }

@@ -130,3 +130,19 @@ fn a_diff_of_an_older_index_stages_nothing() {
     editor.ui.keys("qu");
     wait_status(&editor, " M a.txt\n");
 }
+
+#[test]
+fn the_menu_works_in_the_panel_and_a_diff_of_an_older_file_stages_nothing() {
+    let mut editor = open_trusted("a.txt", "old\n", "new\n");
+    menu(&mut editor, "g");
+    editor.ui.wait_for("Changed 1");
+    menu(&mut editor, "D");
+    editor.ui.wait_for("-old");
+    editor.home.file("a.txt", b"new\nunseen\n");
+    editor.ui.keys("S");
+    editor.ui.wait_for("the file changed meanwhile");
+    editor.ui.wait_for("+unseen");
+    wait_status(&editor, " M a.txt\n");
+    menu(&mut editor, "S");
+    wait_status(&editor, "M  a.txt\n");
+}

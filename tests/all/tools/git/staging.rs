@@ -175,3 +175,48 @@ fn a_merge_is_resolved_staged_and_committed() {
     let blame = run(&editor, "0", "BlameFile");
     assert_eq!(blame.matches(" Ada ").count(), 4, "{blame}");
 }
+
+#[test]
+fn index_flags_are_kept_and_an_outdated_buffer_is_refused() {
+    let editor = open_trusted("a", "old\n", "new\n");
+    let home = &editor.home;
+    home.git(&["update-index", "--skip-worktree", "a"]);
+    home.git(&["update-index", "--assume-unchanged", "a"]);
+    for (command, expected) in [("StageHunk", "new\n"), ("Unstage", "old\n")] {
+        run(&editor, "1", command);
+        assert_eq!(staged(&editor), expected);
+        assert_eq!(home.git_output(&["ls-files", "-v"]), "s a\n");
+    }
+    home.file("a", b"newer\n");
+    refuse(&editor, "1", "Stage", "changed on disk");
+    run(&editor, "1", "Edit s/new/mine/");
+    refuse(&editor, "1", "Stage", "changed on disk");
+    refuse(&editor, "1", "StageHunk", "changed on disk");
+}
+
+#[test]
+fn any_leftover_marker_is_refused_but_not_the_underline_of_a_heading() {
+    let page = |body: &str| format!("Heading\r\n=======\r\ntext\r\n{body}\r\n");
+    let (home, path) = repository("a", &page("base"), &page("theirs"));
+    set_identity(&home);
+    home.git(&["stash"]);
+    home.file("a", page("ours").as_bytes());
+    home.git(&["commit", "-am", "Our change"]);
+    let popped = home.program("git".as_ref(), &["stash", "pop"]).output();
+    assert_eq!(popped.unwrap().status.code(), Some(1));
+    home.ok(&["trust"]);
+    let editor = Editor::open(home, "git", &path);
+    let write = |body: &str| {
+        editor.home.file("a", page(body).as_bytes());
+        run(&editor, "0", "Get");
+    };
+    for marker in ["<<<<<<< ours", "||||||| base", "=======", ">>>>>>> theirs"] {
+        write(&format!("ours\r\n{marker}\r\ntheirs"));
+        refuse(&editor, "0", "Stage", "still has conflict markers");
+    }
+    write("both");
+    run(&editor, "0", "Stage");
+    write(">>>>>>> theirs");
+    refuse(&editor, "4", "Stage", "still has conflict markers");
+    refuse(&editor, "4", "StageHunk", "still has conflict markers");
+}
