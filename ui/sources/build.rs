@@ -13,6 +13,7 @@ const PATHS: &[&str] = &[
     "plugins/Cargo.toml",
     "plugins/find",
     "plugins/fmt",
+    "plugins/formatting",
     "plugins/git",
     "plugins/lsp",
     "plugins/script",

@@ -19,12 +19,15 @@ use crate::toolchain::{self, TARGET};
 
 /// The library that Rust tools are built on. It is not a tool itself.
 const SDK: &str = "plugins/sdk";
+/// The library of the tools that rewrite files.
+const FORMATTING: &str = "plugins/formatting";
 /// The engine of one-file tools. It is built like a bundled tool, but has no manifest.
 pub(crate) const ENGINE: &str = "script";
 /// What a tool in Rust is built from, besides its own folder.
 const RUST_SOURCES: &[&str] = &[
     "wit",
     SDK,
+    FORMATTING,
     "plugins/Cargo.toml",
     "plugins/Cargo.lock",
     "xtask/toolchains/rust.sh",
@@ -163,10 +166,11 @@ pub(crate) fn files_of(name: &str) -> Vec<String> {
     vec![format!("{name}.wasm"), format!("{name}.toml")]
 }
 
-/// Returns the folders of the bundled Rust tools and of the SDK.
+/// Returns the folders of the bundled Rust tools and of their libraries.
 pub(crate) fn packages() -> Result<Vec<PathBuf>, GuestError> {
     let tools = bundled()?.into_iter().map(|tool| tool.folder);
-    Ok(tools.chain([files::root().join(SDK)]).collect())
+    let libraries = [SDK, FORMATTING].map(|path| files::root().join(path));
+    Ok(tools.chain(libraries).collect())
 }
 
 /// The bundled tools. Each is built alone, so that it gets only the features that it asks for.
@@ -264,7 +268,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
         let is_cargo = path.join("Cargo.toml").is_file();
         if is_cargo && (has_manifest || name == ENGINE) {
             tools.push((name.to_owned(), path));
-        } else if is_cargo && !path.ends_with(SDK) {
+        } else if is_cargo && !path.ends_with(SDK) && !path.ends_with(FORMATTING) {
             let path = path.display();
             say(&format!(
                 "skipping {path}: its manifest {name}.toml is missing"

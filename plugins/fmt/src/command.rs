@@ -1,10 +1,12 @@
 //! `Fmt`, which formats a buffer without saving it.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
 
 use apex_sdk::proposals::{self, Change, Replacement};
 use apex_sdk::{BufferInfo, Call, Error, ErrorKind, Event, Jobs, Output, Result};
+use formatting::scope::{self, ALL_LINES};
 
 use crate::formatters::describe;
 use crate::run::{Outcome, Run};
@@ -23,11 +25,8 @@ pub struct Commands {
 
 impl Commands {
     pub fn start(&mut self, call: Call) -> Result {
-        if !call.arguments().is_empty() {
-            return Err(Error::failed("Fmt takes no arguments"));
-        }
         let buffer = call.body()?;
-        let run = Run::prepare(&buffer)?;
+        let run = Run::prepare(&buffer, requested_lines(&call, &buffer)?)?;
         let (name, install) = (&run.argv[0], describe(&run.argv[0], "install"));
         let missing = format!("{name} is not installed ({})", install.unwrap_or_default());
         run.start(&mut self.running, Request { call, buffer })
@@ -50,6 +49,24 @@ impl Commands {
             finish(&call, outcome.clone().map(drop));
         }
     }
+}
+
+fn requested_lines(call: &Call, buffer: &BufferInfo) -> Result<Range<usize>> {
+    match call.arguments() {
+        "" | "selection" if scope::means_selection(call) => {
+            scope::lines_at(buffer.id, call.body_selection)
+        }
+        "" | "file" => Ok(ALL_LINES),
+        range => parse_lines(range).ok_or_else(|| {
+            Error::failed("Fmt takes `file`, `selection` or a range of lines such as `3,8`")
+        }),
+    }
+}
+
+fn parse_lines(range: &str) -> Option<Range<usize>> {
+    let (first, last) = range.split_once(',')?;
+    let start = first.parse::<usize>().ok()?.checked_sub(1)?;
+    Some(start..last.parse().ok()?).filter(|lines| !lines.is_empty())
 }
 
 /// Proposes the formatted text, unless it is unchanged.

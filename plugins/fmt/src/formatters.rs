@@ -52,7 +52,13 @@ pub fn names() -> Vec<&'static str> {
     FORMATTERS.keys().map(|name| &**name.get_ref()).collect()
 }
 
-/// Returns a formatter's `command` or `install`.
+/// Returns whether a formatter supports a file of its language.
+pub fn understands(formatter: &str, path: &str) -> bool {
+    describe(formatter, "only").is_none_or(|patterns| is_listed(patterns, path))
+        && describe(formatter, "except").is_none_or(|patterns| !is_listed(patterns, path))
+}
+
+/// Returns a value of a formatter's table.
 pub fn describe(formatter: &str, key: &str) -> Option<&'static str> {
     let table = FORMATTERS.get(formatter)?.get_ref();
     table.get(key)?.get_ref().as_str()
@@ -118,5 +124,16 @@ mod tests {
             formatter: "rustfmt".into(),
         };
         assert_eq!(command("/a.rs", &settings).unwrap()[2], "2021");
+    }
+
+    #[test]
+    fn a_formatter_gets_no_dialect_that_it_does_not_know() {
+        for (formatter, known, unknown) in [
+            ("terraform", "/a.tftest.hcl", "/a.nomad.hcl"),
+            ("shfmt", "/.bashrc", "/.zshrc"),
+            ("mix", "/mix.exs", "/mix.lock"),
+        ] {
+            assert!(understands(formatter, known) && !understands(formatter, unknown));
+        }
     }
 }

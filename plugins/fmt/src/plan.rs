@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::config::{Lookup, nearest};
-use crate::formatters::{Settings, command};
+use crate::formatters::{Settings, command, describe};
 use crate::ignore::is_ignored;
 use crate::rust;
 
@@ -14,6 +14,8 @@ pub struct Plan {
     pub words: Vec<String>,
     /// Whether this project makes an otherwise harmless formatter run project code.
     pub needs_trust: bool,
+    /// The working directory, unless it is the file's.
+    pub directory: Option<String>,
 }
 
 /// Returns the plan for a file in the project at `root`, or `None` to leave the file alone.
@@ -29,6 +31,9 @@ pub fn plan(
     let Some(mut words) = command(path, settings) else {
         return Ok(None);
     };
+    if words[0] == "zig" && path.ends_with(".zon") {
+        words.push("--zon".into());
+    }
     let is_listed_in = |name| lookup(name).map(|files| is_ignored(path, &files));
     let is_git_ignored = || {
         let mut files = lookup(".gitignore")?;
@@ -61,10 +66,38 @@ pub fn plan(
         "prettier" => {
             path.contains("/node_modules/") || is_listed_in(".prettierignore")? || is_git_ignored()?
         }
+        // Given one file, stylua overlooks the patterns for its directories.
+        "stylua" => is_listed_in(".styluaignore")?,
         "black" | "ruff" => is_git_ignored()?,
         _ => false,
     };
-    Ok((!is_exempt).then_some(Plan { words, needs_trust }))
+    let directory = config_directory(&settings.formatter, root, lookup)?;
+    Ok((!is_exempt).then_some(Plan {
+        words,
+        needs_trust,
+        directory,
+    }))
+}
+
+/// Returns the directory of the configuration, for a formatter that depends on where it runs.
+fn config_directory(
+    formatter: &str,
+    root: &str,
+    lookup: Lookup<'_>,
+) -> Result<Option<String>, String> {
+    // A subdirectory's configuration imports from dependencies, which only its project knows.
+    if formatter == "mix" {
+        let configs = lookup(".formatter.exs")?;
+        let mut projects = lookup("mix.exs")?.into_iter().map(|file| file.directory);
+        if let Some(project) = projects.find(|it| configs.iter().any(|file| file.directory == *it))
+        {
+            return Ok(Some(project));
+        }
+    }
+    let names = describe(formatter, "config").unwrap_or_default();
+    let names: Vec<_> = names.split_whitespace().collect();
+    let directory = nearest(lookup, &names)?.map(|file| file.directory);
+    Ok(directory.filter(|it| Path::new(it).starts_with(root)))
 }
 
 /// Restores a byte order mark and CRLF line endings that a formatter dropped.
@@ -100,7 +133,10 @@ mod tests {
         let formatter = match name {
             "x.rs" => "rustfmt",
             "x.c" => "clang-format",
+            "x.lua" => "stylua",
             "x.py" => "black",
+            "b/c/x.ex" => "mix",
+            "b/c/x.toml" => "taplo",
             _ => "prettier",
         };
         let settings = Settings {
@@ -149,6 +185,7 @@ mod tests {
             ("x.c", &[style], true),
             ("x.c", &[style, ("/p/.clang-format-ignore", "a/*")], false),
             ("x.rs", &[("/p/rustfmt.toml", "ignore = ['a']")], false),
+            ("x.lua", &[("/p/.styluaignore", "a/")], false),
             ("x.js", &[("/p/.prettierignore", "a/")], false),
             ("x.py", &[("/p/a/.gitignore", "x.*")], false),
             ("x.py", &[("/p/.gitignore", "*")], true),
@@ -182,5 +219,20 @@ mod tests {
             "\u{feff}a\r\nb\r\n"
         );
         assert_eq!(restore_conventions("a b", "a\nb\n".into()), "a\nb\n");
+    }
+
+    #[test]
+    fn a_formatter_runs_where_it_finds_its_configuration() {
+        let nested = "/p/a/b/.formatter.exs /p/a/.formatter.exs /p/a/mix.exs";
+        for (name, files, expected) in [
+            ("b/c/x.ex", nested, Some("/p/a")),
+            ("b/c/x.ex", "/p/a/b/.formatter.exs", Some("/p/a/b")),
+            ("b/c/x.toml", "/p/a/b/taplo.toml", Some("/p/a/b")),
+            ("b/c/x.toml", "/p/taplo.toml", None),
+        ] {
+            let files: Vec<_> = files.split(' ').map(|path| (path, "")).collect();
+            let plan = plan_with(name, &files).unwrap().unwrap();
+            assert_eq!(plan.directory.as_deref(), expected);
+        }
     }
 }

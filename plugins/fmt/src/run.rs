@@ -1,13 +1,16 @@
 //! One run of a formatter: its command line and input, and the meaning of its output.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use apex_sdk::{
     BufferInfo, Error, ErrorKind, ExitStatus, Jobs, Output, Result, desk, programs, project,
 };
+use formatting::exempt;
+use formatting::scope::Scope;
 
-use crate::formatters::{Settings, command, names};
-use crate::plan::{Plan, plan, restore_conventions};
+use crate::formatters::{Settings, command, names, understands};
+use crate::plan::{plan, restore_conventions};
 
 /// The limits on input and output ensure that the result fits into one proposal.
 const INPUT_LEN_MAX: usize = 3 << 20;
@@ -17,6 +20,7 @@ pub struct Run {
     pub argv: Vec<String>,
     pub directory: String,
     pub input: String,
+    scope: Scope,
 }
 
 /// The result of a run.
@@ -34,7 +38,7 @@ pub enum Outcome {
 impl Run {
     /// Returns the run that the project wants for a buffer. If there is none, the error is
     /// [`ErrorKind::Unsupported`].
-    pub fn prepare(buffer: &BufferInfo) -> Result<Self> {
+    pub fn prepare(buffer: &BufferInfo, lines: Range<usize>) -> Result<Self> {
         let skip = |reason: &str| Err(Error::new(ErrorKind::Unsupported, reason));
         let value = |key: &str| desk::setting(key).unwrap_or_default();
         let file = buffer.settings()?;
@@ -63,6 +67,14 @@ impl Run {
                 names().join(", ")
             )));
         }
+        if !understands(&settings.formatter, path) {
+            return skip("the language's formatter does not support this kind of file");
+        }
+        // shfmt itself obeys this property only when it walks a directory.
+        let is_ignored = settings.formatter == "shfmt"
+            && file
+                .get("editorconfig.ignore")
+                .is_some_and(|it| it == "true");
         // A formatter would corrupt other bytes.
         if buffer.is_lossy() || file.contains_key("encoding") {
             return skip("the file is not UTF-8");
@@ -72,7 +84,7 @@ impl Run {
             .map_or(parent(path), String::as_str);
         let lookup = |name: &str| project::config_files(buffer.id, name).map_err(|it| it.message);
         let plan = plan(path, root, &settings, &lookup).map_err(Error::failed)?;
-        let Some(Plan { words, needs_trust }) = plan else {
+        let Some(plan) = plan.filter(|_| !is_ignored) else {
             return skip("the project ignores this file, or configures no style for it");
         };
         let mut input = String::new();
@@ -85,12 +97,17 @@ impl Run {
         if input.contains('\0') {
             return skip("the file is binary");
         }
-        if needs_trust {
-            project::require_trust(buffer.id, &words[0])?;
+        if let Some(reason) = exempt::reason(&buffer.name, &file, &input) {
+            return skip(reason);
         }
+        if plan.needs_trust {
+            project::require_trust(buffer.id, &plan.words[0])?;
+        }
+        let beside_file = || existing_directory(&plan.words, path).into();
         Ok(Self {
-            directory: existing_directory(&words, path).into(),
-            argv: words,
+            directory: plan.directory.unwrap_or_else(beside_file),
+            argv: plan.words,
+            scope: Scope::new(&file, lines),
             input,
         })
     }
@@ -116,10 +133,14 @@ impl Run {
             Err(_) => unusable("invalid UTF-8"),
             Ok(text) if text == self.input => Outcome::Unchanged,
             Ok(text) if text.is_empty() => unusable("nothing"),
-            Ok(text) => match restore_conventions(&self.input, text) {
-                text if text == self.input => Outcome::Unchanged,
-                text => Outcome::Formatted(text),
-            },
+            Ok(text) => {
+                let text = restore_conventions(&self.input, text);
+                match self.scope.confine(&self.input, text) {
+                    Ok(text) if text == self.input => Outcome::Unchanged,
+                    Ok(text) => Outcome::Formatted(text),
+                    Err(error) => Outcome::Unusable(error.message),
+                }
+            }
         }
     }
 

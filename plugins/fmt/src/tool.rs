@@ -14,6 +14,7 @@ use apex_sdk::{
     BufferId, BufferInfo, Call, ErrorKind, Event, Jobs, Level, Output, Progress, Result, Save,
     SaveCause, SaveHook, Tool, desk, editor, log, permissions, session,
 };
+use formatting::scope::ALL_LINES;
 
 use crate::command::Commands;
 use crate::run::{Outcome, Run};
@@ -158,7 +159,7 @@ impl Fmt {
             self.retry(task);
             return Ok(());
         }
-        let run = Run::prepare(&buffer);
+        let run = Run::prepare(&buffer, ALL_LINES);
         let Err(error) = run.and_then(|run| run.start(&mut self.running, task.clone())) else {
             return Ok(());
         };

@@ -12,6 +12,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use apex_sdk::proposals::{Change, Edit, Replacement};
 use apex_sdk::{BufferId, Error, ErrorKind, Mirror, Result, Splice, files, session};
+use formatting::scope::Scope;
 use lsp_types::TextEdit;
 use ropey::Rope;
 
@@ -54,6 +55,15 @@ impl BufferEdit {
         };
     }
 
+    fn confine(&mut self, scope: &Scope) -> Result {
+        let text = scope.confine(&self.base.text().to_string(), self.text.to_string())?;
+        if self.text != text {
+            self.text = text.into();
+            self.splices = vec![text::difference(self.base.text(), &self.text)];
+        }
+        Ok(())
+    }
+
     fn change(&self) -> Result<Change> {
         let (buffer, base) = (self.buffer, self.base.version());
         let is_coarse = matches!(&self.splices[..], [only] if only.text.contains('\n'));
@@ -91,6 +101,8 @@ pub struct Transaction {
     pub new_name: Option<String>,
     /// Whether to save the edited buffers.
     pub saves: bool,
+    /// For formatting, the lines that may change.
+    pub scope: Option<Scope>,
     edits: BTreeMap<String, BufferEdit>,
     operations: Operations,
     loaded: Vec<BufferId>,
@@ -103,6 +115,7 @@ impl Transaction {
             snapshot,
             new_name: None,
             saves: false,
+            scope: None,
             edits: BTreeMap::new(),
             loaded: Vec::new(),
         }
@@ -212,6 +225,9 @@ impl Transaction {
         }
         let splices = encoding.splices(&edit.text, &edits);
         edit.add(splices.map_err(|problem| self.error(&path, &problem))?);
+        if let Some(scope) = &self.scope {
+            edit.confine(scope)?;
+        }
         self.edits.insert(path, edit);
         Ok(())
     }

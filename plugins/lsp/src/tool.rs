@@ -93,7 +93,7 @@ impl Tool for Lsp {
             return freshness::run(call.clone(), ids, &mut self.workspace);
         }
         let served = match self.workspace.require(call.body()?.id) {
-            Err(error) if call.name() == "Format" && !format::demands_selection(&call) => {
+            Err(error) if call.name() == "Format" => {
                 return Err(format::without_server(error));
             }
             served => served?,

@@ -7,6 +7,7 @@ use apex_sdk::{
     BufferId, BufferInfo, Event, Level, Progress, Result, Save, SaveHook, Span, Splice, Tool, desk,
     log,
 };
+use formatting::{exempt, scope};
 
 use crate::policy::{self, Sniffer};
 use crate::rules::{Fix, Rules, Scan, Settings};
@@ -108,7 +109,7 @@ fn find_fixes(buffer: &BufferInfo, rules: Rules) -> Result<Vec<Fix>> {
     };
     let settings = buffer.settings()?;
     let rules = policy::restrict(rules, path, &settings);
-    if rules.are_off() {
+    if rules.are_off() || exempt::has_template_name(path, &settings) {
         return Ok(Vec::new());
     }
     if let Some(error) = settings.get("project.error") {
@@ -129,16 +130,30 @@ fn find_fixes(buffer: &BufferInfo, rules: Rules) -> Result<Vec<Fix>> {
             );
             return Ok(Vec::new());
         }
+        if exempt::has_conflict_marker(&chunk) {
+            log(
+                Level::Info,
+                &format!("skipped {path}: it has conflict markers"),
+            );
+            return Ok(Vec::new());
+        }
         scan.feed(&chunk);
         if scan.count() > FIX_COUNT_MAX {
             break;
         }
     }
-    let fixes = scan.finish();
+    let mut fixes = scan.finish();
     if fixes.len() > FIX_COUNT_MAX {
         return refuse(format!(
             "has too many lines to tidy: more than {FIX_COUNT_MAX}"
         ));
+    }
+    let typing = scope::typing_lines(&settings);
+    if !typing.is_empty() {
+        fixes.retain(|&Fix { q0, q1, .. }| {
+            let lines = scope::lines_at(buffer.id, Span { q0, q1 });
+            lines.is_ok_and(|lines| typing.range(lines).next().is_none())
+        });
     }
     Ok(fixes)
 }

@@ -137,3 +137,40 @@ fn files_that_are_put_at_once_are_formatted_one_after_the_other() {
         wait_fixed(&mut peer, path);
     }
 }
+
+#[test]
+fn a_save_spares_templates_conflicts_and_the_line_in_which_another_user_is_typing() {
+    let home = Home::new();
+    let _daemon = daemon(&home);
+    home.add_tidy();
+    let mut peer = Peer::follow(&home);
+    peer.wait_attached("fmt");
+    peer.wait_attached(TIDY);
+    for (name, source) in [("b.go.in", "a  b \n"), ("c.go", "a  b \n>>>>>>> topic\n")] {
+        let path = home.file(name, source.as_bytes());
+        home.ok(&["open", name]);
+        home.ok(&["put", name]);
+        assert_eq!(on_disk(&path), source);
+    }
+    let path = home.file("a.go", b"\nvar  x\n");
+    let mut ann = screen(&home, &path);
+    let mut bob = screen(&home, &path);
+    bob.keys(&format!("{TO_END}var  y "));
+    wait_end(&mut peer, &path, "var  y ");
+    ann.keys(&format!("\x1b[1;5Hvar  w {PUT}"));
+    wait_end(&mut peer, &path, "var w\nvar x\nvar  y ");
+    bob.keys(&format!("z{PUT}"));
+    wait_end(&mut peer, &path, "var w\nvar x\nvar y z\n");
+}
+
+#[test]
+fn only_the_selected_lines_are_formatted() {
+    let home = Home::new();
+    let _daemon = daemon(&home);
+    let path = home.file("a.go", b"var  x\nvar  y\nvar  z\n");
+    let mut pty = screen(&home, &path);
+    let mut peer = Peer::follow(&home);
+    peer.wait(|peer| peer.state().meta().tool_of("Fmt").map(drop));
+    pty.keys("\x1b[B\x1b[1;2B\x1b=");
+    wait_end(&mut peer, &path, "var  x\nvar y\nvar  z\n");
+}

@@ -1,12 +1,13 @@
 //! `Format`, and formatting before Put.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{
-    BufferId, Call, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session,
-};
+use apex_sdk::{BufferId, Error, ErrorKind, Level, Progress, Result, Span, desk, editor, session};
+use formatting::exempt;
+use formatting::scope::{self, ALL_LINES, Scope};
 use lsp_types::TextEdit;
 use lsp_types::request::{Formatting, RangeFormatting, Request as _};
 use ropey::Rope;
@@ -27,39 +28,54 @@ const HOOK_DEADLINE_MS: u32 = 2000;
 const UPDATE_COUNT_MAX: usize = 8;
 
 pub async fn run(context: &Context) -> Result {
-    let (call, text) = (&context.call, context.base.text());
-    let (at, is_demanded) = (call.body_selection, demands_selection(call));
-    // Scripts have always got the whole file, whatever an earlier command left selected.
-    let is_meant = call.is_interactive()
-        && call.arguments() != "file"
-        && !at.is_empty()
-        && at.range() != (0..text.len_chars());
-    if !is_demanded && !is_meant {
-        return report(call, &format_file(context).await?);
+    let call = &context.call;
+    if let Some(reason) = exemption(&context.document)? {
+        return Err(Error::failed(reason));
     }
-    let summary = match range_formatter(context).await {
-        Ok(server) => {
-            let transaction = Transaction::new(server.snapshot());
-            let at = lines_of(context.document.current().text(), context.selection()?);
-            let changes = request(server, &context.document, Some(at)).await?;
-            format!("selection: {}", transaction.apply(changes).await?)
-        }
-        Err(_) if is_demanded => {
-            let server = &context.servers[0];
-            server.check_ready()?;
-            return Err(server.error("cannot format a selection; run `Format file`"));
-        }
-        Err(_) => format!(
-            "whole file, as the server cannot format a selection: {}",
+    let is_all_selected = call.body_selection.range() == (0..context.base.text().len_chars());
+    let summary =
+        if scope::means_selection(call) && (!is_all_selected || call.arguments() == "selection") {
+            format!("selection: {}", format_selection(context).await?)
+        } else {
             format_file(context).await?
-        ),
-    };
+        };
     report(call, &summary)
 }
 
-/// Returns whether a command must not fall back to formatting the whole file.
-pub fn demands_selection(call: &Call) -> bool {
-    call.arguments() == "selection"
+async fn format_file(context: &Context) -> Result<String> {
+    let server = file_formatter(context).await?;
+    let transaction = begin(server, &context.document, ALL_LINES)?;
+    let changes = request(server, &context.document, None).await?;
+    transaction.apply(changes).await
+}
+
+async fn format_selection(context: &Context) -> Result<String> {
+    let document = &context.document;
+    let with_ranges = range_formatter(context).await.ok();
+    let server = match with_ranges {
+        Some(server) => server,
+        None => file_formatter(context).await?,
+    };
+    let at = context.selection()?;
+    let transaction = begin(server, document, scope::lines_at(document.buffer, at)?)?;
+    let within = with_ranges.map(|_| lines_of(document.current().text(), at));
+    let changes = request(server, document, within).await?;
+    transaction.apply(changes).await
+}
+
+/// Returns why a document must not be formatted, if that is so.
+fn exemption(document: &Document) -> Result<Option<&'static str>> {
+    let buffer = session::buffer(document.buffer)?;
+    let text = document.current().text().to_string();
+    Ok(exempt::reason(&buffer.name, &buffer.settings()?, &text))
+}
+
+/// Starts a transaction that changes only these lines, whatever the server answers.
+fn begin(server: &Server, document: &Document, lines: Range<usize>) -> Result<Transaction> {
+    let settings = session::buffer(document.buffer)?.settings()?;
+    let mut transaction = Transaction::new(server.snapshot());
+    transaction.scope = Some(Scope::new(&settings, lines));
+    Ok(transaction)
 }
 
 async fn range_formatter(context: &Context) -> Result<&Rc<Server>> {
@@ -80,17 +96,14 @@ fn lines_of(text: &Rope, at: Span) -> Span {
     (text.line_to_char(first)..text.line_to_char(last) + last_len).into()
 }
 
-async fn format_file(context: &Context) -> Result<String> {
-    let server = match put_formatter(&context.servers, &context.document) {
-        Some(server) => server,
+async fn file_formatter(context: &Context) -> Result<&Rc<Server>> {
+    match put_formatter(&context.servers, &context.document) {
+        Some(server) => Ok(server),
         None => context
             .server(Formatting::METHOD)
             .await
-            .map_err(without_server)?,
-    };
-    let transaction = Transaction::new(server.snapshot());
-    let changes = request(server, &context.document, None).await?;
-    transaction.apply(changes).await
+            .map_err(without_server),
+    }
 }
 
 /// Marks the reason that no server formats a file, so that the UI tries `fmt` instead.
@@ -197,7 +210,11 @@ impl FormatOnPut {
 }
 
 async fn format_and_save(server: &Server, document: &Document) -> Result {
-    let (version, mut transaction) = (document.version(), Transaction::new(server.snapshot()));
+    if exemption(document)?.is_some() {
+        return Ok(());
+    }
+    let version = document.version();
+    let mut transaction = begin(server, document, ALL_LINES)?;
     transaction.saves = true;
     let changes = request(server, document, None).await?;
     if document.version() == version {

@@ -139,7 +139,7 @@ fn the_server_prepares_a_rename_and_formats_a_selection() {
     });
     scripted::declare(&home, capabilities);
     for (method, text) in [("formatting", "file "), ("rangeFormatting", "range ")] {
-        let script = json!({"result": [edit(0, 0, 0, text)]});
+        let script = json!({"result": [edit(0, 0, 0, text), edit(1, 0, 0, text)]});
         on(&home, &format!("textDocument/{method}"), &script);
     }
     let file = path(&home, "a.x");
@@ -161,11 +161,11 @@ fn the_server_prepares_a_rename_and_formats_a_selection() {
     wait_text(r#""newName":"other""#, || received(home));
 
     ui.keys("\x1b[B\x1b[1;2C\x1b=");
-    ui.wait_for("range one");
+    ui.wait_for("range three");
     assert_contains(&received(home), &format!(r#""range":{}"#, range(1, 0, 5)));
     window.exec("Format");
     window.exec("Format selection");
-    assert_eq!(window.text(), "range file range one two\nthree\n");
+    assert_eq!(window.text(), "file one two\nrange file range three\n");
 }
 
 #[test]

@@ -35,6 +35,8 @@ struct Attempt {
     is_current: bool,
     /// Why no language server formats the file. `Fmt` then runs in place of the command.
     server: Option<Failure>,
+    /// The command line for that.
+    fmt_line: String,
 }
 
 impl Attempt {
@@ -48,7 +50,7 @@ impl Attempt {
     fn fmt(&self) -> Invocation {
         Invocation::Command {
             view: self.view,
-            text: FMT.into(),
+            text: self.fmt_line.clone(),
         }
     }
 }
@@ -79,7 +81,7 @@ impl Obstacles {
         if self.is_handed_to(command.name()) {
             return invocation;
         }
-        let skips_server = command.line == FORMAT
+        let skips_server = command.name() == FORMAT
             && !command.is_offered(ws)
             && exec::is_tool_command(ws.state(), FMT);
         let attempt = self.attempt.insert(Attempt {
@@ -89,6 +91,7 @@ impl Obstacles {
             },
             view,
             is_current: true,
+            fmt_line: fmt_line(ws, view, &command.line),
             server: skips_server.then(|| Failure {
                 error: format!("{} is not running (see `apex tools`)", command.tool),
                 obstacle: Obstacle::Unsupported,
@@ -152,6 +155,26 @@ impl Obstacles {
             need,
             command,
         }))
+    }
+}
+
+/// Returns the `Fmt` command for what a `Format` command asks for. It names the selected lines,
+/// because the selection may be gone by the time that the language server has declined.
+fn fmt_line(ws: &Workspace, view: ViewId, format_line: &str) -> String {
+    let arguments = format_line.strip_prefix(FORMAT).unwrap_or_default();
+    let body = view.window().map_or(view, ViewId::Body);
+    let at = ws.dot(body);
+    let is_range = match arguments.trim() {
+        "" => !at.is_empty(),
+        word => word == "selection",
+    };
+    match ws.text(body) {
+        Some((_, buffer, _)) if is_range && ws.pending.is_applied() => {
+            let first = buffer.text().line_of(at.q0) + 1;
+            let last = buffer.text().line_of(at.q1 - u64::from(!at.is_empty())) + 1;
+            format!("{FMT} {first},{last}")
+        }
+        _ => format!("{FMT}{arguments}"),
     }
 }
 

@@ -301,6 +301,14 @@ fn format_falls_back_to_fmt_for_any_obstacle_and_without_lsp() {
 }
 
 #[test]
+fn fmt_gets_the_lines_that_were_selected_for_format() {
+    let mut rig = Rig::new(&["Format", "Fmt"]);
+    rig.act("type a\nkey Enter\ntype b\nkey Enter\nkey Shift-Up\nkey Alt-=\nkey Up");
+    rig.block("Format", Obstacle::Unsupported);
+    assert_eq!(rig.executed(), ["Format", "Fmt 2,2"]);
+}
+
+#[test]
 fn without_a_formatter_format_asks_for_trust_and_then_gives_both_reasons() {
     let mut rig = Rig::new(&["Format", "Fmt"]);
     rig.act("key Alt-=");

@@ -1,0 +1,7 @@
+//! Decides what the tools `fmt`, `lsp` and `tidy` may rewrite.
+
+pub mod exempt;
+
+mod blocks;
+
+pub mod scope;
