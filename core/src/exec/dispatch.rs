@@ -268,7 +268,8 @@ fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) 
         return offer(cx, line);
     };
     // The command may run in another directory, so a file is passed by its absolute name.
-    let path = join(&cx.env.directory(cx.env.selected.unwrap_or(view)), file);
+    let selected = cx.env.selected.unwrap_or(view);
+    let path = resolve(cx.env.state(), &cx.env.directory(selected), file);
     cx.probe(vec![path], move |cx, mut found| {
         if let Some(path) = found.pop() {
             line.chord = Some(if builtin.is_some() {
@@ -384,7 +385,11 @@ pub fn commit_rename(node: &mut Node, last_window: Option<WindowId>) -> Result<(
         .map(|(id, buffer)| (id, buffer.name().into()))
         .collect();
     for (id, name) in relative {
-        let name = join(&directory(node, ViewId::Top, last_window), &name);
+        let name = resolve(
+            node.state(),
+            &directory(node, ViewId::Top, last_window),
+            &name,
+        );
         let group = Some(node.new_group());
         if let Err(error) = node.append_buffer(id, BufferOp::Name { name, group }) {
             // Keeping the relative name would make every later command fail here too.

@@ -48,6 +48,9 @@ registry! {
     CLAIM: Family<WindowId, Offer> = "claim.*", Session, Tool, Attachment;
     /// The tool that offers a command, and its summary.
     COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
+    /// Internal: the directory that `~` stands for.
+    #[doc(hidden)]
+    HOME_DIRECTORY: Record<str> = "directory.home", Session, Daemon, Mirror;
     /// The value that a setting got from the user's `settings.toml`, until a client sets it.
     FROM_FILE: Family<str, str> = "from-file.*", Session, Daemon, Mirror;
     /// The command that a click in the gutter runs, by tool.

@@ -12,6 +12,7 @@ use apex_core::exec::path::join;
 use apex_core::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach};
 
 use crate::project::{self, walk};
+use crate::storage::files::paths::expand_home;
 use crate::storage::files::{name_of, path_of};
 
 /// The most directory entries that one search of a project visits.
@@ -164,13 +165,6 @@ impl Search<'_> {
 
 fn project_root(directory: &Path) -> Option<PathBuf> {
     project::root(&project::resolve(directory)).map(Path::to_owned)
-}
-
-fn expand_home(name: &str) -> PathBuf {
-    match name.strip_prefix("~/").zip(std::env::home_dir()) {
-        Some((rest, home)) => home.join(path_of(rest)),
-        None => path_of(name),
-    }
 }
 
 /// Returns a directory and its parents, up to the root of its repository.

@@ -123,10 +123,12 @@ impl Operations {
     /// Makes the request that an answer calls for, if any.
     fn request(&mut self, call: Call, kind: Kind, target: &str, answer: &str) -> Result<Progress> {
         let (parent, name) = paths::split(target);
+        let typed = paths::expand_home(answer);
         let (id, outcome) = match kind {
             _ if answer.is_empty() => return Ok(Progress::Done),
             Kind::Create => {
-                let (path, is_file) = (paths::resolve(target, answer)?, !answer.ends_with('/'));
+                let path = paths::resolve(target, &typed)?;
+                let is_file = !typed.ends_with('/');
                 let id = match is_file {
                     true => files::create(&path, "")?,
                     false => directories::create_directory(&path)?,
@@ -135,8 +137,8 @@ impl Operations {
             }
             Kind::Rename if answer == name.trim() => return Ok(Progress::Done),
             Kind::Rename => {
-                let (from, mut to) = (target.to_owned(), paths::resolve(parent, answer)?);
-                if answer.ends_with('/') {
+                let (from, mut to) = (target.to_owned(), paths::resolve(parent, &typed)?);
+                if typed.ends_with('/') {
                     to = format!("{to}/{name}");
                 }
                 let (renaming, id) = Renaming::start(from, to)?;

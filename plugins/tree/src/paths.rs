@@ -41,6 +41,15 @@ pub fn ancestors(path: &str) -> impl Iterator<Item = &str> {
     Path::new(path).ancestors().filter_map(Path::to_str)
 }
 
+/// Replaces a leading `~` as apex's commands do. A tool cannot call their function.
+pub fn expand_home(name: &str) -> String {
+    let home = apex_sdk::setting("directory.home");
+    match (name.split_once('/').unwrap_or((name, "")), home) {
+        (("~", rest), Some(home)) => format!("{home}/{rest}"),
+        _ => name.into(),
+    }
+}
+
 /// Returns the path that a name typed by the user has in a directory.
 pub fn resolve(directory: &str, name: &str) -> Result<String> {
     if name.contains(char::is_control) {

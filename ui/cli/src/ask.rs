@@ -10,6 +10,8 @@ use std::time::Duration;
 
 use apex_client::link::Link;
 use apex_client::link::route::Route;
+use apex_client::path::{name_of, path_of};
+use apex_core::exec::path::expand_home;
 use apex_core::ids::RequestId;
 use apex_core::model::registry::RegistryOp;
 use apex_core::protocol::features::Feature;
@@ -77,9 +79,25 @@ impl Context {
     /// # Errors
     /// As [`Place::parse`].
     pub fn place(&self, argument: &OsStr) -> Result<Place, CliError> {
-        Place::parse(argument, &self.directory, |path| {
+        let argument = path_of(&self.expand_home(&name_of(argument)));
+        Place::parse(argument.as_os_str(), &self.directory, |path| {
             !self.route.is_remote() && path.symlink_metadata().is_ok()
         })
+    }
+
+    /// Returns the absolute path of an argument on the daemon's machine.
+    pub(crate) fn absolute(&self, name: &str) -> Result<String, CliError> {
+        crate::place::absolute(&self.expand_home(name), &self.directory)
+    }
+
+    fn expand_home(&self, name: &str) -> String {
+        let home = if self.route.is_remote() {
+            Some(self.directory.clone())
+        } else {
+            // A wildcard or a script may have produced the name of a file that is called `~`.
+            std::env::home_dir().filter(|_| !self.directory.join(path_of(name)).exists())
+        };
+        expand_home(name, home.map(name_of).as_deref())
     }
 
     /// Returns the name of the session that the command is about.
@@ -460,7 +478,7 @@ pub fn find_buffer<'a>(
     if let Some(buffer) = by_id {
         return Ok(buffer);
     }
-    let path = crate::place::absolute(wanted, &context.directory)?;
+    let path = context.absolute(wanted)?;
     for name in [wanted, &path] {
         let found: Vec<_> = buffers
             .iter()

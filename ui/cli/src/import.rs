@@ -5,7 +5,6 @@ use apex_core::protocol::v2::{Answer, ClientMessage};
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
-use crate::place::absolute;
 
 /// How long the daemon may take to read a file and to keep what is in it, in seconds.
 const IMPORT_SECONDS: u64 = 600;
@@ -34,7 +33,7 @@ pub(super) async fn run(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let path = absolute(&arguments.file, &context.directory)?;
+    let path = context.absolute(&arguments.file)?;
     let label = arguments.name.clone();
     let mut asker = Asker::connect(context, Missing::Start).await?;
     let what = "the import request";

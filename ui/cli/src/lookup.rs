@@ -5,7 +5,6 @@ use apex_core::protocol::v2::{Answer, BufferInfo};
 
 use crate::ask::{Asker, Context, find_buffer};
 use crate::error::CliError;
-use crate::place;
 
 /// Returns the buffer with this id or name, or else the one with the same canonical path.
 pub(super) async fn buffer(
@@ -21,7 +20,7 @@ pub(super) async fn buffer(
     // The daemon resolves the paths, because it may be on another machine.
     buffers.retain(|buffer| buffer.name.starts_with('/'));
     let mut names: Vec<String> = buffers.iter().map(|buffer| buffer.name.clone()).collect();
-    names.push(place::absolute(wanted, &context.directory)?);
+    names.push(context.absolute(wanted)?);
     let answer = asker.ask_extension("the path lookup", Request::ResolvePaths(names));
     let Ok(Answer::Lines(mut paths)) = answer.await else {
         return Err(missing);

@@ -29,7 +29,6 @@ use self::calls::{Call, Failure};
 use self::session::Session;
 use crate::ask::Context;
 use crate::error::CliError;
-use crate::place::absolute;
 
 /// Lets a coding agent read and edit this project through the session (MCP on stdio).
 #[derive(Debug, clap::Args)]
@@ -56,8 +55,8 @@ struct Server {
 
 pub(super) async fn run(context: &Context, arguments: &Arguments) -> Result<(), CliError> {
     let root = match &arguments.root {
-        Some(directory) => Root::Exactly(absolute(directory, &context.directory)?),
-        None => Root::ProjectOf(absolute(".", &context.directory)?),
+        Some(directory) => Root::Exactly(context.absolute(directory)?),
+        None => Root::ProjectOf(context.absolute(".")?),
     };
     // The client's name is known only with its first call.
     let session = Session::join(context, root, "mcp").await?;

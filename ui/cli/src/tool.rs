@@ -18,7 +18,6 @@ use apex_core::protocol::v2::{Answer, ClientMessage, Query, ToolOrder};
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
-use crate::place::absolute;
 
 /// Installs, creates and manages tools and their permissions; `apex tools` lists them.
 #[derive(Debug, clap::Args)]
@@ -245,7 +244,7 @@ pub(super) fn place(context: &Context, path: &OsStr) -> Result<String, CliError>
     let path = path
         .to_str()
         .ok_or_else(|| CliError::Usage(format!("the path {} is not UTF-8", path.display())))?;
-    absolute(path, &context.directory)
+    context.absolute(path)
 }
 
 async fn log(context: &Context, name: String, output: &mut Output) -> Result<(), CliError> {

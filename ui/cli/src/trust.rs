@@ -7,7 +7,7 @@ use apex_core::protocol::v2::extension::trust::Action;
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
-use crate::place::{absolute, name_parser};
+use crate::place::name_parser;
 
 /// Lets tools run a project's code, such as its prettier and prettier configuration.
 ///
@@ -50,7 +50,7 @@ pub(super) async fn run(
     let request = if arguments.list {
         Request::ListTrust
     } else {
-        let directory = absolute(named.unwrap_or("."), &context.directory)?;
+        let directory = context.absolute(named.unwrap_or("."))?;
         Request::set_trust(arguments.files.clone(), action, directory, named.is_some())
     };
     let what = "the trust request";

@@ -16,7 +16,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Applied, Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::exec::path::join;
+use crate::exec::path::{join, resolve};
 use crate::ids::{BufferId, ColumnId, ViewId};
 use crate::model::buffer::is_errors_name;
 use crate::model::entry::{BufferKind, LayoutOp};
@@ -32,7 +32,10 @@ use crate::text::name::{quote, unquote};
 fn file(env: &Env<'_>, call: &Call) -> String {
     match call.argument.as_str() {
         "" => "\"$HOME/acme.dump\"".into(),
-        name => quote(&join(&env.directory(call.view), &unquote(name))).into_owned(),
+        name => {
+            let path = resolve(env.state(), &env.directory(call.view), &unquote(name));
+            quote(&path).into_owned()
+        }
     }
 }
 

@@ -22,7 +22,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
-use crate::exec::path::join;
+use crate::exec::path::{expand_home, home, join};
 use crate::ids::ViewId;
 use crate::limits::EDIT_LEN_MAX;
 use crate::protocol::v2::{Answer, ClientMessage};
@@ -226,7 +226,8 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
                 fetched(cx, script, reply)
             })
         }
-        Source::File { name: path } => {
+        Source::File { name } => {
+            let path = expand_home(&name, home(cx.env.state()));
             let directory = cx.task().directory.clone();
             if is_private_name(cx.env.state(), &join(&directory, &path))
                 && !script.changes_only_private()

@@ -9,7 +9,7 @@ use super::shell;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
-use crate::exec::path::join;
+use crate::exec::path::resolve;
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::entry::{BufferKind, SaveCause};
 use crate::model::format::charset_of;
@@ -46,7 +46,7 @@ pub(super) fn put_window(
             "no file name: press F4, type one before Del, then Put",
         ));
     }
-    let path = (!name.is_empty()).then(|| join(&cx.env.directory(body), name));
+    let path = (!name.is_empty()).then(|| resolve(cx.env.state(), &cx.env.directory(body), name));
     cx.with_lease(body, move |cx| {
         save(cx, id, path, is_forced, SaveCause::Put)
     })

@@ -10,7 +10,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
-use crate::exec::path::join;
+use crate::exec::path::{expand_home, home, join};
 use crate::ids::{BufferId, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
@@ -97,6 +97,7 @@ pub(crate) fn settings_file(cx: &mut Context<'_>, call: &Call) -> Result {
 /// precedence.
 pub(super) fn open_each(cx: &mut Context<'_>, names: &str, placement: Option<Placement>) -> Result {
     for place in name::split(names) {
+        let place = expand_home(&place, home(cx.env.state()));
         let directory = cx.task().directory.clone();
         let target = Target {
             placement,

@@ -9,6 +9,7 @@ use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::path::{expand_home, home};
 use crate::ids::ViewId;
 use crate::model::records::{FILES_QUESTION, TRUST_QUESTION};
 use crate::model::reserved;
@@ -157,9 +158,9 @@ fn set_trust(cx: &mut Context<'_>, call: &Call, action: Action, argument: &str) 
             "usage: Trust [--revoke] [--files TOOL] [DIR], or Trust --list",
         ));
     }
-    let named = unquote(named);
+    let named = expand_home(&unquote(named), home(cx.env.state()));
     let directory = if named.starts_with('/') {
-        named.to_string()
+        named.clone()
     } else {
         format!("{}/{named}", cx.task().directory)
     };

@@ -11,7 +11,7 @@ use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::exec::path::join;
+use crate::exec::path::resolve;
 use crate::ids::{BufferId, Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, MetaOp};
@@ -136,7 +136,8 @@ pub(crate) fn include(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     cx.env.require_lead()?;
     let directory = cx.env.directory(call.view);
-    let added = name::split(&call.argument).map(|name| join(&directory, &format!("{name}/")));
+    let added = name::split(&call.argument)
+        .map(|name| resolve(cx.env.state(), &directory, &format!("{name}/")));
     let all: Vec<String> = added.chain(known.lines().map(String::from)).collect();
     set_include_directories(cx.env.node_mut(), window, &all.join("\n"))
 }

@@ -18,7 +18,7 @@ pub(crate) enum Origin {
 
 #[derive(Debug)]
 pub(crate) struct Config {
-    /// The directory in a new session's first window.
+    /// The user's home directory, which a new session's first window lists.
     pub(crate) directory: String,
     pub(crate) settings_path: PathBuf,
     /// Where unsaved text goes if the session stops without a journal: the first that has room.

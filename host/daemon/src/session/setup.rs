@@ -2,6 +2,7 @@
 
 use apex_core::ids::{Incarnation, SessionId};
 use apex_core::model::entry::ApplyLimits;
+use apex_core::model::records::HOME_DIRECTORY;
 use apex_core::replica::authority::{Authority, Genesis};
 use uuid::Uuid;
 
@@ -17,6 +18,14 @@ pub(crate) fn new_authority(label: String) -> Authority {
         label,
         limits: ApplyLimits::default(),
     })
+}
+
+/// Tells clients what `~` means. A stored session may come from another machine.
+pub(super) fn record_home(ctx: &mut Context, config: &Config) {
+    let home = config.directory.as_str();
+    if HOME_DIRECTORY.get(ctx.state().meta()) != Some(home) {
+        ctx.append_meta(HOME_DIRECTORY.set(home).into());
+    }
 }
 
 /// Creates the first window. Returns warnings for the user.

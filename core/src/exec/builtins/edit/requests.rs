@@ -1,7 +1,7 @@
 //! The Edit commands that act on files and windows: `b`, `B`, `D`, `e`, `f`, `u` and `w`.
 
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 use core::mem::discriminant;
@@ -11,7 +11,7 @@ use super::script::Script;
 use crate::exec::builtins::{files, history, open, shell, windows};
 use crate::exec::context::{Applied, Context};
 use crate::exec::error::{Error, Result};
-use crate::exec::path::join;
+use crate::exec::path::resolve;
 use crate::ids::{Shard, ViewId};
 use crate::model::entry::BufferOp;
 use crate::model::proposal::Change;
@@ -83,7 +83,8 @@ fn open_names(cx: &mut Context<'_>, script: &Script, names: &str) -> Result {
 fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {
     check_discardable(script, file)?;
     let own = &script.files[file].name;
-    if !name.is_empty() && join(&cx.task().directory, name) != *own {
+    let path = absolute(cx, name);
+    if !name.is_empty() && path != *own {
         script.current = Some(file);
         script.commands.push_front(Command::read_file(name));
         return Ok(());
@@ -96,7 +97,7 @@ fn reload(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) ->
 
 fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &str) -> Result {
     let (file, draft) = (&script.files[index], &script.drafts[index]);
-    let path = join(&cx.task().directory, name);
+    let path = absolute(cx, name);
     let is_own = name.is_empty() || path == file.name;
     if !is_own && cx.env.terminal(draft.view).is_some() {
         // Put needs a lease, and a terminal has none.
@@ -140,7 +141,8 @@ fn write(cx: &mut Context<'_>, script: &Script, index: usize, at: Span, name: &s
 }
 
 fn rename(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) -> Result {
-    let (buffer, name) = (script.drafts[file].buffer, join(&cx.task().directory, name));
+    let buffer = script.drafts[file].buffer;
+    let name = absolute(cx, name);
     if cx.env.terminal(script.drafts[file].view).is_some() {
         return Err(Error::read_only());
     }
@@ -161,4 +163,9 @@ fn rename(cx: &mut Context<'_>, script: &mut Script, file: usize, name: &str) ->
         });
     }
     Ok(())
+}
+
+fn absolute(cx: &mut Context<'_>, name: &str) -> String {
+    let directory = cx.task().directory.clone();
+    resolve(cx.env.state(), &directory, name)
 }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use apex_sys::xdg::{self, Base};
 
 use crate::project::read_config;
+use crate::storage::files::paths::expand_home;
 
 /// The most files that one configuration file includes, directly or not.
 const INCLUDE_COUNT_MAX: usize = 16;
@@ -102,13 +103,6 @@ fn unquote(text: &str) -> String {
         }
     }
     value.trim().into()
-}
-
-fn expand_home(name: &str) -> PathBuf {
-    match name.strip_prefix("~/").zip(env::home_dir()) {
-        Some((rest, home)) => home.join(rest),
-        None => name.into(),
-    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
-use apex_core::limits;
+use apex_core::{exec, limits};
 use rustix::io::Errno;
 
 use super::{NameError, name_of, path_of};
@@ -18,6 +18,12 @@ pub(crate) fn join(directory: &str, name: &str) -> Result<String, NameError> {
         return Err(NameError::TooLong);
     }
     Ok(joined)
+}
+
+/// Returns the path of a name that may start with `~`.
+pub(crate) fn expand_home(name: &str) -> PathBuf {
+    let home = std::env::home_dir().map(|home| name_of(&home));
+    path_of(&exec::path::expand_home(name, home.as_deref()))
 }
 
 /// Removes `.`, `..` and extra slashes from an absolute name without changing what it refers to.

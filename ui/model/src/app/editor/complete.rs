@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use apex_core::editing::word::{is_name_symbol, is_word};
+use apex_core::exec::path::{expand_home, home};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{RequestId, ViewId};
 use apex_core::model::entry::BufferKind;
@@ -43,7 +44,7 @@ impl Completer {
         };
         let before = buffer.text().chars_before(shown.dot.q0);
         let reversed: Vec<char> = before
-            .take_while(|c| is_word(*c) || is_name_symbol(*c) || ".-+/@".contains(*c))
+            .take_while(|c| is_word(*c) || is_name_symbol(*c) || ".-+/@~".contains(*c))
             .collect();
         self.list(
             ws,
@@ -82,10 +83,9 @@ impl Completer {
             return;
         }
         let path = match split_path(&typed).0 {
-            "" => ".",
-            parent => parent,
-        }
-        .to_owned();
+            "" => ".".into(),
+            parent => expand_home(parent, home(ws.state())),
+        };
         let request = ws.session.request(|request| ClientMessage::FileRead {
             request,
             directory,
@@ -139,6 +139,8 @@ impl Lookup {
 
     fn finish(self, ws: &mut Workspace) -> Option<Intent> {
         let (parent, stem) = split_path(&self.typed);
+        // A shell would not expand `~` once the name is quoted.
+        let parent = expand_home(parent, home(ws.state()));
         let listed = self.names();
         let names: Vec<&str> = listed.iter().map(AsRef::as_ref).collect();
         if names.is_empty() {
@@ -166,7 +168,7 @@ impl Lookup {
         let start = end.saturating_sub(self.typed.chars().count() as u64);
         let text = if is_command_text(ws, view, start) {
             ws.set_dot(view, Span::new(start, end));
-            argument(&format!("{}{rest}", self.typed))
+            argument(&format!("{parent}{stem}{rest}"))
         } else {
             rest.to_owned()
         };
@@ -190,7 +192,11 @@ pub(crate) fn split_path(path: &str) -> (&str, &str) {
 
 /// Returns a path as an argument that a command cannot mistake for shell syntax or an option.
 pub(crate) fn argument(path: &str) -> String {
-    let prefix = if path.starts_with('-') { "./" } else { "" };
+    let prefix = if path.starts_with(['-', '~']) {
+        "./"
+    } else {
+        ""
+    };
     name::quote(&format!("{prefix}{path}")).into_owned()
 }
 

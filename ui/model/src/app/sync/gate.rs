@@ -353,7 +353,7 @@ fn opened_by(ws: &Workspace, invocation: &Invocation) -> Option<Target> {
     let directory = ws.directory(ws.command_view());
     let is_private_file = |word: String| {
         let (file, _) = address::split(&word);
-        is_private_name(ws.state(), &path::join(&directory, file))
+        is_private_name(ws.state(), &path::resolve(ws.state(), &directory, file))
     };
     let is_private = is_private || name::split(&line).any(is_private_file);
     Some(Target::File { is_private })

@@ -60,7 +60,11 @@ fn file(scene: &Scene<'_>, argument: &str) -> Result<String> {
         Some(rest) => own_name(scene, rest).map(|(name, rest)| name + rest)?,
         None => name::unquote(argument).replace(r"\ ", " "),
     };
-    Ok(path::join(&scene.ws.start_directory(), &name))
+    Ok(path::resolve(
+        scene.ws.state(),
+        &scene.ws.start_directory(),
+        &name,
+    ))
 }
 
 /// Returns a shell command in which `%` is the file's name, quoted to suit its place.
