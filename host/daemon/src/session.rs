@@ -143,7 +143,13 @@ impl Session {
         let (holders, routes, tools) =
             (daemon.holders.clone(), daemon.routes.clone(), &config.tools);
         Self {
-            files: Files::new(&ctx, events.map(Event::Files), known, journals.clone()),
+            files: Files::new(
+                &ctx,
+                events.map(Event::Files),
+                known,
+                journals.clone(),
+                daemon.clone(),
+            ),
             processes: Processes::new(
                 events.map(Event::Processes),
                 launcher.clone(),
@@ -374,6 +380,7 @@ impl Session {
                 let _ = reply.send(());
             }
             Input::ReloadSettings => self.settings.reload(ctx),
+            Input::FileMoved(moved) => self.files.follow(moved),
             Input::Rename(label) => {
                 ctx.append_meta(MetaOp::Label(label));
                 ctx.settle();
@@ -770,6 +777,7 @@ const fn needs_journal(input: &Input) -> bool {
         | Input::Messages(..)
         | Input::Drained(_)
         | Input::Disconnect(_)
+        | Input::FileMoved(_)
         | Input::ReloadSettings
         | Input::VerifyJournal(_) => true,
         Input::Follow(_)

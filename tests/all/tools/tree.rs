@@ -3,6 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Editor, Home, Peer, Pty};
 
 use super::first_start::trust_for;
@@ -93,6 +94,28 @@ fn open_buffers_follow_a_renamed_directory_and_nothing_is_overwritten() {
     editor.command("RenameFile Main.txt");
     wait_text(&editor, "lib/Main.txt", "typed the main file\n");
     assert!(!editor.home.files().join("src").exists());
+}
+
+#[test]
+fn a_buffer_keeps_its_new_name_through_undo_and_in_another_session() {
+    let mut editor = project(true);
+    editor
+        .home
+        .ok(&["--session", "other", "open", "src/main.txt"]);
+    editor.ui.keys("typo ");
+    editor.command("RenameFile new.txt");
+    wait_text(&editor, "src/new.txt", "typo the main file\n");
+    editor.command("Undo");
+    wait_text(&editor, "src/new.txt", "the main file\n");
+    let buffers = || editor.home.ok(&["--session", "other", "ls", "--buffers"]);
+    let patience = Patience::new();
+    while !buffers().contains("src/new.txt") {
+        patience.check(buffers);
+    }
+    editor
+        .home
+        .ok(&["--session", "other", "put", "src/new.txt"]);
+    assert!(!editor.home.files().join("src/main.txt").exists());
 }
 
 #[test]

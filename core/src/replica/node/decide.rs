@@ -463,7 +463,8 @@ impl Node {
             Change::Name { buffer, name } => {
                 let op = BufferOp::Name {
                     name: name.clone(),
-                    group: Some(group),
+                    // The daemon reports that the file has moved, which Undo cannot take back.
+                    group: (author != SERVER).then_some(group),
                 };
                 self.append_buffer(*buffer, op).map_err(refused)?;
                 Ok(self.landed(Some(*buffer), None))

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use apex_core::ids::SessionId;
 use apex_core::protocol::request::DaemonRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, SessionName, extension};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::reply::{Reply, Response};
-use super::session::{ConnectionIds, SessionHandle};
+use super::session::{ConnectionIds, Move, SessionHandle};
 use crate::config::VIEWER_COUNT_MAX;
 use crate::storage::files::{self, paths};
 use crate::terminal::{Holders, Routes};
@@ -23,6 +24,8 @@ pub(crate) enum Input {
     Request(Reply, DaemonRequest),
     /// Subscribes to the list of sessions.
     Subscribe(Reply),
+    /// A session has renamed a file or directory, which the others may have open.
+    FileMoved(SessionId, Move),
 }
 
 pub(crate) type Found = Result<SessionHandle, ErrorMessage>;
@@ -110,6 +113,13 @@ impl DaemonHandle {
             request => return self.send(Input::Request(reply, request)).await,
         };
         reply.send(answer);
+    }
+
+    /// Tells the other sessions of a rename. They learn of several in the order of these calls.
+    pub(crate) fn announce_move(&self, session: SessionId, moved: Move) {
+        if let Err(error) = self.inputs.try_send(Input::FileMoved(session, moved)) {
+            tracing::warn!("cannot tell other sessions of a rename: {error}");
+        }
     }
 
     pub(crate) async fn send(&self, input: Input) {

@@ -44,8 +44,17 @@ pub enum Input {
     VerifyJournal(oneshot::Sender<()>),
     /// The settings file may have changed.
     ReloadSettings,
+    /// Another session has renamed a file or directory.
+    FileMoved(Move),
     Rename(String),
     Stop(Stop),
+}
+
+/// The old and the new path of a file or directory.
+#[derive(Clone, Debug)]
+pub struct Move {
+    pub(crate) from: PathBuf,
+    pub(crate) to: PathBuf,
 }
 
 /// What the daemon shows or needs to know about a session.

@@ -158,6 +158,7 @@ impl Desk {
                 let door = self.find(name, if_missing == IfMissing::Create).await;
                 return drop(reply.send(door.map(|door| self.session_of(door))));
             }
+            Input::FileMoved(..) => return,
             Input::Subscribe(reply) => (reply, Some(Ask::Registry)),
             Input::Request(reply, request) => (reply, Ask::of(request)),
         };

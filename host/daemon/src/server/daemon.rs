@@ -240,6 +240,11 @@ impl Daemon {
                 };
                 drop(reply.send(found));
             }
+            Input::FileMoved(origin, moved) => {
+                for session in self.sessions.handles().filter(|it| it.id != origin) {
+                    session.post(queue::Input::FileMoved(moved.clone()));
+                }
+            }
             Input::Subscribe(reply) => self.sessions.subscribe(reply),
             Input::Request(reply, request) => {
                 if let Err(error) = self.request(&reply, request) {

@@ -43,7 +43,9 @@ use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
 use self::tracker::Tracker;
+use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::{Reply, Response};
+use crate::channels::session::Move;
 use crate::locate;
 use crate::mailbox::Mailbox;
 use crate::session::context::Context;
@@ -84,6 +86,7 @@ impl Files {
         mailbox: Mailbox<Event>,
         known: KnownFiles,
         journals_dir: PathBuf,
+        daemon: DaemonHandle,
     ) -> Self {
         let mailbox = mailbox.map(|work| Event(Box::new(work)));
         let backups = journals_dir.with_file_name("backups");
@@ -92,7 +95,7 @@ impl Files {
             opens: Opens::new(mailbox.map(Work::Open)),
             reloads: Reloads::new(mailbox.map(Work::Reload)),
             saves: Saves::new(mailbox.map(Work::Save), backups),
-            operations: Operations::new(mailbox.map(Work::Operation)),
+            operations: Operations::new(mailbox.map(Work::Operation), daemon),
             authors: Authors::new(ctx.state()),
             texts: Texts::default(),
             mailbox,
@@ -148,7 +151,10 @@ impl Files {
                 self.operations.enqueue(reply, operation);
             }
             FileRequest::Rename(from, to) => {
-                let operation = Operation::Rename(path_of(&from), path_of(&to));
+                let operation = Operation::Rename(Move {
+                    from: path_of(&from),
+                    to: path_of(&to),
+                });
                 self.operations.enqueue(reply, operation);
             }
             FileRequest::Delete(path) => {
@@ -181,6 +187,12 @@ impl Files {
             _ => ctx.answer(&reply, Err(extension::unsupported())),
         }
         self.continue_reloads(ctx);
+    }
+
+    /// Points buffers at the files that another session has moved.
+    pub(in crate::session) fn follow(&mut self, moved: Move) {
+        self.operations
+            .enqueue(Reply::NOBODY, Operation::Follow(moved));
     }
 
     fn history(&mut self, ctx: &mut Context, reply: Reply, request: HistoryRequest) {

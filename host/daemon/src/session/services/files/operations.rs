@@ -14,7 +14,9 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 
 use super::loading::NO_CONTENT;
 use super::lookup;
+use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::Reply;
+use crate::channels::session::Move;
 use crate::mailbox::Mailbox;
 use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
@@ -24,7 +26,9 @@ use crate::storage::files::{name_of, path_of, paths};
 #[derive(Debug)]
 pub(super) enum Operation {
     Create(PathBuf, String),
-    Rename(PathBuf, PathBuf),
+    Rename(Move),
+    /// Renames only the buffers, because the files have moved already.
+    Follow(Move),
     Delete(PathBuf),
     CreateDirectory(PathBuf),
     Trash(PathBuf),
@@ -35,11 +39,12 @@ type Names = Vec<(BufferId, String)>;
 
 /// A tool's operation has run.
 #[derive(Debug)]
-pub(super) struct Finished(Reply, Result<Names, ErrorMessage>);
+pub(super) struct Finished(Reply, Operation, Result<Names, ErrorMessage>);
 
 #[derive(Debug)]
 pub(super) struct Operations {
     mailbox: Mailbox<Finished>,
+    daemon: DaemonHandle,
     queue: VecDeque<(Reply, Operation)>,
     stage: Stage,
 }
@@ -67,9 +72,10 @@ enum OperationError {
 }
 
 impl Operations {
-    pub(super) const fn new(mailbox: Mailbox<Finished>) -> Self {
+    pub(super) const fn new(mailbox: Mailbox<Finished>, daemon: DaemonHandle) -> Self {
         Self {
             mailbox,
+            daemon,
             queue: VecDeque::new(),
             stage: Stage::Idle,
         }
@@ -85,12 +91,21 @@ impl Operations {
         {
             self.stage = Stage::Running;
             let state = state.clone();
-            self.mailbox
-                .post_result(move || Finished(tool, run(&state, &operation)));
+            self.mailbox.post_result(move || {
+                let result = run(&state, &operation);
+                Finished(tool, operation, result)
+            });
         }
     }
 
-    pub(super) fn finish(&mut self, ctx: &mut Context, Finished(tool, result): Finished) {
+    pub(super) fn finish(
+        &mut self,
+        ctx: &mut Context,
+        Finished(tool, operation, result): Finished,
+    ) {
+        if let (Operation::Rename(moved), Ok(_)) = (operation, &result) {
+            self.daemon.announce_move(ctx.authority.session(), moved);
+        }
         self.stage = Stage::Idle;
         match result.map(|names| renames(ctx.state(), names)) {
             Ok(changes) if changes.is_empty() => ctx.answer(&tool, Ok(Answer::Done)),
@@ -149,7 +164,7 @@ fn renames(state: &State, names: Names) -> Vec<Change> {
 }
 
 /// Corrects each `Saved` whose predicted version went to a key that was typed before the rename.
-/// Undoing the rename would otherwise make that text look saved.
+/// Undo could otherwise make that text look saved.
 fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
     let correct = |(change, landed): (Change, &Landed)| match change {
         Change::Saved { buffer, mut saved } if saved.version != landed.version => {
@@ -170,7 +185,8 @@ fn run(state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
     let no_names = |()| Vec::new();
     let (verb, path, result) = match operation {
         Operation::Create(path, text) => ("create", path, create(state, path, text).map(no_names)),
-        Operation::Rename(from, to) => ("rename", from, rename(state, from, to)),
+        Operation::Rename(moved) => ("rename", &moved.from, rename(state, moved)),
+        Operation::Follow(moved) => return Ok(new_names(state, moved)),
         Operation::Delete(path) => ("delete", path, delete(state, path).map(no_names)),
         Operation::CreateDirectory(path) => {
             ("create", path, create_directory(state, path).map(no_names))
@@ -203,8 +219,16 @@ fn create_directory(state: &State, path: &Path) -> Result<(), OperationError> {
     Ok(fs::create_dir(path)?)
 }
 
-fn rename(state: &State, from: &Path, to: &Path) -> Result<Names, OperationError> {
-    check_unprotected(state, from)?;
+fn rename(state: &State, moved: &Move) -> Result<Names, OperationError> {
+    check_unprotected(state, &moved.from)?;
+    let names = new_names(state, moved);
+    prepare_target(state, &moved.to)?;
+    apex_sys::file::rename_new(&moved.from, &moved.to)?;
+    crate::storage::disk::sync_dir(&moved.to);
+    Ok(names)
+}
+
+fn new_names(state: &State, Move { from, to }: &Move) -> Names {
     let names = buffers_under(state, from).map(|(id, buffer, rest)| {
         let path: PathBuf = to.iter().chain(&rest).collect();
         let slash = if buffer.name().ends_with('/') {
@@ -214,11 +238,7 @@ fn rename(state: &State, from: &Path, to: &Path) -> Result<Names, OperationError
         };
         (id, name_of(&path) + slash)
     });
-    let names = names.collect();
-    prepare_target(state, to)?;
-    apex_sys::file::rename_new(from, to)?;
-    crate::storage::disk::sync_dir(to);
-    Ok(names)
+    names.collect()
 }
 
 fn delete(state: &State, path: &Path) -> Result<(), OperationError> {
