@@ -12,6 +12,7 @@ use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{Access, FileType, OFlags};
+use rustix::io::Errno;
 
 /// The longest chain of symbolic links that is followed, as in Linux.
 const LINK_COUNT_MAX: usize = 40;
@@ -279,11 +280,14 @@ fn check_writable(target: &Path, old: &Metadata) -> Result<(), DiskError> {
     check_regular(target, old)?;
     // A rename needs no permission on the file, so it would silently replace a read-only one.
     // `access` always succeeds for root, so the mode is checked too.
-    let is_denied = rustix::fs::access(target, Access::WRITE_OK).is_err();
-    if is_denied || old.mode() & 0o222 == 0 {
-        return Err(DiskError::ReadOnly(target.to_owned()));
+    let is_own = old.uid() == rustix::process::getuid().as_raw();
+    match rustix::fs::access(target, Access::WRITE_OK) {
+        Ok(()) if old.mode() & 0o222 != 0 => Ok(()),
+        Ok(()) => Err(DiskError::ReadOnly(target.to_owned())),
+        Err(Errno::ACCESS) if is_own => Err(DiskError::ReadOnly(target.to_owned())),
+        // `chmod` would not help.
+        Err(errno) => Err(system(WRITE, target)(errno.into())),
     }
-    Ok(())
 }
 
 /// Returns the path at the end of the symbolic links at `path`, which may not exist.

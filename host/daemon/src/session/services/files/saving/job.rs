@@ -13,6 +13,7 @@ use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::charset::{Charset, EncodeError, NonAscii};
 use apex_core::text::lines::BOM;
+use apex_core::text::name::quote;
 use apex_core::text::{Span, Text};
 
 use crate::lock::lock;
@@ -70,6 +71,27 @@ enum JobError {
     Unmerged,
 }
 
+impl JobError {
+    /// Returns the end of the message if the user may not write at the path.
+    fn advice(&self) -> String {
+        let Self::Disk(DiskError::System { path, source, .. }) = self else {
+            return String::new();
+        };
+        let copy = "; save a copy with `Put ~/NAME`";
+        match source.kind() {
+            ErrorKind::PermissionDenied => {
+                let name = files::name_of(path);
+                format!(
+                    "{copy}, then run `sudo cp ~/NAME {}` in a terminal",
+                    quote(&name)
+                )
+            }
+            ErrorKind::ReadOnlyFilesystem => copy.into(),
+            _ => String::new(),
+        }
+    }
+}
+
 impl Job {
     pub(super) fn run(&self) -> Result<Done, ErrorMessage> {
         self.write().map_err(|error| {
@@ -84,7 +106,7 @@ impl Job {
                 JobError::Part => ErrorCode::BadOp,
             };
             if matches!(error, JobError::Guard(_) | JobError::Disk(_)) {
-                return ErrorMessage::new(code, error.to_string());
+                return ErrorMessage::new(code, format!("{error}{}", error.advice()));
             }
             ErrorMessage::new(code, format!("{} was not written: {error}", self.name))
         })
