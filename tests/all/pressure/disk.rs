@@ -106,6 +106,16 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
     if narrow.disk.is_some() {
         pty.wait_for("the disk is full");
     }
+    let window = home.window_id("a.txt");
+    for arguments in [
+        &["window", "-w", &window, "exec", "Snarf"][..],
+        &["notify", "x"],
+        &["--wait", "a.txt"],
+    ] {
+        let failed = home.run(arguments);
+        assert_eq!(failed.code, Some(1));
+        assert!(failed.stderr.contains(NOT_KEPT), "{}", failed.stderr);
+    }
     // What nobody could keep is with the screen when the daemon is killed.
     drop(daemon);
     pty.wait_for("offline, trying again");

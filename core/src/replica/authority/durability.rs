@@ -115,6 +115,15 @@ impl Durability {
         self.replies.extend(replies);
     }
 
+    /// Returns the connections whose welcome or reply waits for the journal.
+    pub(super) fn waiting(&self) -> impl Iterator<Item = ConnectionId> {
+        let asking = self.replies.iter().filter_map(|(_, reply)| match reply {
+            Output::Send(to, _) => Some(*to),
+            _ => None,
+        });
+        asking.chain(self.postponed.iter().copied())
+    }
+
     /// Acknowledges an append: at once without a journal, and otherwise in [`Self::advance`].
     /// Returns whether it is already written, which happens when it was resent.
     pub(super) fn acknowledge(

@@ -12,6 +12,7 @@ use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
 use crate::model::records::FROM_FILE;
+use crate::model::role::Role;
 use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
@@ -131,6 +132,24 @@ impl Authority {
             self.reply(connection, asker.request, answer, &mut reply);
         }
         self.durability.send_when_synced(reply, out);
+    }
+
+    /// Internal: sends an error to the subcommands that wait for the journal, which has failed.
+    #[doc(hidden)]
+    pub fn fail_waiting_commands(&self, error: &ErrorMessage, out: &mut Vec<Output>) {
+        let meta = self.node.state().meta();
+        // `apex win` would take its shell down with it, and its user sees the notice.
+        let runs_shell = |id| meta.attachments[&id].name == Role::Command.attachment_name("win");
+        let can_fail = |id| self.node.is_command(id) && !runs_shell(id);
+        for connection in self.durability.waiting() {
+            if self.attachment_of(connection).is_some_and(can_fail) {
+                let message = ServerMessage::Error {
+                    error: error.clone(),
+                    shards: Vec::new(),
+                };
+                out.push(Output::Send(connection, message));
+            }
+        }
     }
 
     /// Like [`Self::replicate`], for the daemon's own command engine. That leads through the

@@ -235,6 +235,10 @@ impl Journal {
             tracing::error!(session = ctx.label(), "{message}");
             ctx.notify(Level::Error, message.clone());
         }
+        let unconfirmed = format!("{message}; the command may have taken effect");
+        let unconfirmed = ErrorMessage::new(ErrorCode::Retry, unconfirmed);
+        ctx.authority
+            .fail_waiting_commands(&unconfirmed, &mut ctx.out);
         (self.phase != Phase::Started).then(|| {
             self.phase = Phase::Closed;
             Change::CannotStart(ErrorMessage::new(ErrorCode::Retry, message))
