@@ -13,7 +13,7 @@ use super::consent::{self, Candidate};
 use super::context::Context;
 use super::env::{Env, directory};
 use super::error::Result;
-use super::path::{directory_of, join};
+use super::path::{directory_of, resolve};
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
 use crate::ids::{BufferId, Shard, Version, ViewId, WindowId};

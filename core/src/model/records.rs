@@ -15,7 +15,7 @@ pub use self::codec::{
     WinInput, Words,
 };
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
-use crate::ids::{AttachmentId, GroupId, Version, WindowId};
+use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
 use crate::model::keymap::Keymap;
 use crate::model::panel::Dock;
 use crate::model::rule::Rule;
@@ -39,9 +39,16 @@ macro_rules! registry {
 
 // Each row is `NAME: TYPE = KEY, SCOPE, OWNER, LIFETIME, FLAGS`. `*` is a family's parameter.
 registry! {
-    /// The buffers that an `apex --wait` waits for. Removing the record makes that command fail. A
-    /// killed one leaves it behind.
+    /// The buffers that an `apex --wait` waits for. Removing the record makes that command fail.
     AWAITED: Family<AttachmentId, Buffers> = "awaited.*", Session, Tool, Permanent;
+    /// Internal: the version at which an `apex --wait` left a buffer unsaved.
+    #[doc(hidden)]
+    UNSAVED_AFTER_WAIT: Family<BufferId, Version> = "unsaved-after-wait.*",
+        Session, Daemon, Permanent;
+    /// Internal: the version at which an `apex --wait` found other unsaved edits in a buffer.
+    #[doc(hidden)]
+    UNSAVED_BEFORE_WAIT: Family<BufferId, Version> = "unsaved-before-wait.*",
+        Session, Tool, Permanent;
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
     /// The tool that takes a window's commands, and the port on which it receives them.

@@ -18,6 +18,7 @@ mod settings;
 mod project_settings;
 mod setup;
 mod viewers;
+mod waiters;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
@@ -52,6 +53,7 @@ use self::services::tools::{self, Tools};
 use self::settings::Settings;
 pub(crate) use self::setup::new_authority;
 use self::viewers::Viewers;
+use self::waiters::Waiters;
 use crate::channels::daemon;
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::session::{Input, Queued, SessionHandle, Status, Stop};
@@ -100,6 +102,7 @@ struct Session {
     tools: Tools,
     presence: Presence,
     viewers: Viewers,
+    waiters: Waiters,
     journal: Journal,
     /// The inputs of clients that wait until the journal has started.
     held: Vec<Queued>,
@@ -162,6 +165,7 @@ impl Session {
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             presence,
             viewers: Viewers::default(),
+            waiters: Waiters::new(ctx.state()),
             commands,
             ctx,
             config,
@@ -608,6 +612,7 @@ impl Session {
         self.deliver();
         self.settings.advance(&mut self.ctx);
         self.files.advance(&mut self.ctx);
+        self.waiters.advance(&mut self.ctx);
         self.projects.advance(&mut self.ctx);
         self.tools.advance(&mut self.ctx);
         self.deliver();

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use apex_sdk::{BufferInfo, Error, Result, WindowId, session};
+use apex_sdk::{BufferInfo, Error, Result, WindowId, desk, session};
 
 /// Returns the file or directory that a window shows, by the name in its tag.
 pub fn of_window(window: WindowId) -> Option<String> {
@@ -43,7 +43,7 @@ pub fn ancestors(path: &str) -> impl Iterator<Item = &str> {
 
 /// Replaces a leading `~` as apex's commands do. A tool cannot call their function.
 pub fn expand_home(name: &str) -> String {
-    let home = apex_sdk::setting("directory.home");
+    let home = desk::setting("directory.home");
     match (name.split_once('/').unwrap_or((name, "")), home) {
         (("~", rest), Some(home)) => format!("{home}/{rest}"),
         _ => name.into(),

@@ -61,6 +61,10 @@ fn a_file_in_a_closed_directory_is_written_in_place() {
     let (mut pty, mut peer) = open(&home, &path);
     type_at_end(&mut pty, &mut peer, &path, "more");
     put_again(&mut pty, &mut peer, &path, b"one\nmore");
+    let window = home.window_id("a.txt");
+    let refused = home.run(&["window", "-w", &window, "exec", "Put new.txt"]);
+    assert!(refused.stderr.contains("sudo cp"), "{}", refused.stderr);
+    home.ok(&["window", "-w", &window, "exec", "Put ~/new.txt"]);
     set_mode(&home.files(), 0o700);
 }
 

@@ -1,27 +1,33 @@
 //! `apex --wait FILE`: for programs that want a file edited, as `$EDITOR` is called.
 
-use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::entry::AttachmentKind;
+mod refresh;
+
+use std::io::{self, IsTerminal as _};
+
+use apex_core::ids::{BufferId, SERVER, ViewId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{AttachmentKind, SaveCause};
 use apex_core::model::proposal::Change;
 use apex_core::model::records::AWAITED;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::replica::node::Node;
+use apex_core::text::name::list;
 
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::Following;
-use crate::output::Output;
+use crate::output::{Output, complain};
 use crate::{open, screen, status};
 
-/// Shows files in the leading UI, or else in a new one, and waits until their windows are closed.
+/// Shows files as they are on disk, and waits until their windows are closed.
 ///
-/// A UI that has died keeps the lead for a while, so the leader counts only while it is connected.
-/// A call from inside the session (`is_inside`) has no other screen, and waits for it to return.
+/// A call from a terminal gets a UI of its own, unless it comes from inside the session.
 ///
 /// # Errors
 /// [`CliError`].
 pub(super) async fn run(
     context: &Context,
-    request: screen::Request,
+    mut request: screen::Request,
     is_inside: bool,
     output: &mut Output,
 ) -> Result<(), CliError> {
@@ -29,17 +35,39 @@ pub(super) async fn run(
         return Err(CliError::Usage("--wait needs at least one file".into()));
     }
     let mut asker = Asker::connect(context, Missing::Start).await?;
-    let sessions = status::figures(&mut asker).await?.sessions;
-    let here = sessions.iter().find(|info| info.label == context.session);
-    let has_screen = here.is_some_and(|info| {
-        let mut parties = info.attachments.iter();
-        parties.any(|it| {
-            it.kind == AttachmentKind::Ui && it.is_leading && (it.queue.is_some() || is_inside)
-        })
-    });
-    if !has_screen {
+    for place in &mut request.places {
+        Box::pin(refresh::run(&mut asker, context, place)).await?;
+    }
+    let has_terminal = !is_inside && io::stdin().is_terminal() && io::stdout().is_terminal();
+    if has_terminal || !has_leading_ui(&mut asker, context, is_inside).await? {
+        context.first.replace(Some(asker));
         return Box::pin(screen::run(context, request, output)).await;
     }
+    Box::pin(in_running_ui(asker, context, &request, is_inside)).await
+}
+
+/// A UI that has died keeps the lead for a while, so the leader counts only while it is connected.
+/// A call from inside the session has no other screen, and waits for it to return.
+async fn has_leading_ui(
+    asker: &mut Asker,
+    context: &Context,
+    is_inside: bool,
+) -> Result<bool, CliError> {
+    let sessions = status::figures(asker).await?.sessions;
+    let here = sessions.iter().find(|info| info.label == context.session);
+    Ok(here.is_some_and(|info| {
+        info.attachments.iter().any(|it| {
+            it.kind == AttachmentKind::Ui && it.is_leading && (it.queue.is_some() || is_inside)
+        })
+    }))
+}
+
+async fn in_running_ui(
+    asker: Asker,
+    context: &Context,
+    request: &screen::Request,
+    is_inside: bool,
+) -> Result<(), CliError> {
     let mut following = Following::join(asker, context, "wait").await?;
     let previous = following.node().focus_view().and_then(ViewId::window);
     let mut buffers = Vec::with_capacity(request.places.len());
@@ -53,7 +81,16 @@ pub(super) async fn run(
         following.request("the setting", listing.into()).await?;
         open::show(&mut following, place, opened).await?;
     }
-    let is_aborted = until_closed(&mut following, &buffers).await?;
+    // The output of the session's own commands would open a panel over the file.
+    if !is_inside || io::stderr().is_terminal() {
+        let paths: Vec<_> = request.places.iter().map(|place| &place.path).collect();
+        let session = &context.session;
+        complain(&format!(
+            "apex: waiting until you close {} in session {session}\n",
+            list(&paths)
+        ));
+    }
+    let ending = until_closed(&mut following, &buffers, is_inside).await?;
     let node = following.node();
     let unfocused =
         previous.filter(|window| node.focus_view().and_then(ViewId::window) != Some(*window));
@@ -70,27 +107,66 @@ pub(super) async fn run(
         );
     }
     following.leave().await?;
-    if is_aborted {
-        Err(CliError::from_status(1))
-    } else {
-        Ok(())
+    match ending {
+        Ending::Finished => Ok(()),
+        Ending::Aborted => Err(CliError::from_status(1)),
+        Ending::Unsaved => Err(CliError::Answer(ErrorMessage::new(
+            ErrorCode::Withdrawn,
+            "the last UI exited before the file was saved; start apex and try again",
+        ))),
     }
 }
 
-/// Waits until the windows of some buffers are closed. Returns whether the user aborted the edit.
-async fn until_closed(following: &mut Following, buffers: &[BufferId]) -> Result<bool, CliError> {
+enum Ending {
+    Finished,
+    Aborted,
+    /// No UI is left, and a file was neither saved nor closed.
+    Unsaved,
+}
+
+/// Waits until the windows of some buffers are closed, or the last UI has exited. A call from
+/// inside the session outlives that UI, like the terminal in which it runs.
+async fn until_closed(
+    following: &mut Following,
+    buffers: &[BufferId],
+    is_inside: bool,
+) -> Result<Ending, CliError> {
     let record = AWAITED.at(following.attachment());
-    let is_listed = |node: &Node| record.get(node.state().meta()).is_some();
-    let is_closed = |node: &Node, buffer: &BufferId| node.window_of_buffer(*buffer).is_none();
+    let is_aborted = |node: &Node| record.get(node.state().meta()).is_none();
+    let is_closed = |node: &Node, id: &BufferId| node.window_of_buffer(*id).is_none();
     following
-        .until(|node| match is_listed(node) {
-            true => buffers.iter().all(|buffer| is_closed(node, buffer)),
-            false => buffers.iter().any(|buffer| is_closed(node, buffer)),
+        .until(|node| {
+            is_aborted(node)
+                || buffers.iter().all(|id| is_closed(node, id))
+                || !is_inside && !has_ui(node)
         })
         .await?;
-    let is_aborted = !is_listed(following.node());
+    let node = following.node();
+    let ending = if is_aborted(node) {
+        Ending::Aborted
+    } else if buffers
+        .iter()
+        .all(|id| is_closed(node, id) || is_saved(node, *id))
+    {
+        Ending::Finished
+    } else {
+        Ending::Unsaved
+    };
     following
         .request("the setting", record.clear().into())
         .await?;
-    Ok(is_aborted)
+    Ok(ending)
+}
+
+fn has_ui(node: &Node) -> bool {
+    let mut attachments = node.state().meta().attachments.iter();
+    attachments.any(|(id, it)| *id != SERVER && it.kind == AttachmentKind::Ui)
+}
+
+/// Returns whether a buffer's text has been written since the file was read.
+fn is_saved(node: &Node, id: BufferId) -> bool {
+    let buffer = node.state().buffer(id).filter(|it| !it.is_modified());
+    buffer
+        .and_then(Buffer::saved)
+        .is_some_and(|saved| saved.cause != SaveCause::Load)
 }

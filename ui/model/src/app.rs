@@ -14,6 +14,7 @@ mod command_list;
 mod commands;
 mod delivery;
 mod dialog;
+mod earlier_edits;
 mod editor;
 mod events;
 mod file_row;
@@ -80,6 +81,7 @@ use self::bindings::tool_keymaps::ToolKeymaps;
 use self::channel::Channel;
 pub use self::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 use self::delivery::Transport;
+use self::earlier_edits::EarlierEdits;
 pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
 pub use self::geometry::catalog::STDIN_WINDOW;
 pub use self::key_help::key_table;
@@ -140,6 +142,7 @@ pub struct App {
     startup: Startup,
     excerpt: Excerpt,
     awaited: Option<Awaited>,
+    earlier_edits: EarlierEdits,
     connection: Connection,
     lead: Lead,
     overdue: Overdue,
@@ -160,6 +163,7 @@ impl App {
         Self {
             ws,
             awaited: opening.waits.then(Awaited::default),
+            earlier_edits: EarlierEdits::default(),
             router,
             channel: Channel::default(),
             terminal_views: TerminalViews::default(),
@@ -366,11 +370,14 @@ impl App {
                     awaited.note_opened(&mut self.ws, &focused);
                 }
                 if self.startup.is_finished() {
-                    awaited.exit_if_closed(&mut self.ws);
+                    awaited.update(&mut self.ws);
                 }
             }
             if self.startup.is_finished() {
                 home::settle_in(&mut self.ws);
+                if let Some(question) = self.earlier_edits.next_question(&self.ws) {
+                    self.router.overlays.push(question);
+                }
             }
             self.router.themes.update(&mut self.ws);
             let selected = self.router.overlays.dialogs.selected_theme();

@@ -8,6 +8,8 @@ use apex_tests::harness::{Ended, Home, Peer};
 use super::{CLOSE, command, current, terminal, wait_cursor, write};
 use crate::e2e::{EXIT, PUT};
 
+const ABORT: &str = "\x1bX";
+
 #[test]
 fn plus_goes_to_a_position_without_selecting_text() {
     let home = Home::new();
@@ -84,6 +86,79 @@ fn wait_starts_a_ui_when_the_leading_one_has_died() {
     ui.wait_for("to be edited");
     ui.keys(CLOSE);
     assert_eq!(ui.end().0, 0);
+}
+
+#[test]
+fn wait_shows_the_disk_and_sets_abandoned_text_aside() {
+    let home = Home::new();
+    let other = terminal(&home, "exec apex unrelated");
+    other.wait_for("unrelated Del");
+    for (list, keys) in [
+        ("first", ABORT),
+        ("second", &EXIT.repeat(2)),
+        ("second", ABORT),
+    ] {
+        write(&home, "todo", &format!("{list}\r\n"));
+        let mut ui = terminal(&home, "exec apex --wait todo");
+        ui.wait_for("Alt-Shift-X aborts");
+        ui.wait_gone("unrelated");
+        assert_eq!(home.ok(&["cat", "todo"]), format!("{list}\r\n"));
+        ui.keys(&format!("é{keys}"));
+        assert_eq!(ui.end().0, 1);
+    }
+    let recovered = home.ok(&["cat", "+Recovered"]);
+    assert!(recovered.contains("éfirst") && recovered.contains("ésecond"));
+}
+
+#[test]
+fn wait_asks_about_other_unsaved_edits_each_time() {
+    let home = Home::new();
+    write(&home, "notes", "saved\n");
+    home.ok(&["open", "notes"]);
+    super::in_window(&home, "notes", &["exec", "Edit ,c/mine/"]);
+    for (answer, text) in [("\r", "mine"), ("\x12", "saved\n")] {
+        let mut ui = terminal(&home, "exec apex --wait notes");
+        ui.wait_for("Keep the unsaved edits?");
+        ui.keys(answer);
+        ui.wait_for("aborts");
+        ui.wait_for(text.trim());
+        ui.keys(ABORT);
+        assert_eq!(ui.end().0, 1);
+        assert_eq!(home.ok(&["cat", "notes"]), text);
+    }
+}
+
+#[test]
+fn wait_without_a_terminal_ends_with_the_last_ui() {
+    let home = Home::new();
+    for (keys, code) in [(PUT, 0), ("", 1)] {
+        let mut ui = terminal(&home, "exec apex other");
+        ui.wait_for("other Del");
+        let waiting = terminal(&home, "exec apex --wait message </dev/null");
+        waiting.wait_for("waiting until you close");
+        ui.wait_for("aborts");
+        ui.keys(&[keys, EXIT].concat());
+        assert_eq!(waiting.end().0, code);
+    }
+}
+
+#[test]
+fn a_tilde_is_the_home_directory_in_commands_and_arguments() {
+    let home = Home::new();
+    write(&home, "sub/f", "text\n");
+    home.ok(&["open", "sub/f"]);
+    for line in [
+        "Put! ~/a",
+        "Edit w ~/b",
+        "Edit $r ~/b",
+        "New ~/a:1",
+        "Edit f ~/c",
+    ] {
+        super::in_window(&home, "sub/f", &["exec", line]);
+    }
+    assert_eq!(home.ok(&["cat", "~/a"]), "text\n");
+    assert_eq!(home.ok(&["cat", "~/c"]), "text\ntext\n");
+    assert!(!home.files().join("sub/~").exists());
 }
 
 #[test]

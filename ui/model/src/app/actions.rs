@@ -20,7 +20,7 @@ use apex_core::ids::ViewId;
 
 use super::events::Effect;
 use super::router::{Function, Router};
-use super::sync::connection;
+use super::sync::{awaited, connection};
 use super::{folding, panes, scroll, settings, terminal, windows};
 use crate::input::keymap::Keymap;
 use crate::input::{
@@ -184,6 +184,8 @@ const TABLE: &[(&str, &[Row])] = &[
         command("new-window", "Alt-N", "open an empty window", "New"),
         command("close-window", "Alt-D", "close the window", "Del"),
         command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers"),
+        call("abort-wait", "Alt-Shift-X", "make the program that waits for the file fail",
+            |_, ws| awaited::abort_focused(ws)),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
             |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E"),
         call("split-right", "Alt-3, Ctrl-\\", "split the pane side by side",

@@ -79,7 +79,11 @@ impl Geometry {
         self.gutters.clear();
         self.screen = self.screen_with(state, None);
         let required = self.required.and_then(|window| self.screen.window(window));
-        if required.is_some_and(|(_, _, window)| window.body.height == 0 || window.body.width < 2) {
+        let is_alone = self.panes.is_isolated && self.options.layout == Layout::Columns;
+        if is_alone
+            || required
+                .is_some_and(|(_, _, window)| window.body.height == 0 || window.body.width < 2)
+        {
             self.screen = self.screen_with(state, self.required);
         }
         self.visible.clone_from(&self.screen);

@@ -259,6 +259,9 @@ pub(super) fn update(ws: &mut Workspace) {
             }
         }
     }
+    if ws.geometry.panes.is_isolated {
+        return;
+    }
     let encoded = ws.geometry.panes.shown.encode();
     ws.store_in_top_row(&PANES, encoded.as_deref());
     let widths = ws.geometry.panes.shown.docks.encode();

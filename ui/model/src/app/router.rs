@@ -40,6 +40,7 @@ use super::presence::follow::{self, Follow};
 use super::recent_files::RecentFiles;
 use super::resave::Resave;
 use super::rows::{self, Rows};
+use super::sync::awaited;
 use super::sync::calls::Calls;
 use super::sync::exit::ExitGuard;
 use super::sync::gate::Gate;
@@ -141,7 +142,8 @@ impl Router {
         let warning = offline.or_else(|| self.recovery.warning());
         let progress = self.commands.engine.progress(ws.now);
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
-        let mut line = status::line(ws, &self.notices, warning, progress, is_block);
+        let hint = awaited::hint(ws, &self.bindings);
+        let mut line = status::line(ws, &self.notices, warning, progress, hint, is_block);
         let (marked, mode) = (attention::summary(ws), self.bindings.mode(ws));
         for state in mode
             .as_deref()

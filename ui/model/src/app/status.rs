@@ -21,22 +21,30 @@ pub(super) struct StatusLine {
 }
 
 /// Chooses the most important thing to show. `warning` is about the connection or lost text.
+/// `hint` says how to finish for a waiting program, and hides notices that are not alarms.
 /// `is_block` is whether the selections are the lines of one block.
 pub(super) fn line(
     ws: &Workspace,
     notices: &Notices,
     warning: Option<String>,
     progress: Option<String>,
+    hint: Option<String>,
     is_block: bool,
 ) -> StatusLine {
     let alone = |status| StatusLine {
         status,
         commands: String::new(),
     };
-    if let Some(status) = urgent_status(ws, warning, progress) {
+    if let Some(mut status) = urgent_status(ws, warning, progress) {
+        if let Some(hint) = hint.filter(|_| !status.is_alarm) {
+            status.text = format!("{} | {hint}", status.text);
+        }
         return alone(status);
     }
     let notice = notices.status(ws.geometry.size.width);
+    let notice = notice
+        .filter(|it| it.is_alarm || hint.is_none())
+        .or(hint.map(plain));
     let notice = notice.or_else(|| questions::reminder(ws).map(plain));
     let annotation = selection_count(ws)
         .filter(|_| !is_block)

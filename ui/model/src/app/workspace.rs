@@ -516,7 +516,9 @@ impl Workspace {
             self.recent.touch(window);
         }
         // Only the leader can change the session's columns to make room, and others see that.
-        let is_local = has_panes || options.has_trim && (has_company || !self.session.is_leading());
+        let is_local = has_panes
+            || self.geometry.panes.is_isolated
+            || options.has_trim && (has_company || !self.session.is_leading());
         self.geometry
             .update(state, options, window.filter(|_| is_local));
         self.geometry.follow_focus(self.focus);

@@ -39,6 +39,8 @@ pub(crate) struct Catalog {
     pub(crate) tabs: Vec<Tab>,
     /// The index of each buffer's tab.
     pub(crate) positions: BTreeMap<BufferId, usize>,
+    /// The windows that this UI gives no tab.
+    unlisted: BTreeSet<WindowId>,
 }
 
 impl Catalog {
@@ -64,6 +66,7 @@ impl Catalog {
         let mut order: Vec<_> = self.tabs.iter().map(|tab| tab.window).collect();
         order.retain(|window| !self.docked.contains(window));
         order.extend(self.documents.iter().chain(&self.outputs));
+        order.retain(|window| !self.unlisted.contains(window));
         order.sort_by_key(|window| self.outputs.contains(window));
         let (mut firsts, mut counts) = (Vec::new(), BTreeMap::new());
         self.positions.clear();
@@ -81,6 +84,16 @@ impl Catalog {
             is_ambiguous: counts[name] > 1,
         };
         self.tabs = firsts.into_iter().map(tab).collect();
+    }
+
+    /// Takes the tabs of all other windows that exist now, from the next update on.
+    pub(super) fn list_only(&mut self, kept: &[WindowId]) {
+        let mut unlisted = &self.documents | &self.outputs;
+        unlisted.retain(|window| !kept.contains(window));
+        *self = Self {
+            unlisted,
+            ..Self::default()
+        };
     }
 
     pub(crate) const fn invalidate(&mut self) {

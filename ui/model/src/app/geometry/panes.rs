@@ -33,6 +33,8 @@ pub(crate) struct Panes {
     docks: BTreeMap<WindowId, bool>,
     /// Whether the panels that open now are another UI's.
     pub(crate) ignores_new_docks: bool,
+    /// Whether this UI has set the session's arrangement aside, and so must not store its own.
+    pub(crate) is_isolated: bool,
     is_restored: bool,
 }
 
@@ -99,6 +101,15 @@ impl Panes {
             Some(Docked { window, side, size })
         });
         self.shown.docks.panels = docked.collect();
+    }
+
+    /// Shows only the active pane, and leaves only these windows in the file row.
+    pub(crate) fn isolate(&mut self, kept: &[WindowId]) {
+        self.is_isolated = true;
+        self.shown.tree = self.active.map(Tree::Pane);
+        self.shown.panel = None;
+        self.docks.values_mut().for_each(|shown| *shown = false);
+        self.catalog.list_only(kept);
     }
 
     /// Hides a tool's panel in this UI, until it gets the focus.

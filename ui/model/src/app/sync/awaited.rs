@@ -1,12 +1,15 @@
-//! The files that `apex --wait` waits for. It is either this UI, which exits once their windows are
-//! closed, or another process, which lists them in a record.
+//! The files that `apex --wait` waits for, and lists in a record. It is either this UI, which exits
+//! once their windows are closed, or another process.
 
 use apex_core::ids::{AttachmentId, BufferId, ViewId};
-use apex_core::model::records::AWAITED;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::records::{AWAITED, Setting, UNSAVED_BEFORE_WAIT};
 use apex_core::protocol::v2::ClientMessage;
 
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::events::Exit;
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 
 pub(crate) const ABORTED: &str = "the edit was aborted";
 
@@ -14,6 +17,12 @@ pub(crate) const ABORTED: &str = "the edit was aborted";
 pub(crate) struct Awaited {
     /// The focus before the first file was shown.
     previous: Option<ViewId>,
+    /// The number of the files' windows at the last update.
+    open_count: Option<usize>,
+    /// The attachment whose record was requested, and the one whose record has arrived. It can
+    /// change when the UI reconnects.
+    requested: Option<AttachmentId>,
+    listed: Option<AttachmentId>,
     is_done: bool,
 }
 
@@ -30,14 +39,45 @@ impl Awaited {
         }
     }
 
-    pub(crate) fn exit_if_closed(&mut self, ws: &mut Workspace) {
-        let is_open = |buffer: &BufferId| ws.node().window_of_buffer(*buffer).is_some();
-        if self.is_done
-            || !ws.is_aborted && ws.awaited.iter().any(is_open)
-            || ws.is_aborted && ws.awaited.iter().all(is_open)
-        {
+    /// Shows the next file when one is closed, and exits after the last.
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        if self.is_done {
             return;
         }
+        self.keep_listed(ws);
+        let windows = |buffer: &BufferId| ws.state().windows_of(*buffer);
+        let open: Vec<_> = ws.awaited.iter().flat_map(windows).collect();
+        let has_closed_file = ws.awaited.iter().any(|id| windows(id).next().is_none());
+        if open.is_empty() || ws.is_aborted && has_closed_file {
+            return self.exit(ws);
+        }
+        let before = self.open_count.replace(open.len());
+        if before.is_none_or(|count| open.len() < count) {
+            if focused(ws).is_none() {
+                ws.set_focus(ViewId::Body(open[0]));
+            }
+            ws.arrange();
+            ws.geometry.panes.isolate(&open);
+            ws.arrange();
+        }
+    }
+
+    /// Writes the record, and notices when another UI removes it to abort the edit.
+    fn keep_listed(&mut self, ws: &mut Workspace) {
+        let own = ws.node().attachment();
+        let record = AWAITED.at(own);
+        if record.get(ws.state().meta()).is_some() {
+            self.listed = Some(own);
+        } else if self.listed == Some(own) {
+            fail(ws);
+        } else if self.requested != Some(own) && !ws.awaited.is_empty() {
+            self.requested = Some(own);
+            let listing = record.set(ws.awaited.iter().copied().collect());
+            write(ws, listing);
+        }
+    }
+
+    fn exit(&mut self, ws: &mut Workspace) {
         self.is_done = true;
         if let Some(view) = self.previous.filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
@@ -63,16 +103,63 @@ pub(crate) fn is_awaited(ws: &Workspace, buffer: BufferId) -> bool {
 pub(crate) fn abort(ws: &mut Workspace, buffer: BufferId) {
     ws.is_aborted |= ws.awaited.contains(&buffer);
     for waiter in waiters(ws, buffer).collect::<Vec<_>>() {
-        let op = AWAITED.at(waiter).clear().into();
-        ws.session
-            .request(|request| ClientMessage::MetaRequest { request, op });
+        write(ws, AWAITED.at(waiter).clear());
     }
+}
+
+/// Performs `abort-wait`, which discards nothing.
+pub(crate) fn abort_focused(ws: &mut Workspace) {
+    if !ws.awaited.is_empty() {
+        return fail(ws);
+    }
+    let Some(buffer) = focused(ws) else {
+        return ws.info("no program is waiting for this file");
+    };
+    if ws.require_full_ui() && ws.require_connection() {
+        abort(ws, buffer);
+        ws.info(ABORTED);
+    }
+}
+
+/// Returns whether a buffer has unsaved edits from before a program asked for it.
+pub(crate) fn has_earlier_edits(ws: &Workspace, id: BufferId) -> bool {
+    UNSAVED_BEFORE_WAIT.at(id).get(ws.state().meta()).is_some()
+        && ws.state().buffer(id).is_some_and(Buffer::is_modified)
+}
+
+/// Says how to finish or abort, if a program waits for the focused file.
+pub(crate) fn hint(ws: &Workspace, bindings: &Bindings) -> Option<String> {
+    focused(ws)?;
+    if ws.has_vim_keys() {
+        return Some(":wq finishes; :cq aborts".into());
+    }
+    let bound = bindings.in_editor(ws);
+    let key = |name: &'static str, input: fn(&'static str) -> Input| {
+        let mut keys = keys_for(&bound, &input(name)).into_iter();
+        keys.next().unwrap_or_else(|| name.into())
+    };
+    let save = key("Put", Input::command);
+    let close = key("Del", Input::command);
+    let abort = key("abort-wait", Input::action);
+    Some(format!("{save} then {close} finishes; {abort} aborts"))
+}
+
+/// Returns the focused window's buffer, if a program waits for it.
+pub(crate) fn focused(ws: &Workspace) -> Option<BufferId> {
+    let body = ViewId::Body(ws.focus?.window()?);
+    ws.state().buffer_of(body).filter(|id| is_awaited(ws, *id))
 }
 
 /// Ends this UI with a failure.
 pub(crate) fn fail(ws: &mut Workspace) {
     ws.is_aborted = true;
     ws.leave("");
+}
+
+fn write(ws: &mut Workspace, setting: Setting) {
+    let op = setting.into();
+    ws.session
+        .request(|request| ClientMessage::MetaRequest { request, op });
 }
 
 fn waiters(ws: &Workspace, buffer: BufferId) -> impl Iterator<Item = AttachmentId> {

@@ -260,6 +260,10 @@ pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
         .map(|(id, _)| id)
         .filter(|id| awaited::is_awaited(scene.ws, *id))
     {
+        Some(id) if awaited::has_earlier_edits(scene.ws, id) => {
+            awaited::abort_focused(scene.ws);
+            Ok(Next::Nothing)
+        }
         Some(id) if scene.ws.require_connection() => {
             awaited::abort(scene.ws, id);
             let windows = scene.ws.state().windows_of(id).map(ViewId::Body);
