@@ -108,6 +108,12 @@ fn wait_shows_the_disk_and_sets_abandoned_text_aside() {
     }
     let recovered = home.ok(&["cat", "+Recovered"]);
     assert!(recovered.contains("éfirst") && recovered.contains("ésecond"));
+    let mut ui = terminal(&home, "exec apex --wait todo");
+    ui.wait_for("aborts");
+    ui.keys(CLOSE);
+    assert_eq!(ui.end().0, 0);
+    other.wait_gone(" todo");
+    other.wait_gone("(unnamed)");
 }
 
 #[test]

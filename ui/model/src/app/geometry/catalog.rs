@@ -64,7 +64,8 @@ impl Catalog {
         (self.outputs, self.documents) = others.partition(|window| is_output(state, *window));
         // Ids are in the order of opening only for each client, so known windows keep their place.
         let mut order: Vec<_> = self.tabs.iter().map(|tab| tab.window).collect();
-        order.retain(|window| !self.docked.contains(window));
+        // A window that another UI closes leaves the layout before it leaves the state.
+        order.retain(|window| self.documents.contains(window) || self.outputs.contains(window));
         order.extend(self.documents.iter().chain(&self.outputs));
         order.retain(|window| !self.unlisted.contains(window));
         order.sort_by_key(|window| self.outputs.contains(window));

@@ -18,6 +18,7 @@ use apex_core::replica::client::recovery;
 use apex_core::replica::node::windows::Placement;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
+use apex_core::replica::sharing;
 
 use super::gate::{Gate, Target};
 use crate::app::commands::Commands;
@@ -214,9 +215,19 @@ impl Startup {
         if self.is_finished {
             return;
         }
+        // Another UI keeps its buffer until this one types there.
+        let is_shared = |view| {
+            let leader = ws
+                .state()
+                .buffer_of(view)
+                .map(|id| ws.session.leader_of(id));
+            leader.is_some_and(|leader| sharing::shares(ws.state(), leader))
+        };
         let awaits_address = self.has_address
             && tally.focused > 0
-            && ws.focus.is_some_and(|view| !ws.leads_text(view));
+            && ws
+                .focus
+                .is_some_and(|view| !ws.leads_text(view) && !is_shared(view));
         let is_working = is_leading
             && !ws.session.is_offline()
             && (ws.awaits_lead
