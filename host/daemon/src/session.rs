@@ -324,6 +324,10 @@ impl Session {
             Event::Project(id) => self.projects.reload(ctx, id),
             Event::Journal => {
                 let changes = self.journal.poll(ctx);
+                if let Some(error) = &self.journal.failure {
+                    ctx.authority.note_journal_failure(error, &mut ctx.out);
+                    self.commands.fail_tool_calls(ctx, error);
+                }
                 self.terminals.journal_written(self.journal.written());
                 changes.into_iter().for_each(|it| self.journal_changed(it));
             }

@@ -109,6 +109,7 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
     let window = home.window_id("a.txt");
     for arguments in [
         &["window", "-w", &window, "exec", "Snarf"][..],
+        &["window", "-w", &window, "exec", "--wait", "echo output"],
         &["notify", "x"],
         &["--wait", "a.txt"],
     ] {

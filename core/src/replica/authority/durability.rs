@@ -115,6 +115,17 @@ impl Durability {
         self.replies.extend(replies);
     }
 
+    /// Gives the daemon the outcomes of its own proposals early. A crash takes its knowledge of
+    /// them along with their entries.
+    pub(super) fn release_own_outcomes(&mut self, out: &mut Vec<Output>) {
+        for (place, reply) in core::mem::take(&mut self.replies) {
+            match reply {
+                Output::Decided(..) => out.push(reply),
+                _ => self.replies.push_back((place, reply)),
+            }
+        }
+    }
+
     /// Returns the connections whose welcome or reply waits for the journal.
     pub(super) fn waiting(&self) -> impl Iterator<Item = ConnectionId> {
         let asking = self.replies.iter().filter_map(|(_, reply)| match reply {

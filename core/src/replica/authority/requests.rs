@@ -11,8 +11,7 @@ use crate::limits;
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
-use crate::model::records::FROM_FILE;
-use crate::model::role::Role;
+use crate::model::records::{FROM_FILE, WIN_INPUT};
 use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
@@ -134,12 +133,13 @@ impl Authority {
         self.durability.send_when_synced(reply, out);
     }
 
-    /// Internal: sends an error to the subcommands that wait for the journal, which has failed.
+    /// Internal: lets the daemon continue, and fails the subcommands that wait for the journal.
     #[doc(hidden)]
-    pub fn fail_waiting_commands(&self, error: &ErrorMessage, out: &mut Vec<Output>) {
+    pub fn note_journal_failure(&mut self, error: &ErrorMessage, out: &mut Vec<Output>) {
+        self.durability.release_own_outcomes(out);
         let meta = self.node.state().meta();
         // `apex win` would take its shell down with it, and its user sees the notice.
-        let runs_shell = |id| meta.attachments[&id].name == Role::Command.attachment_name("win");
+        let runs_shell = |id| WIN_INPUT.members(meta).any(|(_, input)| input.owner == id);
         let can_fail = |id| self.node.is_command(id) && !runs_shell(id);
         for connection in self.durability.waiting() {
             if self.attachment_of(connection).is_some_and(can_fail) {

@@ -18,7 +18,7 @@ use apex_core::protocol::request::{CommandRequest, Request};
 use apex_core::protocol::v2::adapter::{self, NO_REPLY};
 use apex_core::protocol::v2::extension::ClientFrame;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
-use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
 use apex_core::replica::client::ClientEvent;
 
 use self::router::{Local, Router};
@@ -80,6 +80,13 @@ impl Commands {
 
     pub(in crate::session) fn add_hosted_tool(&mut self, name: &str, connection: ConnectionId) {
         self.router.tools.hosted.insert(name.into(), connection);
+    }
+
+    /// Answers the scripts that wait for a tool, whose proposals may be waiting for the journal.
+    pub(in crate::session) fn fail_tool_calls(&mut self, ctx: &mut Context, error: &ErrorMessage) {
+        for call in std::mem::take(&mut self.router.tools.calls).into_values() {
+            ctx.answer(&call.script, Err(error.clone()));
+        }
     }
 
     pub(in crate::session) fn next_deadline(&self, now: Millis) -> Option<Millis> {

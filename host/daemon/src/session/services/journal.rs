@@ -68,8 +68,8 @@ pub(in crate::session) struct Journal {
     marks: Marks,
     usage: Usage,
     schedule: Schedule,
-    /// Whether the user has been told of a failure that has not ended yet.
-    is_failing: bool,
+    /// The error for waiting commands, while the journal cannot be written.
+    pub(in crate::session) failure: Option<ErrorMessage>,
     timing: Timing,
 }
 
@@ -96,7 +96,7 @@ impl Journal {
             marks: Marks::default(),
             usage: Usage::default(),
             schedule: Schedule::default(),
-            is_failing: false,
+            failure: None,
             timing: Timing::default(),
         }
     }
@@ -209,7 +209,7 @@ impl Journal {
         }
         if let Some(error) = &progress.error {
             changes.extend(self.failed(ctx, error));
-        } else if std::mem::take(&mut self.is_failing) {
+        } else if self.failure.take().is_some() {
             self.schedule.retry_at = None;
             let message = "edits are journaled again";
             tracing::info!(session = ctx.label(), "{message}");
@@ -231,14 +231,12 @@ impl Journal {
         self.schedule.retry_at = Some(ctx.now().after(RETRY_MS));
         let message =
             format!("{error}; edits are not journaled until this is fixed; apexd is retrying");
-        if !std::mem::replace(&mut self.is_failing, true) {
+        if self.failure.is_none() {
             tracing::error!(session = ctx.label(), "{message}");
             ctx.notify(Level::Error, message.clone());
         }
         let unconfirmed = format!("{message}; the command may have taken effect");
-        let unconfirmed = ErrorMessage::new(ErrorCode::Retry, unconfirmed);
-        ctx.authority
-            .fail_waiting_commands(&unconfirmed, &mut ctx.out);
+        self.failure = Some(ErrorMessage::new(ErrorCode::Retry, unconfirmed));
         (self.phase != Phase::Started).then(|| {
             self.phase = Phase::Closed;
             Change::CannotStart(ErrorMessage::new(ErrorCode::Retry, message))
