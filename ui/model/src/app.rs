@@ -758,8 +758,7 @@ impl App {
     /// Returns the last message if it is an error, or says that the user has aborted.
     #[must_use]
     pub fn complaint(&self) -> Option<String> {
-        let aborted = self.ws.is_aborted.then(|| awaited::ABORTED.into());
-        self.ws.last_error().or(aborted)
+        self.ws.last_error().or_else(|| awaited::failure(&self.ws))
     }
 
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.

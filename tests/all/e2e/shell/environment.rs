@@ -47,7 +47,7 @@ fn the_project_comes_first_then_the_leader_then_the_creator() {
     );
 
     let _first = start_in(&home, "a", "umask 027; WHO=a SSH_TTY=one");
-    let mut second = start_in(&home, "b", "umask 002; WHO=b SSH_TTY=two");
+    let second = start_in(&home, "b", "umask 002; WHO=b SSH_TTY=two");
     let mut waiting = terminal(
         &home,
         "cd a; WHO=editor SSH_TTY=three exec apex --wait message",

@@ -108,10 +108,16 @@ fn wait_shows_the_disk_and_sets_abandoned_text_aside() {
     }
     let recovered = home.ok(&["cat", "+Recovered"]);
     assert!(recovered.contains("éfirst") && recovered.contains("ésecond"));
-    let mut ui = terminal(&home, "exec apex --wait todo");
-    ui.wait_for("aborts");
-    ui.keys(CLOSE);
-    assert_eq!(ui.end().0, 0);
+    for last in [EXIT, CLOSE] {
+        let mut ui = terminal(&home, "exec apex --wait todo");
+        ui.wait_for("aborts");
+        ui.keys(&["!", PUT, last].concat());
+        assert_eq!(ui.end().0, 0);
+    }
+    assert_eq!(
+        fs::read(home.files().join("todo")).unwrap(),
+        b"!!second\r\n"
+    );
     other.wait_gone(" todo");
     other.wait_gone("(unnamed)");
 }

@@ -11,7 +11,7 @@ use crate::app::events::Exit;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 
-pub(crate) const ABORTED: &str = "the edit was aborted";
+const ABORTED: &str = "the edit was aborted";
 
 #[derive(Debug, Default)]
 pub(crate) struct Awaited {
@@ -97,6 +97,21 @@ impl Awaited {
 /// Returns whether a program waits for the windows of a buffer to be closed.
 pub(crate) fn is_awaited(ws: &Workspace, buffer: BufferId) -> bool {
     ws.awaited.contains(&buffer) || waiters(ws, buffer).next().is_some()
+}
+
+/// Returns the unsaved files among those that this UI was started for.
+pub(crate) fn unsaved(ws: &Workspace) -> impl Iterator<Item = (BufferId, &Buffer)> {
+    let buffers = ws
+        .awaited
+        .iter()
+        .filter_map(|id| Some((*id, ws.state().buffer(*id)?)));
+    buffers.filter(|(_, buffer)| buffer.is_unsaved())
+}
+
+/// Returns why this UI's caller must not use the files. Call it after the last edit and save have
+/// been confirmed.
+pub(crate) fn failure(ws: &Workspace) -> Option<String> {
+    (ws.is_aborted || unsaved(ws).next().is_some()).then(|| ABORTED.into())
 }
 
 /// Makes the programs that wait for a buffer fail.

@@ -1,11 +1,12 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
 use apex_core::exec::Engine;
-use apex_core::ids::{BufferId, Seq, Shard, Version};
+use apex_core::ids::{Seq, Shard};
 use apex_core::model::buffer::Buffer;
 use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
+use super::awaited;
 use super::gate::Gate;
 use super::pending;
 use super::recovery::Recovery;
@@ -57,7 +58,6 @@ impl ExitGuard {
             warnings.extend((!names.is_empty()).then(|| format!("{state}: {}", list(&names))));
             return ws.error(&format!("Exit again to quit; {}", warnings.join("; ")));
         }
-        ws.is_aborted |= !unsaved_awaited(ws, engine).is_empty();
         let label = &ws.state().meta().label;
         let message = if ws.session.is_viewer() {
             format!("stopped viewing session {label}")
@@ -72,27 +72,18 @@ impl ExitGuard {
     }
 }
 
-/// Exits a UI that `--wait` has started. Its caller must not take an unsaved file for the result.
+/// Exits a UI that `--wait` has started. It warns only about the files of that call.
 fn exit_waiting(ws: &mut Workspace, engine: &mut Engine) {
-    let unsaved = unsaved_awaited(ws, engine);
     let mut is_new = false;
-    for (id, version) in &unsaved {
-        is_new |= engine.warn_once(*id, *version);
+    for (id, buffer) in awaited::unsaved(ws) {
+        if engine.saving().all(|saved| saved != (id, buffer.version())) {
+            is_new |= engine.warn_once(id, buffer.version());
+        }
     }
     if is_new {
         return ws.error(&"unsaved changes; save them first, or Exit again to abort");
     }
-    ws.is_aborted |= !unsaved.is_empty();
     ws.leave("");
-}
-
-fn unsaved_awaited(ws: &Workspace, engine: &Engine) -> Vec<(BufferId, Version)> {
-    ws.state()
-        .buffers()
-        .filter(|(id, buffer)| ws.awaited.contains(id) && buffer.is_unsaved())
-        .map(|(id, buffer)| (id, buffer.version()))
-        .filter(|unsaved| engine.saving().all(|saved| saved != *unsaved))
-        .collect()
 }
 
 /// Warns if exiting would lose unsaved private text or leave it only in the daemon's memory.

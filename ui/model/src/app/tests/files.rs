@@ -472,6 +472,20 @@ fn wait_ends_with_the_last_window_in_whatever_order_the_files_opened() {
 }
 
 #[test]
+fn wait_shows_its_next_file_and_fails_if_that_is_left_unsaved() {
+    let mut world = begin_in_reverse(true);
+    world.act(1, "key Alt-D");
+    world.act(1, "type !");
+    assert_eq!(world.text_of("/here/new").unwrap(), "!");
+    assert!(world.status(1).contains("Alt-Shift-X aborts"));
+    world.act(1, "key Ctrl-Q");
+    assert!(world.status(1).contains("Exit again to abort"));
+    world.act(1, "key Ctrl-Q");
+    assert!(world.uis[1].left.is_some());
+    assert!(world.uis[1].app.complaint().unwrap().contains("aborted"));
+}
+
+#[test]
 fn who_went_elsewhere_before_the_first_directory_was_there_stays_there() {
     let mut world = about_to_begin("/here", &[]);
     world.act(0, "key Alt-O");
