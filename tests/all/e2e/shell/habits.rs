@@ -8,7 +8,7 @@ use apex_tests::harness::{Ended, Home, Peer};
 use super::{CLOSE, command, current, terminal, wait_cursor, write};
 use crate::e2e::{EXIT, PUT};
 
-const ABORT: &str = "\x1bX";
+const ABORT: &str = "\x1bhx";
 
 #[test]
 fn plus_goes_to_a_position_without_selecting_text() {
@@ -100,7 +100,7 @@ fn wait_shows_the_disk_and_sets_abandoned_text_aside() {
     ] {
         write(&home, "todo", &format!("{list}\r\n"));
         let mut ui = terminal(&home, "exec apex --wait todo");
-        ui.wait_for("Alt-Shift-X aborts");
+        ui.wait_for("Alt-H X aborts");
         ui.wait_gone("unrelated");
         assert_eq!(home.ok(&["cat", "todo"]), format!("{list}\r\n"));
         ui.keys(&format!("é{keys}"));

@@ -184,7 +184,7 @@ const TABLE: &[(&str, &[Row])] = &[
         command("new-window", "Alt-N", "open an empty window", "New"),
         command("close-window", "Alt-D", "close the window", "Del"),
         command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers"),
-        call("abort-wait", "Alt-Shift-X", "make the program that waits for the file fail",
+        call("abort-wait", "Alt-H X", "make the program that waits for the file fail",
             |_, ws| awaited::abort_focused(ws)),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
             |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E"),

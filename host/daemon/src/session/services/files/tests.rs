@@ -38,7 +38,7 @@ impl Rig {
 
     fn service(ctx: &Context, dir: &TempDir) -> (Files, UnboundedReceiver<Event>) {
         let ((mailbox, events), journals) = (Mailbox::channel(), dir.path().join("journals"));
-        let (daemon, _) = crate::channels::daemon::DaemonHandle::new();
+        let (daemon, _) = DaemonHandle::new();
         let files = Files::new(ctx, mailbox, KnownFiles::default(), journals, daemon);
         (files, events)
     }
