@@ -12,7 +12,7 @@ use super::call::Call;
 use super::consent::{self, Candidate};
 use super::context::Context;
 use super::env::{Env, directory};
-use super::error::Result;
+use super::error::{Error, Result};
 use super::path::{directory_of, resolve};
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
@@ -118,6 +118,9 @@ pub enum Invocation {
         /// A view of the window.
         view: ViewId,
     },
+    /// Internal: like `Command`, for vim's command line. It fails instead of reaching a shell.
+    #[doc(hidden)]
+    NoShell { view: ViewId, text: String },
 }
 
 /// A command line and its origin.
@@ -130,6 +133,7 @@ pub(super) struct Line {
     pub(super) unchecked: Option<Candidate>,
     /// Whether a shell command may be typed into the view's terminal.
     pub(super) may_type: bool,
+    pub(super) may_use_shell: bool,
 }
 
 impl Line {
@@ -141,6 +145,7 @@ impl Line {
             chord: None,
             unchecked: None,
             may_type: true,
+            may_use_shell: true,
         }
     }
 
@@ -159,6 +164,11 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
     match invocation {
         Invocation::Command { view, text } => {
             let line = Line::new(view, cx.env.dot(view), &text);
+            cx.spawn(view, |cx| offer(cx, line));
+        }
+        Invocation::NoShell { view, text } => {
+            let mut line = Line::new(view, cx.env.dot(view), &text);
+            line.may_use_shell = false;
             cx.spawn(view, |cx| offer(cx, line));
         }
         Invocation::Execute { view, at, argument } => {
@@ -334,6 +344,11 @@ pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
             return (command.run)(cx, &call);
         }
         return cx.in_turn(move |cx| (command.run)(cx, &call));
+    }
+    if !is_for_tool && !line.may_use_shell {
+        return Err(Error::alert(format!(
+            "{word} is not a command of apex; to run a program, use :!"
+        )));
     }
     cx.in_turn(move |cx| {
         let is_private = cx.has_private_body();

@@ -204,6 +204,7 @@ impl Dialogs {
             return None;
         }
         if let Invocation::Command { view, .. }
+        | Invocation::NoShell { view, .. }
         | Invocation::Execute { view, .. }
         | Invocation::Tool { view, .. } = &invocation
             && ws.state().is_private_view(*view)

@@ -32,7 +32,7 @@ pub(super) enum Step {
     Input(Input),
     /// What a key did in the completion menu or a snippet.
     Assist(Choice),
-    /// The action with this name, or else a command line.
+    /// The action with this name, or else a command line that must not reach the shell.
     Named(String),
     Run(Invocation),
     /// Some steps, a number of times.

@@ -70,6 +70,7 @@ impl Obstacles {
     /// Notes a command, and returns the one to run.
     pub(super) fn admit(&mut self, ws: &Workspace, invocation: Invocation) -> Invocation {
         let (Invocation::Command { view, .. }
+        | Invocation::NoShell { view, .. }
         | Invocation::Execute { view, .. }
         | Invocation::Tool { view, .. }) = invocation
         else {

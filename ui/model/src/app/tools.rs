@@ -102,7 +102,9 @@ pub(super) struct ToolCommand {
 impl ToolCommand {
     pub(super) fn of(ws: &Workspace, invocation: &Invocation) -> Option<Self> {
         let (view, line) = match invocation {
-            Invocation::Command { view, text, .. } => (*view, text.trim().to_owned()),
+            Invocation::Command { view, text } | Invocation::NoShell { view, text } => {
+                (*view, text.trim().to_owned())
+            }
             Invocation::Tool { tool, text, .. } => {
                 let (tool, line) = (tool.clone(), text.trim().to_owned());
                 return Some(Self { tool, line }).filter(|it| it.is_offered(ws));

@@ -1,6 +1,7 @@
 //! Routes the inputs of vim keys, and the steps that their commands lead to.
 
 use apex_core::editing::word::is_word;
+use apex_core::exec::{self, Invocation};
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 
@@ -265,7 +266,7 @@ impl Router {
         (&mut self.vim, parts)
     }
 
-    /// Performs the action with this name, or else runs it as a command line.
+    /// Performs the action with this name, or else runs a command of apex or a tool.
     pub(super) fn run_named(&mut self, ws: &mut Workspace, name: &str) {
         let action = self
             .bindings
@@ -273,10 +274,16 @@ impl Router {
             .actions()
             .iter()
             .find(|it| it.name == name);
-        match action.map(|it| it.input.clone()) {
-            Some(input) => self.route_input(ws, &input),
-            None => self.route(ws, Some(Intent::command(ws.command_view(), name))),
+        if let Some(input) = action.map(|it| it.input.clone()) {
+            return self.route_input(ws, &input);
         }
+        let view = ws.command_view();
+        let text = name.to_owned();
+        let invocation = match name.split([' ', '\t']).next().and_then(exec::find) {
+            Some(_) => Invocation::Command { view, text },
+            None => Invocation::NoShell { view, text },
+        };
+        self.route(ws, Some(Intent::Run(invocation)));
     }
 
     /// Returns whether the keys that the user types now can be part of a macro. Those for a program

@@ -306,6 +306,7 @@ fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
     match invocation {
         _ if is_command(ws, invocation, Kind::Interrupt) => None,
         Invocation::Command { view, .. }
+        | Invocation::NoShell { view, .. }
         | Invocation::Execute { view, .. }
         | Invocation::Look { view, .. }
         | Invocation::LookBack { view, .. }

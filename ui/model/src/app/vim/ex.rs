@@ -1,4 +1,4 @@
-//! The command line of vim keys. A line that is not in its table runs as an apex command.
+//! The command line of vim keys. A line that is not in its table is for apex or a tool.
 
 mod call;
 mod files;
@@ -95,6 +95,7 @@ const TABLE: &[(&str, Work)] = &[
     ("sav[eas]", Advice("write the copy with :w FILE, and open it with :e FILE")),
     ("ret[ab]", Advice("use :%!expand or :%!unexpand")),
     ("sy[ntax] filet[ype]", Advice("the language is detected; change it with :set ft=NAME")),
+    ("tab", Advice("there are no tab pages; open a file with :e FILE")),
     ("cd lcd", Advice("the directory cannot be changed; start apex in the other one")),
 ];
 
@@ -168,12 +169,12 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     };
     let next = match work {
         Some(Edit(function) | Other(function)) => function(scene, &mut call)?,
-        Some(Command(name)) => Next::Play(vec![apex(format!("{name} {argument}"))]),
+        Some(Command(name)) => Next::Play(vec![named(&format!("{name} {argument}"))]),
         Some(Action(name)) => Next::Play(vec![Step::Input(Input::action(name))]),
         Some(Advice(advice)) => return Err(format!(":{}: {advice}", line.name).into()),
         None => {
             range.map(|_| files::select(scene, &call)).transpose()?;
-            return play([Step::Named(line.command.trim().into())]);
+            return play([named(line.command)]);
         }
     };
     Ok(match (next, following.map(files::ex)) {
@@ -181,6 +182,10 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
         (_, Some(following)) => Next::Play(vec![following]),
         (next, None) => next,
     })
+}
+
+fn named(line: &str) -> Step {
+    Step::Named(line.trim().into())
 }
 
 /// Splits an argument from the command that follows a `|`, unless the `|` is part of it.

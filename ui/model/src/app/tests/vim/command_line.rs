@@ -201,10 +201,34 @@ fn other_lines_are_actions_and_commands() {
         ("|a\n", ":Edit ,s/a/b/<CR>0", "|b\n"),
         ("|a\nb\nc\n", "Vj:Cut<CR>", "|c\n"),
     ]);
-    let (mut world, _) = with_file("/t/f", "|a\n");
-    world.vim(0, ":git status<CR>:go test<CR>");
-    assert_eq!(
-        world.ran.iter().map(|it| &it.1).collect::<Vec<_>>(),
-        ["git status", "go test"]
-    );
+}
+
+#[test]
+fn an_unknown_command_suggests_the_shell_but_never_reaches_it() {
+    for keys in [
+        ":git status<CR>",
+        ":bufdo %s/a->b /c /<CR>",
+        ":silent! !rm f<CR>",
+        ":%|upper<CR>",
+        ":>_f<CR>",
+        ":<lt>_f<CR>",
+        ":noh|rm f<CR>",
+        ":g/a/y|rm f<CR>",
+        ":rm f<CR>@:",
+        "qa:rm f<CR>q@a",
+        ":Put\u{a0}>f<CR>",
+        ":Ex >f<CR>",
+    ] {
+        let (mut world, view) = with_file("/t/f", "|a\n");
+        // This preset does not reserve the names of the bundled tools' commands.
+        world.use_acme_preset();
+        world.vim(0, keys);
+        assert!(
+            world.status(0).contains("use :!"),
+            "{keys}: {}",
+            world.status(0)
+        );
+        assert!(world.ran.is_empty() && world.piped.is_empty(), "{keys}");
+        assert_eq!(world.text_in(view), "a\n", "{keys}");
+    }
 }
