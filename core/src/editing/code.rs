@@ -9,6 +9,7 @@ mod finger;
 mod brackets;
 mod lexer;
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::Range;
 
@@ -38,6 +39,8 @@ pub(super) struct Code {
     regions: Vec<Region>,
     finger: Finger,
     pub(super) brackets: Brackets,
+    /// The indentation that lines are about to get, by the index of their start.
+    pub(super) new_margins: BTreeMap<usize, Vec<u8>>,
 }
 
 impl Code {
@@ -115,6 +118,7 @@ impl Code {
             regions,
             finger: Finger::default(),
             brackets,
+            new_margins: BTreeMap::new(),
         }
     }
 
@@ -174,6 +178,12 @@ impl Code {
 
     /// Returns the indentation of the line that starts at an index.
     pub(super) fn margin(&self, line: usize) -> &[u8] {
+        let new = self.new_margins.get(&line);
+        new.map_or_else(|| self.written_margin(line), Vec::as_slice)
+    }
+
+    /// Like [`Self::margin`], as it is in `bytes`.
+    pub(super) fn written_margin(&self, line: usize) -> &[u8] {
         let rest = &self.bytes[line..];
         &rest[..rest
             .iter()

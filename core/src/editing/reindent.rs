@@ -10,6 +10,8 @@ mod offside;
 
 mod margins;
 
+pub(super) mod existing;
+
 #[cfg(test)]
 mod tests;
 

@@ -20,7 +20,7 @@ const LOOKAHEAD_COUNT: u64 = 1024;
 
 pub(super) struct Margins<'a> {
     cx: &'a Context<'a>,
-    statements: Statements<'a>,
+    pub(super) statements: Statements<'a>,
     aligns_arguments: bool,
     /// One level of indentation.
     unit: Margin,
@@ -162,9 +162,9 @@ impl<'a> Margins<'a> {
                     1
                 }
         };
-        let column = code.bytes[code.line_start(opener)?..=opener]
-            .iter()
-            .fold(0, advance);
+        let line = code.line_start(opener)?;
+        let text = &code.bytes[line + code.written_margin(line).len()..=opener];
+        let column = code.margin(line).iter().chain(text).fold(0, advance);
         let tabs = if self.cx.indent() == Indent::Tab {
             column / tab
         } else {

@@ -86,6 +86,11 @@ impl<'a> Rules<'a> {
         }
     }
 
+    /// Returns whether marks or words end all blocks, so that indentation has no meaning.
+    pub(super) fn has_block_ends(&self) -> bool {
+        self.style == Style::Braces || self.has_tags || !self.closes_with.is_empty()
+    }
+
     /// Classifies a line, or as much as has been typed of it, without its indentation.
     pub(super) fn lead(&self, line: &[u8]) -> Lead {
         let starts = |list: &[&str]| list.iter().any(|it| line.starts_with(it.as_bytes()));

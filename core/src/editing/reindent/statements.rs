@@ -86,7 +86,7 @@ impl Statements<'_> {
             let rest = text[word.len()..].trim_ascii_start();
             let rest = rest.strip_prefix(b"if").unwrap_or(rest).trim_ascii_start();
             // The parenthesis after the keyword is the one that has just been closed.
-            let opener = head + self.code.margin(head).len() + text.len() - rest.len();
+            let opener = head + self.code.written_margin(head).len() + text.len() - rest.len();
             let is_closed = self.last(end) == b')' && self.code.enclosing(end - 1) == Some(opener);
             Some(lists(CONDITIONS, word) && is_closed)
         };

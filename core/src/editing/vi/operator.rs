@@ -16,4 +16,4 @@ pub use self::conversion::{Case, add, convert, overwrite};
 pub use self::edits::Regions;
 pub use self::insertion::{Put, Side, open_block, put, put_over};
 pub use self::removal::{change, copy, delete};
-pub use self::spacing::{join, shift};
+pub use self::spacing::{join, reindent, shift};

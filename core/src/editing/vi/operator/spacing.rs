@@ -1,4 +1,4 @@
-//! Operators that change the blanks between text: shifting and joining lines.
+//! Operators that change the blanks between text: shifting, indenting and joining lines.
 
 use ecow::EcoString;
 
@@ -8,6 +8,7 @@ use crate::editing::clip::Shape;
 use crate::editing::context::Context;
 use crate::editing::indent::{self, Indent};
 use crate::editing::plan::Plan;
+use crate::editing::reindent::existing::Reindenter;
 use crate::editing::vi::lines;
 use crate::text::Span;
 
@@ -40,6 +41,25 @@ pub fn shift(cx: &Context<'_>, regions: &Regions, levels: i64) -> Plan {
             ),
         }
     })
+}
+
+/// Internal: indents the lines by their language's rules. Returns `None` if they have none.
+#[doc(hidden)]
+#[must_use]
+pub fn reindent(cx: &Context<'_>, regions: &Regions) -> Option<Plan> {
+    let start = |line| lines::content(&cx.text, line).q0;
+    let all = Span::new(start(regions.first()?.first), start(regions.last()?.last));
+    let selected = cx.clone().with_selections(all.into());
+    let mut reindenter = Reindenter::new(&selected)?;
+    Some(regions.plan(cx, |edits, region| {
+        for q in region.lines().map(start) {
+            if let Some(margin) = reindenter.indent(q) {
+                let new: EcoString = margin.into_iter().map(char::from).collect();
+                edits.replace(cells::margin(&cx.text, q), new);
+            }
+        }
+        Place::new(start(region.first), 0, Rule::FirstNonBlank)
+    }))
 }
 
 /// Returns the tabs and spaces that fill some columns in the buffer's style.

@@ -13,8 +13,6 @@ use super::mode::Afterwards;
 use super::registers::{self, Cause, UNNAMED};
 use super::scene::{Next, Scene};
 use super::{insert, marks, targets, window};
-use crate::app::macros::Step;
-use crate::input::Input;
 use crate::input::vim::command::{Command, Move, Operator, Target, Verb};
 
 pub(super) fn run(
@@ -42,12 +40,6 @@ pub(super) fn run(
     match operator {
         Operator::Yank => yank(scene, &regions, command.register)?,
         Operator::Change | Operator::Open(_) => begin_typing(scene, operator, &regions, repeated)?,
-        Operator::Format => {
-            let cx = scene.cx()?;
-            let selections = whole_lines(&cx, &regions);
-            scene.go(selections);
-            return Ok(Next::Play(vec![Step::Input(Input::command("Format"))]));
-        }
         Operator::Filter => {
             let (first, last) = regions[0].lines().into_inner();
             scene.memory.filter = Some(repeated);
@@ -195,6 +187,8 @@ fn change(
             regions,
             way.signed(if is_selection { count } else { 1 }),
         ),
+        Operator::Reindent => operator::reindent(&cx, regions)
+            .ok_or("these lines are not code in one known language; indent them with > and <")?,
         Operator::Case(case) => operator::convert(&cx, regions, case, advances),
         Operator::Join { is_spaced } => match operator::join(&cx, regions, is_spaced) {
             Some(plan) => plan,

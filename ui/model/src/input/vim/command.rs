@@ -86,7 +86,7 @@ pub(crate) enum Operator {
         /// Whether the cursor ends on the last line.
         advances: bool,
     },
-    Format,
+    Reindent,
     Filter,
     Join {
         is_spaced: bool,

@@ -212,7 +212,7 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         operator(NVO, "gc", "comment or uncomment", Operator::Comment),
         operator(NVO, "gq", "reflow", Operator::Reflow { advances: true }),
         operator(NVO, "gw", "reflow, and stay", Operator::Reflow { advances: false }),
-        operator(NVO, "=", "format", Operator::Format),
+        operator(NVO, "=", "correct the indentation", Operator::Reindent),
         operator(NVO, "!", "filter through a shell command", Operator::Filter),
         operator(O, "q", "", Operator::Reflow { advances: true }),
         word(NV, "\"", "name the register for the next command", Word::Register),

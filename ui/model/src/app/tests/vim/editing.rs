@@ -281,3 +281,54 @@ fn every_cursor_takes_part() {
         ("|a\nb\n", "VjA;<Esc><Esc>", "a|;\nb;\n"),
     ]);
 }
+
+#[test]
+fn equals_changes_only_the_indentation_of_its_lines() {
+    check_in(
+        "/t/f.go",
+        &[
+            (
+                "a  =  1\nfunc f() {\n  |g( 1 )\n  h()\n}\n",
+                "==",
+                "a  =  1\nfunc f() {\n\t|g( 1 )\n  h()\n}\n",
+            ),
+            (
+                "|if a {\r\nif é {\r\nb\r\n  }\r\n}\r\n",
+                "=G",
+                "|if a {\r\n\tif é {\r\n\t\tb\r\n\t}\r\n}\r\n",
+            ),
+            (
+                "|{\na = `\n b\n \n`\n \n}\n",
+                "=G",
+                "|{\n\ta = `\n b\n \n`\n\n}\n",
+            ),
+            (
+                "|{\n/*\n* a\n*/\n// b\nc\n}\n",
+                "=G",
+                "|{\n\t/*\n\t * a\n\t */\n\t// b\n\tc\n}\n",
+            ),
+            ("{\n|a\nb\nc\n}\n", "==j.j.u", "{\n\ta\n\tb\n|c\n}\n"),
+        ],
+    );
+    for (name, before, after) in [
+        (
+            "/t/f.c",
+            "|{\nf(a,\nb);\n}\n",
+            "|{\n    f(a,\n      b);\n}\n",
+        ),
+        (
+            "/t/f.py",
+            "|if a:\n if b:\n  c\n\n  d\n e\nf\n",
+            "|if a:\n    if b:\n        c\n\n        d\n    e\nf\n",
+        ),
+        (
+            "/t/f.sh",
+            "|{\ncat <<E\na\nE\n}\n",
+            "|{\n    cat <<E\na\nE\n}\n",
+        ),
+        ("/t/f.yml", "|a:\n  b:\nc: 1\n", "|a:\n  b:\nc: 1\n"),
+        ("/t/f.md", "|- a\n  - b\n", "|- a\n  - b\n"),
+    ] {
+        check_in(name, &[(before, "=G", after)]);
+    }
+}
