@@ -7,7 +7,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::builtins::open::{self, Target};
-use super::builtins::{edit, files, look, shell, tools};
+use super::builtins::{edit, files, history, look, shell, tools};
 use super::call::Call;
 use super::consent::{self, Candidate};
 use super::context::Context;
@@ -20,6 +20,7 @@ use crate::ids::{BufferId, Shard, Version, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Exec};
 use crate::replica::node::decide::FollowUp;
+use crate::replica::node::undoing::discarding::OwnEdits;
 use crate::replica::node::windows::Placement;
 use crate::replica::node::{Node, NodeError};
 use crate::sam::address::user::is_address;
@@ -121,6 +122,9 @@ pub enum Invocation {
     /// Internal: like `Command`, for vim's command line. It fails instead of reaching a shell.
     #[doc(hidden)]
     NoShell { view: ViewId, text: String },
+    /// Internal: take back a UI's unsaved edits in these bodies.
+    #[doc(hidden)]
+    Discard { views: Vec<ViewId>, own: OwnEdits },
 }
 
 /// A command line and its origin.
@@ -216,6 +220,10 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             })
         }),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
+        Invocation::Discard { views, own } => cx.spawn(ViewId::Top, |cx| {
+            history::discard(cx, views, &own);
+            Ok(())
+        }),
         Invocation::Print { directory, text } => cx.spawn(ViewId::Top, |cx| {
             cx.task().directory = directory;
             cx.print(&text, false);

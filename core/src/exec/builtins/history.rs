@@ -1,17 +1,19 @@
-//! Undo and Redo.
+//! Undo, Redo, and discarding a UI's edits.
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::files;
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
-use crate::ids::ViewId;
+use crate::ids::{GroupId, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::proposal::{Change, Refusal};
+use crate::replica::node::undoing::discarding::{Discarded, OwnEdits};
 use crate::replica::node::undoing::{Direction, Stepped};
 
 pub(crate) fn undo(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -84,4 +86,34 @@ fn step_once(cx: &mut Context<'_>, view: ViewId, direction: Direction) -> Result
         cx.warn(Error::alert(format!("skipped {}", names.join(", "))));
     }
     Ok(())
+}
+
+/// Takes back a UI's unsaved edits in some bodies, as one undo step.
+pub(crate) fn discard(cx: &mut Context<'_>, views: Vec<ViewId>, own: &OwnEdits) {
+    // The Exit that follows must wait for the result.
+    cx.task().moves_focus = true;
+    // In a macro's undo step, this would cancel out with the macro's edits.
+    cx.env.node_mut().share_group(None);
+    let group = cx.env.node_mut().new_group();
+    for view in views {
+        let own = own.clone();
+        cx.attempt(|cx| cx.with_lease(view, move |cx| discard_in(cx, view, &own, group)));
+    }
+}
+
+fn discard_in(cx: &mut Context<'_>, view: ViewId, own: &OwnEdits, group: GroupId) -> Result {
+    let (id, _) = cx.env.buffer(view)?;
+    match cx.env.node_mut().discard(id, own, group)? {
+        Discarded::Done => Ok(()),
+        Discarded::NeedsReload => files::reload(cx, id),
+        Discarded::Blocked(at) => {
+            let text = cx.env.buffer(view)?.1.text();
+            let line = text.line_of(at.min(text.len())) + 1;
+            Err(Error::alert(format!(
+                "cannot discard: someone else has since edited the same text, at {}:{line}; \
+                 :qa keeps it",
+                cx.env.name(id)
+            )))
+        }
+    }
 }

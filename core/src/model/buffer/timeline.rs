@@ -69,6 +69,20 @@ impl Buffer {
         event.map_or(Some(Vec::new()), |it| timeline.reverse(*it).ok())
     }
 
+    /// Returns the groups that have ended since the file was read or saved, newest first, and
+    /// whether taking them all back gives the file's text.
+    pub(crate) fn unsaved_groups(&self) -> (Vec<&Group>, bool) {
+        let base = self
+            .saved()
+            .map_or(self.clean, |it| it.version.min(self.clean));
+        let later = self.undo_groups().take_while(|it| it.content().1 > base);
+        let groups: Vec<_> = later.collect();
+        let start = groups.iter().try_fold(self.content, |content, group| {
+            (group.content().1 == content).then_some(group.content().0)
+        });
+        (groups, start == Some(self.clean))
+    }
+
     /// Returns the groups that can be redone, unless there are none.
     pub(crate) fn branch(&self) -> Option<Branch> {
         let (content, groups) = (self.content, self.history.parts().2.clone());
@@ -185,6 +199,19 @@ impl<'a> Timeline<'a> {
             }
         }
         Ok(reversal::reverse(&kept, |event| event.is_piece_of(target))?.inverse)
+    }
+
+    /// Like [`Self::reverse`], for several groups among the newest `count` events.
+    pub(crate) fn reverse_all(
+        &self,
+        count: usize,
+        is_removed: impl Fn(GroupId) -> bool,
+    ) -> Result<Vec<Splice>, u64> {
+        let edits = self.edits(&self.events[..count])?.into_iter().rev();
+        let edits: Vec<_> = edits
+            .map(|(it, edit)| (Some(it.group.id()), edit))
+            .collect();
+        Ok(reversal::reverse(&edits, is_removed)?.inverse)
     }
 
     /// Returns the edit of each of the newest events.

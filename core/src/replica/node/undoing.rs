@@ -6,6 +6,8 @@
 pub(super) mod authors;
 pub(super) mod branches;
 mod direction;
+#[doc(hidden)]
+pub mod discarding;
 pub(in crate::replica) mod formats;
 mod inverses;
 

@@ -721,7 +721,7 @@ impl Router {
                     self.overlays.assist.after_undo(group);
                     self.macros.after_undo(ws);
                     self.editor.after_undo(ws, view, group, is_undo);
-                    self.vim.after_undo(ws, view);
+                    self.vim.after_undo(ws, view, group);
                 }
                 exec::Effect::Type { view, term, bytes } => {
                     self.terminal.send(ws, view, term, &bytes);

@@ -22,7 +22,7 @@ use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::region::Region;
 use apex_core::editing::word::is_word;
-use apex_core::ids::ViewId;
+use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
 
 use self::failure::{Failure, Result};
@@ -34,6 +34,7 @@ use super::bindings::Keyboard;
 use super::editor::Editor;
 use super::macros::Step;
 use super::scroll::{Reveal, reveal};
+use super::sync::awaited;
 use super::terminal::win;
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
@@ -235,12 +236,13 @@ impl Vim {
             _ if !matches!(view, ViewId::Body(_)) || is_for_program(parts.ws, view) => {}
             _ if step.changes_text() => insertion.steps.push(step.clone()),
             Step::Input(Input::Edit(_) | Input::Mouse(_)) => {
-                let (is_replacing, done) =
+                let (is_replacing, mut done) =
                     (insertion.overwritten.is_some(), std::mem::take(insertion));
+                let afterwards = std::mem::take(&mut done.afterwards);
                 let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
                 let end = scene.ws.dot(view).q1;
                 insert::remember(&mut scene, done, end);
-                insert::resume(&mut scene, is_replacing);
+                insert::resume(&mut scene, is_replacing).afterwards = afterwards.after_moving();
             }
             _ => {}
         }
@@ -312,14 +314,14 @@ impl Vim {
         }
     }
 
-    /// Leaves no text selected after Undo or Redo.
-    pub(super) fn after_undo(&mut self, ws: &mut Workspace, view: ViewId) {
+    /// Leaves one cursor, at the first change, after Undo or Redo.
+    pub(super) fn after_undo(&mut self, ws: &mut Workspace, view: ViewId, group: GroupId) {
+        self.memory.own_edits.stepped.insert(group);
         if ws.has_vim_keys() && !self.is_inserting() {
             self.state = State::Normal;
-            if let Ok(cursors) =
-                scene::context(ws, view, &self.state).map(|cx| cx.selections().clone())
-            {
-                ws.set_selections(view, cursors);
+            if let Ok(first) = scene::context(ws, view, &self.state).map(|cx| cx.selections()[0]) {
+                ws.set_selections(view, first.into());
+                reveal(ws, view, first.head, Reveal::Undone);
             }
         }
     }
@@ -346,6 +348,8 @@ impl Vim {
         view: ViewId,
         command: &Command,
     ) -> Result<Next> {
+        let attachment = parts.ws.node().attachment();
+        self.memory.own_edits.attachments.insert(attachment);
         let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
         let is_pausing = command.verb == Verb::Act(Act::InInsert(Typing::Pause));
         if !scene.state.is_insert() {
@@ -452,6 +456,7 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
             window::align(scene.ws, scene.view, q, edge);
         }
         Verb::Act(Act::Describe) => describe(scene)?,
+        Verb::Act(Act::Abort) => awaited::fail(scene.ws),
     }
     Ok(Next::Nothing)
 }

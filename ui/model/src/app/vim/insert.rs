@@ -79,7 +79,7 @@ pub(super) fn begin<'a>(
 }
 
 /// Goes on typing as another change, after the cursor has moved or a command has run.
-pub(super) fn resume(scene: &mut Scene<'_>, is_replacing: bool) {
+pub(super) fn resume<'a>(scene: &'a mut Scene<'_>, is_replacing: bool) -> &'a mut Insertion {
     scene.editor.hold_undo_step(scene.ws);
     let entrance = if is_replacing {
         Entrance::Replace
@@ -88,6 +88,7 @@ pub(super) fn resume(scene: &mut Scene<'_>, is_replacing: bool) {
     };
     let insertion = begin(scene, Act::Insert(entrance).into(), None);
     (insertion.is_resumed, insertion.overwritten) = (true, is_replacing.then(Vec::new));
+    insertion
 }
 
 /// Returns to the end of a line after one command, if the cursor was there or has gone there.

@@ -58,10 +58,20 @@ pub(super) struct Insertion {
 pub(super) enum Afterwards {
     #[default]
     All,
-    /// Only the first, because the others stood for the lines of a block.
+    /// Only the first, because the others stood for the lines of one selection.
     First,
     /// One at the corner of a block.
     At(Anchor<u64>),
+}
+
+impl Afterwards {
+    /// Returns the cursors that remain if the user has moved them while typing.
+    pub(super) const fn after_moving(&self) -> Self {
+        match self {
+            Self::All => Self::All,
+            Self::First | Self::At(_) => Self::First,
+        }
+    }
 }
 
 impl Visual {

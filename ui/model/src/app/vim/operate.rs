@@ -91,7 +91,7 @@ fn begin_typing(
     command: Command,
 ) -> Result {
     let (cx, shape) = (scene.cx()?, regions[0].shape());
-    let mut afterwards = if shape == Shape::Block {
+    let mut afterwards = if shape == Shape::Block || shape == Shape::Lines && regions.len() == 1 {
         Afterwards::First
     } else {
         Afterwards::All

@@ -8,6 +8,7 @@ use apex_core::editing::vi::motion::Motion;
 use apex_core::editing::{Context, Plan, Selection, Selections};
 use apex_core::ids::ViewId;
 use apex_core::replica::anchor::Anchor;
+use apex_core::replica::node::undoing::discarding::OwnEdits;
 use apex_core::text::Span;
 
 use super::failure::{Failure, Result};
@@ -54,6 +55,7 @@ pub(super) struct Memory {
     pub(super) substitution: Option<Substitution>,
     pub(super) marked: Option<Marked>,
     pub(super) empty_steps: EmptySteps,
+    pub(super) own_edits: OwnEdits,
 }
 
 /// The last selection, whose ends are two marks.

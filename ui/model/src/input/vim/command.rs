@@ -151,6 +151,8 @@ pub(crate) enum Act {
     Align(Edge),
     CommandLine,
     Describe,
+    /// Ends the UI with a failure.
+    Abort,
     /// Goes on with `:global`.
     NextMarkedLine,
     InInsert(Typing),

@@ -121,7 +121,9 @@ fn quitting_needs_the_file_saved_or_its_changes_discarded() {
         ("xZZ", "b\n", Some("b\n")),
         ("x:w|q<CR>", "b\n", Some("b\n")),
         ("x:q!<CR>", "ab\n", None),
-        ("x:qa!<CR>", "ab\n", Some("b\n")),
+        ("x:qa!<CR>", "ab\n", Some("ab\n")),
+        ("x:w<CR>x:qa!<CR>", "b\n", Some("b\n")),
+        ("x:cq<CR>", "ab\n", Some("ab\n")),
         ("x:wqa<CR>", "b\n", Some("b\n")),
     ] {
         let (mut world, _) = with_file("/t/f", "|ab\n");
@@ -140,6 +142,38 @@ fn quitting_needs_the_file_saved_or_its_changes_discarded() {
         (None, "b\n")
     );
     assert_eq!(world.disk["/t/f"], "other");
+}
+
+#[test]
+fn discarding_all_edits_is_one_step_that_the_next_ui_can_undo() {
+    let (mut world, view) = with_file("/t/f", "|ab\n");
+    world.vim(0, "x:w<CR>:e g<CR>inew<Esc>:b f<CR>Ac<Esc>:s/$/d/|qa!<CR>");
+    let texts = |world: &World| ["/t/f", "/t/g"].map(|name| world.text_of(name).unwrap());
+    assert_eq!(texts(&world), ["b\n", ""]);
+    world.join_sharing(80, 24);
+    assert!(!world.uis[1].app.ws.text(view).unwrap().1.is_modified());
+    world.vim(1, "u");
+    assert_eq!(texts(&world), ["bcd\n", "new\n"]);
+}
+
+#[test]
+fn discarding_leaves_the_edits_of_other_uis() {
+    for (others, keys, text, has_left) in [
+        ("GA2<Esc>", ":qa!<CR>", "a\nb2\n", true),
+        ("GA2<Esc>", "ggI3<Esc>:qa!<CR>", "a\nb2\n", true),
+        ("GA2<Esc>", "ZQ", "a\nb2\n", true),
+        ("GA2<Esc>:qa<CR>:qa<CR>", ":qa!<CR>", "a\nb2\n", true),
+        ("gg$i2<Esc>", ":qa!<CR>", "a121\nb\n", false),
+    ] {
+        let (mut world, _) = with_file("/t/f", "|a\nb\n");
+        world.join_sharing(80, 24);
+        for (ui, keys) in [(0, "A11<Esc>"), (1, others), (0, keys)] {
+            world.pass(2000);
+            world.vim(ui, keys);
+        }
+        assert_eq!(world.text_of("/t/f").unwrap(), text, "{others} {keys}");
+        assert_eq!(world.uis[0].left.is_some(), has_left, "{others} {keys}");
+    }
 }
 
 #[test]

@@ -276,9 +276,12 @@ fn every_cursor_takes_part() {
             "z x z y |z\n",
         ),
         ("|a 1\nb 2\n", "<C-M-Down>dw$p<Esc>", "1a \n2b| \n"),
-        ("|a 1\nb 2\n", "<C-M-Down>A;<Esc>u<Esc>", "a 1\nb |2\n"),
+        ("|a 1\nb 2\n", "<C-M-Down>A;<Esc>udd", "|b 2\n"),
+        ("|a\nb\na\n", ":g/a/d<CR>udd", "|b\na\n"),
+        ("|a\nb\n", "<C-v>jI#<Esc>u<C-r>dd", "|#b\n"),
+        ("|a\nb\n", "<C-v>jI#<Left><Esc>dd", "|#b\n"),
         ("|ab ab\nc\n", "<C-n><C-n><Esc>dd", "|c\n"),
-        ("|a\nb\n", "VjA;<Esc><Esc>", "a|;\nb;\n"),
+        ("|a\nb\n", "VjA;<Esc>dd", "|b;\n"),
     ]);
 }
 

@@ -6,6 +6,7 @@ use apex_core::exec::{Invocation, path};
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
+use apex_core::replica::node::undoing::discarding::has_others_edits;
 use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, play};
@@ -14,7 +15,7 @@ use crate::app::sync::awaited;
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Next, Scene, is_panel};
 use crate::app::windows;
-use crate::input::vim::command::{Command, Verb};
+use crate::input::vim::command::{Act, Command, Verb};
 use crate::input::{Edit, Input};
 
 const UNSAVED: &str = "the file has unsaved changes; save with :w, or add ! to discard them";
@@ -234,6 +235,14 @@ pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         return play([Step::Input(Input::Edit(Edit::Escape))]);
     }
     let is_changed = is_last_copy(scene) && ws.session.client.can_lead();
+    let shared = buffer(scene).filter(|(_, it)| has_others_edits(ws.node(), it));
+    if let Some((id, _)) = shared.filter(|_| is_changed && call.is_forced && !is_awaited) {
+        let close = match is_one_of_several {
+            true => Step::Input(Input::action("close-pane")),
+            false => leave_anyway(),
+        };
+        return play([discard(scene, [id]), close]);
+    }
     let close = match (is_changed, call.is_forced) {
         (true, true) => Some(apex("Delete")),
         (true, false) if is_awaited || !is_one_of_several || !ws.has_panes() => {
@@ -246,12 +255,33 @@ pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     Ok(Next::Play(close.into_iter().chain(leave).collect()))
 }
 
-/// Ends the UI. The second `Exit` confirms the warning about unsaved files.
-pub(super) fn quit_all(_: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+pub(super) fn quit_all(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     match call.is_forced {
-        true => play([apex("Exit"), Step::Barrier, apex("Exit")]),
+        true => play([discard_all(scene), leave_anyway()]),
         false => play([apex("Exit")]),
     }
+}
+
+/// Ends the UI. The second `Exit` confirms the warning about unsaved files.
+fn leave_anyway() -> Step {
+    Step::Repeat([apex("Exit"), Step::Barrier, apex("Exit")].into(), 1)
+}
+
+fn discard_all(scene: &Scene<'_>) -> Step {
+    discard(scene, scene.ws.state().buffers().map(|(id, _)| id))
+}
+
+/// Returns the step that takes back this UI's unsaved edits in some buffers.
+fn discard(scene: &Scene<'_>, buffers: impl IntoIterator<Item = BufferId>) -> Step {
+    let node = scene.ws.node();
+    let own = scene.memory.own_edits.clone();
+    let views = buffers
+        .into_iter()
+        .filter(|id| node.shown(*id).is_some_and(|it| own.are_in(it)))
+        .filter_map(|id| node.window_of_buffer(id))
+        .map(ViewId::Body)
+        .collect();
+    Step::Run(Invocation::Discard { views, own })
 }
 
 /// Discards the file that a program waits for, and tells that program. Otherwise the UI fails.
@@ -276,10 +306,7 @@ pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
             Ok(Next::Play(windows.map(delete).collect()))
         }
         Some(_) => Err(Failure::Evident),
-        None => {
-            awaited::fail(scene.ws);
-            Ok(Next::Nothing)
-        }
+        None => play([discard_all(scene), Command::from(Act::Abort).into()]),
     }
 }
 
