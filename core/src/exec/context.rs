@@ -125,6 +125,8 @@ pub(crate) struct Task {
     pub(crate) script: Option<u64>,
     pub(crate) report: Report,
     pub(crate) applied: Applied,
+    /// Whether the text that it reads from a file or a program must become whole lines.
+    pub(crate) reads_lines: bool,
     /// The window that the task created last.
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.

@@ -122,6 +122,14 @@ pub enum Invocation {
     /// Internal: like `Command`, for vim's command line. It fails instead of reaching a shell.
     #[doc(hidden)]
     NoShell { view: ViewId, text: String },
+    /// Internal: replace the selection by whole lines. `source` is a shell command after `|` or
+    /// `<`, or else the absolute name of a file.
+    #[doc(hidden)]
+    ReadLines {
+        view: ViewId,
+        directory: String,
+        source: String,
+    },
     /// Internal: take back a UI's unsaved edits in these bodies.
     #[doc(hidden)]
     Discard { views: Vec<ViewId>, own: OwnEdits },
@@ -218,6 +226,14 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             cx.with_lead(Vec::new(), move |cx| {
                 edit::shell_command(cx, view, &text, None)
             })
+        }),
+        Invocation::ReadLines {
+            view,
+            directory,
+            source,
+        } => cx.spawn(view, |cx| {
+            cx.task().directory = directory;
+            edit::read_lines(cx, view, source)
         }),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::Discard { views, own } => cx.spawn(ViewId::Top, |cx| {

@@ -438,7 +438,9 @@ fn find<'a>(trip: &mut Trip<'a>, step: Step<'a>, retreat: Option<Step<'a>>) -> O
 fn matching(trip: &mut Trip<'_>) -> Option<()> {
     let text = &trip.cx.text;
     let Some(percentage) = trip.request.count else {
-        return trip.go(brackets::partner(text, trip.landing.at)?);
+        // In Visual mode, the cursor can be after the line's last character.
+        let from = lines::on_character(trip.cx, trip.landing.at);
+        return trip.go(brackets::partner(text, from)?);
     };
     trip.landing.reach = Reach::Lines;
     let count =

@@ -10,7 +10,7 @@ mod script;
 
 use alloc::borrow::ToOwned as _;
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
@@ -54,6 +54,19 @@ pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
     }
     let command = Command::edit_file(&unquote(&call.argument));
     start(cx, call.view, vec![command], Vec::new(), None)
+}
+
+/// Replaces the selection by the lines of a file, or of a shell command after `|` or `<`.
+pub(crate) fn read_lines(cx: &mut Context<'_>, view: ViewId, source: String) -> Result {
+    cx.task().reads_lines = true;
+    if source.starts_with(['|', '<']) {
+        cx.expect_output(cx.env.state().is_private_view(view));
+        return cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &source, None));
+    }
+    cx.task().title = "read".into();
+    let at = cx.env.dot(view);
+    let argument = format!("r {}", quote(&source));
+    cx.in_turn(move |cx| edit(cx, &Call { view, at, argument }))
 }
 
 /// Runs a shell command, which a leading `|`, `<` or `>` connects to the selection.
@@ -246,7 +259,7 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
     }
 }
 
-fn fetched(cx: &mut Context<'_>, mut script: Script, reply: Reply) -> Result {
+fn fetched(cx: &mut Context<'_>, mut script: Script, mut reply: Reply) -> Result {
     cx.task().monitor.reserve(reply.text.len() as u64);
     let result = match reply.answer {
         Ok(Answer::Exited(code)) if NOT_RUN.contains(&code) && reply.text.is_empty() => Err(
@@ -259,6 +272,9 @@ fn fetched(cx: &mut Context<'_>, mut script: Script, reply: Reply) -> Result {
         Ok(_) => check_size(cx),
         Err(error) => Err(Error::logged(error.message)),
     };
+    if cx.task().reads_lines {
+        script.complete_lines(&mut reply.text);
+    }
     script.fetched.push(reply.text);
     let count = script.outcome.as_ref().map_or(0, |it| it.sources.len());
     let monitor = &cx.task().monitor;

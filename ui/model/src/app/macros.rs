@@ -13,6 +13,7 @@ use apex_core::ids::{GroupId, Millis, ViewId};
 use super::assist::Choice;
 use super::terminal::win;
 use super::workspace::Workspace;
+use crate::input::key::Key;
 use crate::input::vim::command::Command;
 use crate::input::vim::word::Token;
 use crate::input::{Edit, Erase, Input};
@@ -35,6 +36,11 @@ pub(super) enum Step {
     /// The action with this name, or else a command line that must not reach the shell.
     Named(String),
     Run(Invocation),
+    /// A key of vim's `:normal`.
+    NormalKey {
+        key: Key,
+        is_mapped: bool,
+    },
     /// Some steps, a number of times.
     Repeat(Rc<[Self]>, u64),
     /// The point from which playing goes on after a failure.

@@ -100,6 +100,10 @@ impl Vim {
         self.state.is_insert()
     }
 
+    pub(super) const fn is_replacing(&self) -> bool {
+        self.state.is_replace()
+    }
+
     /// Returns the shape of the selection in Visual mode.
     pub(super) fn selected_shape(&self) -> Option<Shape> {
         self.state.visual().map(|it| it.shape)
@@ -454,6 +458,10 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
         Verb::Act(Act::Align(edge)) => {
             let q = scene.cursor()?;
             window::align(scene.ws, scene.view, q, edge);
+        }
+        Verb::Act(Act::StartOfLine(line)) => {
+            let start = lines::content(scene.cx()?.text(), line).q0;
+            scene.go(Span::at(start).into());
         }
         Verb::Act(Act::Describe) => describe(scene)?,
         Verb::Act(Act::Abort) => awaited::fail(scene.ws),

@@ -218,6 +218,21 @@ impl Script {
         self.requests = outcome.requests.into();
     }
 
+    /// Adds the line endings that keep a replacement for dot apart from the lines around it.
+    pub(super) fn complete_lines(&self, new: &mut String) {
+        let Some(index) = self.current.filter(|_| !new.is_empty()) else {
+            return;
+        };
+        let File { text, dot, .. } = &self.files[index];
+        let starts_line = |q| text.line_content(q).q0 == q;
+        if !new.ends_with('\n') && starts_line(dot.q1) {
+            new.push('\n');
+        }
+        if !starts_line(dot.q0) {
+            new.insert(0, '\n');
+        }
+    }
+
     pub(super) fn next_source(&self) -> Option<&Source> {
         self.outcome.as_ref()?.sources.get(self.fetched.len())
     }

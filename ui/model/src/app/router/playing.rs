@@ -61,6 +61,7 @@ impl Router {
                 self.macros.record(ws, Step::Assist(choice), ws.focus);
             }
             Some(Step::Named(name)) => self.run_named(ws, &name),
+            Some(Step::NormalKey { key, is_mapped }) => self.play_normal_key(ws, key, is_mapped),
             Some(Step::Run(invocation)) => self.route(ws, Some(Intent::Run(invocation))),
             Some(Step::Barrier) if ws.has_failed() => {
                 self.passed_failure = Some(std::mem::take(&mut ws.message));

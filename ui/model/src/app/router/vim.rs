@@ -1,5 +1,6 @@
 //! Routes the inputs of vim keys, and the steps that their commands lead to.
 
+use apex_core::editing::vi::motion;
 use apex_core::editing::word::is_word;
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::ViewId;
@@ -22,7 +23,7 @@ use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
 use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb, Way};
 use crate::input::vim::notation;
-use crate::input::vim::word::{Token, Word};
+use crate::input::vim::word::{Mode, Token, Word};
 use crate::input::{Edit, Input};
 use crate::view::Modal;
 
@@ -264,6 +265,26 @@ impl Router {
             is_playing: self.macros.is_playing(),
         };
         (&mut self.vim, parts)
+    }
+
+    /// Presses a key of `:normal`, where Space opens no menu and no pair is closed.
+    pub(super) fn play_normal_key(&mut self, ws: &mut Workspace, key: Key, is_mapped: bool) {
+        let is_first = !self.bindings.is_in_sequence() && !self.overlays.has_keyboard();
+        let keyboard = self.vim.keyboard(ws).filter(|_| is_first);
+        let is_typed = |c| !is_mapped || self.peek(ws, key.into()) == Some(Input::typed(c));
+        let input = match (keyboard, key.text()) {
+            (Some(Keyboard::Vim(Mode::Normal | Mode::Visual)), Some(' ')) => {
+                Token::Word(Word::Move(Move::Text(motion::RIGHT))).into()
+            }
+            (Some(Keyboard::Vim(Mode::Insert)), Some(c @ ('(' | '[' | '{' | '"' | '\'' | '`')))
+                if is_typed(c) && !self.vim.is_replacing() =>
+            {
+                Input::Edit(Edit::Insert(c.into()))
+            }
+            _ if is_mapped => key.into(),
+            _ => Token::Unmapped(key).into(),
+        };
+        self.route_input(ws, &input);
     }
 
     /// Performs the action with this name, or else runs a command of apex or a tool.

@@ -312,6 +312,7 @@ fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
         | Invocation::LookBack { view, .. }
         | Invocation::Search { view, .. }
         | Invocation::Shell { view, .. }
+        | Invocation::ReadLines { view, .. }
         | Invocation::Reload { view }
         | Invocation::Tool { view, .. } => Some(*view),
         _ => None,

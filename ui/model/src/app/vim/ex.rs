@@ -130,7 +130,7 @@ pub(super) fn source(text: &str) -> Option<char> {
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
-    let range = call::resolve(scene, &line.range)?;
+    let mut range = call::resolve(scene, &line.range)?;
     let (cx, work) = (scene.cx()?, find(&line));
     let (current, end) = (
         number(cx.text(), cx.selections().primary().head) + 1,
@@ -147,10 +147,14 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
             "the range is outside the text, which has {end} lines"
         )));
     }
-    let (first, mut last) = (first.saturating_sub(1), last.saturating_sub(1));
-    // A fold's header stands for all its lines, unless `:global` has chosen it.
-    if scene.memory.marked.is_none() && !window::is_hidden(scene.ws, scene.view, &cx, last) {
+    let mut first = first.saturating_sub(1);
+    let mut last = last.saturating_sub(1);
+    // A line of a closed fold stands for all its lines, unless it is only a place to start from.
+    let is_start = line.name.starts_with("norm") && line.range.len() < 2;
+    if scene.memory.marked.is_none() && !is_start && range != Some((0, 0)) {
+        first = window::fold_start(scene.ws, scene.view, &cx, first);
         last = window::fold_end(scene.ws, scene.view, &cx, last);
+        range = range.map(|_| (first + 1, last + 1));
     }
     let rest = line
         .rest
@@ -220,6 +224,9 @@ fn without_argument(call: &Call<'_>, name: &str) -> Result<Next> {
 /// Runs `:global`. Deleting and substituting act on all its lines at once.
 fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> Result<Next> {
     let (selected, text) = global::select(scene, call, is_inverted)?;
+    if selected.is_empty() {
+        return Ok(Next::Nothing);
+    }
     let line = Line::parse(text)?;
     let is_plain = line.range.is_empty() && !line.rest.contains('|');
     match (line.name, line.rest.trim()) {
@@ -230,12 +237,12 @@ fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> R
             (call.lines, call.argument) = (selected, argument);
             lines::delete(scene, call)
         }
-        ("s" | "substitute", _) if is_plain => {
-            (call.lines, call.argument) = (selected, line.rest);
+        ("s" | "substitute", _) if is_plain && !substitute::has_count(line.rest) => {
+            (call.lines, call.argument) = (selected, line.rest.trim_start());
             substitute::run(scene, call)
         }
         _ if matches!(find(&line), Some(Edit(_) | Other(_))) => {
-            global::begin(scene, &selected, vec![files::ex(text)])
+            global::begin(scene, &selected, files::ex(text))
         }
         _ => Err(format!("{}: :global runs only vim's editing commands", line.command).into()),
     }

@@ -75,13 +75,13 @@ pub(super) struct Substitution {
     pub(super) flags: String,
 }
 
-/// The lines on which `:global` or `:normal` is playing steps.
+/// The lines on which `:global` is running a command.
 #[derive(Debug)]
 pub(super) struct Marked {
     pub(super) view: ViewId,
     pub(super) lines: Anchor<Vec<Span>>,
     pub(super) done_count: usize,
-    pub(super) steps: Rc<[Step]>,
+    pub(super) step: Step,
 }
 
 /// The work that a command leaves to the router.

@@ -33,7 +33,10 @@ pub(super) fn regions(
         } else {
             region
         };
-        window::with_fold(scene.ws, scene.view, &cx, region)
+        match (operator, target) {
+            (Operator::Join { .. }, Target::Lines) => region,
+            _ => window::with_fold(scene.ws, scene.view, &cx, region),
+        }
     };
     let list: Vec<_> = found.iter().flatten().copied().map(complete).collect();
     if !list.is_empty() {
@@ -141,7 +144,10 @@ fn whole_lines(
     count: u64,
 ) -> Option<Region> {
     let line = lines::number(cx.text(), from.head);
-    let below = window::lines_in_steps((scene.ws, scene.view), cx, line, (Way::Forward, count - 1));
+    let below = match operator {
+        Operator::Join { .. } => count - 1,
+        _ => window::lines_in_steps((scene.ws, scene.view), cx, line, (Way::Forward, count - 1)),
+    };
     if count > 2 && matches!(operator, Operator::Join { .. }) {
         return Some(Region::of_lines(cx, line..=line + below));
     }

@@ -107,10 +107,10 @@ pub(super) fn align(ws: &mut Workspace, view: ViewId, q: u64, edge: Edge) -> Opt
     Some(())
 }
 
-/// Returns whether a line is inside a closed fold.
-pub(super) fn is_hidden(ws: &Workspace, view: ViewId, cx: &Context<'_>, line: u64) -> bool {
-    let start = cx.text().line_start(line);
-    ws.decor(view).fold_over(start).is_some()
+/// Returns the header of the closed fold that hides a line, or else that line.
+pub(super) fn fold_start(ws: &Workspace, view: ViewId, cx: &Context<'_>, line: u64) -> u64 {
+    let fold = ws.decor(view).fold_over(cx.text().line_start(line));
+    fold.map_or(line, |fold| lines::number(cx.text(), fold.q0))
 }
 
 /// Returns the last line that a line stands for, which is a later one if it heads a closed fold.
@@ -149,10 +149,9 @@ pub(super) fn lines_in_steps(
             Way::Forward => {
                 Some(fold_end(ws, view, cx, line) + 1).filter(|it| *it <= lines::last(text))
             }
-            Way::Back => line.checked_sub(1).map(|above| {
-                let fold = decor.fold_over(text.line_start(above));
-                fold.map_or(above, |fold| lines::number(text, fold.q0))
-            }),
+            Way::Back => line
+                .checked_sub(1)
+                .map(|above| fold_start(ws, view, cx, above)),
         };
         let Some(next) = next else { break };
         line = next;

@@ -155,6 +155,8 @@ pub(crate) enum Act {
     Abort,
     /// Goes on with `:global`.
     NextMarkedLine,
+    /// Goes to a line for `:normal`, or to the last if there are fewer.
+    StartOfLine(u64),
     InInsert(Typing),
 }
 

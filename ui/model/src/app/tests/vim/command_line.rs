@@ -28,6 +28,16 @@ fn patterns_and_replacements_have_vims_syntax() {
         ("a1\nb2\na3", r"g/a/normal A;", "a1;\nb2\na3;"),
         ("a\nb\nc\nd", r"g/^/j", "a b\nc d"),
         ("a\nb\na\na", r"g/a/.,+1d", ""),
+        ("ab\na\nb", "g/a/g/b/d", "a\nb"),
+        ("ab\na\nb", "g/a/v/b/d", "ab\nb"),
+        ("ab\na\nb", "g/a/g/b/s/^/#/", "#ab\na\nb"),
+        ("ab\na\nb", "g/a/g/b/norm x", "b\na\nb"),
+        ("ab\na\nb", "g/a/s/^/#/ 2", "#ab\n##a\n#b"),
+        ("ab\na\nb", "g/a/.,+1norm A;", "ab;\na;;\nb;"),
+        ("a\nb\nc\nd", "1,2norm dd", "b\nd"),
+        ("a\nb", "%norm I<del>", "<del>a\n<del>b"),
+        ("a\nb", "%norm A (\"", "a (\"\nb (\""),
+        ("abc", "norm 0 x", "ac"),
         ("b\n10\n9\nb", "sort! nu", "10\n9\nb"),
     ] {
         let (mut world, view) = with_file("/t/f", &format!("{text}\n").replace('|', "¦"));
@@ -72,7 +82,7 @@ fn a_mistake_is_named_and_changes_nothing() {
         ("'a,'bd", "the mark a is not set"),
         ("1,2m1", "cannot move lines into themselves"),
         ("d x y", "unexpected text"),
-        ("g/a/g/b/normal x", "cannot be nested"),
+        ("g/a/2g/c/d", "takes no range"),
         ("g/a/rm x", "runs only vim's editing commands"),
         ("1w", "name a new file"),
         ("set foo", "foo is not a supported option"),
@@ -100,6 +110,29 @@ fn a_substitution_can_ask_about_each_match() {
         ("|a a\na a\n", ":%s/a/&b/gc<CR>nl0x", "| ab\na a\n"),
         ("|a a\na a\n", ":%s/a/&b/gc<CR>NL0x", "| ab\na a\n"),
     ]);
+}
+
+#[test]
+fn text_that_is_read_becomes_whole_lines() {
+    for (before, read, keys, after) in [
+        ("|a\nb\n", " x\ny", ":r d<CR>", "a\n |x\ny\nb\n"),
+        ("|a\nb\n", "x", ":0r d<CR>", "|x\na\nb\n"),
+        ("|a\nb\n", "x", ":$r d<CR>", "a\nb\n|x\n"),
+        ("|a\nb\n", "x\ny", ":r !cat /t/d<CR>", "a\nx\n|y\nb\n"),
+        ("|a\nb\n", "x", ":.!cat /t/d<CR>", "|x\nb\n"),
+        ("|a\nb\n", "x", ":g/./r d<CR>", "a\nx\nb\n|x\n"),
+        ("|a\r\nb\r\n", "é\ny", ":r d<CR>", "a\r\n|é\r\ny\r\nb\r\n"),
+        ("|a\nb\n", "x\r\ny\r\n", ":r d<CR>", "a\n|x\ny\nb\n"),
+        ("|a", "x\n", ":r d<CR>", "a\n|x\n"),
+        ("|a", "x\n", ":r d<CR>u", "|a"),
+        ("|a", "", ":r d<CR>", "|a"),
+        ("|a", "", ":r missing<CR>0", "|a"),
+    ] {
+        let (mut world, view) = with_file("/t/f", before);
+        world.disk.insert("/t/d".into(), read.into());
+        world.vim(0, keys);
+        assert_eq!(world.shown(0, view), after, "{keys} in {before:?}");
+    }
 }
 
 #[test]

@@ -17,6 +17,8 @@ fn objects_cover_sentences_elements_and_nested_brackets() {
         ("f(a, (bb|), c)\n", "vibibd", "f(|)\n"),
         ("f(\")\", |a)\n", "%", "f|(\")\", a)\n"),
         ("x = \"a\\\"|b\";\n", "di\"", "x = \"|\";\n"),
+        ("|if (a) {\n  b\n}\nc\n", "V$%d", "|c\n"),
+        ("if (a) {\r\n  b\r\n|}\r\nc\r\n", "V$%d", "|c\r\n"),
         ("Vec<|u8>\n", "ci<lt>T<Esc>", "Vec<|T>\n"),
     ]);
 }

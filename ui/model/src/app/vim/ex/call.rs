@@ -12,6 +12,7 @@ use super::line::{self, Address, Base};
 use crate::app::macros::Step;
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Next, Scene, context};
+use crate::app::vim::window;
 use crate::input::Input;
 use crate::input::vim::command::Way;
 
@@ -86,7 +87,7 @@ pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option
         None,
     );
     for address in range {
-        let base = match &address.base {
+        let mut base = match &address.base {
             Base::Current => current,
             Base::Last => lines::last(text) + 1,
             Base::Number(number) => *number,
@@ -103,6 +104,10 @@ pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option
                 lines::number(text, found.q0) + 1
             }
         };
+        // The offset of a range's end counts from the end of a closed fold.
+        if found.is_some() && address.offset != 0 && (1..=lines::last(text)).contains(&base) {
+            base = window::fold_end(scene.ws, scene.view, &cx, base - 1) + 1;
+        }
         let number = base
             .checked_add_signed(address.offset)
             .ok_or("the range is outside the text")?;

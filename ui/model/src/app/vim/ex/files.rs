@@ -1,6 +1,5 @@
 //! The commands for files and windows. Names are relative to the directory that the UI started in.
 
-use apex_core::editing::typing;
 use apex_core::editing::vi::lines;
 use apex_core::exec::{Invocation, path};
 use apex_core::ids::{BufferId, ViewId};
@@ -100,11 +99,23 @@ fn shell(scene: &Scene<'_>, sign: &str, line: &str) -> Result<Step> {
     let line = Some(line.trim())
         .filter(|line| !line.is_empty())
         .ok_or("name a shell command after the !")?;
-    Ok(Step::Run(Invocation::Shell {
+    let text = format!("{sign} {}", shell_line(scene, line)?);
+    Ok(match sign {
+        "|" | "<" => read_lines(scene, text),
+        _ => Step::Run(Invocation::Shell {
+            view: scene.view,
+            directory: scene.ws.start_directory(),
+            text,
+        }),
+    })
+}
+
+fn read_lines(scene: &Scene<'_>, source: String) -> Step {
+    Step::Run(Invocation::ReadLines {
         view: scene.view,
         directory: scene.ws.start_directory(),
-        text: format!("{sign} {}", shell_line(scene, line)?),
-    }))
+        source,
+    })
 }
 
 pub(super) fn select(scene: &mut Scene<'_>, call: &Call<'_>) -> Result {
@@ -129,36 +140,25 @@ pub(super) fn bang(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 }
 
 pub(super) fn read(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let step = match call
-        .argument
-        .strip_prefix('!')
-        .or(call.is_forced.then_some(call.argument))
-    {
-        Some(line) => shell(scene, "<", line)?,
+    scene.check_writable()?;
+    let cx = scene.cx()?;
+    let above = call.range.map_or(call.ends().1 + 1, |range| range.1);
+    let below = lines::last(cx.text()) + 1 - above;
+    let command = call.argument.strip_prefix('!');
+    // The cursor goes to the last line of a program's output, but to the first line of a file.
+    let steps = match command.or(call.is_forced.then_some(call.argument)) {
+        Some(line) => [shell(scene, "<", line)?, ex(&format!("$-{below}"))],
         None if call.argument.is_empty() => {
             return Err("name a file, or a shell command after a !".into());
         }
-        None => apex(format!(
-            "Edit r {}",
-            name::quote(&file(scene, call.argument)?)
-        )),
+        None => [
+            read_lines(scene, file(scene, call.argument)?),
+            ex(&format!("{above}+1")),
+        ],
     };
-    let (cx, is_first) = (scene.cx()?, call.range.is_some_and(|range| range.1 == 0));
-    let at = if is_first {
-        cx.text().content_start()
-    } else {
-        call.span(&cx).q1
-    };
-    let cx = cx.with_selections(Span::at(at).into());
-    let lacks_ending =
-        at > lines::around(cx.text(), at).q0 && cx.text().chars_before(at).next() != Some('\n');
-    let plan = if lacks_ending {
-        typing::newline(&cx)
-    } else {
-        cx.selections().clone().into()
-    };
-    scene.apply(cx.selections().clone(), plan)?;
-    play([step])
+    let at = cx.text().line_start(above).max(cx.text().content_start());
+    scene.go(Span::at(at).into());
+    play(steps)
 }
 
 fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Step> {

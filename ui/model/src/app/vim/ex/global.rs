@@ -1,4 +1,5 @@
-//! `:global` and `:normal`, which mark lines and then play steps on each one that still exists.
+//! `:global` marks lines, and runs a command on each one that still exists. `:normal` goes by
+//! line numbers instead, as in vim.
 
 use std::ops::RangeInclusive;
 
@@ -11,7 +12,6 @@ use crate::app::macros::Step;
 use crate::app::search::vim::split;
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Marked, Next, Scene};
-use crate::input::Input;
 use crate::input::vim::command::{Act, Command};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Token, Word};
@@ -19,7 +19,8 @@ use crate::input::vim::word::{Token, Word};
 /// The most lines that steps are played on. Each edit has to move the marks of the remaining ones.
 const LINE_COUNT_MAX: usize = 100_000;
 
-/// Returns the lines that `:global` selects, and its command.
+/// Returns the lines that `:global` selects, and its command. Within another `:global`, it tests
+/// only the current line.
 pub(super) fn select<'a>(
     scene: &mut Scene<'_>,
     call: &mut Call<'a>,
@@ -34,6 +35,14 @@ pub(super) fn select<'a>(
     );
     let (pattern, cx) = (scene.search.use_query(scene.ws, &query, None)?, scene.cx()?);
     call.or_whole(&cx);
+    let is_nested = scene.memory.marked.is_some();
+    if is_nested {
+        if call.ends() != (0, lines::last(cx.text())) {
+            return Err("a :global within another takes no range; remove it".into());
+        }
+        let current = lines::number(cx.text(), cx.selections().primary().head);
+        call.lines = vec![current..=current];
+    }
     let (text, (first, last)) = (cx.text(), call.ends());
     let found = pattern.starting_in(text, call.content(&cx), usize::MAX);
     let mut found = found.iter().map(|it| text.line_of(it.q0)).peekable();
@@ -45,7 +54,7 @@ pub(super) fn select<'a>(
             selected.push(above.map_or(line, |above| *above.start())..=line);
         }
     }
-    match selected.is_empty() {
+    match selected.is_empty() && !is_nested {
         true => Err(Failure::Miss(format!(
             "no line is selected by {}",
             pattern.query
@@ -54,23 +63,19 @@ pub(super) fn select<'a>(
     }
 }
 
-/// Marks lines, and begins to play steps on each.
+/// Marks lines, and begins to play a step on each.
 pub(super) fn begin(
     scene: &mut Scene<'_>,
     lines: &[RangeInclusive<u64>],
-    steps: Vec<Step>,
+    step: Step,
 ) -> Result<Next> {
-    if scene.is_playing && scene.memory.marked.is_some() {
-        return Err(":global and :normal with a range cannot be nested".into());
+    if scene.memory.marked.is_some() {
+        return play([step]);
     }
     let cx = scene.cx()?;
-    let numbers = lines.iter().cloned().flatten().take(LINE_COUNT_MAX + 1);
-    let spans: Vec<Span> = numbers
+    let spans: Vec<Span> = numbers(lines)?
         .map(|line| lines::span(cx.text(), line, line))
         .collect();
-    if spans.len() > LINE_COUNT_MAX {
-        return Err(format!("over {LINE_COUNT_MAX} lines; name fewer, or use :s or Edit").into());
-    }
     let marked = Marked {
         view: scene.view,
         lines: scene
@@ -78,13 +83,13 @@ pub(super) fn begin(
             .anchor(scene.view, spans, Gravity::Inward)
             .ok_or(Failure::Evident)?,
         done_count: 0,
-        steps: steps.into(),
+        step,
     };
     scene.memory.marked = Some(marked);
     next(scene)
 }
 
-/// Goes to the next marked line, and plays the steps there. A failure ends only that line's.
+/// Goes to the next marked line, and plays the step there. A failure ends only that line's.
 pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
     let Some(mut marked) = scene
         .memory
@@ -105,28 +110,35 @@ pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
     };
     scene.go(Span::at(rest[skipped].q0).into());
     marked.done_count += skipped + 1;
-    let steps = Step::Repeat(marked.steps.clone(), 1);
+    let step = marked.step.clone();
     scene.memory.marked = Some(marked);
     play([
-        steps,
+        step,
         Step::Barrier,
         Command::from(Act::NextMarkedLine).into(),
     ])
 }
 
 pub(super) fn normal(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let step = |key| match call.is_forced {
-        true => Step::Input(Token::Unmapped(key).into()),
-        false => Step::Input(Input::Key(key)),
-    };
-    let mut steps: Vec<_> = notation::parse(call.argument)
-        .into_iter()
-        .map(step)
-        .collect();
+    let is_mapped = !call.is_forced;
+    let keys = call.argument.chars().map(notation::of_character);
+    let keys = keys.map(|key| Step::NormalKey { key, is_mapped });
     // An incomplete command is cancelled, and typing is ended.
-    steps.extend([Step::Barrier, Step::Input(Token::Word(Word::Reset).into())]);
-    match call.range {
-        Some(_) => begin(scene, &call.lines, steps),
-        None => Ok(Next::Play(steps)),
+    let end = [Step::Barrier, Step::Input(Token::Word(Word::Reset).into())];
+    let all = Step::Repeat(keys.chain(end).collect(), 1);
+    if call.range.is_none() {
+        return play([all]);
     }
+    let on_line = |line| [Command::from(Act::StartOfLine(line)).into(), all.clone()];
+    Ok(Next::Play(
+        numbers(&call.lines)?.flat_map(on_line).collect(),
+    ))
+}
+
+fn numbers(lines: &[RangeInclusive<u64>]) -> Result<impl Iterator<Item = u64>> {
+    let all = lines.iter().cloned().flatten();
+    if all.clone().count() > LINE_COUNT_MAX {
+        return Err(format!("over {LINE_COUNT_MAX} lines; name fewer, or use :s or Edit").into());
+    }
+    Ok(all)
 }

@@ -20,6 +20,10 @@ pub(super) fn delimited_len(argument: &str) -> usize {
     read(argument).map_or(0, |(_, _, flags)| argument.len() - flags.len())
 }
 
+pub(super) fn has_count(argument: &str) -> bool {
+    argument[delimited_len(argument)..].contains(|c: char| c.is_ascii_digit())
+}
+
 /// Returns the pattern, the replacement and the rest, or `None` if there is no delimiter.
 fn read(argument: &str) -> Option<(String, String, &str)> {
     let mut chars = argument.chars();
@@ -79,6 +83,7 @@ fn with_previous(template: &str, last: Option<&Substitution>) -> String {
     while let Some(c) = chars.next() {
         match c {
             '~' => out.extend(last.map(|last| last.template.as_str())),
+            '\r' => out += r"\r",
             '\\' => out.extend([c].into_iter().chain(chars.next())),
             _ => out.push(c),
         }
