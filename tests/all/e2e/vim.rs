@@ -35,6 +35,55 @@ fn a_terminal_gets_esc_and_its_copy_mode_has_vim_motions() {
     pty.wait_for("a^[jbtwo three");
 }
 
+#[test]
+fn ctrl_z_suspends_the_whole_job_after_the_save_before_it() {
+    let home = Home::new();
+    let file = home.file("f", b"one\n");
+    let script = format!(
+        "set -m; ({} --keys vim {1}; true); echo saved $(cat {1}); read -r _; fg",
+        text(&program("apex")),
+        text(&file)
+    );
+    let shell = ("/bin/sh".as_ref(), &["-c", &script][..]);
+    let mut pty = Pty::program(&home, shell, (100, 30), |_| {});
+    pty.wait_for("NORMAL");
+    pty.keys("A two\x1b:w\r\x1a");
+    pty.wait_for("saved one two");
+    pty.keys("\r");
+    pty.wait_for("NORMAL");
+    pty.keys("x:wq\r");
+    assert_eq!(pty.end().0, 0);
+    assert_eq!(fs::read_to_string(file).unwrap(), "one tw\n");
+}
+
+#[test]
+fn ctrl_z_is_refused_without_a_shell() {
+    let home = Home::new();
+    let mut pty = Pty::apex(&home, &["--keys", "vim", text(&home.file("f", b"one\n"))]);
+    pty.wait_for("NORMAL");
+    pty.keys("\x1a");
+    pty.wait_for("cannot suspend");
+}
+
+#[test]
+fn discarding_returns_to_a_save_that_the_undo_history_has_passed() {
+    let home = Home::new();
+    let file = home.file("f", b"one\n");
+    for (keys, saved) in [
+        ("x:w|undo\r:qa!\r", "ne\n"),
+        ("A1\x0f:w\r2\x1b:qa!\r", "ne1\n"),
+        ("u:qa!\r", "ne1\n"),
+    ] {
+        for keys in [keys, ":wq\r"] {
+            let mut pty = Pty::apex(&home, &["--keys", "vim", text(&file)]);
+            pty.wait_for("NORMAL");
+            pty.keys(keys);
+            assert_eq!(pty.end().0, 0, "{keys:?}");
+        }
+        assert_eq!(fs::read_to_string(&file).unwrap(), saved, "{keys:?}");
+    }
+}
+
 /// Returns a repository with a staged change.
 fn repository() -> Home {
     let home = Home::new();

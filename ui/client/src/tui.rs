@@ -15,7 +15,7 @@ use apex_ui_model::{Effect, Event, TERMINAL_COPY_LEN_MAX};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
 use rustix::stdio::{stdin, stdout};
-use rustix::termios::isatty;
+use rustix::termios::{isatty, tcgetsid};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -96,6 +96,8 @@ struct Tui {
     input: Option<AsyncFd<BorrowedFd<'static>>>,
     resized: Signal,
     suspended: Signal,
+    /// Whether the user has asked to suspend the job.
+    must_suspend: bool,
     ended: [Signal; 3],
     /// While this is caught, a file that outgrows the user's limit is an error instead of the end.
     _file_too_large: Signal,
@@ -139,12 +141,16 @@ impl Tui {
             converter: Converter::default(),
             read_at: Instant::now(),
             awaits_frame: false,
+            must_suspend: false,
             is_answering: false,
             error: None,
         })
     }
 
     async fn wait(&mut self) -> io::Result<Vec<Event>> {
+        if std::mem::take(&mut self.must_suspend) {
+            return self.suspend_job();
+        }
         loop {
             let Some(input) = &self.input else {
                 return std::future::pending().await;
@@ -168,7 +174,7 @@ impl Tui {
                     return Ok(vec![Event::Resize(Terminal::size()?)]);
                 }
                 _ = self.suspended.recv() => {
-                    self.terminal.suspend()?;
+                    self.terminal.suspend(false)?;
                     return Ok(vec![Event::Resize(Terminal::size()?)]);
                 }
                 () = sleep_until(escape_at), if self.decoder.is_waiting() => {
@@ -184,6 +190,16 @@ impl Tui {
             }
         }
         Ok(vec![Event::Quit])
+    }
+
+    fn suspend_job(&mut self) -> io::Result<Vec<Event>> {
+        let session = tcgetsid(stdin());
+        if session == Ok(rustix::process::getpgrp()) {
+            let message = "cannot suspend: there is no shell to return to; Term opens one";
+            return Ok(vec![Event::Failed(message.into())]);
+        }
+        self.terminal.suspend(session.is_ok())?;
+        Ok(vec![Event::Resize(Terminal::size()?)])
     }
 
     fn read(&mut self) -> io::Result<Vec<Event>> {
@@ -229,6 +245,7 @@ impl Tui {
             // the scheduler may return the processor at once.
             Effect::Pause if self.is_answering => drop(wait_for_input(PAUSE_NS)?),
             Effect::Redraw => self.terminal.forget(),
+            Effect::Suspend => self.must_suspend = true,
             Effect::Ring => Terminal::ring()?,
             Effect::Title(title) => self.terminal.set_title(title)?,
             Effect::TrackMotion(is_wanted) => Terminal::track_motion(is_wanted)?,

@@ -217,6 +217,9 @@ impl Driver {
             Effect::HangUp(error) => return self.lose(error.message),
             Effect::Shutdown(shutdown) => return self.shut_down(shutdown),
             Effect::Redraw => return self.encoder = Encoder::default(),
+            Effect::Suspend => {
+                return self.report(Event::Failed("a page cannot be suspended; u undoes".into()));
+            }
             Effect::Keep { .. } => {
                 return self.report(Event::Kept(Err("a browser has no state directory".into())));
             }

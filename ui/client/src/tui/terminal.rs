@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use rustix::event::{PollFd, PollFlags, poll};
-use rustix::process::{Signal, getpid, kill_process};
+use rustix::process::{Signal, getpid, kill_current_process_group, kill_process};
 
 use self::styles::Styles;
 use apex_ui_model::layout::Size;
@@ -101,10 +101,15 @@ impl Terminal {
     }
 
     /// Restores the terminal and stops this process. Once it continues, takes the terminal again.
-    pub(crate) fn suspend(&mut self) -> io::Result<()> {
+    /// A shell waits for the whole job, which may include a parent such as git.
+    pub(crate) fn suspend(&mut self, stops_job: bool) -> io::Result<()> {
         let tracks_motion = IS_TRACKING_MOTION.load(Ordering::SeqCst);
         restore();
-        kill_process(getpid(), Signal::STOP)?;
+        if stops_job {
+            kill_current_process_group(Signal::STOP)?;
+        } else {
+            kill_process(getpid(), Signal::STOP)?;
+        }
         take_over()?;
         self.forget();
         write_all((title(self.title.as_deref()) + motion(tracks_motion)).as_bytes())

@@ -247,6 +247,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
             |_, ws| settings::toggle_vim_keys(ws)),
         call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
+        call("suspend", "", "stop the UI and return to the shell, until fg",
+            |_, ws| ws.effects.push(Effect::Suspend)),
         call("redraw", "Ctrl-L", "redraw the screen", |_, ws| ws.effects.push(Effect::Redraw)),
     ]),
     ("Terminals", &[

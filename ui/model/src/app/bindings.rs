@@ -134,6 +134,10 @@ impl Bindings {
         })
     }
 
+    pub(super) const fn is_quoting(&self) -> bool {
+        self.is_quoting
+    }
+
     pub(super) fn quote_next_key(&mut self, ws: &mut Workspace) {
         self.is_quoting = true;
         ws.info("the next key goes to the program");
@@ -258,6 +262,7 @@ impl Bindings {
         let bindings: Vec<_> = self
             .keymap
             .continuations(scope, &tools, &self.typed)
+            .filter(|binding| !binding.is_vim || !binding.source.is_empty())
             .collect();
         let mut hints: Vec<Hint> = Vec::new();
         for binding in &bindings {
@@ -354,6 +359,14 @@ impl Bindings {
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
             tool_layer(ws.state()).lookup(keys)
         });
+        if to == Keyboard::Literal
+            && !matches!(key.code, Code::Enter | Code::Tab)
+            && let Some(c) = notation::character_of(key).filter(char::is_ascii_control)
+        {
+            return Some(Lookup::Bound(
+                Input::from(Token::Word(Word::Control(c))).into(),
+            ));
+        }
         match scope {
             Scope::Terminal if is_first => {
                 let is_free = ws.session.is_acme() && self.keymap.is_free_in_acme(key);

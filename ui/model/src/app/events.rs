@@ -92,6 +92,9 @@ pub enum Effect {
     Pause,
     /// Paint the next frame in full.
     Redraw,
+    /// Internal: stop the UI's job once the other effects are done, until its shell continues it.
+    #[doc(hidden)]
+    Suspend,
     /// Ring the bell.
     Ring,
     /// Set the title of the UI's own window, or restore the original. It has no control characters.

@@ -210,6 +210,9 @@ impl Router {
         if let Some(inputs) = self.in_vim_line(ws, input) {
             return self.follow_with(inputs);
         }
+        if self.leaves_terminal(ws, input) {
+            return;
+        }
         self.calls.on_input(self.overlays.dialogs.is_open());
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);

@@ -59,8 +59,19 @@ pub(super) struct Vim {
     pause: Option<Pause>,
     /// Whether steps that were played have moved the cursor without scrolling to it.
     pub(super) owes_scrolling: bool,
-    /// Whether the last key was Ctrl-R in the command line or the search line.
-    pub(super) line_awaits_register: bool,
+    /// The last key in the command line or the search line, if it waits for another.
+    pub(super) line_prefix: Option<LinePrefix>,
+    /// The focus epoch in which Ctrl-\ was the last key for a terminal.
+    pub(super) terminal_prefix: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum LinePrefix {
+    Register,
+    Literal,
+    Backslash,
+    /// A digraph lacks this many keys.
+    Digraph(u8),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -190,6 +201,21 @@ impl Vim {
         self.grammar.feed(word, situation)
     }
 
+    /// Returns the message for a command that apex lacks, as far as it has been typed.
+    pub(super) fn refusal(&self) -> String {
+        format!("{} is not supported", notation::label(&self.typed))
+    }
+
+    /// Returns the command that goes back to Insert mode, if Ctrl-O has left it for Normal mode.
+    pub(super) fn end_pause(&mut self) -> Option<Command> {
+        let pause = self.pause.take_if(|_| self.state.visual().is_none())?;
+        Some(Act::InInsert(Typing::Resume(pause.line_end)).into())
+    }
+
+    pub(super) const fn is_refusing(&self) -> bool {
+        self.grammar.is_refusing()
+    }
+
     /// Drops the incomplete command, and returns its count.
     pub(super) fn cancel(&mut self) -> Option<u64> {
         self.grammar.reset()
@@ -216,6 +242,11 @@ impl Vim {
                 Some(c) => self.grammar.feed_character(c),
                 None => self.feed(Word::Unknown),
             });
+        }
+        // A key that is not a motion cancels the operator, and does nothing else.
+        let is_key = !matches!(input, Input::Mouse(_) | Input::Edit(Edit::Insert(_)));
+        if self.grammar.has_operator() && is_key {
+            return Some(self.feed(Word::Unknown));
         }
         self.grammar.reset();
         self.state.is_replace().then_some(())?;

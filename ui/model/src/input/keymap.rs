@@ -281,14 +281,20 @@ impl Keymap {
     }
 
     /// Returns whether a key with Alt is better taken for Esc and that key, with vim keys. That is
-    /// so while Esc has something to end, and otherwise for characters and for unbound keys.
-    pub(crate) fn prefers_escape(&self, key: Key, is_busy: bool) -> bool {
+    /// so while Esc has something to end, and otherwise for characters and for unbound keys. In a
+    /// view that `has_modes`, it is also so for the keys that edit.
+    pub(crate) fn prefers_escape(&self, key: Key, is_busy: bool, has_modes: bool) -> bool {
         let keys = [key.canonical()];
         let mut users = self.user.vim.values().chain([&self.user.editor]);
-        if users.any(|layer| layer.lookup(&keys).is_some()) || key.code == Code::Backspace {
+        if users.any(|layer| layer.lookup(&keys).is_some()) {
             return false;
         }
-        is_busy || matches!(key.code, Code::Char(_)) || self.defaults.lookup(&keys).is_none()
+        match key.code {
+            Code::Char(_) => true,
+            Code::Backspace => has_modes,
+            Code::Enter | Code::Tab | Code::Delete => has_modes || is_busy,
+            _ => is_busy || self.defaults.lookup(&keys).is_none(),
+        }
     }
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.

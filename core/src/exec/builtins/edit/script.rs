@@ -224,6 +224,10 @@ impl Script {
             return;
         };
         let File { text, dot, .. } = &self.files[index];
+        if dot.is_empty() {
+            // Inserting it gives it the buffer's own endings.
+            *new = LineEnding::Lf.convert(new).into_owned();
+        }
         let starts_line = |q| text.line_content(q).q0 == q;
         if !new.ends_with('\n') && starts_line(dot.q1) {
             new.push('\n');

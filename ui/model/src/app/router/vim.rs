@@ -38,10 +38,11 @@ impl Router {
             _ if !ws.has_vim_keys() || terminal::has_focus(ws) && !has_overlay => None,
             Input::Key(key) if key.may_follow_escape => {
                 let is_busy = !self.vim.is_idle() || self.bindings.is_in_sequence() || has_overlay;
+                let has_modes = !has_overlay && self.vim.keyboard(ws).is_some();
                 let keys = [Key::new(Code::Esc), key.after_escape()].map(Input::Key);
                 self.bindings
                     .keymap
-                    .prefers_escape(*key, is_busy)
+                    .prefers_escape(*key, is_busy, has_modes)
                     .then(|| keys.into())
             }
             Input::Key(key) if !has_overlay && self.has_completion_to_accept() => {
@@ -72,6 +73,35 @@ impl Router {
     /// Returns what the focused window shows of vim keys.
     pub(crate) fn modal(&self, ws: &Workspace) -> Option<Modal> {
         self.vim.modal(ws, self.bindings.typed())
+    }
+
+    /// Returns whether an input is part of Ctrl-\ Ctrl-N in a terminal. The program gets Ctrl-\
+    /// only together with another key.
+    pub(super) fn leaves_terminal(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        let is_second = self.vim.terminal_prefix.take() == Some(ws.focus_epoch);
+        let applies = ws.has_vim_keys() && terminal::has_focus(ws) && !self.bindings.is_quoting();
+        let Some(Input::Key(key)) = applies.then(|| self.peek(ws, input.clone())).flatten() else {
+            return false;
+        };
+        let [first, second] = ['\\', 'n'].map(|c| Key {
+            ctrl: true,
+            ..Key::new(Code::Char(c))
+        });
+        if !is_second && key.canonical() == first {
+            self.vim.terminal_prefix = Some(ws.focus_epoch);
+            ws.info(r"Ctrl-N leaves the terminal; any other key is sent after Ctrl-\");
+            return true;
+        }
+        if is_second && key.canonical() == second {
+            ws.info("i returns to the program");
+            self.overlays.copy_mode.enter(ws);
+            self.overlays.copy_mode.is_lasting = true;
+            return true;
+        }
+        if is_second {
+            self.terminal.key(ws, first);
+        }
+        false
     }
 
     pub(super) fn route_vim(&mut self, ws: &mut Workspace, token: Token) {
@@ -112,6 +142,9 @@ impl Router {
                     Act::Escape
                 };
                 Parsed::Complete(act.into())
+            }
+            Word::Act(Act::Escape) if is_copying && self.overlays.copy_mode.is_lasting => {
+                self.vim.feed(word)
             }
             Word::Act(Act::Escape | Act::Record | Act::Insert(_)) if is_copying && is_idle => {
                 return self.leave_copy_mode(ws);
@@ -157,9 +190,23 @@ impl Router {
 
     pub(super) fn route_parsed(&mut self, ws: &mut Workspace, parsed: Parsed) {
         match parsed {
+            Parsed::Incomplete if self.vim.is_refusing() => {
+                ws.info(format!("{}; Esc cancels", self.vim.refusal()));
+            }
             Parsed::Incomplete => {}
-            Parsed::Invalid => self.fail_steps(),
+            Parsed::Unsupported => {
+                ws.miss(self.vim.refusal());
+                self.drop_command(ws);
+            }
+            Parsed::Invalid => self.drop_command(ws),
             Parsed::Complete(command) => self.admit_vim(ws, command),
+        }
+    }
+
+    fn drop_command(&mut self, ws: &mut Workspace) {
+        self.fail_steps();
+        if let Some(resume) = self.vim.end_pause() {
+            self.admit_vim(ws, resume);
         }
     }
 
@@ -212,7 +259,9 @@ impl Router {
         }
         match result {
             Ok(Next::Nothing)
-                if matches!(command.verb, Verb::Operate(..)) && copy::is_active(ws) =>
+                if matches!(command.verb, Verb::Operate(..))
+                    && copy::is_active(ws)
+                    && !self.overlays.copy_mode.is_lasting =>
             {
                 self.leave_copy_mode(ws);
             }

@@ -1,40 +1,72 @@
-//! The control keys in vim's command line and search line.
+//! The special keys in vim's command line and search line.
 
 use super::Router;
+use crate::app::vim::LinePrefix;
 use crate::app::vim::scene::uses_clipboard;
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
+use crate::input::vim::notation;
 use crate::input::{Edit, Input, Motion};
 
 impl Router {
     /// Returns the inputs that a key stands for in such a line, unless it has its usual meaning.
     pub(super) fn in_vim_line(&mut self, ws: &mut Workspace, input: &Input) -> Option<Vec<Input>> {
-        let is_name = std::mem::take(&mut self.vim.line_awaits_register);
+        let prefix = self.vim.line_prefix.take();
         let key = match *input {
             Input::Key(key) if self.overlays.has_vim_line() => key,
             _ => return None,
         };
-        let edit = match key {
-            _ if is_name => self.insertion_for(ws, key),
-            Key {
-                ctrl: true,
-                alt: false,
-                code: Code::Char(letter),
-                ..
-            } => match letter {
+        let Key {
+            code, ctrl, shift, ..
+        } = key.canonical();
+        let edit = match (prefix, code) {
+            (Some(prefix), _) => self.after_line_prefix(ws, prefix, key),
+            _ if key.alt => return None,
+            (_, Code::Char(letter)) if ctrl => match letter {
                 'b' => Some(Edit::Move(Motion::LineStart)),
                 'p' => Some(Edit::Move(Motion::Up)),
                 'n' => Some(Edit::Move(Motion::Down)),
-                'd' => Some(Edit::Tab),
-                'a' | 'c' | 'e' | 'h' | 'j' | 'm' | 'q' | 'u' | 'v' | 'w' | '[' => return None,
+                'd' | 'i' => Some(Edit::Tab),
+                'm' => Some(Edit::Newline),
+                '[' => Some(Edit::Escape),
+                'a' | 'c' | 'e' | 'h' | 'j' | 'u' | 'w' if !shift => return None,
                 _ => {
-                    self.vim.line_awaits_register = letter == 'r';
+                    self.vim.line_prefix = prefix_of(letter);
                     None
                 }
             },
+            // The usual meaning of these would close the line, and act on the text.
+            (_, Code::Left) if shift => Some(Edit::Move(Motion::WordLeft)),
+            (_, Code::Right) if shift => Some(Edit::Move(Motion::WordRight)),
+            (_, Code::Enter) if ctrl => Some(Edit::Newline),
+            (_, Code::Up | Code::Down | Code::PageUp | Code::PageDown) if shift || ctrl => None,
+            (_, Code::Home | Code::End | Code::Tab | Code::Delete) if shift || ctrl => None,
+            (_, Code::F(2..)) => None,
             _ => return None,
         };
         Some(Vec::from_iter(edit.map(Input::Edit)))
+    }
+
+    fn after_line_prefix(
+        &mut self,
+        ws: &mut Workspace,
+        prefix: LinePrefix,
+        key: Key,
+    ) -> Option<Edit> {
+        self.vim.line_prefix = match (prefix, key.code) {
+            (LinePrefix::Register, Code::Char('r' | 'o')) if key.ctrl => Some(prefix),
+            (LinePrefix::Register, _) => return self.insertion_for(ws, key),
+            (LinePrefix::Literal, _) => {
+                let c = notation::character_of(key).filter(|c| *c != '\n')?;
+                return Some(Edit::Type(c.into()));
+            }
+            (LinePrefix::Backslash, Code::Char('n' | 'g')) if key.ctrl => {
+                return Some(Edit::Escape);
+            }
+            (LinePrefix::Digraph(2), Code::Char(_)) => Some(LinePrefix::Digraph(1)),
+            (LinePrefix::Backslash | LinePrefix::Digraph(_), _) => None,
+        };
+        None
     }
 
     /// Returns the edit that Ctrl-R and a key stand for.
@@ -44,5 +76,16 @@ impl Router {
         }
         let (vim, parts) = self.vim_parts(ws);
         vim.text_for_line(parts, key).map(Edit::Insert)
+    }
+}
+
+/// Returns the sequence that Ctrl and a letter start.
+const fn prefix_of(letter: char) -> Option<LinePrefix> {
+    match letter {
+        'r' => Some(LinePrefix::Register),
+        'v' | 'q' => Some(LinePrefix::Literal),
+        'k' => Some(LinePrefix::Digraph(2)),
+        '\\' => Some(LinePrefix::Backslash),
+        _ => None,
     }
 }

@@ -16,6 +16,8 @@ pub(crate) const HINT: &str = "copy mode: / search, v select, y copy, q quit";
 pub(crate) struct CopyMode {
     /// Whether motions extend the selection.
     is_selecting: bool,
+    /// Whether it stands for vim's Normal mode, which goes on after Esc and after a yank.
+    pub(crate) is_lasting: bool,
 }
 
 pub(crate) fn is_active(ws: &Workspace) -> bool {
@@ -38,7 +40,7 @@ impl CopyMode {
         ws.set_focus(view);
         ws.set_dot(view, Span::at(start.unwrap_or(shown.origin)));
         ws.copying = Some(view);
-        self.is_selecting = false;
+        *self = Self::default();
     }
 
     /// Handles an input in copy mode. Returns what is left for the editor.

@@ -302,6 +302,22 @@ fn vim_keys_close_a_terminal_whose_program_has_exited() {
 }
 
 #[test]
+fn vim_keys_leave_a_terminal_until_the_user_inserts_again() {
+    for (keys, sent) in [
+        (r"<C-\><C-n>k<Esc>yy<C-\><C-n>:ls -l<Esc>:rm f<CR>ia", "a"),
+        (r"<C-4><C-n>k", ""),
+        (r"<C-\>a<C-n>", "\x1ca\x0e"),
+        (r"<S-F12><C-\>", "\x1c"),
+        ("<C-z>", "\x1a"),
+    ] {
+        let mut rig = Rig::new("/bin/bash");
+        rig.world.set("keys", "vim");
+        rig.world.vim(0, keys);
+        assert_eq!(rig.input(rig.term), sent, "{keys}");
+    }
+}
+
+#[test]
 fn a_paste_over_selected_lines_in_copy_mode_gains_no_enter() {
     let mut rig = Rig::new("/bin/bash");
     rig.world.set("keys", "vim");

@@ -365,6 +365,26 @@ fn a_recorded_command_never_reaches_the_shell_after_its_tool_has_stopped() {
 }
 
 #[test]
+fn vims_command_line_reaches_tools_but_not_the_shell_behind_a_silent_one() {
+    let mut rig = Rig::new("|");
+    rig.world.set("keys", "vim");
+    rig.world.vim(0, ":Go on<CR>");
+    assert_eq!(rig.commands(), ["Go on"]);
+    rig.finish();
+    let window = rig.world.uis[0].app.ws.last_window.unwrap();
+    rig.set(
+        apex_core::model::records::CLAIM
+            .at(window)
+            .set(("t", "port")),
+    );
+    rig.world.vim(0, ":touch y<CR>");
+    assert_eq!(rig.commands(), ["Go on", "touch y"]);
+    rig.world.pass(5000);
+    assert!(rig.world.status(0).contains("use :!"));
+    assert_eq!(rig.world.ran, []);
+}
+
+#[test]
 fn keys_wait_for_a_command_its_proposal_and_the_file_that_it_opens() {
     let mut rig = Rig::new("|");
     rig.world.disk.insert("/t/b".into(), "one\ntwo\n".into());

@@ -3,6 +3,7 @@
 mod command_line;
 mod editing;
 mod fitting;
+mod keys;
 mod mappings;
 mod random;
 mod vectors;

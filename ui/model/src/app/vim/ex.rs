@@ -64,6 +64,7 @@ const TABLE: &[(&str, Work)] = &[
     ("wqa[ll] xa[ll]", Other(|_, _| play([apex("Putall"), apex("Exit")]))),
     ("q[uit] Q", Other(files::quit)),
     ("qa[ll] quita[ll]", Other(files::quit_all)),
+    ("sus[pend] st[op]", Action("suspend")),
     ("cq[uit]", Other(files::abort)),
     ("e[dit] tabe[dit] tabnew", Other(files::edit)),
     ("ene[w] new vne[w]", Command("New")),

@@ -4,11 +4,22 @@
 
 use apex_core::editing::clip::Shape;
 
-use crate::input::vim::command::{Act, Command, Move, Operator, Target, Textual, Verb};
-use crate::input::vim::word::Word;
+use crate::input::vim::command::{Act, Command, Move, Operator, Target, Textual, Typing, Verb};
+use crate::input::vim::word::{Rest, Word};
 
 /// A larger count stays at this one.
 const COUNT_MAX: u64 = 999_999_999;
+
+const CTRL_C: char = '\x03';
+const CTRL_K: char = '\x0b';
+const CTRL_O: char = '\x0f';
+const CTRL_P: char = '\x10';
+const CTRL_Q: char = '\x11';
+const CTRL_R: char = '\x12';
+const CTRL_V: char = '\x16';
+const ESC: char = '\x1b';
+const INSERT_LITERAL: Verb = Verb::Act(Act::InInsert(Typing::Literal));
+const INSERT_REGISTER: Verb = Verb::Act(Act::InInsert(Typing::Register));
 
 /// The start of a command.
 #[derive(Debug, Default)]
@@ -19,6 +30,8 @@ pub(super) struct Grammar {
     register: Option<char>,
     operator: Option<(Operator, Option<Shape>)>,
     awaited: Option<Awaited>,
+    /// Set if the operator is unsupported: the number of keys that follow its motion.
+    refused: Option<u8>,
 }
 
 /// The use of the next character.
@@ -26,6 +39,20 @@ pub(super) struct Grammar {
 enum Awaited {
     Register,
     Argument(Verb),
+    /// An argument after Ctrl-V.
+    Literal(Verb),
+    Code(Verb, CharacterCode),
+    /// The expression after `"=`, which another command follows.
+    Expression,
+    Skipped(Rest),
+}
+
+/// The digits so far of a character that is entered by its number, such as `u00e9`.
+#[derive(Clone, Copy, Debug)]
+struct CharacterCode {
+    radix: u32,
+    missing_count: u8,
+    value: u32,
 }
 
 /// The state that decides the meaning of a word.
@@ -40,6 +67,8 @@ pub(crate) enum Parsed {
     Incomplete,
     /// The words so far are dropped.
     Invalid,
+    /// Like `Invalid`, for a whole command that apex lacks.
+    Unsupported,
     Complete(Command),
 }
 
@@ -60,6 +89,15 @@ impl Grammar {
         self.awaited.is_some()
     }
 
+    /// Returns whether it is reading the rest of an unsupported command.
+    pub(super) const fn is_refusing(&self) -> bool {
+        self.refused.is_some()
+            || matches!(
+                self.awaited,
+                Some(Awaited::Skipped(_) | Awaited::Expression)
+            )
+    }
+
     /// Drops the words so far, and returns their count.
     pub(super) fn reset(&mut self) -> Option<u64> {
         self.end_count();
@@ -76,6 +114,8 @@ impl Grammar {
                 self.digits = Some(count.min(COUNT_MAX));
                 return Parsed::Incomplete;
             }
+            (Word::Control(c), _) => return self.feed_control(c),
+            (Word::Unsupported(rest), _) => return self.refuse(rest),
             (Word::Register, None) => return self.expect(Awaited::Register),
             (Word::Move(to), None) => Verb::Move(to),
             (Word::Move(to), Some((it, shape))) => Verb::Operate(it, Target::Motion(to, shape)),
@@ -105,6 +145,7 @@ impl Grammar {
             }
         };
         match verb.takes_character() {
+            true if verb == INSERT_LITERAL => self.expect(Awaited::Literal(verb)),
             true => self.expect(Awaited::Argument(verb)),
             false => self.finish(verb, None),
         }
@@ -112,12 +153,77 @@ impl Grammar {
 
     pub(super) fn feed_character(&mut self, c: char) -> Parsed {
         match self.awaited.take() {
+            Some(Awaited::Argument(INSERT_REGISTER | Verb::Act(Act::Play))) if c == '=' => {
+                self.refuse(Rest::Line)
+            }
             Some(Awaited::Argument(verb)) => self.finish(verb, Some(c)),
+            Some(Awaited::Literal(verb)) => match CharacterCode::starting_with(c) {
+                Some(code) => self.expect(Awaited::Code(verb, code)),
+                None => self.finish(verb, Some(c)),
+            },
+            Some(Awaited::Code(verb, code)) => match code.followed_by(c) {
+                Some(code) if code.missing_count > 0 => self.expect(Awaited::Code(verb, code)),
+                Some(code) => self.finish(verb, char::from_u32(code.value)),
+                None => self.refuse(Rest::Keys(0)),
+            },
             Some(Awaited::Register) => {
                 self.register = Some(c);
+                self.awaited = (c == '=').then_some(Awaited::Expression);
                 Parsed::Incomplete
             }
+            Some(Awaited::Expression) if c == '\n' => Parsed::Incomplete,
+            Some(Awaited::Expression) => self.expect(Awaited::Expression),
+            Some(Awaited::Skipped(rest)) => self.refuse(match rest {
+                Rest::Keys(count) => Rest::Keys(count - 1),
+                Rest::Count if c.is_ascii_digit() => rest,
+                Rest::Line if c != '\n' => rest,
+                _ => Rest::Keys(0),
+            }),
             None => Parsed::Invalid,
+        }
+    }
+
+    fn feed_control(&mut self, c: char) -> Parsed {
+        match (self.awaited.take(), c) {
+            (Some(Awaited::Literal(verb)), _) => self.finish(verb, Some(c)),
+            (Some(same @ Awaited::Argument(INSERT_REGISTER)), CTRL_O | CTRL_P | CTRL_R) => {
+                self.expect(same)
+            }
+            (
+                Some(Awaited::Argument(verb @ Verb::Operate(Operator::Overwrite, _))),
+                CTRL_Q | CTRL_V,
+            ) => self.expect(Awaited::Literal(verb)),
+            (Some(Awaited::Argument(_)), CTRL_K) => self.refuse(Rest::Keys(2)),
+            (Some(line @ (Awaited::Skipped(Rest::Line) | Awaited::Expression)), _)
+                if !matches!(c, ESC | CTRL_C) =>
+            {
+                self.expect(line)
+            }
+            _ => {
+                self.reset();
+                Parsed::Invalid
+            }
+        }
+    }
+
+    /// Drops the words so far, and goes on to skip the rest of the command.
+    fn refuse(&mut self, rest: Rest) -> Parsed {
+        let dropped = std::mem::take(self);
+        match rest {
+            Rest::Surround => self.refuse(match (dropped.refused, dropped.operator) {
+                (Some(count), _) => Rest::Keys(count),
+                (_, Some((Operator::Yank, _))) => Rest::Motion(1),
+                (_, Some((Operator::Delete, _))) => Rest::Keys(1),
+                (_, Some((Operator::Change, _))) => Rest::Keys(2),
+                _ => Rest::Keys(0),
+            }),
+            Rest::Motion(count) => {
+                self.refused = Some(count);
+                // Any operator serves to read the motion.
+                self.begin(Operator::Yank, None)
+            }
+            Rest::Keys(0) => Parsed::Unsupported,
+            Rest::Keys(_) | Rest::Count | Rest::Line => self.expect(Awaited::Skipped(rest)),
         }
     }
 
@@ -140,6 +246,9 @@ impl Grammar {
     }
 
     fn finish(&mut self, verb: Verb, character: Option<char>) -> Parsed {
+        if let Some(count) = self.refused {
+            return self.refuse(Rest::Keys(count));
+        }
         let register = self.register;
         Parsed::Complete(Command {
             verb,
@@ -147,5 +256,30 @@ impl Grammar {
             register,
             character,
         })
+    }
+}
+
+impl CharacterCode {
+    fn starting_with(c: char) -> Option<Self> {
+        let (radix, missing_count) = match c {
+            '0'..='9' => (10, 2),
+            'o' | 'O' => (8, 3),
+            'x' | 'X' => (16, 2),
+            'u' => (16, 4),
+            'U' => (16, 8),
+            _ => return None,
+        };
+        let value = c.to_digit(10).unwrap_or(0);
+        Some(Self {
+            radix,
+            missing_count,
+            value,
+        })
+    }
+
+    fn followed_by(mut self, c: char) -> Option<Self> {
+        self.value = self.value * self.radix + c.to_digit(self.radix)?;
+        self.missing_count -= 1;
+        Some(self)
     }
 }

@@ -187,6 +187,11 @@ fn by_rows(scene: &Scene<'_>, way: Way, count: u64, purpose: Purpose) -> Result<
         scene.cx()?,
         scene.ws.flow(scene.view).ok_or(Failure::Evident)?,
     );
+    // An operator stops before the last character of a shorter row.
+    let purpose = match purpose {
+        Purpose::Select => purpose,
+        _ => Purpose::Move,
+    };
     let motion = if way == Way::Forward {
         input::Motion::Down
     } else {

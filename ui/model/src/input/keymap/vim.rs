@@ -7,7 +7,7 @@ use super::layer::{Binding, Layer, Target};
 use crate::input::action::{Definition, Input};
 use crate::input::key::{Key, Sequence};
 use crate::input::vim::notation;
-use crate::input::vim::table::{Meaning, TABLE};
+use crate::input::vim::table::{self, Meaning};
 use crate::input::vim::word::{Mode, Token};
 
 /// The layers are built on first use, so that they cost a modeless UI nothing.
@@ -46,7 +46,7 @@ pub(super) fn pressing(text: &str) -> Target {
 
 fn build(actions: &[Definition]) -> BTreeMap<Mode, Layer> {
     let mut layers = BTreeMap::<Mode, Layer>::new();
-    for row in TABLE.iter().flat_map(|(_, rows)| *rows) {
+    for row in table::rows() {
         for (keys, meaning) in row.bindings() {
             let target = match meaning {
                 Meaning::Word(word) => Input::from(Token::Word(word)).into(),

@@ -56,6 +56,19 @@ pub(crate) fn of_character(c: char) -> Key {
     }
 }
 
+/// Returns the character that a key sends to a terminal, which may be a control character.
+pub(crate) fn character_of(key: Key) -> Option<char> {
+    match key.canonical().code {
+        _ if key.alt => None,
+        Code::Esc => Some('\x1b'),
+        Code::Enter => Some('\r'),
+        Code::Tab => Some('\t'),
+        Code::Backspace => Some('\x08'),
+        Code::Char(c @ ('a'..='z' | '['..='^')) if key.ctrl => Some(char::from(c as u8 & 0x1f)),
+        _ => key.text(),
+    }
+}
+
 /// Returns the key whose name is at the start of a text, and the length of that name.
 fn named_at(text: &str) -> Option<(Key, usize)> {
     let rest = text.strip_prefix('<')?;

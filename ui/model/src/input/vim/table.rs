@@ -8,7 +8,7 @@ use apex_core::editing::vi::operator::Side::{After, Before};
 
 use super::command::Way::{Back, Forward};
 use super::command::{Act, Distance, Edge, Entrance, Move, Operator, Target, Textual, Typing};
-use super::word::{Mode, Word};
+use super::word::{Mode, Rest, Word};
 
 #[derive(Debug)]
 pub(crate) struct Row {
@@ -43,6 +43,7 @@ const NV: &[Mode] = &[Mode::Normal, Mode::Visual];
 const NP: &[Mode] = &[Mode::Normal, Mode::Panel];
 const VO: &[Mode] = &[Mode::Visual, Mode::Operator];
 const NVO: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Operator];
+const NVI: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Insert];
 const NVP: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Panel];
 
 const RIGHT: Target = Target::Motion(Move::Text(m::RIGHT), None);
@@ -119,9 +120,10 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         action(NVP, "<C-w>t", "go to the tag", "focus-tag"),
         counted(NP, "gt ]b", "go to the next open file", "next-window"),
         counted(NP, "gT [b", "go to the previous open file", "previous-window"),
-        act(NVP, ":", "open the command line", Act::CommandLine),
+        act(NVP, ": <C-w>:", "open the command line", Act::CommandLine),
         keys(N, "ZZ", "save if changed, and quit", ":x<CR>"),
         keys(N, "ZQ", "discard the file's changes, and quit", ":q!<CR>"),
+        counted(NVP, "<C-z>", "suspend the UI", "suspend"),
         act(NV, "<C-g>", "show the file's name and size", Act::Describe),
     ]),
     ("Motions", &[
@@ -130,28 +132,32 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         motion("j <Down> <C-j>", "down", m::DOWN),
         motion("k <Up>", "up", m::UP),
         motion("l <Right>", "right", m::RIGHT),
-        motion("<BS> <C-h>", "left, across lines", m::BACK),
+        motion("<BS> <C-h> <S-BS>", "left, across lines", m::BACK),
+        keys(O, "<Space>", "", "l"),
+        keys(O, "<C-n>", "", "j"),
+        keys(O, "<C-p>", "", "k"),
         to("gj g<Down>", "a row down", Move::Row(Forward)),
         to("gk g<Up>", "a row up", Move::Row(Back)),
-        motion("w <C-Right>", "the next word", m::NEXT_WORD),
+        motion("w <C-Right> <S-Right> <C-S-Right>", "the next word", m::NEXT_WORD),
         motion("W", "the next WORD", m::NEXT_BIG_WORD),
-        motion("b <C-Left>", "the start of a word", m::PREVIOUS_WORD),
+        motion("b <C-Left> <S-Left> <C-S-Left>", "the start of a word", m::PREVIOUS_WORD),
         motion("B", "the start of a WORD", m::PREVIOUS_BIG_WORD),
         motion("e", "the end of a word", m::WORD_END),
         motion("E", "the end of a WORD", m::BIG_WORD_END),
         motion("ge", "the end of the previous word", m::PREVIOUS_WORD_END),
         motion("gE", "the end of the previous WORD", m::PREVIOUS_BIG_WORD_END),
-        motion("<Home>", "the line's start", m::LINE_START),
+        motion("<Home> <S-Home>", "the line's start", m::LINE_START),
         motion("^", "the start of the line's text", m::FIRST_NON_BLANK),
-        motion("$ <End>", "the line's end", m::LINE_END),
+        motion("$ <End> <S-End>", "the line's end", m::LINE_END),
         motion("g_", "the end of the line's text", m::LAST_NON_BLANK),
         motion("|", "a column", m::COLUMN),
-        motion("+", "the next line's text", m::NEXT_LINE),
+        motion("+ <C-m>", "the next line's text", m::NEXT_LINE),
         word(NVO, "<CR>", "like +, but opens the entry of a listing or an output", Word::Enter),
         motion("-", "the previous line's text", m::PREVIOUS_LINE),
         motion("_", "this line's text", m::LINE),
-        motion("gg <C-Home>", "the first line", m::FIRST_LINE),
-        motion("G <C-End>", "the last line", m::LAST_LINE),
+        motion("gg <C-Home> <C-S-Home>", "the first line", m::FIRST_LINE),
+        motion("G", "the last line", m::LAST_LINE),
+        keys(NV, "<C-End> <C-S-End>", "the end of the last line", "G$"),
         motion("f", "the next such character", m::FIND),
         motion("F", "the previous such character", m::FIND_BACK),
         motion("t", "before the next such character", m::TILL),
@@ -185,15 +191,16 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         word(NVO, "gn", "select the next match", Word::Object(Textual::Match(Forward))),
         word(NVO, "gN", "select the previous match", Word::Object(Textual::Match(Back))),
         act(NV, "m", "set a mark", Act::SetMark),
-        to("`", "a mark", Move::ToMark(Shape::Characters)),
-        to("'", "a mark's line", Move::ToMark(Shape::Lines)),
+        to("` g`", "a mark", Move::ToMark(Shape::Characters)),
+        to("' g'", "a mark's line", Move::ToMark(Shape::Lines)),
         keys(N, "g;", "the last change", "`."),
         counted(N, "<C-o> <C-t>", "go back to before a jump", "jump-back"),
         counted(N, "<Tab> <C-i>", "go forward again", "jump-forward"),
         scroll("<C-d>", "half a page down", Move::Scroll(Forward, Distance::HalfPage)),
         scroll("<C-u>", "half a page up", Move::Scroll(Back, Distance::HalfPage)),
-        scroll("<C-f> <PageDown>", "a page down", Move::Scroll(Forward, Distance::Page)),
-        scroll("<C-b> <PageUp>", "a page up", Move::Scroll(Back, Distance::Page)),
+        scroll("<C-f> <PageDown> <S-Down> <S-PageDown>", "a page down",
+            Move::Scroll(Forward, Distance::Page)),
+        scroll("<C-b> <PageUp> <S-Up> <S-PageUp>", "a page up", Move::Scroll(Back, Distance::Page)),
         scroll("<C-e>", "scroll a row down", Move::Scroll(Forward, Distance::Row)),
         scroll("<C-y>", "scroll a row up", Move::Scroll(Back, Distance::Row)),
         act(NV, "zt z<CR>", "scroll the line to the top", Act::Align(Edge::Top)),
@@ -240,8 +247,8 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         insert("gi", "insert where typing last ended", Entrance::Last),
         insert("o", "open a line below", Entrance::NewLine(After)),
         insert("O", "open a line above", Entrance::NewLine(Before)),
-        insert("R", "replace as you type", Entrance::Replace),
-        whole(NV, "x <Del>", "delete the character", Operator::Delete, RIGHT),
+        insert("R gR", "replace as you type", Entrance::Replace),
+        whole(NV, "x <Del> <C-Del>", "delete the character", Operator::Delete, RIGHT),
         whole(N, "X", "delete the previous character", Operator::Delete, LEFT),
         whole(N, "D", "delete the rest of the line", Operator::Delete, REST),
         whole(NV, "s", "change the character", Operator::Change, RIGHT),
@@ -271,7 +278,7 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
     ("Visual mode", &[
         act(NVO, "v", "select characters", Act::Visual(Shape::Characters)),
         act(NVO, "V", "select lines", Act::Visual(Shape::Lines)),
-        act(NVO, "<C-v>", "select a block", Act::Visual(Shape::Block)),
+        act(NVO, "<C-v> <C-q>", "select a block", Act::Visual(Shape::Block)),
         act(NV, "gv", "select the last selection again", Act::Reselect),
         act(V, "o", "go to the other end", Act::SwapEnds { keeps_lines: false }),
         act(V, "O", "go to the other side of a block", Act::SwapEnds { keeps_lines: true }),
@@ -286,19 +293,30 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         operator(V, "g<C-a>", "count up", Operator::Add { way: Forward, is_series: true }),
         operator(V, "g<C-x>", "count down", Operator::Add { way: Back, is_series: true }),
         act(NVO, "<Esc> <C-[> <C-c>", "cancel", Act::Escape),
+        word(NVO, r"<C-\><C-n> <C-\><C-g>", "", Word::Reset),
+        word(P, r"<C-\><C-n>", "", Word::Unknown),
     ]),
     ("Insert mode", &[
         typing("<Esc> <C-[> <C-c>", "return to Normal mode", Typing::End),
-        typing("<C-o>", "run one command of Normal mode", Typing::Pause),
+        typing(r"<C-\><C-n> <C-\><C-g> <C-x><Esc>", "", Typing::End),
+        typing(r"<C-o> <C-\><C-o>", "run one command of Normal mode", Typing::Pause),
         typing("<C-w>", "delete the previous word", Typing::EraseWord),
         typing("<C-u>", "delete to the start of the line", Typing::EraseLine),
         typing("<C-r>", "insert a register", Typing::Register),
         keys(I, "<C-a>", "insert the last typed text", "<C-r>."),
-        typing("<C-v>", "insert the next key as it is", Typing::Literal),
+        typing("<C-v> <C-q>", "insert the next key as it is", Typing::Literal),
         typing("<C-y>", "copy the character above", Typing::Copy(Back)),
         typing("<C-e>", "copy the character below", Typing::Copy(Forward)),
         typing("<C-g>u", "begin another undo step", Typing::BreakUndo),
-        word(I, "<C-k>", "", Word::Unknown),
+        keys(I, "<C-m> <C-CR> <C-S-CR>", "", "<CR>"),
+        keys(I, "<S-Left> <C-S-Left>", "", "<C-Left>"),
+        keys(I, "<S-Right> <C-S-Right>", "", "<C-Right>"),
+        keys(I, "<S-Up> <S-PageUp>", "", "<PageUp>"),
+        keys(I, "<S-Down> <S-PageDown>", "", "<PageDown>"),
+        keys(I, "<S-Home>", "", "<Home>"),
+        keys(I, "<S-End>", "", "<End>"),
+        keys(I, "<C-S-Home>", "", "<C-Home>"),
+        keys(I, "<C-S-End>", "", "<C-End>"),
         action(I, "<C-t>", "indent the line", "indent"),
         action(I, "<C-d>", "unindent the line", "outdent"),
         action(I, "<C-n> <C-p> <C-x><C-o> <C-x><C-n> <C-x><C-f>", "complete", "complete"),
@@ -318,6 +336,30 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         action(P, "q", "return to the text", "escape"),
     ]),
 ];
+
+/// The commands of vim that apex lacks, if they take more keys, and the standard keys that would
+/// change or select text where vim does not.
+#[rustfmt::skip]
+const UNSUPPORTED: &[Row] = &[
+    refuse(N, "zf zy g? g@", Rest::Motion(0)),
+    refuse(O, "s S", Rest::Surround),
+    refuse(O, ":", Rest::Line),
+    refuse(O, "z <C-w>", Rest::Count),
+    refuse(NV, "z1 z2 z3 z4 z5 z6 z7 z8 z9", Rest::Count),
+    refuse(NVP, "<C-w>1 <C-w>2 <C-w>3 <C-w>4 <C-w>5 <C-w>6 <C-w>7 <C-w>8 <C-w>9", Rest::Count),
+    refuse(NV, "zu <C-w>g <C-w><C-g>", Rest::Keys(1)),
+    refuse(V, "gr", Rest::Keys(1)),
+    refuse(I, "<C-k> <C-S-k>", Rest::Keys(2)),
+    refuse(NVI, "<C-Up> <C-Down> <C-/>", Rest::Keys(0)),
+    refuse(NV, "<S-Tab> <C-BS> <C-CR> <C-S-CR> <C-S-k> <C-Space>", Rest::Keys(0)),
+    refuse(V, "<C-o> <C-r> <C-t> <C-]> <Insert>", Rest::Keys(0)),
+    refuse(I, "<C-b> <C-f> <C-z> <C-]> <C-^> <Insert>", Rest::Keys(0)),
+];
+
+/// Returns all rows, including those that the help leaves out.
+pub(crate) fn rows() -> impl Iterator<Item = &'static Row> {
+    TABLE.iter().flat_map(|(_, rows)| *rows).chain(UNSUPPORTED)
+}
 
 impl Row {
     /// Returns the keys to list in the help. A text object shows its inner form.
@@ -359,8 +401,7 @@ pub(crate) fn motion_of(key: char) -> Option<Motion> {
         'g' => "gg".into(),
         key => key.to_string(),
     };
-    let mut rows = TABLE.iter().flat_map(|(_, rows)| *rows);
-    rows.find_map(|row| match row.meaning {
+    rows().find_map(|row| match row.meaning {
         Meaning::Word(Word::Move(Move::Text(motion)))
             if row.keys.split(' ').any(|it| it == keys) =>
         {
@@ -384,6 +425,10 @@ const fn row(modes: Modes, keys: Str, help: Str, meaning: Meaning) -> Row {
 
 const fn word(modes: Modes, keys: Str, help: Str, word: Word) -> Row {
     row(modes, keys, help, Meaning::Word(word))
+}
+
+const fn refuse(modes: Modes, keys: Str, rest: Rest) -> Row {
+    word(modes, keys, "", Word::Unsupported(rest))
 }
 
 const fn action(modes: Modes, keys: Str, help: Str, name: Str) -> Row {

@@ -34,8 +34,26 @@ pub(crate) enum Word {
     Counted(&'static str),
     /// Keys that mean nothing. They cancel the command, and stop a macro.
     Unknown,
+    /// The start of a command that apex lacks. The rest of it is read, and refused with it.
+    Unsupported(Rest),
+    /// A control character where a command waits for its argument.
+    Control(char),
     /// Returns to Normal mode from wherever the keys of `:normal` have ended.
     Reset,
+}
+
+/// The keys that complete an unsupported command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rest {
+    Keys(u8),
+    /// Digits, and then one key.
+    Count,
+    /// Everything up to Enter.
+    Line,
+    /// A motion or an object, and then this many keys.
+    Motion(u8),
+    /// Those of `ys`, `cs` or `ds`, which the surround plugin has made a habit.
+    Surround,
 }
 
 /// A layer of bindings.

@@ -32,7 +32,7 @@ fn patterns_and_replacements_have_vims_syntax() {
         ("ab\na\nb", "g/a/v/b/d", "ab\nb"),
         ("ab\na\nb", "g/a/g/b/s/^/#/", "#ab\na\nb"),
         ("ab\na\nb", "g/a/g/b/norm x", "b\na\nb"),
-        ("ab\na\nb", "g/a/s/^/#/ 2", "#ab\n##a\n#b"),
+        ("a\nb\nc\na", "g/a/s/^/#/ 2", "#a\n#b\nc\n#a"),
         ("ab\na\nb", "g/a/.,+1norm A;", "ab;\na;;\nb;"),
         ("a\nb\nc\nd", "1,2norm dd", "b\nd"),
         ("a\nb", "%norm I<del>", "<del>a\n<del>b"),

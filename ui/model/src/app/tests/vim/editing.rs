@@ -55,8 +55,10 @@ fn control_keys_in_insert_mode_are_vims() {
         ("|foobar\n", "ofoo<C-n><C-e><Esc>", "foobar\nfo|o\n"),
         ("|a\n", "Ab<Esc>uA<C-y><Esc>", "|a\n"),
         ("ab\n|\ncd\n", "i<C-y><C-e><C-e><Esc>", "ab\na|d\ncd\n"),
-        ("|a\n", "Ab<Esc>A<C-a><C-g>u<C-k>c<Esc>", "abb|c\n"),
+        ("|a\n", "Ab<Esc>A<C-a><C-g>u<C-k>a:c<Esc>", "abb|c\n"),
         ("|a\n", "Ab<C-g>uc<Esc>u0", "|ab\n"),
+        ("|a\n", "A<C-v>u00e9<C-q>065<C-v><Esc>b<Esc>", "aéA\x1b|b\n"),
+        ("|a\n", "ylA<C-r><C-o>\"<Esc>r<C-v>x41", "a|A\n"),
         ("|a\n", "A<C-v><Tab><C-v>(<Esc>", "a\t|(\n"),
     ]);
 }
@@ -68,6 +70,8 @@ fn the_command_line_and_the_search_line_insert_registers_and_words() {
         ("|a.b c\n", ":s/c/<C-r><C-a><CR>", "|a.b a.b\n"),
         ("|ab cd ab\n", "yiw/<C-r>0<CR>", "ab cd |ab\n"),
         ("|ab\n", ":/b/c<C-f><C-b>s<CR>", "|ac\n"),
+        ("|a\nb\n", ":%norm A]<C-v><Esc>I[<CR>", "[a]\n|[b]\n"),
+        ("|a,b\n", ":s/,/<C-v><CR><CR>", "a\n|b\n"),
         ("|aa\n", ":s/a/b<CR>:<C-p><CR>", "|bb\n"),
         ("|aa\na\n", ":s/a/b<CR>g&", "bb\n|b\n"),
     ]);
@@ -293,12 +297,12 @@ fn equals_changes_only_the_indentation_of_its_lines() {
         "/t/f.go",
         &[
             (
-                "a  =  1\nfunc f() {\n  |g( 1 )\n  h()\n}\n",
+                "a  =  1\nfunc f() {\n |g( 1 )\n h()\n}\n",
                 "==",
-                "a  =  1\nfunc f() {\n\t|g( 1 )\n  h()\n}\n",
+                "a  =  1\nfunc f() {\n\t|g( 1 )\n h()\n}\n",
             ),
             (
-                "|if a {\r\nif é {\r\nb\r\n  }\r\n}\r\n",
+                "|if a {\r\nif é {\r\nb\r\n }\r\n}\r\n",
                 "=G",
                 "|if a {\r\n\tif é {\r\n\t\tb\r\n\t}\r\n}\r\n",
             ),

@@ -1,7 +1,7 @@
 //! The user's own keys, and the choice of keymap.
 
 use super::*;
-use crate::input::vim::table::{Meaning, TABLE};
+use crate::input::vim::table::{self, Meaning};
 use crate::input::vim::word::Word;
 
 const KEYS: &str = include_str!("../../../../../../tests/data/vim/keys-1.toml");
@@ -87,7 +87,7 @@ fn the_standard_keymap_can_bind_the_motions_and_objects() {
 #[test]
 fn every_row_names_an_action_that_exists_and_hides_no_other_row() {
     let (keymap, mut seen) = (default_keymap(), Vec::<(_, Vec<Key>)>::new());
-    for row in TABLE.iter().flat_map(|(_, rows)| *rows) {
+    for row in table::rows() {
         if let Meaning::Action(name) | Meaning::Word(Word::Counted(name)) = row.meaning {
             assert!(keymap.actions().iter().any(|it| it.name == name), "{name}");
         }

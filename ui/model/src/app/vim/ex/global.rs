@@ -119,7 +119,7 @@ pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
     ])
 }
 
-pub(super) fn normal(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+pub(super) fn normal(_: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let is_mapped = !call.is_forced;
     let keys = call.argument.chars().map(notation::of_character);
     let keys = keys.map(|key| Step::NormalKey { key, is_mapped });
