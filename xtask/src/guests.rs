@@ -166,7 +166,7 @@ pub(crate) fn files_of(name: &str) -> Vec<String> {
     vec![format!("{name}.wasm"), format!("{name}.toml")]
 }
 
-/// Returns the folders of the bundled Rust tools and of their libraries.
+/// Returns the directories of the bundled Rust tools and of their libraries.
 pub(crate) fn packages() -> Result<Vec<PathBuf>, GuestError> {
     let tools = bundled()?.into_iter().map(|tool| tool.folder);
     let libraries = [SDK, FORMATTING].map(|path| files::root().join(path));
