@@ -110,6 +110,14 @@ pub(crate) enum Applied {
     Irreversible,
 }
 
+/// How text from a file or a program is inserted.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Reading {
+    #[default]
+    Exact,
+    WholeLines,
+}
+
 #[derive(Default)]
 pub(crate) struct Task {
     /// The name in progress messages and for `Kill`.
@@ -125,8 +133,7 @@ pub(crate) struct Task {
     pub(crate) script: Option<u64>,
     pub(crate) report: Report,
     pub(crate) applied: Applied,
-    /// Whether the text that it reads from a file or a program must become whole lines.
-    pub(crate) reads_lines: bool,
+    pub(crate) reading: Reading,
     /// The window that the task created last.
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.

@@ -22,7 +22,7 @@ use self::layer::Layer;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, GroupId, ProposalId, Version, ViewId};
 use crate::model::entry::{Annotation, ApplyLimits, BufferKind, BufferOp, Dot, Origin, Saved};
-use crate::model::records::Store;
+use crate::model::records::{BLANK_CONTENT, Store};
 use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
 
@@ -174,7 +174,8 @@ impl Buffer {
     /// Returns whether a file's text differs from what is on disk; never for other kinds.
     #[must_use]
     pub fn is_modified(&self) -> bool {
-        self.kind == BufferKind::File && self.content != self.clean
+        let is_blank = || self.saved.is_none() && BLANK_CONTENT.get(self) == Some(self.content);
+        self.kind == BufferKind::File && self.content != self.clean && !is_blank()
     }
 
     /// Returns whether closing it would lose the user's work: it is a modified file, or a

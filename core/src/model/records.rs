@@ -164,6 +164,9 @@ registry! {
     UNDOES: Family<GroupId, GroupId> = "undoes.*", Buffer, Leader, Permanent;
     /// The value of an undoable record on the other side of an undo group, or empty for none.
     UNDO_VALUE: Family<(GroupId, &'static str), str> = "undo.*", Buffer, Leader, Permanent;
+    /// Internal: the content of a file that was never saved, after all its text was discarded.
+    #[doc(hidden)]
+    BLANK_CONTENT: Record<Version> = "undo-blank", Buffer, Leader, Permanent;
 
     /// The directories in which Look finds `<name>`, one per line.
     INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;

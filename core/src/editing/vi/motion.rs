@@ -142,7 +142,7 @@ motions! {
     /// The previous line that starts with a brace.
     PREVIOUS_SECTION: Exclusive jump, |trip| boundary(trip, false, Some('{'));
     /// The start of the next sentence.
-    NEXT_SENTENCE: Exclusive jump, |trip| by_sentences(trip, sentences::next);
+    NEXT_SENTENCE: Exclusive jump, |trip| by_sentences(trip, sentences::after_cursor);
     /// The previous start of a sentence.
     PREVIOUS_SENTENCE: Exclusive jump, |trip| by_sentences(trip, sentences::previous);
     /// The `(` around the cursor.

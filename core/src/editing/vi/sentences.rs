@@ -47,6 +47,16 @@ pub(super) fn next(walk: &mut Walk<'_>) -> Option<()> {
     Some(())
 }
 
+/// Like [`next`], but a cursor after a line's last character is at the end of a sentence.
+pub(super) fn after_cursor(walk: &mut Walk<'_>) -> Option<()> {
+    if walk.character().is_some() || walk.is_empty_line() {
+        return next(walk);
+    }
+    walk.forward()?;
+    while walk.character().is_none() && walk.forward().is_some() {}
+    Some(())
+}
+
 /// Goes to the previous position that starts a sentence.
 pub(super) fn previous(walk: &mut Walk<'_>) -> Option<()> {
     walk.back()?;

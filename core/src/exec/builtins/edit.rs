@@ -19,7 +19,7 @@ use self::script::Script;
 use super::shell::{self, Variables};
 use super::{files, tools};
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose, Reply};
+use crate::exec::context::{Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
@@ -58,7 +58,7 @@ pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
 
 /// Replaces the selection by the lines of a file, or of a shell command after `|` or `<`.
 pub(crate) fn read_lines(cx: &mut Context<'_>, view: ViewId, source: String) -> Result {
-    cx.task().reads_lines = true;
+    cx.task().reading = Reading::WholeLines;
     if source.starts_with(['|', '<']) {
         cx.expect_output(cx.env.state().is_private_view(view));
         return cx.with_lead(Vec::new(), move |cx| shell_command(cx, view, &source, None));
@@ -272,7 +272,7 @@ fn fetched(cx: &mut Context<'_>, mut script: Script, mut reply: Reply) -> Result
         Ok(_) => check_size(cx),
         Err(error) => Err(Error::logged(error.message)),
     };
-    if cx.task().reads_lines {
+    if cx.task().reading == Reading::WholeLines {
         script.complete_lines(&mut reply.text);
     }
     script.fetched.push(reply.text);

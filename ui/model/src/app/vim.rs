@@ -363,8 +363,11 @@ impl Vim {
 
     /// Forgets the work of the steps that were played. Returns the cursor, if they may have left it
     /// out of view.
-    pub(super) fn after_playing(&mut self, ws: &Workspace) -> Option<u64> {
+    pub(super) fn after_playing(&mut self, ws: &mut Workspace) -> Option<u64> {
         self.memory.marked = None;
+        if let Some((view, cursor)) = self.memory.before_read.take() {
+            ws.set_dot(view, Span::at(cursor.get(ws.node())));
+        }
         std::mem::take(&mut self.owes_scrolling).then(|| self.cursor(ws))?
     }
 
@@ -383,6 +386,7 @@ impl Vim {
         view: ViewId,
         command: &Command,
     ) -> Result<Next> {
+        self.memory.before_read = None;
         let attachment = parts.ws.node().attachment();
         self.memory.own_edits.attachments.insert(attachment);
         let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);

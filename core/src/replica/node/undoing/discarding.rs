@@ -8,6 +8,7 @@ use crate::ids::{AttachmentId, BufferId, GroupId};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::timeline::Timeline;
 use crate::model::entry::AttachmentKind;
+use crate::model::records::BLANK_CONTENT;
 use crate::replica::node::{Node, NodeError};
 use crate::text::edit;
 
@@ -94,7 +95,10 @@ impl Node {
         for reversed in removed {
             self.restore_format(id, reversed, group)?;
         }
-        if is_as_saved {
+        let after = self.existing(id)?;
+        if after.saved().is_none() && after.text().is_empty() {
+            self.append_buffer(id, BLANK_CONTENT.set(after.content()).into())?;
+        } else if is_as_saved {
             self.mark_as_saved(id)?;
         }
         Ok(Discarded::Done)

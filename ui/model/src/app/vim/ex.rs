@@ -168,6 +168,7 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     }
     let mut call = Call {
         range,
+        address_count: line.range.len(),
         lines: vec![first..=last],
         is_forced: rest.is_some(),
         argument,

@@ -54,6 +54,8 @@ pub(super) struct Memory {
     pub(super) filter: Option<Command>,
     pub(super) substitution: Option<Substitution>,
     pub(super) marked: Option<Marked>,
+    /// The place to which the cursor returns if the `:read` in progress fails.
+    pub(super) before_read: Option<(ViewId, Anchor<u64>)>,
     pub(super) empty_steps: EmptySteps,
     pub(super) own_edits: OwnEdits,
 }
@@ -80,6 +82,8 @@ pub(super) struct Substitution {
 pub(super) struct Marked {
     pub(super) view: ViewId,
     pub(super) lines: Anchor<Vec<Span>>,
+    /// The start of each line, before any text that is inserted there.
+    pub(super) starts: Anchor<Vec<Span>>,
     pub(super) done_count: usize,
     pub(super) step: Step,
 }

@@ -34,6 +34,12 @@ fn patterns_and_replacements_have_vims_syntax() {
         ("ab\na\nb", "g/a/g/b/norm x", "b\na\nb"),
         ("a\nb\nc\na", "g/a/s/^/#/ 2", "#a\n#b\nc\n#a"),
         ("ab\na\nb", "g/a/.,+1norm A;", "ab;\na;;\nb;"),
+        ("a\na\nb", "g/a/+1norm I#", "a\n#a\n#b"),
+        ("a\na", "g/a/%s/^/#/", "##a\n##a"),
+        ("a\nb", "g/^/t.", "a\na\nb\nb"),
+        ("a\nb\nc", "2,2j", "a\nb\nc"),
+        ("a\nb\nc", "2j 1", "a\nb\nc"),
+        ("a\nb\nc", "2j", "a\nb c"),
         ("a\nb\nc\nd", "1,2norm dd", "b\nd"),
         ("a\nb", "%norm I<del>", "<del>a\n<del>b"),
         ("a\nb", "%norm A (\"", "a (\"\nb (\""),
@@ -126,7 +132,7 @@ fn text_that_is_read_becomes_whole_lines() {
         ("|a", "x\n", ":r d<CR>", "a\n|x\n"),
         ("|a", "x\n", ":r d<CR>u", "|a"),
         ("|a", "", ":r d<CR>", "|a"),
-        ("|a", "", ":r missing<CR>0", "|a"),
+        ("a|b\nc\n", "", ":r missing<CR>", "a|b\nc\n"),
     ] {
         let (mut world, view) = with_file("/t/f", before);
         world.disk.insert("/t/d".into(), read.into());
@@ -179,12 +185,13 @@ fn quitting_needs_the_file_saved_or_its_changes_discarded() {
 
 #[test]
 fn discarding_all_edits_is_one_step_that_the_next_ui_can_undo() {
-    let (mut world, view) = with_file("/t/f", "|ab\n");
+    let (mut world, _) = with_file("/t/f", "|ab\n");
     world.vim(0, "x:w<CR>:e g<CR>inew<Esc>:b f<CR>Ac<Esc>:s/$/d/|qa!<CR>");
     let texts = |world: &World| ["/t/f", "/t/g"].map(|name| world.text_of(name).unwrap());
     assert_eq!(texts(&world), ["b\n", ""]);
     world.join_sharing(80, 24);
-    assert!(!world.uis[1].app.ws.text(view).unwrap().1.is_modified());
+    let state = world.uis[1].app.ws.state();
+    assert!(!state.buffers().any(|(_, it)| it.is_unsaved()));
     world.vim(1, "u");
     assert_eq!(texts(&world), ["bcd\n", "new\n"]);
 }

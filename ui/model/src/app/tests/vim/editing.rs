@@ -19,6 +19,7 @@ fn objects_cover_sentences_elements_and_nested_brackets() {
         ("x = \"a\\\"|b\";\n", "di\"", "x = \"|\";\n"),
         ("|if (a) {\n  b\n}\nc\n", "V$%d", "|c\n"),
         ("if (a) {\r\n  b\r\n|}\r\nc\r\n", "V$%d", "|c\r\n"),
+        ("|One\ntwo. Three.\n", "v$)d", "|wo. Three.\n"),
         ("Vec<|u8>\n", "ci<lt>T<Esc>", "Vec<|T>\n"),
     ]);
 }

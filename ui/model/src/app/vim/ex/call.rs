@@ -20,6 +20,8 @@ use crate::input::vim::command::Way;
 pub(super) struct Call<'a> {
     /// The numbers, from 1, of the range's first and last lines. 0 is before the first line.
     pub(super) range: Option<(u64, u64)>,
+    /// How many addresses were written. A count is one more.
+    pub(super) address_count: usize,
     /// The lines to act on, from 0 and in order. The default is the cursor's.
     pub(super) lines: Vec<RangeInclusive<u64>>,
     pub(super) is_forced: bool,
@@ -68,6 +70,7 @@ impl Call<'_> {
         match line::number(text.trim()) {
             (None, "") => {}
             (Some(count @ 1..), "") => {
+                self.address_count += 1;
                 let first = self.ends().1;
                 self.lines =
                     vec![first..=first.saturating_add(count - 1).min(lines::last(cx.text()))];

@@ -5,6 +5,7 @@ use apex_core::exec::{Invocation, path};
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
+use apex_core::replica::anchor::Gravity;
 use apex_core::replica::node::undoing::discarding::has_others_edits;
 use apex_core::text::{Span, name};
 
@@ -157,6 +158,8 @@ pub(super) fn read(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         ],
     };
     let at = cx.text().line_start(above).max(cx.text().content_start());
+    let cursor = scene.ws.anchor(scene.view, scene.cursor()?, Gravity::Right);
+    scene.memory.before_read = cursor.map(|it| (scene.view, it));
     scene.go(Span::at(at).into());
     play(steps)
 }

@@ -76,12 +76,12 @@ pub(super) fn begin(
     let spans: Vec<Span> = numbers(lines)?
         .map(|line| lines::span(cx.text(), line, line))
         .collect();
+    let starts = spans.iter().map(|it| Span::at(it.q0)).collect();
+    let anchor = |spans, gravity| scene.ws.anchor(scene.view, spans, gravity);
     let marked = Marked {
         view: scene.view,
-        lines: scene
-            .ws
-            .anchor(scene.view, spans, Gravity::Inward)
-            .ok_or(Failure::Evident)?,
+        lines: anchor(spans, Gravity::Inward).ok_or(Failure::Evident)?,
+        starts: anchor(starts, Gravity::Left).ok_or(Failure::Evident)?,
         done_count: 0,
         step,
     };
@@ -100,16 +100,21 @@ pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
         return Ok(Next::Nothing);
     };
     marked.lines.update(scene.ws.node());
-    let (cx, rest) = (scene.cx()?, &marked.lines.last_known()[marked.done_count..]);
+    marked.starts.update(scene.ws.node());
+    let cx = scene.cx()?;
+    let spans = marked.lines.last_known();
+    let line_start = |q| lines::around(cx.text(), q).q0;
     // A line that has been deleted, or joined to the one before, has no start any more.
-    let exists = |it: &Span| {
-        (!it.is_empty() || cx.text().is_empty()) && it.q0 == lines::around(cx.text(), it.q0).q0
+    let exists = |index: &usize| {
+        let span = spans[*index];
+        let starts = [span.q0, marked.starts.last_known()[*index].q0];
+        (!span.is_empty() || cx.text().is_empty()) && starts.contains(&line_start(span.q0))
     };
-    let Some(skipped) = rest.iter().position(exists) else {
+    let Some(index) = (marked.done_count..spans.len()).find(exists) else {
         return Ok(Next::Nothing);
     };
-    scene.go(Span::at(rest[skipped].q0).into());
-    marked.done_count += skipped + 1;
+    scene.go(Span::at(line_start(spans[index].q0)).into());
+    marked.done_count = index + 1;
     let step = marked.step.clone();
     scene.memory.marked = Some(marked);
     play([

@@ -4,8 +4,7 @@ use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::{self, Put, Side};
 use apex_core::editing::{Plan, Selections};
-use apex_core::text::Span;
-use apex_core::text::edit::Splice;
+use apex_core::text::{Span, diff};
 
 use super::call::{self, Call};
 use super::line;
@@ -157,9 +156,13 @@ fn marks_in(scene: &Scene<'_>, span: Span) -> Vec<(char, u64)> {
 pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let cx = scene.cx()?;
     call.take_count(&cx, call.argument)?;
+    let (first, last) = call.ends();
+    if first == last && call.address_count > 1 {
+        return stay(scene, first);
+    }
     let plan = operator::join(&cx, &call.regions(&cx), !call.is_forced).ok_or(Failure::Evident)?;
     scene.apply(cx.selections().clone(), plan)?;
-    stay(scene, call.ends().0)
+    stay(scene, first)
 }
 
 pub(super) fn shift(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Result<Next> {
@@ -199,10 +202,11 @@ pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     }
     all.dedup_by(|a, b| flags.contains('u') && folded(a) == folded(b));
     let sorted = all.join(text.line_ending_at(at.q0).map_or("\n", |it| it.as_str()));
-    let splices = (sorted != text.slice(at)).then(|| Splice::new(at, sorted));
+    let mut after = text.clone();
+    after.replace(at, &sorted);
     scene.apply(
         cx.selections().clone(),
-        Plan::new(Vec::from_iter(splices), Span::at(at.q0).into()),
+        Plan::new(diff::splices(text, &after), Span::at(at.q0).into()),
     )?;
     stay(scene, first)
 }
