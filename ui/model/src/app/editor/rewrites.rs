@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use apex_core::editing::Selections;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, SERVER, Shard, ViewId};
+use apex_core::model::buffer::history::Group;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ServerMessage;
@@ -83,8 +84,7 @@ impl Watched {
         let view = self.view;
         let (_, buffer, _) = ws.text(view)?;
         let group = buffer.undo_group()?;
-        if buffer.undo_groups().nth(1).map(|it| it.id()) != self.group || Some(group) == self.group
-        {
+        if buffer.undo_groups().nth(1).map(Group::id) != self.group || Some(group) == self.group {
             return None;
         }
         let author = AttachmentId::issuer_of(group.raw());
