@@ -4,15 +4,14 @@
 //! No task waits for the answer. The command fails, and after a yes the UI starts it again.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::context::{Context, Purpose, Then};
-use super::dispatch::Invocation;
 use super::effect::Effect;
 use super::env::Env;
 use super::error::{Error, Result};
 use super::kind::Risk;
+use super::question::{Candidate, Question};
 use super::table;
 use crate::editing::claims;
 use crate::ids::{BufferId, Version, ViewId};
@@ -22,25 +21,6 @@ use crate::model::state::State;
 use crate::protocol::v2::Answer;
 use crate::protocol::v2::extension::Request;
 use crate::text::name;
-
-/// A command from a file's body.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct Candidate {
-    pub(super) view: ViewId,
-    /// The command line, with the argument of a chord.
-    pub(super) line: String,
-    /// Starts it again.
-    pub(super) invocation: Invocation,
-}
-
-/// The latest question.
-#[derive(Debug)]
-pub(super) struct Question {
-    candidate: Candidate,
-    /// The unsaved text at stake. A yes does not cover what another UI has typed since.
-    unsaved: Vec<(BufferId, Version)>,
-    pub(super) is_approved: bool,
-}
 
 /// Returns whether text that is executed in a view must pass [`check`].
 pub(super) fn is_needed(env: &Env<'_>, view: ViewId) -> bool {

@@ -11,13 +11,13 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::consent::Question;
 use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
 use super::job::{Job, Value};
 use super::kind::Kind;
 use super::output::Output;
+use super::question::Question;
 use crate::ids::{
     BufferId, GroupId, Millis, ProcessId, ProposalId, RequestId, Shard, Version, ViewId, WindowId,
 };

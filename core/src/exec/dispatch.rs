@@ -9,131 +9,25 @@ use alloc::vec::Vec;
 use super::builtins::open::{self, Target};
 use super::builtins::{edit, files, history, look, shell, tools};
 use super::call::Call;
-use super::consent::{self, Candidate};
+use super::consent;
 use super::context::Context;
 use super::env::{Env, directory};
 use super::error::{Error, Result};
+use super::invocation::Invocation;
 use super::path::{directory_of, resolve};
+use super::question::Candidate;
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
-use crate::ids::{BufferId, Shard, Version, ViewId, WindowId};
+use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Exec};
 use crate::replica::node::decide::FollowUp;
-use crate::replica::node::undoing::discarding::OwnEdits;
-use crate::replica::node::windows::Placement;
 use crate::replica::node::{Node, NodeError};
 use crate::sam::address::user::is_address;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
 use crate::text::lines::LineEnding;
 use crate::text::name;
-
-/// Something that the user asked for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Invocation {
-    /// Run a command line, from a key or the prompt.
-    Command {
-        /// The focused view.
-        view: ViewId,
-        /// The command and its arguments.
-        text: String,
-    },
-    /// Execute text in a buffer.
-    Execute {
-        /// The view.
-        view: ViewId,
-        /// The swept text, or the position of a click.
-        at: Span,
-        /// The text passed by a chord.
-        argument: Option<String>,
-    },
-    /// Open or search for text in a buffer.
-    Look {
-        /// The view.
-        view: ViewId,
-        /// The swept text, or the position of a click.
-        at: Span,
-    },
-    /// Search backwards for text in a buffer.
-    LookBack {
-        /// The view.
-        view: ViewId,
-        /// The swept text, or the position of a click.
-        at: Span,
-    },
-    /// Search a window for literal text.
-    Search {
-        /// A view of the window.
-        view: ViewId,
-        /// The text.
-        text: String,
-    },
-    /// Open a file and show it.
-    Open {
-        /// An absolute path.
-        path: String,
-        /// The address to select; may be empty.
-        address: String,
-        /// Where a new window goes.
-        placement: Option<Placement>,
-        /// Whether to open it as a private buffer.
-        is_private: bool,
-    },
-    /// Append to an error window.
-    Print {
-        /// The window's directory.
-        directory: String,
-        /// The lines.
-        text: String,
-    },
-    /// Start a new shell in the place of one that has exited.
-    RestartShell {
-        /// The body of the shell's window.
-        view: ViewId,
-    },
-    /// Run a command line that a tool has supplied. It fails unless that tool offers the command,
-    /// so it never reaches a built-in command, another tool or the shell.
-    Tool {
-        /// The view in which it runs.
-        view: ViewId,
-        /// The text that the user pointed at, with its version. The default is the selection.
-        place: Option<(Version, Span)>,
-        /// The tool's name.
-        tool: String,
-        /// The command and its arguments.
-        text: String,
-    },
-    /// Run a shell command, which a leading `|`, `<` or `>` connects to the selection.
-    Shell {
-        /// The focused view.
-        view: ViewId,
-        /// The command's working directory.
-        directory: String,
-        /// The command.
-        text: String,
-    },
-    /// Reload a window's file, and discard its unsaved changes without a warning.
-    Reload {
-        /// A view of the window.
-        view: ViewId,
-    },
-    /// Internal: like `Command`, for vim's command line. It fails instead of reaching a shell.
-    #[doc(hidden)]
-    NoShell { view: ViewId, text: String },
-    /// Internal: replace the selection by whole lines. `source` is a shell command after `|` or
-    /// `<`, or else the absolute name of a file.
-    #[doc(hidden)]
-    ReadLines {
-        view: ViewId,
-        directory: String,
-        source: String,
-    },
-    /// Internal: take back a UI's unsaved edits in these bodies.
-    #[doc(hidden)]
-    Discard { views: Vec<ViewId>, own: OwnEdits },
-}
 
 /// A command line and its origin.
 pub(super) struct Line {

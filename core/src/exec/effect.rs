@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::dispatch::Invocation;
+use super::invocation::Invocation;
 use super::job::Job;
 use crate::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
 use crate::protocol::v2::ClientMessage;

@@ -6,10 +6,11 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::context::{Context, Key, Purpose, Runtime, ThenWith, Wait};
-use super::dispatch::{self, Invocation};
+use super::dispatch;
 use super::effect::{Effect, Ticket};
 use super::env::Env;
 use super::error::{Error, Result};
+use super::invocation::Invocation;
 use super::job::JobResult;
 use super::kind::Kind;
 use super::remote::{self, Subscription};
