@@ -68,8 +68,8 @@ pub enum Feature {
     /// Internal: the daemon says whether a project is trusted.
     #[doc(hidden)]
     RequireTrust,
-    /// Internal: after a [`HEARTBEAT`] ping, the daemon repeats its answer while data arrives. Later
-    /// pings may be stuck behind that data.
+    /// Internal: after a [`HEARTBEAT`] ping, the daemon repeats its answer while data arrives.
+    /// Later pings may be stuck behind that data.
     #[doc(hidden)]
     Heartbeat,
 }

@@ -151,8 +151,8 @@ impl Link {
         Ok(link)
     }
 
-    /// Makes [`Self::receive`] fail once the daemon stops answering. An older daemon is not watched,
-    /// because it is silent during a long upload.
+    /// Makes [`Self::receive`] fail once the daemon stops answering. An older daemon is not
+    /// watched, because it is silent during a long upload.
     fn start_heartbeat(&mut self) -> Result<(), LinkError> {
         if self.heartbeat.is_some() || !self.features.has(Feature::Heartbeat) {
             return Ok(());
@@ -475,7 +475,7 @@ mod tests {
             link.stream.readable().await.unwrap();
         }
         let ended = timeout(Duration::from_secs(15), link.receive()).await;
-        let error = ended.unwrap().unwrap_err().to_string();
+        let error = format!("{:?}", ended.unwrap().unwrap_err());
         assert!(error.contains("no answer for 12 s"), "{error}");
     }
 

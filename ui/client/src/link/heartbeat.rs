@@ -1,7 +1,7 @@
 //! Notices a remote link that has died without closing.
 //!
-//! Any byte from the daemon is a sign of life, so a long download is not silence. Silence is counted
-//! in beats that this process was awake for, so neither is a time in which it was suspended.
+//! Any byte from the daemon is a sign of life, so a long download is not silence. Silence is
+//! counted in beats, which leaves out the time in which this process was suspended.
 
 use std::io;
 use std::time::Duration;
