@@ -4,7 +4,8 @@ use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::{self, Put, Side};
 use apex_core::editing::{Plan, Selections};
-use apex_core::text::{Span, diff};
+use apex_core::text::Span;
+use apex_core::text::edit::Splice;
 
 use super::call::{self, Call};
 use super::line;
@@ -202,11 +203,11 @@ pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     }
     all.dedup_by(|a, b| flags.contains('u') && folded(a) == folded(b));
     let sorted = all.join(text.line_ending_at(at.q0).map_or("\n", |it| it.as_str()));
-    let mut after = text.clone();
-    after.replace(at, &sorted);
+    // With one splice, marks keep their line numbers, as in vim.
+    let splices = (sorted != text.slice(at)).then(|| Splice::new(at, sorted));
     scene.apply(
         cx.selections().clone(),
-        Plan::new(diff::splices(text, &after), Span::at(at.q0).into()),
+        Plan::new(Vec::from_iter(splices), Span::at(at.q0).into()),
     )?;
     stay(scene, first)
 }
