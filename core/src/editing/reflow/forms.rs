@@ -81,14 +81,15 @@ pub(super) fn fence_end(text: &str) -> Option<&'static str> {
     })
 }
 
-/// Returns whether a line starts an entry such as `@param`, `:return:` or `TODO:`.
+/// Returns whether a line starts an entry such as `@param`, `:return:` or `Note:`.
 pub(super) fn is_field(text: &str) -> bool {
     let first = text.split(' ').next().unwrap_or(text);
     let is_label = first.starts_with(char::is_uppercase) && first.ends_with(':');
     text.starts_with(['@', ':', '\\'])
         || is_label
         || is_doc_tag(text)
-        || matches!(first, "BREAKING" | "Copyright" | "FIXME" | "TODO")
+        || matches!(first, "BREAKING" | "Copyright")
+        || matches!(first.to_ascii_lowercase().as_str(), "fixme" | "todo")
 }
 
 pub(super) fn is_doc_tag(text: &str) -> bool {

@@ -62,7 +62,7 @@ fn comments_that_are_not_prose_keep_their_lines() {
         "/// a | b\n/// -|-\n/// 1 | 2",
         "// a\n//go:build b\n// SPDX-License-Identifier: MIT",
         "// let a = 1;\n// f(a)\n// b",
-        "// a\n// TODO: b",
+        "// a\n// Note: b\n// Todo c",
         "/**\n * <pre>\n * a\n * b\n * </pre>\n * @example\n * c\n * d\n */",
         "/*\n * a\n * b */ c",
         "a\n * b\n * c",
