@@ -132,8 +132,8 @@ impl Pointer {
         }
     }
 
-    /// Front ends report Ctrl-click as the second button. In the standard preset, this turns it back
-    /// into the first, in a body and on the row of files.
+    /// Front ends report Ctrl-click as the second button. In the standard preset, this turns it
+    /// back into the first, in a body and on the row of files.
     pub(crate) fn resolve_ctrl_click(&mut self, ws: &Workspace, mouse: Mouse) -> Mouse {
         if matches!(mouse.kind, MouseKind::Down(_)) && (self.is_idle() || self.is_ctrl_click) {
             let target = ws.geometry.target(mouse.x, mouse.y);

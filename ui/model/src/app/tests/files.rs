@@ -153,6 +153,7 @@ fn unknown_words_run_outside() {
     let mut world = World::new(80, 24);
     world.open("/t/f", "make -k|");
     world.act(0, "key Alt-A\nkey F5");
+    world.agree();
     assert_eq!(world.ran, [("/t/".into(), "make -k".into())]);
     assert!(world.text_of("/t/+Errors").is_none());
 }
@@ -605,12 +606,14 @@ fn a_word_that_a_tool_offers_is_run_by_the_tool_and_not_by_the_shell() {
     };
     offer(&mut world, Some("words: counts"));
     world.act(0, "b2 Count");
+    world.agree();
     let execs = &world.authority.node().state().meta().execs;
     let told: Vec<_> = execs.iter().map(|e| (e.text.as_str(), e.at)).collect();
     assert_eq!(told, [("Count", Span::new(0, 5))]);
     assert!(world.ran.is_empty());
     offer(&mut world, None);
     world.act(0, "b2 Count");
+    world.agree();
     assert_eq!(world.ran, [("/t/".to_owned(), "Count".to_owned())]);
     // No tool takes the place of what apex has itself.
     let (key, value) = ("command.Newcol".into(), Some("bad: x".into()));
@@ -650,10 +653,12 @@ fn a_selected_name_of_a_file_is_passed_in_full() {
     for is_remote in [false, true] {
         world.uis[0].app.router.commands.is_remote = is_remote;
         world.act(0, CHORD);
+        world.agree();
         let ran = world.ran.pop().unwrap();
         assert_eq!(ran, ("/t/".to_owned(), "cat '/t/d/a b'".to_owned()));
     }
     world.disk.clear();
     world.act(0, CHORD);
+    world.agree();
     assert_eq!(world.ran.pop().unwrap().1, "cat 'a b'");
 }

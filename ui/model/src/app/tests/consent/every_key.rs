@@ -101,6 +101,11 @@ fn perform(mode: Option<Mode>, gesture: &Gesture, word: &str) -> (Harm, bool) {
         }
         has_asked |= world.asks();
         world.pass(1500);
+        // The manual has taken the place of the file's body.
+        let mut buffers = world.authority.node().state().buffers();
+        if buffers.any(|(_, it)| it.name().ends_with("+Help") || it.name().ends_with("+Keys")) {
+            break;
+        }
     }
     (harm(&world), has_asked)
 }
