@@ -494,6 +494,7 @@ impl App {
             _ if self.router.commands.engine.owns(event) => {}
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 self.connection = Connection::Up;
+                ws.session.claim_attachments();
                 ws.pending.on_reconnect();
                 ws.clear_lease_request();
                 if matches!(event, ClientEvent::Welcome) {

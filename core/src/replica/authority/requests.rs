@@ -11,7 +11,7 @@ use crate::limits;
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
-use crate::model::records::{FROM_FILE, WIN_INPUT};
+use crate::model::records::{FROM_FILE, RETURNED_AS, WIN_INPUT};
 use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
@@ -186,7 +186,8 @@ impl Authority {
             }
             // A tool's settings leave with it, but those of a UI or a script are the user's. The
             // entry names no owner, so the attachment has to remember them.
-            let is_owned = is_tool && !self.node.is_command(from);
+            let is_owned =
+                is_tool && !self.node.is_command(from) || RETURNED_AS.parameter(&key).is_some();
             let owner = value.filter(|_| is_owned).map(|value| (from, value));
             for changed in self.attachments.set_owner(key, owner) {
                 self.journal_attachment(changed);

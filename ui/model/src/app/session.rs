@@ -6,7 +6,7 @@ use apex_core::ids::{
     AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, TermId,
 };
 use apex_core::model::proposal::Change;
-use apex_core::model::records::SUCCESSOR;
+use apex_core::model::records::{RETURNED_AS, SUCCESSOR};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
 use apex_core::replica::client::Client;
@@ -27,6 +27,8 @@ pub(super) struct Session {
     pub(super) delivery: Delivery,
     /// Whether the UI attached with `--watch`, or is a viewer.
     pub(super) is_watcher: bool,
+    /// All that this UI has had. It gets another after a long disconnection.
+    pub(super) attachments: BTreeSet<AttachmentId>,
 }
 
 impl Session {
@@ -38,6 +40,21 @@ impl Session {
             extensions: Vec::new(),
             delivery: Delivery::default(),
             checked: BTreeSet::new(),
+            attachments: BTreeSet::new(),
+        }
+    }
+
+    /// Tells the other UIs which expired attachments were this UI's, so that Undo keeps its edits.
+    pub(super) fn claim_attachments(&mut self) {
+        let present = self.node().attachment();
+        self.attachments.insert(present);
+        for earlier in self.attachments.clone() {
+            let record = RETURNED_AS.at(earlier);
+            let is_known = record.get(self.node().state().meta()) == Some(present);
+            if earlier != present && !is_known && self.client.is_sharing() {
+                let op = record.set(present).into();
+                self.request(|request| ClientMessage::MetaRequest { request, op });
+            }
         }
     }
 

@@ -351,7 +351,7 @@ impl Vim {
 
     /// Leaves one cursor, at the first change, after Undo or Redo.
     pub(super) fn after_undo(&mut self, ws: &mut Workspace, view: ViewId, group: GroupId) {
-        self.memory.own_edits.stepped.insert(group);
+        self.memory.stepped.insert(group);
         if ws.has_vim_keys() && !self.is_inserting() {
             self.state = State::Normal;
             if let Ok(first) = scene::context(ws, view, &self.state).map(|cx| cx.selections()[0]) {
@@ -387,8 +387,6 @@ impl Vim {
         command: &Command,
     ) -> Result<Next> {
         self.memory.before_read = None;
-        let attachment = parts.ws.node().attachment();
-        self.memory.own_edits.attachments.insert(attachment);
         let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
         let is_pausing = command.verb == Verb::Act(Act::InInsert(Typing::Pause));
         if !scene.state.is_insert() {

@@ -6,7 +6,7 @@ use crate::ids::{AttachmentId, BufferId, GroupId, SERVER};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::history::{Group, Step};
 use crate::model::entry::AttachmentKind;
-use crate::model::records::{REDOES, SUCCESSOR, UNDOES};
+use crate::model::records::{REDOES, RETURNED_AS, SUCCESSOR, UNDOES};
 use crate::model::state::State;
 use crate::replica::node::Node;
 use crate::replica::sharing;
@@ -29,7 +29,12 @@ impl Author {
         };
         let attached = meta.attachments.iter();
         let uis = attached.filter(|(_, it)| it.kind == AttachmentKind::Ui);
-        let others = uis.map(|(ui, _)| *ui).filter(is_other).collect();
+        let mut others: Vec<_> = uis.map(|(ui, _)| *ui).filter(is_other).collect();
+        for (expired, present) in RETURNED_AS.members(meta) {
+            if others.contains(&present) && !meta.attachments.contains_key(&expired) {
+                others.push(expired);
+            }
+        }
         Self { shares, others }
     }
 

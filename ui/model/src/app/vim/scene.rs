@@ -1,14 +1,14 @@
 //! The things that a command acts on, and the operations that all commands share.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::Motion;
 use apex_core::editing::{Context, Plan, Selection, Selections};
-use apex_core::ids::ViewId;
+use apex_core::ids::{GroupId, ViewId};
 use apex_core::replica::anchor::Anchor;
-use apex_core::replica::node::undoing::discarding::OwnEdits;
 use apex_core::text::Span;
 
 use super::failure::{Failure, Result};
@@ -57,7 +57,8 @@ pub(super) struct Memory {
     /// The place to which the cursor returns if the `:read` in progress fails.
     pub(super) before_read: Option<(ViewId, Anchor<u64>)>,
     pub(super) empty_steps: EmptySteps,
-    pub(super) own_edits: OwnEdits,
+    /// The groups that this UI has undone or redone.
+    pub(super) stepped: BTreeSet<GroupId>,
 }
 
 /// The last selection, whose ends are two marks.

@@ -6,7 +6,7 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Gravity;
-use apex_core::replica::node::undoing::discarding::has_others_edits;
+use apex_core::replica::node::undoing::discarding::{OwnEdits, has_others_edits};
 use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, play};
@@ -277,7 +277,10 @@ fn discard_all(scene: &Scene<'_>) -> Step {
 /// Returns the step that takes back this UI's unsaved edits in some buffers.
 fn discard(scene: &Scene<'_>, buffers: impl IntoIterator<Item = BufferId>) -> Step {
     let node = scene.ws.node();
-    let own = scene.memory.own_edits.clone();
+    let own = OwnEdits {
+        attachments: scene.ws.session.attachments.clone(),
+        stepped: scene.memory.stepped.clone(),
+    };
     let views = buffers
         .into_iter()
         .filter(|id| node.shown(*id).is_some_and(|it| own.are_in(it)))
