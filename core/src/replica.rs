@@ -3,6 +3,9 @@
 
 pub mod private;
 
+#[doc(hidden)]
+pub mod recovered;
+
 pub mod node;
 
 pub mod viewer;

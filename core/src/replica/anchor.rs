@@ -278,12 +278,18 @@ impl Point {
 
     /// Recognizes the edit by its text and place, because it may be proposed under a new id.
     fn take_if_restored(&mut self, splices: &[Splice], is_own: bool) -> Option<Box<Hidden>> {
-        self.hidden.take_if(|hidden| {
-            let places = self.q.saturating_sub(hidden.passed)..=self.q;
-            let is_here = |splice: &Splice| self.is_lost || places.contains(&splice.at.q0);
-            let splice = splices.get(hidden.index).filter(|splice| is_here(splice));
-            hidden.is_own == is_own && splice.is_some_and(|splice| splice.text == hidden.text)
-        })
+        let hidden = self.hidden.as_mut().filter(|it| it.is_own == is_own)?;
+        let places = self.q.saturating_sub(hidden.passed)..=self.q;
+        let is_it = |index: &usize| {
+            let is_anywhere = self.is_lost && *index == hidden.index;
+            splices.get(*index).is_some_and(|splice| {
+                splice.text == hidden.text && (is_anywhere || places.contains(&splice.at.q0))
+            })
+        };
+        // The splice has another index if only a part of its edit is back.
+        let nearest = splices.partition_point(|it| it.at.q0 < *places.start());
+        hidden.index = [hidden.index, nearest].into_iter().find(is_it)?;
+        self.hidden.take()
     }
 
     fn cross(&mut self, gap: Span, count: u64) {

@@ -476,6 +476,7 @@ impl Client {
             self.tails.collected(id)
         });
         self.proposals.clear_forked_bases(&forks);
+        self.tails.clear_forked_bases(&forks);
         if old.attachment != fresh.attachment {
             self.abandon_proposals();
         }
@@ -675,9 +676,13 @@ impl Client {
     }
 
     fn report_outcome(&mut self, id: ProposalId, outcome: Outcome, out: &mut Vec<ClientMessage>) {
-        match self.tails.resolve(id, &outcome) {
+        let node = self.node.as_mut();
+        match node.and_then(|node| self.tails.resolve(node, id, &outcome)) {
             None => self.events.push(ClientEvent::Decided { id, outcome }),
-            Some(Resolution::Restored(text)) => self.events.push(ClientEvent::Recovered(text)),
+            Some(Resolution::Restored(text)) => {
+                self.events.push(ClientEvent::Recovered(text));
+                self.propose_tails(out);
+            }
             Some(Resolution::ProposeNow) => self.propose_tails(out),
             Some(Resolution::ProposeLater) => {}
         }

@@ -331,6 +331,7 @@ impl<T: Task> Pending<T> {
 
     /// Adds text that never reached a buffer to `+Recovered`, beside the buffer of `view`.
     /// `target` describes where it was meant to go.
+    #[allow(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn recover(
         &mut self,
         client: &Client,
@@ -340,14 +341,16 @@ impl<T: Task> Pending<T> {
     ) {
         if let Some((node, buffer)) = locate(client, view) {
             let name = node.state().shown_name(buffer);
-            let stage = Stage::recovery(node.state().directory_for(name), target, text, is_private);
-            self.steps.push_back(Step {
-                buffer,
-                view,
-                run: Run::NONE,
-                stage,
-                is_private,
-            });
+            let directory = node.state().directory_for(name);
+            for stage in Stage::recoveries(directory, target, &text, is_private) {
+                self.steps.push_back(Step {
+                    buffer,
+                    view,
+                    run: Run::NONE,
+                    stage,
+                    is_private,
+                });
+            }
         }
     }
 
@@ -652,7 +655,10 @@ impl<T: Task> Pending<T> {
             }
             (Stage::Drafted(_, delivery), _) => {
                 self.notices.push(Notice::Conflict);
-                *delivery = Delivery::Refused;
+                *delivery = match outcome {
+                    Err(Refusal::Conflict { .. }) => Delivery::Conflicted,
+                    _ => Delivery::Refused,
+                };
             }
             (Stage::Queued(_), _) => {}
         }
@@ -696,7 +702,7 @@ impl<T: Task> Pending<T> {
     /// Replaces a failed step, and the later edits in its view, with one step that recovers their
     /// text.
     fn divert(&mut self, node: &Node, index: usize) {
-        let Some(mut step) = self.steps.remove(index) else {
+        let Some(step) = self.steps.remove(index) else {
             return;
         };
         let mut text = String::from(step.text());
@@ -708,11 +714,9 @@ impl<T: Task> Pending<T> {
             }
         }
         if !text.is_empty() {
-            let name = node.state().shown_name(step.buffer);
-            let directory = node.state().directory_for(name);
-            step.is_private = step.is_private(node);
-            step.stage = Stage::recovery(directory, name, text, step.is_private);
-            self.steps.insert(index, step);
+            for recovery in step.recoveries(node, &text).into_iter().rev() {
+                self.steps.insert(index, recovery);
+            }
         }
     }
 }

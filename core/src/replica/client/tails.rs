@@ -2,26 +2,32 @@
 //!
 //! A tail is dropped only when its proposal has been applied. After a refusal it is proposed again,
 //! if necessary as text for `+Recovered`, which cannot conflict.
+//!
+//! Only the leader knows what has changed meanwhile. So an edit that conflicts is halved, and the
+//! halves are proposed one after the other, until the conflicts stand alone.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 use alloc::{format, vec};
 
 use super::event::ClientEvent;
-use super::proposals::Proposals;
+use super::proposals::{Forks, Proposals};
 use super::typed::Typed;
 use crate::ids::{BufferId, GroupId, ProposalId, Version};
-use crate::model::proposal::{Atomicity, Change, Outcome, Refusal};
+use crate::limits::{APPEND_LEN_MAX, STEP_LEN_MAX};
+use crate::model::proposal::{Atomicity, Change, NO_VERSION, Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
 use crate::protocol::v2::change::Joining;
 use crate::replica::node::Node;
 use crate::replica::node::moves::Overtaken;
-use crate::replica::private;
-use crate::text::edit::{Mapping, Splice};
+use crate::replica::{private, recovered};
+use crate::text::edit::{self, Mapping, Splice};
 
 /// The number of times that a tail is proposed again immediately after a `Retry`.
 const RETRY_COUNT_MAX: u32 = 8;
+/// Bounds the round trips for an edit whose splices all conflict.
+const HALVING_COUNT_MAX: u32 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
@@ -53,6 +59,11 @@ struct Tail {
     without_others: Vec<Splice>,
     /// Whether the edit continues this user's text, and so must stay next to it.
     is_continued: bool,
+    /// The line of each splice, as the user saw it.
+    lines: Vec<u64>,
+    /// The undo group that the halves of an edit share.
+    group: Option<GroupId>,
+    halving_count: u32,
     retry_count: u32,
 }
 
@@ -98,6 +109,10 @@ impl Tails {
             (0..without_others.len()).all(|index| others.inserted(index).q1 != start)
                 && node.follows_own_text(node.revision(buffer).with_version(*base), start)
         });
+        let lines = match (&edit, node.state.buffer(buffer)) {
+            (Some((_, splices)), Some(edited)) => recovered::lines(splices, edited.text()),
+            _ => Vec::new(),
+        };
         self.0.push_back(Tail {
             stage: Stage::Collected,
             is_continued,
@@ -110,6 +125,9 @@ impl Tails {
             is_private: node.state.is_private(buffer),
             text,
             without_others,
+            lines,
+            group: None,
+            halving_count: 0,
             retry_count: 0,
         });
     }
@@ -132,6 +150,9 @@ impl Tails {
                     text: name,
                     without_others: Vec::new(),
                     is_continued: false,
+                    lines: Vec::new(),
+                    group: None,
+                    halving_count: 0,
                     retry_count: 0,
                 })
             }));
@@ -168,12 +189,21 @@ impl Tails {
         proposals: &mut Proposals,
         out: &mut Vec<ClientMessage>,
     ) {
-        for tail in self.0.iter_mut().filter(|t| t.stage == Stage::Ready) {
+        self.0 = self.0.drain(..).flat_map(Tail::into_proposable).collect();
+        // A buffer recognizes only its author's latest proposal, so halves go one at a time.
+        let mut busy = BTreeSet::new();
+        for tail in &mut self.0 {
+            let must_wait = tail.is_part() && !busy.insert(tail.buffer);
+            if must_wait || tail.stage != Stage::Ready {
+                continue;
+            }
             let mut changes = vec![tail.change()];
-            if let (Remedy::Edit(base, _), true) = (&tail.remedy, tail.is_continued) {
+            if let Remedy::Edit(base, _) = &tail.remedy
+                && (tail.is_continued || tail.group.is_some())
+            {
                 let joining = Joining {
-                    group: GroupId::new(node.alloc()),
-                    is_continued: true,
+                    group: tail.group.unwrap_or_else(|| GroupId::new(node.alloc())),
+                    is_continued: tail.is_continued,
                 };
                 changes.push(Change::join_group(tail.buffer, *base, joining));
             }
@@ -188,9 +218,21 @@ impl Tails {
     }
 
     /// Handles a proposal's outcome. Returns `None` if the proposal is not a tail's.
-    pub(super) fn resolve(&mut self, id: ProposalId, outcome: &Outcome) -> Option<Resolution> {
+    pub(super) fn resolve(
+        &mut self,
+        node: &mut Node,
+        id: ProposalId,
+        outcome: &Outcome,
+    ) -> Option<Resolution> {
         let index = self.0.iter().position(|t| t.stage == Stage::Proposed(id))?;
         let mut tail = self.0.remove(index)?;
+        if matches!(outcome, Err(Refusal::Conflict { .. }))
+            && let Some([first, second]) = tail.halves(node)
+        {
+            self.0.insert(index, second);
+            self.0.insert(index, first);
+            return Some(Resolution::ProposeNow);
+        }
         let mut is_stuck = tail.retry_count >= RETRY_COUNT_MAX;
         match outcome {
             Ok(_) => return Some(Resolution::Restored(tail.describe())),
@@ -201,7 +243,8 @@ impl Tails {
             }
         }
         tail.stage = Stage::Ready;
-        self.0.push_back(tail);
+        self.0
+            .insert(if tail.is_part() { index } else { self.0.len() }, tail);
         Some(if is_stuck {
             Resolution::ProposeLater
         } else {
@@ -209,10 +252,22 @@ impl Tails {
         })
     }
 
+    /// Gives up on the halves whose base the daemon has lost. Its number now means another text.
+    pub(super) fn clear_forked_bases(&mut self, forks: &Forks) {
+        for tail in self.0.iter_mut().filter(|it| it.is_part()) {
+            if let Remedy::Edit(base, _) = &mut tail.remedy
+                && forks.get(&tail.buffer).is_some_and(|fork| *base > *fork)
+            {
+                *base = NO_VERSION;
+            }
+        }
+    }
+
     /// Gives up on the proposals of an expired attachment. They may have been applied, so their
     /// text goes to `+Recovered` and not into the buffer a second time.
     pub(super) fn abandon(&mut self, proposals: &mut Proposals) {
         for tail in &mut self.0 {
+            tail.group = None;
             if let Stage::Proposed(id) = tail.stage {
                 proposals.remove(id);
                 (tail.stage, tail.remedy) = (Stage::Ready, Remedy::ShowInRecovered);
@@ -222,6 +277,70 @@ impl Tails {
 }
 
 impl Tail {
+    const fn is_part(&self) -> bool {
+        self.halving_count > 0
+    }
+
+    fn halves(&self, node: &mut Node) -> Option<[Self; 2]> {
+        let Remedy::Edit(base, splices) = &self.remedy else {
+            return None;
+        };
+        if splices.len() < 2 || self.halving_count == HALVING_COUNT_MAX {
+            return None;
+        }
+        let group = self.group.unwrap_or_else(|| GroupId::new(node.alloc()));
+        let middle = splices.len() / 2;
+        Some([0..middle, middle..splices.len()].map(|range| {
+            let splices = splices[range.clone()].to_vec();
+            let lines = self.lines[range.clone()].to_vec();
+            let text = recovered::list(&self.buffer_name, &splices, &lines);
+            Self {
+                remedy: Remedy::Edit(*base, splices),
+                is_continued: self.is_continued && range.start == 0,
+                lines,
+                group: Some(group),
+                halving_count: self.halving_count + 1,
+                ..self.for_recovered(self.buffer_name.clone(), text)
+            }
+        }))
+    }
+
+    /// Replaces a ready tail that is too large for a proposal by parts for `+Recovered`.
+    fn into_proposable(self) -> Vec<Self> {
+        let is_too_large = match &self.remedy {
+            Remedy::Edit(_, splices) => {
+                let weights = splices.iter().map(|it| edit::weight(&it.text));
+                weights.sum::<usize>() > APPEND_LEN_MAX
+            }
+            Remedy::Rename => false,
+            Remedy::ShowInRecovered => self.text.len() > STEP_LEN_MAX,
+        };
+        if self.stage != Stage::Ready || !is_too_large {
+            return vec![self];
+        }
+        recovered::parts(&self.buffer_name, &self.text)
+            .into_iter()
+            .map(|part| self.for_recovered(part.target, part.text.into()))
+            .collect()
+    }
+
+    const fn for_recovered(&self, buffer_name: String, text: String) -> Self {
+        Self {
+            stage: Stage::Ready,
+            remedy: Remedy::ShowInRecovered,
+            buffer: self.buffer,
+            buffer_name,
+            is_private: self.is_private,
+            text,
+            without_others: Vec::new(),
+            is_continued: false,
+            lines: Vec::new(),
+            group: None,
+            halving_count: 0,
+            retry_count: 0,
+        }
+    }
+
     fn change(&self) -> Change {
         let (buffer, name, text) = (self.buffer, &self.buffer_name, &self.text);
         let directory = name.rfind('/').map_or("", |at| &name[..=at]);
@@ -242,6 +361,9 @@ impl Tail {
 
     fn describe(&self) -> String {
         let (name, text) = (&self.buffer_name, &self.text);
+        if self.is_part() {
+            return format!("some late edits conflicted and are in +Recovered: {name}");
+        }
         let place = match self.remedy {
             Remedy::Edit(..) => "the buffer",
             Remedy::ShowInRecovered => "+Recovered",

@@ -9,6 +9,7 @@ use crate::model::proposal::Change;
 use crate::replica::anchor::Anchor;
 use crate::replica::client::{private_recovery, recovery};
 use crate::replica::node::Node;
+use crate::replica::recovered::{Part, parts};
 use crate::replica::views::Run;
 use crate::text::Span;
 
@@ -69,6 +70,8 @@ pub(super) enum Delivery {
     Sent(ProposalId),
     /// The daemon has stored it, but this replica may not have its entry yet.
     Accepted(ProposalId),
+    /// The leader found a conflict. The rest of its draft may still be delivered.
+    Conflicted,
     /// It cannot be delivered, and its draft is about to be discarded.
     Refused,
 }
@@ -140,6 +143,19 @@ impl<T: Task> Step<T> {
         self.is_private || node.state().is_private(self.buffer)
     }
 
+    /// Returns the steps that add text, which was meant for the same buffer, to `+Recovered`.
+    pub(super) fn recoveries(&self, node: &Node, text: &str) -> Vec<Self> {
+        let name = node.state().shown_name(self.buffer);
+        let is_private = self.is_private(node);
+        let stages = Stage::recoveries(node.state().directory_for(name), name, text, is_private);
+        let step = |stage| Self {
+            stage,
+            is_private,
+            ..*self
+        };
+        stages.into_iter().map(step).collect()
+    }
+
     /// Returns whether the step's entry is in the buffer, where no takeover can remove it.
     pub(super) fn has_arrived(&self, node: &Node) -> bool {
         match self.stage {
@@ -166,14 +182,22 @@ impl<T: Task> Step<T> {
 }
 
 impl<T> Stage<T> {
-    /// Returns the stage that adds `text`, typed for `target`, to a directory's `+Recovered`.
-    pub(super) fn recovery(directory: &str, target: &str, text: String, is_private: bool) -> Self {
-        let change = if is_private {
-            private_recovery(directory, target, &text)
-        } else {
-            recovery(directory, target, &text)
+    /// Returns the stages that add `text`, typed for `target`, to a directory's `+Recovered`.
+    pub(super) fn recoveries(
+        directory: &str,
+        target: &str,
+        text: &str,
+        is_private: bool,
+    ) -> Vec<Self> {
+        let stage = |Part { target, text }| {
+            let change = if is_private {
+                private_recovery(directory, &target, text)
+            } else {
+                recovery(directory, &target, text)
+            };
+            Self::Recovering(text.into(), change, Delivery::Unsent)
         };
-        Self::Recovering(text, change, Delivery::Unsent)
+        parts(target, text).into_iter().map(stage).collect()
     }
 }
 

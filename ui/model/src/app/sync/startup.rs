@@ -18,7 +18,7 @@ use apex_core::replica::client::recovery;
 use apex_core::replica::node::windows::Placement;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
-use apex_core::replica::sharing;
+use apex_core::replica::{recovered, sharing};
 
 use super::gate::{Gate, Target};
 use crate::app::commands::Commands;
@@ -125,8 +125,10 @@ impl Startup {
             ws.error(&error);
         }
         for (name, text) in self.opening.typed.drain(..) {
-            let change = recovery(ws.state().directory_for(&name), &name, &text);
-            self.recovering.extend(ws.session.propose(change));
+            for part in recovered::parts(&name, &text) {
+                let change = recovery(ws.state().directory_for(&name), &part.target, part.text);
+                self.recovering.extend(ws.session.propose(change));
+            }
         }
         let last_column = ws
             .state()
