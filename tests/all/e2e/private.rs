@@ -141,6 +141,8 @@ fn a_private_selection_that_a_chord_passes_to_term_is_not_its_name() {
     for (button, action) in [(1, 'M'), (0, 'M'), (0, 'm'), (1, 'm')] {
         pty.keys(&format!("\x1b[<{button};{};{}{action}", x + 10, y + 1));
     }
+    pty.wait_for("Alt-Shift-Y yes");
+    pty.keys("\x1bY");
     pty.wait_for("-private Del");
     assert!(!home.ok(&["term", "ls"]).contains(SECRET));
 }

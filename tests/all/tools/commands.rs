@@ -29,5 +29,7 @@ fn a_command_of_a_tool_is_executed_by_a_click_and_goes_with_the_tool() {
     pty.catch_up(&home);
     // Now it is a word like any other, and no program.
     pty.click(Button::B2, cell);
+    pty.wait_for("Alt-Shift-Y yes");
+    pty.keys("\x1bY");
     pty.wait_for("SinkReport: not found");
 }

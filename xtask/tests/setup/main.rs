@@ -80,7 +80,8 @@ fn bundled_files() -> Vec<String> {
     let tools = sources
         .iter()
         .filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let tools = tools.filter(|tool| !tool.contains('/') && *tool != "sdk");
+    let libraries = ["formatting", "sdk"];
+    let tools = tools.filter(|tool| !tool.contains('/') && !libraries.contains(tool));
     tools
         .flat_map(|tool| match tool {
             "script" => vec!["script.engine".to_owned()],
