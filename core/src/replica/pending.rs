@@ -331,7 +331,7 @@ impl<T: Task> Pending<T> {
 
     /// Adds text that never reached a buffer to `+Recovered`, beside the buffer of `view`.
     /// `target` describes where it was meant to go.
-    #[allow(clippy::needless_pass_by_value, reason = "the signature is released")]
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn recover(
         &mut self,
         client: &Client,

@@ -299,7 +299,7 @@ fn lost(error: &LinkError) -> Event {
     let why = match error {
         // It was stopped on purpose, or another would have been started.
         LinkError::NoDaemon { .. } => "start apexd with `apex daemon start`".to_owned(),
-        LinkError::Io(cause) if cause.kind() == std::io::ErrorKind::TimedOut => cause.to_string(),
+        LinkError::Io(cause) if cause.kind() == io::ErrorKind::TimedOut => cause.to_string(),
         error => error.to_string(),
     };
     if !error.is_final() {
