@@ -12,6 +12,7 @@ use apex_core::text::Span;
 use crate::app::intent::Intent;
 use crate::app::scroll::{scroll_rows, scroll_to_part, sideways};
 use crate::app::tools::bundled::DEFINITION;
+use crate::app::tools::starting_tool;
 use crate::app::workspace::Workspace;
 use crate::app::{clipboard, columns, panes, windows};
 use crate::input::{Button, Edit, Mouse, MouseKind};
@@ -362,15 +363,20 @@ impl Pointer {
 }
 
 /// Goes to the definition of the word at a file's cursor. Other windows have locations and links.
-fn follow(ws: &Workspace, view: ViewId) -> Option<Intent> {
+fn follow(ws: &mut Workspace, view: ViewId) -> Option<Intent> {
     let (_, buffer, shown) = ws.text(view)?;
-    Some(match buffer.kind() {
-        BufferKind::File => Intent::command(view, DEFINITION),
-        _ => Intent::Run(Invocation::Look {
-            view,
-            at: shown.dot,
-        }),
-    })
+    if buffer.kind() != BufferKind::File {
+        let at = shown.dot;
+        return Some(Intent::Run(Invocation::Look { view, at }));
+    }
+    // Waiting for the tool would take the keyboard, and the click may have been a slip.
+    if let Some(tool) = starting_tool(ws.state(), DEFINITION) {
+        ws.miss(format!(
+            "no definition: {tool} is not running; see `apex tools`"
+        ));
+        return None;
+    }
+    Some(Intent::command(view, DEFINITION))
 }
 
 /// Adds a cursor, or removes the one that is there. The first click in a view only places it.

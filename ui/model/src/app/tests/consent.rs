@@ -61,6 +61,16 @@ fn editing(source: &str) -> (World, ViewId) {
 }
 
 #[test]
+fn ctrl_click_without_the_tool_only_places_the_cursor() {
+    let mut world = World::new(120, 24);
+    let view = ViewId::Body(world.open(FILE, "|func Delete() {}"));
+    world.ctrl_click("elete(");
+    assert!(world.status(0).contains("lsp is not running"));
+    world.act(0, "type x");
+    assert_eq!(world.text_in(view), "func Dxelete() {}");
+}
+
+#[test]
 fn ctrl_click_goes_to_the_definition_of_the_clicked_word_in_the_clicked_pane() {
     for keys in ["standard", "vim"] {
         let (mut world, view) = editing("«func Delete() {}»");
