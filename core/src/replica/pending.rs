@@ -655,10 +655,7 @@ impl<T: Task> Pending<T> {
             }
             (Stage::Drafted(_, delivery), _) => {
                 self.notices.push(Notice::Conflict);
-                *delivery = match outcome {
-                    Err(Refusal::Conflict { .. }) => Delivery::Conflicted,
-                    _ => Delivery::Refused,
-                };
+                *delivery = Delivery::Refused;
             }
             (Stage::Queued(_), _) => {}
         }

@@ -7,7 +7,6 @@
 pub mod apart;
 pub(crate) mod hunks;
 pub mod marks;
-pub(crate) mod merge;
 pub(crate) mod reversal;
 
 use alloc::string::String;

@@ -7,7 +7,7 @@ use crate::text::edit::Mapping;
 use crate::text::{Span, Text, diff};
 
 /// Each gap is a move, which every anchor follows.
-pub(super) const HUNK_COUNT_MAX: usize = 1024;
+const HUNK_COUNT_MAX: usize = 1024;
 
 /// Text that the snapshot has too.
 #[derive(Clone, Copy)]

@@ -142,12 +142,8 @@ impl<T: Task> Pending<T> {
         let Stage::Drafted(drafted, delivery) = &mut step.stage else {
             return None;
         };
-        let is_refused = matches!(delivery, Delivery::Conflicted | Delivery::Refused);
-        let mut has_followed = !is_refused && drafted.follow(node, buffer, sent);
-        // A refused proposal may have been applied after all, if its attachment has expired.
-        if !has_followed && *delivery != Delivery::Refused {
-            has_followed = self.follow_without_conflicts(node, index, sent);
-        }
+        let is_refused = *delivery == Delivery::Refused;
+        let has_followed = !is_refused && drafted.follow(node, buffer, sent);
         if has_arrived {
             self.on_arrival(index);
         } else if sent.count > 0 {
@@ -173,27 +169,6 @@ impl<T: Task> Pending<T> {
         }
         self.views.update(node);
         Some(Progress::Replaced)
-    }
-
-    /// Moves a draft's conflicts to `+Recovered`. Returns whether the rest has followed the log.
-    fn follow_without_conflicts(&mut self, node: &mut Node, index: usize, sent: Sent) -> bool {
-        let step = &mut self.steps[index];
-        let Stage::Drafted(drafted, delivery) = &mut step.stage else {
-            return false;
-        };
-        let Some(shed) = node.shed_conflicts(step.buffer, sent) else {
-            return false;
-        };
-        if sent.has_arrived {
-            drafted.text.replace_range(drafted.sent_len.., &shed.kept);
-        } else {
-            drafted.text = shed.kept;
-            *delivery = Delivery::Unsent;
-        }
-        let has_followed = drafted.follow(node, step.buffer, sent);
-        let recoveries = step.recoveries(node, &shed.conflicts);
-        self.steps.extend(recoveries);
-        has_followed
     }
 
     /// Keeps the text of a proposal whose entries have arrived until its outcome does.

@@ -70,8 +70,6 @@ pub(super) enum Delivery {
     Sent(ProposalId),
     /// The daemon has stored it, but this replica may not have its entry yet.
     Accepted(ProposalId),
-    /// The leader found a conflict. The rest of its draft may still be delivered.
-    Conflicted,
     /// It cannot be delivered, and its draft is about to be discarded.
     Refused,
 }

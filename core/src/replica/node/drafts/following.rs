@@ -4,7 +4,6 @@
 //! are recognized and change nothing on the screen. If a snapshot has unknown changes, or the
 //! leader has put the strokes somewhere else, the texts are compared instead.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::iter::empty;
 
@@ -12,16 +11,13 @@ use triomphe::Arc;
 
 use super::show;
 use crate::ids::{BufferId, Shard};
-use crate::protocol::v2::change::Joining;
 use crate::replica::node::Node;
 use crate::replica::node::bridge::{Move, without_detours};
 use crate::replica::node::moves::Revision;
+use crate::replica::node::strokes;
 use crate::replica::node::trail::{Draft, Stroke};
-use crate::replica::node::{gaps, strokes};
-use crate::replica::recovered;
-use crate::text::edit::merge::Merge;
 use crate::text::edit::{self, Composition, Mapping, Splice};
-use crate::text::{Span, Text, diff};
+use crate::text::{Span, Text};
 
 /// The strokes of a draft that have been proposed.
 #[derive(Clone, Copy, Debug)]
@@ -35,13 +31,6 @@ pub(in crate::replica) struct Sent {
 struct Followed {
     strokes: Vec<Stroke>,
     moves: Vec<Move>,
-}
-
-/// The unsent text of a draft whose conflicts have been removed.
-pub(in crate::replica) struct Shed {
-    pub(in crate::replica) kept: String,
-    /// A list for `+Recovered`.
-    pub(in crate::replica) conflicts: String,
 }
 
 enum Obstacle {
@@ -117,42 +106,6 @@ impl Node {
         true
     }
 
-    /// Removes the hunks of a draft that conflict with the log, if others remain. Those become one
-    /// undo step. The draft must then follow the log or be discarded.
-    pub(in crate::replica) fn shed_conflicts(&mut self, id: BufferId, sent: Sent) -> Option<Shed> {
-        if sent.count > 0 && !sent.has_arrived {
-            return None;
-        }
-        let changes = self.logged_moves_since(self.trails.get(&id)?.base);
-        let logged = self.state.buffer(id)?.text();
-        let trail = self.trails.get_mut(&id)?;
-        let draft = trail.draft.as_mut()?;
-        let merge = Some(draft.merge(changes, logged, sent)).filter(Merge::is_partial)?;
-        let dropped = edit::carry(merge.conflicts, &merge.clean).ok()?;
-        let lines = recovered::lines(&dropped, draft.shown.text());
-        let shed = Shed {
-            kept: merge.clean.iter().map(|it| it.text.as_str()).collect(),
-            conflicts: recovered::list(self.state.shown_name(id), &dropped, &lines),
-        };
-        let joining = Joining {
-            group: draft.strokes.last()?.joining.group,
-            is_continued: false,
-        };
-        draft.strokes.truncate(sent.count);
-        for splices in edit::steps(merge.clean) {
-            draft.strokes.push(Stroke {
-                typed_len: splices.iter().map(|it| it.text.len()).sum(),
-                splices,
-                joining,
-            });
-        }
-        trail.push(Move::Retract {
-            splices: dropped.into(),
-            is_own: true,
-        });
-        Some(shed)
-    }
-
     /// Carries a draft over each change since its base.
     fn replay(&self, id: BufferId, sent: Sent) -> Result<Followed, Obstacle> {
         let (trail, draft) =
@@ -215,22 +168,6 @@ impl Draft {
         Ok(Followed { strokes, moves })
     }
 
-    /// Divides the unsent strokes by whether they conflict with the changes that lead to `logged`.
-    fn merge(&self, changes: Option<Vec<Move>>, logged: &Text, sent: Sent) -> Merge {
-        let mut arrived = self.clone();
-        let unsent = composed(&arrived.strokes.split_off(sent.count));
-        let followed = changes.and_then(|it| arrived.carry(without_detours(it), sent).ok());
-        let Some(Followed { moves, .. }) = followed else {
-            edit::apply(&mut arrived.base, &composed(&arrived.strokes));
-            return Merge::new(unsent, &[&fine_differences(&arrived.base, logged)]);
-        };
-        let others = moves.iter().filter_map(|step| match step {
-            Move::Apply { splices, .. } => Some(splices.as_slice()),
-            Move::Retract { .. } | Move::Gap { .. } => None,
-        });
-        Merge::new(unsent, &others.collect::<Vec<_>>())
-    }
-
     /// Carries the draft over the differences between the text under it and `logged`.
     fn compare(&self, logged: &Text, sent: Sent, landmarks: &[(u64, u64)]) -> Option<Followed> {
         let (arrived, rest) =
@@ -239,11 +176,7 @@ impl Draft {
         edit::apply(&mut old, &arrived);
         let mapping = Mapping::new(&arrived);
         let ends = landmarks.iter().map(|(q, to)| (mapping.carry(*q), *to));
-        let mut hunks = strokes::hunks(rest);
-        let changed = match landmarks {
-            [] => fine_differences(&old, logged),
-            _ => differences(&old, logged, ends),
-        };
+        let (mut hunks, changed) = (strokes::hunks(rest), differences(&old, logged, ends));
         // Landmarks that make the texts differ more than they do are in the wrong places.
         if !landmarks.is_empty() && size(&changed) > size(&differences(&old, logged, empty())) {
             return None;
@@ -290,13 +223,6 @@ fn composed(strokes: &[Stroke]) -> Vec<Splice> {
     let mut whole = Composition::default();
     strokes.iter().for_each(|it| whole.push(it.splices.clone()));
     whole.finish()
-}
-
-fn fine_differences(old: &Text, new: &Text) -> Vec<Splice> {
-    diff::hunks(old, new, gaps::HUNK_COUNT_MAX)
-        .into_iter()
-        .map(|hunk| Splice::new(hunk.old, new.slice(hunk.new)))
-        .collect()
 }
 
 /// Returns an edit that turns `old` into `new`, with at most one splice between two landmarks.

@@ -17,8 +17,9 @@ impl Room {
 }
 
 #[test]
-fn a_conflict_costs_only_its_own_hunk() {
-    for (away, away_ms) in [(0, 0), (1, 0), (0, 2 * GRACE_UI_MS), (1, 2 * GRACE_UI_MS)] {
+fn a_conflict_costs_the_leader_only_that_hunk() {
+    let away = 1;
+    for away_ms in [0, 2 * GRACE_UI_MS] {
         let mut room = Room::new(LINES, &[0, 0]);
         room.world.cut(away);
         room.press(
@@ -34,23 +35,6 @@ fn a_conflict_costs_only_its_own_hunk() {
         assert_eq!(room.shown(away), "one 1a\nfour 4\nfive 5e|\n");
         room.press(away, "Ctrl-Z");
         assert_eq!(room.finish(), "one 1\nfour 4\nfive 5\n");
-    }
-}
-
-#[test]
-fn a_conflict_is_separated_also_if_a_key_was_on_its_way() {
-    for (first, rest) in [
-        ("End a", "Down Left b Down End c"),
-        ("Down Right b", "Up End a Down Down End c"),
-    ] {
-        let mut room = Room::new(LINES, &[0, 0]);
-        room.press(0, first);
-        room.world.sent(0);
-        room.world.cut(0);
-        room.press(0, rest);
-        let text = room.return_after(0, "Down Shift-Down Delete", 0);
-        assert_eq!(text, "one 1a\nthree 3c\nfour 4\nfive 5\n", "{first}");
-        assert!(room.recovered().unwrap().ends_with(":\n/t/f.rs:2: b\n"));
     }
 }
 
