@@ -40,6 +40,13 @@ pub(super) fn complete(mut moves: Vec<Move>, before: &Text, after: &Text) -> Vec
     for step in &moves {
         runs = without(&runs, &replacements(step));
     }
+    // A match between two changes is a guess, which may place a cursor but not a waiting edit. This
+    // gap moves nothing, and marks those positions as lost.
+    if let [first, _, .., last] = runs[..] {
+        let at = Span::new(first.at.q1, last.at.q0);
+        let count = at.len();
+        moves.push(Move::Gap { at, count });
+    }
     // Backwards, so that no gap shifts the next.
     moves.extend(runs.windows(2).rev().map(|pair| Move::Gap {
         at: Span::new(pair[0].at.q1, pair[1].at.q0),
@@ -113,7 +120,7 @@ mod tests {
     use crate::text::edit::Splice;
 
     #[test]
-    fn the_text_between_unseen_changes_and_retracted_typing_is_in_no_gap() {
+    fn the_text_between_unseen_changes_and_retracted_typing_is_followed() {
         let typed = Move::Retract {
             splices: Splice::new(Span::at(6), "xy").into(),
             is_own: true,
@@ -128,7 +135,10 @@ mod tests {
                 Move::Gap { at, count } => Some((at.q0, at.q1, *count)),
                 _ => None,
             });
-            assert_eq!(Vec::from_iter(gaps), [(9, 10, 0), (6, 6, count), (0, 1, 2)]);
+            assert_eq!(
+                Vec::from_iter(gaps),
+                [(0, 10, 10), (9, 10, 0), (6, 6, count), (0, 1, 2)]
+            );
         }
     }
 }
