@@ -92,9 +92,6 @@ pub enum Effect {
     Pause,
     /// Paint the next frame in full.
     Redraw,
-    /// Internal: stop the UI's job once the other effects are done, until its shell continues it.
-    #[doc(hidden)]
-    Suspend,
     /// Ring the bell.
     Ring,
     /// Set the title of the UI's own window, or restore the original. It has no control characters.
@@ -153,6 +150,9 @@ pub enum Effect {
     },
     /// Exit. This is the last effect.
     Shutdown(Shutdown),
+    /// Internal: stop the UI's job once the other effects are done, until its shell continues it.
+    #[doc(hidden)]
+    Suspend,
 }
 
 /// Why the UI ends, with a message for the user.
