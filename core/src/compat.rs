@@ -18,4 +18,6 @@ mod exec;
 pub(crate) mod features;
 pub(crate) mod model;
 pub mod node;
+mod node_methods;
+pub(crate) mod node_paths;
 pub(crate) mod records;

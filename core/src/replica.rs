@@ -6,7 +6,34 @@ pub mod private;
 #[doc(hidden)]
 pub mod recovered;
 
+pub mod sharing;
+
+#[doc(hidden)]
+pub mod tag_text;
+
+mod trackers;
+
 pub mod node;
+
+#[doc(hidden)]
+pub mod buffers;
+
+pub(crate) mod departures;
+
+#[doc(hidden)]
+pub mod terminals;
+
+#[doc(hidden)]
+pub mod windows;
+
+#[doc(hidden)]
+pub mod undo;
+
+#[doc(hidden)]
+pub mod rewriting;
+
+#[doc(hidden)]
+pub mod judge;
 
 pub mod viewer;
 
@@ -18,7 +45,6 @@ pub mod client;
 
 pub mod anchor;
 
-pub mod sharing;
 pub mod views;
 
 pub mod pending;

@@ -5,54 +5,50 @@
 //! editing, windows, tags and proposals as any leader does them, then the two protocol parties.
 
 pub(super) mod bridge;
-pub mod decide;
 pub mod decorations;
 pub(super) mod drafts;
-pub mod editing;
 mod gaps;
-pub mod hashes;
+mod hashing;
 pub mod marks;
-mod mending;
 pub(super) mod moves;
-mod panels;
 pub(super) mod private;
 pub mod recent;
 pub(super) mod refusals;
 mod revision;
-pub mod rewriting;
 mod splices;
 mod strokes;
-pub mod tags;
-mod terminals;
 mod trail;
-pub mod undoing;
-pub mod windows;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use self::bridge::Bridge;
+use self::hashing::Hashes;
 use self::splices::Recent;
 use self::trail::Trail;
-use self::undoing::branches::Branches;
+use super::trackers::Trackers;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
-    AttachmentId, BufferId, ColumnId, Epoch, ExecId, GroupId, NoticeId, ProcessId, ProposalId,
-    RuleId, Seq, Shard, Version, WindowId,
+    AttachmentId, BufferId, Epoch, ExecId, GroupId, NoticeId, ProcessId, ProposalId, RuleId,
+    SERVER, Seq, Shard, Version, ViewId, WindowId,
 };
 use crate::limits;
 use crate::log::{Log, LogError, Record, Role, SharedRecord};
-use crate::model::buffer::Buffer;
-use crate::model::buffer::hash::BufferHash;
+use crate::model::buffer::{Buffer, Effect, View};
 use crate::model::entry::{BufferKind, BufferOp, Entry, LayoutOp, MetaOp, Op, Origin, WindowOp};
 use crate::model::mru::MruMap;
+use crate::model::proposal::{Change, Proposal, Refusal};
+use crate::model::role;
 use crate::model::state::{ApplyError, State};
 use crate::protocol::features::Features;
 use crate::protocol::v2::Mark;
 use crate::protocol::wire;
 use crate::text::edit::Splices;
+
+/// Missing for everyone but a panel's tool. [`NodeError`] cannot get a variant for that.
+pub(super) const WRITE_ACCESS: &str = "write access to the panel";
 
 /// Why a node does not do what was asked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -86,7 +82,7 @@ pub enum NodeError {
 fn describe_missing(what: &str) -> String {
     match what {
         private::DAEMON_SUPPORT => crate::replica::private::unsupported().message,
-        panels::WRITE_ACCESS => crate::model::panel::READ_ONLY.into(),
+        WRITE_ACCESS => crate::model::panel::READ_ONLY.into(),
         _ => alloc::format!("{what} does not exist"),
     }
 }
@@ -101,34 +97,21 @@ pub struct Node {
     shared_group: Option<GroupId>,
     /// Recent changes of each buffer, for carrying proposals forward.
     pub(super) recent: MruMap<BufferId, Recent>,
-    branches: Branches,
     /// How many nodes this one has replaced.
     generation: u64,
     /// How positions in the last of them continue here.
     bridges: BTreeMap<BufferId, Bridge>,
     /// The drafts, and how positions in earlier ones continue.
     trails: BTreeMap<BufferId, Trail>,
-    /// Buffers changed since the tags were last refreshed.
-    pub(super) touched: BTreeSet<BufferId>,
     /// Shards appended to by this node since they were last shipped.
     pub(super) unshipped: BTreeSet<Shard>,
-    /// The window whose tag the user is editing the name of.
-    renaming: Option<WindowId>,
-    /// Names that were typed in tags which another party leads by now.
-    overtaken_names: Vec<(BufferId, String)>,
     /// Open while a proposal is being applied.
     transaction: Option<Transaction>,
-    /// Whether the layout and the windows may not be of one piece.
-    pub(super) is_unmended: bool,
-    /// The last hash of each shard that was asked for one, and what the next one builds on.
-    pub(super) hashes: BTreeMap<Shard, Hashed>,
-    buffer_hashes: BTreeMap<BufferId, BufferHash>,
+    pub(super) hashes: Hashes,
+    pub(super) trackers: Trackers,
     pub(super) salt: private::Salt,
     pub(crate) daemon_features: Features,
 }
-
-/// The last hash of a shard, and the entry at which it was.
-pub(super) type Hashed = (Seq, [u8; 32]);
 
 /// The entries of one proposal. Nothing is sent while it is open, so it can be rolled back.
 #[derive(Clone, Debug)]
@@ -145,7 +128,7 @@ impl Node {
     /// Returns the node of a new session's authority.
     #[must_use]
     pub fn authority() -> Self {
-        Self::new(crate::ids::SERVER, State::new(), Log::authority(), 1)
+        Self::new(SERVER, State::new(), Log::authority(), 1)
     }
 
     /// Returns a client's node that continues at a snapshot.
@@ -165,18 +148,13 @@ impl Node {
             next_counter,
             shared_group: None,
             recent: MruMap::new(),
-            branches: Branches::default(),
             generation: 0,
             bridges: BTreeMap::new(),
             trails: BTreeMap::new(),
-            touched: BTreeSet::new(),
             unshipped: BTreeSet::new(),
-            renaming: None,
-            overtaken_names: Vec::new(),
             transaction: None,
-            is_unmended: true,
-            hashes: BTreeMap::new(),
-            buffer_hashes: BTreeMap::new(),
+            hashes: Hashes::default(),
+            trackers: Trackers::default(),
             salt: private::Salt::default(),
             daemon_features: Features::ALL,
         }
@@ -207,7 +185,7 @@ impl Node {
     }
 
     /// Checks that this node may append to a shard now.
-    fn check_led(&self, shard: Shard) -> Result<(), NodeError> {
+    pub(super) fn check_led(&self, shard: Shard) -> Result<(), NodeError> {
         if self.leads(shard) {
             return Ok(());
         }
@@ -219,14 +197,46 @@ impl Node {
         LogError::NotLeader { shard, holder }.into()
     }
 
-    fn existing(&self, id: BufferId) -> Result<&Buffer, NodeError> {
+    pub(super) fn existing(&self, id: BufferId) -> Result<&Buffer, NodeError> {
         let buffer = self.state.buffer(id);
         buffer.ok_or(NodeError::Missing("the buffer"))
     }
 
-    fn version_of(&self, id: BufferId) -> Version {
+    pub(super) fn version_of(&self, id: BufferId) -> Version {
         let buffer = self.state.buffer(id);
         buffer.map_or(Version::default(), Buffer::version)
+    }
+
+    /// Returns the buffer that a view shows.
+    ///
+    /// # Errors
+    /// No such view.
+    pub fn buffer_of(&self, view: ViewId) -> Result<BufferId, NodeError> {
+        self.state
+            .buffer_of(view)
+            .ok_or(NodeError::Missing("the view"))
+    }
+
+    /// Returns a view's selection and origin; at the start for a view that was not added.
+    ///
+    /// # Errors
+    /// No such view.
+    pub fn view(&self, view: ViewId) -> Result<View, NodeError> {
+        let buffer = self.existing(self.buffer_of(view)?)?;
+        Ok(buffer.view(view).unwrap_or_default())
+    }
+
+    /// Returns whether an attachment is in the session; SERVER always is.
+    #[must_use]
+    pub fn is_attached(&self, id: AttachmentId) -> bool {
+        id == SERVER || self.state.meta().attachments.contains_key(&id)
+    }
+
+    /// Returns whether an attachment is one of the user's own commands, not a tool.
+    #[must_use]
+    pub fn is_command(&self, attachment: AttachmentId) -> bool {
+        let party = self.state.meta().attachments.get(&attachment);
+        party.is_some_and(|party| role::Role::of(party.kind, &party.name) == role::Role::Command)
     }
 
     /// Returns the next counter of this node's ids.
@@ -278,10 +288,6 @@ impl Node {
         ExecId::new(self.alloc())
     }
 
-    fn new_column_id(&mut self) -> ColumnId {
-        ColumnId::new(self.alloc())
-    }
-
     /// Appends an operation to a shard that this node leads, and applies it.
     ///
     /// # Errors
@@ -320,6 +326,17 @@ impl Node {
         Ok(())
     }
 
+    /// Updates the local data that is derived from applied records.
+    fn note(&mut self, record: &Record, effect: Effect) {
+        self.trackers
+            .note(self.attachment, &self.state, &self.log, record, &effect);
+        if let Shard::Buffer(id) = record.shard {
+            self.note_effect(id, &record.entry, effect);
+        } else if let Op::Meta(MetaOp::ShardDel(shard)) = record.entry.op {
+            self.forget_shard(shard);
+        }
+    }
+
     /// Appends to the metalog; only the authority can.
     ///
     /// # Errors
@@ -337,7 +354,7 @@ impl Node {
         id: BufferId,
         op: BufferOp,
     ) -> Result<&SharedRecord, NodeError> {
-        if panels::is_write(&op) {
+        if is_write(&op) {
             self.check_writable(id)?;
         }
         if let BufferOp::Name { name, .. } = &op {
@@ -346,14 +363,27 @@ impl Node {
         self.append(Shard::Buffer(id), Op::Buffer(op))
     }
 
+    /// Checks that a buffer is not a panel, or that its own tool's proposal is being applied.
+    pub(super) fn check_writable(&self, id: BufferId) -> Result<(), NodeError> {
+        let Some(dock) = self.state.dock(id) else {
+            return Ok(());
+        };
+        let author = self.transaction.as_ref().map(|open| open.origin.author);
+        match author.and_then(|author| self.state.meta().attachments.get(&author)) {
+            Some(author) if author.name == dock.tool => Ok(()),
+            _ => Err(NodeError::Missing(WRITE_ACCESS)),
+        }
+    }
+
     /// Appends an edit that sets no selection.
-    fn append_edit(
+    pub(super) fn append_edit(
         &mut self,
         id: BufferId,
         splices: impl Into<Splices>,
         group: Option<GroupId>,
     ) -> Result<&SharedRecord, NodeError> {
-        let (splices, dot) = (splices.into(), None);
+        let splices = splices.into();
+        let dot = None;
         let edit = BufferOp::Edit {
             splices,
             group,
@@ -434,12 +464,11 @@ impl Node {
     /// Drops what is kept beside the state of a shard that ended.
     fn forget_shard(&mut self, shard: Shard) {
         self.unshipped.remove(&shard);
-        self.forget_hash(shard);
+        self.hashes.forget(shard);
         if let Shard::Buffer(id) = shard {
             self.recent.remove(&id);
-            self.branches.forget(id);
             self.bridges.remove(&id);
-            self.touched.remove(&id);
+            self.trackers.forget(id);
         }
     }
 
@@ -459,6 +488,47 @@ impl Node {
         self.append_buffer(id, create)?;
         self.protect(id, name)?;
         Ok(id)
+    }
+
+    /// Runs `apply`, marking the entries that it appends as a proposal's, and rolls them back if it
+    /// fails. `len` accumulates the bytes of the entries over all parts of the proposal.
+    pub(super) fn transact<T>(
+        &mut self,
+        proposal: &Proposal,
+        len: &mut usize,
+        apply: impl FnOnce(&mut Self) -> Result<T, Refusal>,
+    ) -> Result<T, Refusal> {
+        // While a clone of the state exists, an edit copies everything that it touches. A single
+        // edit needs no clone, because it is validated before it is applied.
+        let is_single_edit = matches!(proposal.changes.as_slice(), [Change::Edit { .. }]);
+        let before = (!is_single_edit).then(|| self.state.clone());
+        self.transaction = Some(Transaction {
+            origin: proposal.origin(),
+            appended: Vec::new(),
+            created: Vec::new(),
+            len: *len,
+        });
+        let applied = apply(self);
+        let transaction = self.transaction.take().expect("it was opened above");
+        if applied.is_ok() {
+            *len = transaction.len;
+        } else if let Some(before) = before {
+            self.roll_back(&transaction, before);
+        }
+        applied
+    }
+
+    fn roll_back(&mut self, transaction: &Transaction, before: State) {
+        for &shard in transaction.appended.iter().rev() {
+            if let (Some(record), Shard::Buffer(id)) = (self.log.take_back(shard), shard) {
+                self.forget_change(id, record.entry.seq);
+                self.trackers.note_rollback(id);
+            }
+        }
+        for &shard in &transaction.created {
+            self.log.uncreate_shard(shard);
+        }
+        self.state = before;
     }
 
     /// Follows an entry that another party sequenced. Returns nothing for an entry that is here
@@ -582,6 +652,7 @@ impl Node {
             self.log.take_back(record.shard);
             if let Shard::Buffer(id) = record.shard {
                 self.recent.remove(&id);
+                self.trackers.note_rollback(id);
             }
         }
         if let Some(before) = before {
@@ -610,6 +681,33 @@ impl Node {
     pub fn compact(&mut self, shard: Shard, upto: Seq) {
         self.log.compact(shard, upto);
     }
+
+    /// Returns the same hash as [`State::shard_hash`], but reads only what has changed.
+    pub fn shard_hash(&mut self, shard: Shard) -> [u8; 32] {
+        self.hashes.hash(&self.state, &self.recent, shard)
+    }
+
+    /// Estimates how many bytes the next hash of a shard will read.
+    pub fn hash_cost(&mut self, shard: Shard) -> u64 {
+        self.hashes.cost(&self.state, &self.recent, shard)
+    }
+
+    /// Reads about `len` bytes of a shard ahead of its next hash. Returns whether none are left.
+    pub fn prepare_hash(&mut self, shard: Shard, len: u64) -> bool {
+        self.hashes.prepare(&self.state, &self.recent, shard, len)
+    }
+}
+
+/// Returns whether an operation changes a buffer's text or name.
+const fn is_write(op: &BufferOp) -> bool {
+    matches!(
+        op,
+        BufferOp::Edit { .. }
+            | BufferOp::Load { .. }
+            | BufferOp::Undo { .. }
+            | BufferOp::Redo { .. }
+            | BufferOp::Name { .. }
+    )
 }
 
 fn check_text(op: &Op) -> Result<(), NodeError> {
@@ -625,3 +723,7 @@ fn check_len(bytes: &Bytes) -> Result<(), NodeError> {
     }
     Err(NodeError::Limit("bytes at once", limits::ENTRY_LEN_MAX))
 }
+
+#[cfg(not(apex_without_compat))]
+#[doc(hidden)]
+pub use crate::compat::node_paths::*;

@@ -4,19 +4,13 @@ use alloc::vec::Vec;
 
 use super::{Node, NodeError};
 use crate::ids::{BufferId, Secret, Shard, ViewId};
-use crate::limits;
-use crate::model::buffer::Buffer;
 use crate::model::buffer::private::marker;
-use crate::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use crate::model::records;
 use crate::protocol::features::Feature;
 use crate::replica::private::is_private_name;
-use crate::text::Span;
 
 /// What [`NodeError::Missing`] names if the daemon would journal private text.
 pub(in crate::replica) const DAEMON_SUPPORT: &str = "support for private buffers";
-/// Characters that always fit into one `Load` entry.
-const PIECE_COUNT: u64 = limits::PIECE_LEN_MAX as u64 / 4;
 
 /// A random value that exists only in memory.
 #[derive(Clone, Debug, Default)]
@@ -63,53 +57,10 @@ impl Node {
     ) -> Result<(), NodeError> {
         if is_private_name(&self.state, name) {
             // After a refusal, the tag must show the old name again.
-            self.touched.insert(id);
+            self.trackers.stale_tags.mark(id);
             self.require_private_support()?;
             self.make_private(id)?;
         }
         Ok(())
-    }
-
-    /// Creates a private buffer with the text, settings and saved state of `old`, but without its
-    /// views and undo history.
-    ///
-    /// # Errors
-    /// As [`Node::append`].
-    pub fn restore_private(
-        &mut self,
-        old: &Buffer,
-        kind: BufferKind,
-        name: &str,
-    ) -> Result<BufferId, NodeError> {
-        self.require_private_support()?;
-        let id = self.new_buffer(kind, name)?;
-        self.make_private(id)?;
-        for op in old.setting_ops() {
-            self.append_buffer(id, op)?;
-        }
-        let len = old.text().len();
-        for start in (0..len.div_ceil(PIECE_COUNT)).map(|index| index * PIECE_COUNT) {
-            let text = old
-                .text()
-                .slice(Span::new(start, len.min(start + PIECE_COUNT)));
-            self.append_buffer(id, BufferOp::Load { text })?;
-        }
-        if let Some(saved) = old.saved() {
-            // The digest lets Put detect a file that changed while the daemon was down.
-            let version = self.version_of(id);
-            let saved = Saved {
-                version,
-                content: version,
-                cause: SaveCause::Load,
-                ..saved.clone()
-            };
-            self.append_buffer(id, BufferOp::Saved(saved))?;
-        }
-        if old.is_modified() {
-            // A rename marks a buffer as modified without changing its text.
-            let (name, group) = (name.into(), None);
-            self.append_buffer(id, BufferOp::Name { name, group })?;
-        }
-        Ok(id)
     }
 }

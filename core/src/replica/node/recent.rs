@@ -1,15 +1,19 @@
 //! Recent changes of each buffer, so that edits of an older version are carried forward.
 
 use alloc::collections::BTreeMap;
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Node;
-use super::splices::Applied;
+use super::refusals::refused;
 pub use super::splices::Recent;
+use super::splices::{self, Applied};
+use crate::canary::{self, Canary};
 use crate::ids::{BufferId, Seq, Shard, Version};
-use crate::log::{Record, SharedRecord};
-use crate::model::buffer::Effect;
-use crate::model::entry::{BufferKind, BufferOp, Entry, MetaOp, Op, TermOp, WindowOp};
+use crate::log::SharedRecord;
+use crate::model::buffer::{Buffer, Effect};
+use crate::model::entry::{BufferOp, Entry, Op};
+use crate::model::proposal::Refusal;
 use crate::protocol::v2::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
 
@@ -28,102 +32,27 @@ pub enum CarryError {
 }
 
 impl Node {
-    /// Keeps what a record did to a text, and which tags it concerns.
-    pub(in crate::replica) fn note(&mut self, record: &Record, effect: Effect) {
-        let op = match &record.entry.op {
-            Op::Buffer(op) => op,
-            Op::Window(WindowOp::Create { .. }) => {
-                self.is_unmended = true;
-                return;
-            }
-            // The name or a tool's part of the tag may have changed.
-            Op::Window(WindowOp::Setting { .. } | WindowOp::Body(_)) => {
-                return self.touch_shown(record);
-            }
-            // What its tag says.
-            Op::Term(TermOp::Create { .. } | TermOp::Cwd(_) | TermOp::Exit { .. }) => {
-                return self.touch_shown(record);
-            }
-            Op::Meta(MetaOp::ShardDel(shard)) => {
-                self.is_unmended = true;
-                return self.forget_shard(*shard);
-            }
-            Op::Meta(MetaOp::LeaseGrant { shard, .. }) => {
-                self.is_unmended |= !self.is_new_and_intact(*shard);
-                return self.leave_name(*shard);
-            }
-            Op::Meta(MetaOp::LeaseReclaim { shard, .. }) => return self.leave_name(*shard),
-            _ => return,
-        };
-        let Shard::Buffer(id) = record.shard else {
-            return;
-        };
-        // What others change is shown, and what was typed in a window that was never made: its view
-        // comes and goes. All else is typed in windows, and not worth a look at each key.
-        let is_unseen = match op {
-            BufferOp::ViewAdd(_) | BufferOp::ViewDel(_) => true,
-            _ => record.entry.origin.is_some() && effect != Effect::None,
-        };
-        if is_unseen && self.state.windows_with(id).next().is_none() {
-            self.is_unmended = true;
-        }
+    /// Remembers the changes that an entry has made to a buffer's text.
+    pub(super) fn note_effect(&mut self, id: BufferId, entry: &Entry, effect: Effect) {
         match effect {
             Effect::None => {}
             Effect::Edited => {
-                if let BufferOp::Edit { splices, .. } = op {
-                    self.remember(id, &record.entry, 1, splices.clone());
+                if let Op::Buffer(BufferOp::Edit { splices, .. }) = &entry.op {
+                    self.remember(id, entry, 1, splices.clone());
                 }
-                return self.touch_if_new(id);
             }
-            // What comes at the end moves nothing: an edit of an earlier version is one of a text
-            // that ends where this one does.
+            // Text that is loaded at the end moves no position, so it counts as an empty change.
             Effect::Loaded(count) => {
-                self.note_load(id, count);
-                self.remember(id, &record.entry, 1, Vec::new().into());
+                self.hashes.note_load(&self.state, &self.recent, id, count);
+                self.remember(id, entry, 1, Vec::new().into());
             }
             Effect::Steps(steps) => {
-                if let BufferOp::Undo { group, .. } | BufferOp::Redo { group, .. } = op {
-                    self.note_branch(id, *group);
-                }
                 let mut left = steps.len() as u64;
                 for splices in steps {
-                    self.remember(id, &record.entry, left, splices.into());
+                    self.remember(id, entry, left, splices.into());
                     left -= 1;
                 }
             }
-        }
-        if !matches!(op, BufferOp::Select(_) | BufferOp::Origin { .. }) {
-            if let Some(recent) = self.recent.get_mut(&id) {
-                recent.standing = None;
-            }
-            self.touched.insert(id);
-        }
-    }
-
-    /// Has the tags refreshed that are about a window or a terminal.
-    fn touch_shown(&mut self, record: &Record) {
-        let shown = match record.shard {
-            Shard::Window(window) => self.body_buffer(window).map(|(body, _)| body),
-            Shard::Term(term) => Some(term.text()),
-            Shard::Meta | Shard::Layout | Shard::Buffer(_) => None,
-        };
-        self.touched.extend(shown);
-    }
-
-    /// Has the tags of an edited text refreshed if they are to say something else than after the
-    /// edit before: at most keys they are not.
-    fn touch_if_new(&mut self, id: BufferId) {
-        let Some(buffer) = self.state.buffer(id) else {
-            return;
-        };
-        let can_undo = buffer.undo_group().is_some();
-        let can_redo = buffer.redo_group().is_some();
-        let standing = Some((can_undo, can_redo, buffer.is_modified()));
-        let is_tag = buffer.kind() == BufferKind::Tag;
-        let recent = self.recent.get_mut(&id);
-        let old = recent.and_then(|recent| core::mem::replace(&mut recent.standing, standing));
-        if is_tag || old != standing {
-            self.touched.insert(id);
         }
     }
 
@@ -205,7 +134,6 @@ impl Node {
         while recent.changes.back().is_some_and(|it| it.seq > mark.seq) {
             recent.take_back();
         }
-        recent.standing = None;
         let version = self.version_of(id);
         if recent.version() != version {
             // What it remembers begins behind the mark.
@@ -220,7 +148,6 @@ impl Node {
         let Some(recent) = self.recent.get_mut(&id) else {
             return;
         };
-        recent.standing = None;
         while recent.changes.back().is_some_and(|it| it.seq == seq) {
             recent.take_back();
         }
@@ -251,11 +178,7 @@ impl Node {
     #[must_use]
     pub fn changes_since(&self, id: BufferId, base: Version) -> Option<Vec<&[Splice]>> {
         let version = self.state.buffer(id)?.version();
-        if base == version {
-            return Some(Vec::new());
-        }
-        let changes = self.recent.get(&id)?.since(base)?;
-        (base < version).then(|| changes.map(|change| change.splices.as_slice()).collect())
+        splices::between(self.recent.get(&id), base, version)
     }
 
     /// Returns the splices that a recent entry, such as an Undo, applied to a buffer.
@@ -285,6 +208,41 @@ impl Node {
         changes
             .try_fold(splices, edit::carry)
             .map_err(CarryError::Conflict)
+    }
+
+    pub(in crate::replica) fn rebase(
+        &self,
+        id: BufferId,
+        base: Version,
+        splices: Vec<Splice>,
+    ) -> Result<Vec<Splice>, Refusal> {
+        let buffer = self.target(id)?;
+        if !splices.is_empty() {
+            self.check_writable(id).map_err(refused)?;
+        }
+        if canary::is_on(Canary::StaleApplied) {
+            return Ok(splices);
+        }
+        self.carry(id, base, splices).map_err(|error| match error {
+            CarryError::Stale => self.stale(id),
+            CarryError::Unfit(error) => Refusal::OutOfRange(error.to_string()),
+            CarryError::Conflict(overlap) => Refusal::Conflict {
+                buffer: id,
+                version: buffer.version(),
+                at: overlap.at,
+            },
+        })
+    }
+
+    pub(in crate::replica) fn target(&self, id: BufferId) -> Result<&Buffer, Refusal> {
+        let missing = || Refusal::NotFound(alloc::format!("buffer {id}"));
+        self.state.buffer(id).ok_or_else(missing)
+    }
+
+    /// Returns the refusal for a base that is not a known version of the buffer.
+    pub(in crate::replica) fn stale(&self, buffer: BufferId) -> Refusal {
+        let version = self.version_of(buffer);
+        Refusal::Stale { buffer, version }
     }
 }
 

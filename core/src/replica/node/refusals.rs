@@ -2,8 +2,7 @@
 
 use alloc::string::{String, ToString};
 
-use super::NodeError;
-use super::panels::WRITE_ACCESS;
+use super::{NodeError, WRITE_ACCESS};
 use crate::model::proposal::Refusal;
 
 /// Converts a node's error into the refusal for the proposal's author.

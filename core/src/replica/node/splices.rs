@@ -2,6 +2,7 @@
 
 use alloc::collections::VecDeque;
 use alloc::collections::vec_deque::Iter;
+use alloc::vec::Vec;
 
 use crate::ids::{Seq, Version};
 use crate::limits;
@@ -31,12 +32,7 @@ pub struct Recent {
     /// The splices that made each version of the one before it.
     pub(super) changes: VecDeque<Applied>,
     len: usize,
-    /// What the tags say of the buffer besides its name, after the last edit of its text.
-    pub(super) standing: Option<Standing>,
 }
-
-/// Whether a buffer can be undone and redone, and whether it is modified.
-type Standing = (bool, bool, bool);
 
 impl Recent {
     /// Returns that nothing is known of what came before a version.
@@ -103,6 +99,19 @@ impl Recent {
         }
         self.changes.push_back(change);
     }
+}
+
+/// Returns the changes from `base` to a buffer's current `version`, if all are retained.
+pub(super) fn between(
+    recent: Option<&Recent>,
+    base: Version,
+    version: Version,
+) -> Option<Vec<&[Splice]>> {
+    if base == version {
+        return Some(Vec::new());
+    }
+    let changes = recent?.since(base)?;
+    (base < version).then(|| changes.map(|change| change.splices.as_slice()).collect())
 }
 
 #[cfg(test)]

@@ -14,12 +14,13 @@ const BRANCH_LEN_MAX: u64 = 1 << 20;
 
 /// The branches of each buffer, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(in crate::replica::node) struct Branches(BTreeMap<BufferId, Vec<Branch>>);
+pub(in crate::replica) struct Branches(BTreeMap<BufferId, Vec<Branch>>);
 
 impl Branches {
     /// Notes that a group was popped or restored.
-    pub(in crate::replica::node) fn note(&mut self, id: BufferId, buffer: &Buffer, group: GroupId) {
-        let (branches, current) = (self.0.entry(id).or_default(), buffer.branch());
+    pub(super) fn note(&mut self, id: BufferId, buffer: &Buffer, group: GroupId) {
+        let branches = self.0.entry(id).or_default();
+        let current = buffer.branch();
         let tip = current.as_ref().map_or(Some(group), Branch::tip);
         if branches.pop_if(|last| last.tip() == tip).is_none() {
             branches.pop_if(|last| last.len_bytes() > BRANCH_LEN_MAX);
@@ -30,12 +31,12 @@ impl Branches {
         }
     }
 
-    pub(in crate::replica::node) fn forget(&mut self, id: BufferId) {
+    pub(super) fn forget(&mut self, id: BufferId) {
         self.0.remove(&id);
     }
 
     /// Returns a buffer's branches, including the one that it can still redo by itself.
-    pub(super) fn of(&self, id: BufferId, buffer: &Buffer) -> Vec<Branch> {
+    pub(in crate::replica) fn of(&self, id: BufferId, buffer: &Buffer) -> Vec<Branch> {
         let mut branches = self.0.get(&id).cloned().unwrap_or_default();
         if let Some(current) = buffer.branch() {
             branches.pop_if(|last| last.tip() == current.tip());

@@ -15,15 +15,16 @@ use crate::text::edit::{self, Bias};
 /// The owner of all groups but those of other UIs. The edits of tools, of scripts and of UIs that
 /// have left belong to every UI.
 #[derive(Debug)]
-pub(in crate::replica::node) struct Author {
+pub(in crate::replica) struct Author {
     /// An exclusive UI, like a script, owns every group.
     shares: bool,
     others: Vec<AttachmentId>,
 }
 
 impl Author {
-    pub(in crate::replica::node) fn new(state: &State, id: AttachmentId) -> Self {
-        let (shares, meta) = (sharing::shares(state, id), state.meta());
+    pub(in crate::replica) fn new(state: &State, id: AttachmentId) -> Self {
+        let shares = sharing::shares(state, id);
+        let meta = state.meta();
         let is_other = |ui: &AttachmentId| {
             shares && ![id, SERVER].contains(ui) && SUCCESSOR.at(*ui).get(meta) != Some(id)
         };
@@ -49,32 +50,30 @@ impl Author {
     }
 
     /// Returns whether only other UIs have edited a buffer since a group.
-    pub(in crate::replica::node) fn was_last_in(&self, buffer: &Buffer, group: GroupId) -> bool {
+    pub(in crate::replica) fn was_last_in(&self, buffer: &Buffer, group: GroupId) -> bool {
         let mut groups = buffer.undo_groups().map(Group::id);
         groups.find(|id| self.owns(*id)) == Some(group)
     }
 }
 
-impl Node {
-    /// Returns whether typing at `cursor` continues this UI's last group, although other UIs may
-    /// have edited the buffer since, and moved the cursor.
-    #[must_use]
-    pub fn continues_group(&self, id: BufferId, group: GroupId, mut cursor: u64) -> bool {
-        let author = Author::new(&self.state, self.attachment);
-        let Some(buffer) = self.shown(id) else {
-            return false;
-        };
-        if author.others.is_empty() || !author.was_last_in(buffer, group) {
-            return false;
-        }
-        for later in buffer.undo_groups().take_while(|it| it.id() != group) {
-            for step in later.steps().iter().rev() {
-                cursor = edit::map(step.splices(), cursor, Bias::Left);
-            }
-        }
-        let last = buffer.undo_groups().find(|it| it.id() == group);
-        let last = last.and_then(|group| group.steps().last());
-        let splices = last.map_or(&[][..], Step::splices);
-        splices.iter().any(|splice| splice.at.q1 == cursor)
+/// Returns whether typing at `cursor` continues this UI's last group, although other UIs may
+/// have edited the buffer since, and moved the cursor.
+#[must_use]
+pub fn continues_group(node: &Node, id: BufferId, group: GroupId, mut cursor: u64) -> bool {
+    let author = Author::new(node.state(), node.attachment());
+    let Some(buffer) = node.shown(id) else {
+        return false;
+    };
+    if author.others.is_empty() || !author.was_last_in(buffer, group) {
+        return false;
     }
+    for later in buffer.undo_groups().take_while(|it| it.id() != group) {
+        for step in later.steps().iter().rev() {
+            cursor = edit::map(step.splices(), cursor, Bias::Left);
+        }
+    }
+    let last = buffer.undo_groups().find(|it| it.id() == group);
+    let last = last.and_then(|group| group.steps().last());
+    let splices = last.map_or(&[][..], Step::splices);
+    splices.iter().any(|splice| splice.at.q1 == cursor)
 }

@@ -12,6 +12,7 @@ use crate::model::buffer::timeline::{Event, Timeline};
 use crate::model::entry::{BufferOp, Dot};
 use crate::model::records::{REDOES, UNDO_VALUE, UNDOES, undoable_keys};
 use crate::replica::node::{Node, NodeError};
+use crate::replica::undo::formats;
 use crate::text::Span;
 use crate::text::edit::{self, Splice};
 
@@ -52,53 +53,51 @@ impl Inverse {
     }
 }
 
-impl Node {
-    /// Appends an inverse as a new group, and puts the view's cursor after its first change.
-    pub(super) fn append_inverse(
-        &mut self,
-        (id, view): (BufferId, Option<ViewId>),
-        (inverse, direction): (Inverse, Direction),
-        group: GroupId,
-    ) -> Result<(), NodeError> {
-        let first = inverse.splices.first();
-        let at = first.map(|splice| Span::at(splice.at.q0 + splice.count()));
-        // An empty edit is appended too, because its group marks the subject as taken back.
-        for splices in edit::steps(inverse.splices) {
-            self.append_edit(id, splices, Some(group))?;
-        }
-        let links = match direction {
-            Direction::Back => UNDOES,
-            Direction::Forth => REDOES,
-        };
-        self.append_buffer(id, links.at(group).set(inverse.subject).into())?;
-        if let Some(name) = inverse.name {
-            let group = Some(group);
-            self.append_buffer(id, BufferOp::Name { name, group })?;
-        }
-        self.restore_format(id, inverse.reversed, group)?;
-        if let Some((view, at)) = view.zip(at) {
-            self.append_buffer(id, BufferOp::Select(Dot { view, at }))?;
-        }
-        self.sweep_links(id)?;
-        if is_as_saved(self.existing(id)?) {
-            self.mark_as_saved(id)?;
-        }
-        Ok(())
+/// Appends an inverse as a new group, and puts the view's cursor after its first change.
+pub(super) fn append_inverse(
+    node: &mut Node,
+    (id, view): (BufferId, Option<ViewId>),
+    (inverse, direction): (Inverse, Direction),
+    group: GroupId,
+) -> Result<(), NodeError> {
+    let first = inverse.splices.first();
+    let at = first.map(|splice| Span::at(splice.at.q0 + splice.count()));
+    // An empty edit is appended too, because its group marks the subject as taken back.
+    for splices in edit::steps(inverse.splices) {
+        node.append_edit(id, splices, Some(group))?;
     }
+    let links = match direction {
+        Direction::Back => UNDOES,
+        Direction::Forth => REDOES,
+    };
+    node.append_buffer(id, links.at(group).set(inverse.subject).into())?;
+    if let Some(name) = inverse.name {
+        let group = Some(group);
+        node.append_buffer(id, BufferOp::Name { name, group })?;
+    }
+    formats::restore_format(node, id, inverse.reversed, group)?;
+    if let Some((view, at)) = view.zip(at) {
+        node.append_buffer(id, BufferOp::Select(Dot { view, at }))?;
+    }
+    sweep_links(node, id)?;
+    if is_as_saved(node.existing(id)?) {
+        formats::mark_as_saved(node, id)?;
+    }
+    Ok(())
+}
 
-    /// Removes the links of inverses that have left the history.
-    fn sweep_links(&mut self, id: BufferId) -> Result<(), NodeError> {
-        let buffer = self.existing(id)?;
-        let live: BTreeSet<GroupId> = buffer.undo_groups().map(Group::id).collect();
-        let undos = UNDOES.members(buffer).map(|(group, _)| (group, UNDOES));
-        let redos = REDOES.members(buffer).map(|(group, _)| (group, REDOES));
-        let obsolete = undos.chain(redos).filter(|it| !live.contains(&it.0));
-        let removals = obsolete.map(|(group, links)| links.at(group).clear());
-        for removal in removals.take(SWEEP_COUNT_MAX).collect::<Vec<_>>() {
-            self.append_buffer(id, removal.into())?;
-        }
-        Ok(())
+/// Removes the links of inverses that have left the history.
+fn sweep_links(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
+    let buffer = node.existing(id)?;
+    let live: BTreeSet<GroupId> = buffer.undo_groups().map(Group::id).collect();
+    let undos = UNDOES.members(buffer).map(|(group, _)| (group, UNDOES));
+    let redos = REDOES.members(buffer).map(|(group, _)| (group, REDOES));
+    let obsolete = undos.chain(redos).filter(|it| !live.contains(&it.0));
+    let removals = obsolete.map(|(group, links)| links.at(group).clear());
+    for removal in removals.take(SWEEP_COUNT_MAX).collect::<Vec<_>>() {
+        node.append_buffer(id, removal.into())?;
     }
+    Ok(())
 }
 
 /// Returns whether a modified buffer has the text and format that were saved. It is false if the
@@ -107,7 +106,8 @@ fn is_as_saved(buffer: &Buffer) -> bool {
     let Some(saved) = buffer.saved().filter(|_| buffer.is_modified()) else {
         return false;
     };
-    let (mut text, mut content) = (buffer.text().clone(), buffer.content());
+    let mut text = buffer.text().clone();
+    let mut content = buffer.content();
     for group in buffer.undo_groups() {
         let has_format = |key| UNDO_VALUE.at((group.id(), key)).get(buffer).is_some();
         if group.content().1 != content

@@ -1,7 +1,11 @@
-//! Finds the name and the bar in the text of a tag, whatever characters the name contains.
+//! Internal: finds the name and the bar in the text of a tag, whatever characters the name contains.
 
 use alloc::borrow::Cow;
+use alloc::string::{String, ToString};
 
+use crate::ids::{BufferId, ViewId, WindowId};
+use crate::model::buffer::Buffer;
+use crate::model::state::State;
 use crate::text::name;
 
 /// The text that follows the name in a tag.
@@ -56,6 +60,34 @@ pub(super) fn split_after<'a>(tag: &'a str, name: &str) -> Option<(&'a str, &'a 
     Some((&tag[..bar], &tag[bar + 1..]))
 }
 
+/// Returns the text of a window's tag.
+pub(super) fn of(state: &State, window: WindowId) -> Option<String> {
+    let tag = state.window(window)?.tag;
+    state.buffer(tag).map(|tag| tag.text().to_string())
+}
+
+/// Returns the name that a tag's text holds, if the view is a tag of a window.
+pub(super) fn name_in_tag(state: &State, view: ViewId) -> Option<String> {
+    let ViewId::Tag(window) = view else {
+        return None;
+    };
+    let tag = of(state, window)?;
+    let current = body_buffer(state, window).map_or("", |(_, body)| body.name());
+    Some(name::unquote(name_in(&tag, &written(current))).into_owned())
+}
+
+/// Returns what a window shows.
+pub(super) fn body_buffer(state: &State, window: WindowId) -> Option<(BufferId, &Buffer)> {
+    let id = state.window(window)?.body.text();
+    Some((id, state.buffer(id)?))
+}
+
+/// Returns what a window shows if the user may name it: a terminal or a panel names itself.
+pub(super) fn nameable(state: &State, window: WindowId) -> Option<(BufferId, &Buffer)> {
+    let body = body_buffer(state, window);
+    body.filter(|(id, _)| state.term(id.term()).is_none() && state.dock(*id).is_none())
+}
+
 #[cfg(test)]
 mod tests {
     use alloc::format;
@@ -82,6 +114,21 @@ mod tests {
                 name_in(&format!("{written} Dl Snarf | Look"), &written),
                 written
             );
+        }
+    }
+
+    #[test]
+    fn a_tags_name_ends_where_acme_ends_it() {
+        for (tag, name) in [
+            ("/a/b Del Snarf | Look ", "/a/b"),
+            ("/a b/c d Del Snarf Undo | Look ", "/a b/c d"),
+            ("/a b | Del Snarf", "/a"),
+            ("x", "x"),
+            ("", ""),
+            (" Del Snarf |", ""),
+            ("a\tb", "a"),
+        ] {
+            assert_eq!(tag_name(tag), name, "{tag}");
         }
     }
 }

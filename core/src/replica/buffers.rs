@@ -1,0 +1,183 @@
+//! Internal: editing as a leader does it: typing, replacing, selecting.
+
+use alloc::string::String;
+
+use crate::ids::{BufferId, GroupId, ViewId};
+use crate::limits;
+use crate::model::buffer::Buffer;
+use crate::model::entry::{BufferKind, BufferOp, Dot, SaveCause, Saved};
+use crate::replica::node::{Node, NodeError};
+use crate::replica::tag_text;
+use crate::text::Span;
+use crate::text::edit::Splice;
+
+/// Characters that always fit into one `Load` entry.
+const PIECE_COUNT: u64 = limits::PIECE_LEN_MAX as u64 / 4;
+
+/// Replaces a span of a view's text and selects `dot` in it afterwards.
+///
+/// Tags are not part of undo; in them `group` is ignored.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn replace(
+    node: &mut Node,
+    view: ViewId,
+    splice: Splice,
+    dot: Span,
+    group: GroupId,
+) -> Result<(), NodeError> {
+    let id = node.buffer_of(view)?;
+    let buffer = node.existing(id)?;
+    let group = (buffer.kind() != BufferKind::Tag).then_some(group);
+    let dot = Some(Dot { view, at: dot });
+    if buffer.view(view).is_none() {
+        add_missing_view(node, id, view)?;
+    }
+    let name = tag_text::name_in_tag(node.state(), view);
+    let last = replace_but_last(node, (id, view), splice, group)?;
+    let edit = BufferOp::Edit {
+        splices: last.into(),
+        group,
+        dot,
+    };
+    node.append_buffer(id, edit)?;
+    node.trackers
+        .renaming
+        .note_edit(&node.state, view, name.as_deref());
+    Ok(())
+}
+
+/// Adds a view that the text of its window lacks. Whoever comes to lead a text adds them all,
+/// but not while a fresh snapshot is on its way, and the user goes on meanwhile.
+fn add_missing_view(node: &mut Node, id: BufferId, view: ViewId) -> Result<(), NodeError> {
+    let buffer = node.state().buffer(id);
+    if buffer.is_some_and(|buffer| buffer.view(view).is_none()) {
+        node.append_buffer(id, BufferOp::ViewAdd(view))?;
+    }
+    Ok(())
+}
+
+/// Cuts a text that is longer than one edit brings, and appends all pieces but the last, which
+/// it returns. They are one step of undo.
+fn replace_but_last(
+    node: &mut Node,
+    (id, view): (BufferId, ViewId),
+    splice: Splice,
+    group: Option<GroupId>,
+) -> Result<Splice, NodeError> {
+    if splice.text.len() <= limits::PIECE_LEN_MAX {
+        return Ok(splice);
+    }
+    let mut at = splice.at;
+    let mut rest = splice.text.as_str();
+    while rest.len() > limits::PIECE_LEN_MAX {
+        let len = rest.floor_char_boundary(limits::PIECE_LEN_MAX);
+        let piece = Splice::new(at, &rest[..len]);
+        at = Span::at(at.q0 + piece.count());
+        rest = &rest[len..];
+        let splices = piece.into();
+        let dot = Some(Dot { view, at });
+        let edit = BufferOp::Edit {
+            splices,
+            group,
+            dot,
+        };
+        node.append_buffer(id, edit)?;
+    }
+    Ok(Splice::new(at, rest))
+}
+
+/// Sets a view's selection, clamped to the text. Nothing is appended when it is so already.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn select(node: &mut Node, view: ViewId, span: Span) -> Result<(), NodeError> {
+    let id = node.buffer_of(view)?;
+    let buffer = node.existing(id)?;
+    let at = span.clamped(buffer.text().len());
+    if buffer.view(view).is_some_and(|view| view.dot == at) {
+        return Ok(());
+    }
+    add_missing_view(node, id, view)?;
+    node.append_buffer(id, BufferOp::Select(Dot { view, at }))?;
+    Ok(())
+}
+
+/// Sets where a view's first visible line begins, clamped to the text.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn set_origin(node: &mut Node, view: ViewId, at: u64) -> Result<(), NodeError> {
+    let id = node.buffer_of(view)?;
+    let buffer = node.existing(id)?;
+    let at = at.min(buffer.text().len());
+    if buffer.view(view).is_some_and(|view| view.origin == at) {
+        return Ok(());
+    }
+    add_missing_view(node, id, view)?;
+    node.append_buffer(id, BufferOp::Origin { view, at })?;
+    Ok(())
+}
+
+/// Sets a setting of a buffer.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn set_buffer(
+    node: &mut Node,
+    id: BufferId,
+    key: &str,
+    value: Option<&str>,
+) -> Result<(), NodeError> {
+    let op = BufferOp::Setting {
+        key: key.into(),
+        value: value.map(String::from),
+    };
+    node.append_buffer(id, op)?;
+    Ok(())
+}
+
+/// Creates a private buffer with the text, settings and saved state of `old`, but without its
+/// views and undo history.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn restore_private(
+    node: &mut Node,
+    old: &Buffer,
+    kind: BufferKind,
+    name: &str,
+) -> Result<BufferId, NodeError> {
+    node.require_private_support()?;
+    let id = node.new_buffer(kind, name)?;
+    node.make_private(id)?;
+    for op in old.setting_ops() {
+        node.append_buffer(id, op)?;
+    }
+    let len = old.text().len();
+    for start in (0..len.div_ceil(PIECE_COUNT)).map(|index| index * PIECE_COUNT) {
+        let text = old
+            .text()
+            .slice(Span::new(start, len.min(start + PIECE_COUNT)));
+        node.append_buffer(id, BufferOp::Load { text })?;
+    }
+    if let Some(saved) = old.saved() {
+        // The digest lets Put detect a file that changed while the daemon was down.
+        let version = node.version_of(id);
+        let saved = Saved {
+            version,
+            content: version,
+            cause: SaveCause::Load,
+            ..saved.clone()
+        };
+        node.append_buffer(id, BufferOp::Saved(saved))?;
+    }
+    if old.is_modified() {
+        // A rename marks a buffer as modified without changing its text.
+        let name = name.into();
+        let group = None;
+        node.append_buffer(id, BufferOp::Name { name, group })?;
+    }
+    Ok(id)
+}

@@ -1,0 +1,117 @@
+//! Internal: changing several texts at once, as the commands of `Edit` do: one step of undo, or nothing.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::ids::{BufferId, GroupId, Shard, Version};
+use crate::model::buffer::Buffer;
+use crate::model::entry::{BufferKind, BufferOp, Dot};
+use crate::model::proposal::Refusal;
+use crate::replica::node::refusals::refused;
+use crate::replica::node::{Node, NodeError};
+use crate::replica::windows::panels;
+use crate::text::edit::{self, Splice};
+
+/// What changes in one text, as it was computed on one of its versions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rewrite {
+    /// Which text.
+    pub buffer: BufferId,
+    /// The version that the positions are of.
+    pub base: Version,
+    /// Ordered and disjoint; any number of any length.
+    pub splices: Vec<Splice>,
+    /// A selection behind the change; it is set only if nobody has changed the text since.
+    pub dot: Option<Dot>,
+}
+
+/// Changes texts that this node leads as one step of undo, each carried over what happened
+/// since its base. A large change goes in several entries.
+///
+/// # Errors
+/// What each text has against it; then nothing was changed.
+pub fn rewrite(node: &mut Node, parts: Vec<Rewrite>, group: GroupId) -> Result<(), Refusal> {
+    let mut carried = Vec::new();
+    let mut refusals = Vec::new();
+    for part in parts {
+        match carried_part(node, part) {
+            Ok(part) => carried.push(part),
+            Err(refusal) => refusals.push(refusal),
+        }
+    }
+    if let Some(refusal) = Refusal::of_all(refusals) {
+        return Err(refusal);
+    }
+    for (id, splices, dot) in carried {
+        let buffer = node.state().buffer(id);
+        let kind = buffer.map(Buffer::kind);
+        let group = (kind != Some(BufferKind::Tag)).then_some(group);
+        let mut steps = edit::steps(splices).into_iter().peekable();
+        while let Some(splices) = steps.next() {
+            let dot = if steps.peek().is_some() { None } else { dot };
+            let op = match (splices.is_empty(), dot) {
+                (true, None) => continue,
+                (true, Some(dot)) => BufferOp::Select(dot),
+                (false, dot) => BufferOp::Edit {
+                    splices: splices.into(),
+                    group,
+                    dot,
+                },
+            };
+            node.append_buffer(id, op).map_err(refused)?;
+        }
+    }
+    Ok(())
+}
+
+/// Sets a buffer's text, without an undo step. Unchanged text keeps its selections.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn set_scratch_text(node: &mut Node, id: BufferId, text: &str) -> Result<(), NodeError> {
+    let old = node.existing(id)?;
+    let Some(splice) = edit::difference(old.text(), &text.into()) else {
+        return Ok(());
+    };
+    for splices in edit::steps(alloc::vec![splice]) {
+        node.append_edit(id, splices, None)?;
+    }
+    Ok(())
+}
+
+/// Rebases one buffer's changes onto its current version, without applying them.
+pub(crate) fn carried_part(
+    node: &Node,
+    part: Rewrite,
+) -> Result<(BufferId, Vec<Splice>, Option<Dot>), Refusal> {
+    let id = part.buffer;
+    if !node.leads(Shard::Buffer(id)) {
+        return Err(Refusal::Retry(String::from("the leader is changing")));
+    }
+    let base = part.base;
+    let splices = node.rebase(id, base, part.splices)?;
+    let buffer = node.state().buffer(id);
+    let is_newest = buffer.is_some_and(|buffer| buffer.version() == base);
+    let is_shown = |dot: &Dot| buffer.is_some_and(|buffer| buffer.view(dot.view).is_some());
+    let dot = part.dot.filter(|dot| is_newest && is_shown(dot));
+    Ok((id, splices, dot))
+}
+
+/// Appends a proposal's splices, which have already been rebased.
+pub(super) fn append_proposed(
+    node: &mut Node,
+    id: BufferId,
+    splices: Vec<Splice>,
+    group: GroupId,
+) -> Result<(), Refusal> {
+    if splices.is_empty() {
+        return Ok(());
+    }
+    let kind = node.state().buffer(id).map(Buffer::kind);
+    let group = (kind != Some(BufferKind::Tag)).then_some(group);
+    // Nobody can undo the rows of a panel.
+    let group = group.filter(|_| node.state().dock(id).is_none());
+    panels::hold_rows(node, id).map_err(refused)?;
+    node.append_edit(id, splices, group).map_err(refused)?;
+    Ok(())
+}

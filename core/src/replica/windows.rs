@@ -1,0 +1,487 @@
+//! Internal: windows and columns as a leader makes, places and closes them.
+
+pub(super) mod panels;
+pub(crate) mod repair;
+pub mod tags;
+
+use alloc::string::{String, ToString};
+use alloc::vec;
+use alloc::vec::Vec;
+
+use self::tags::{COLUMN_TAG, TOP_TAG};
+use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
+use crate::model::buffer::{Buffer, View};
+use crate::model::entry::{Body, BufferKind, BufferOp, Dot, LayoutOp, WindowOp};
+use crate::model::layout::{Column, Layout, WEIGHT_DEFAULT};
+use crate::model::preset;
+use crate::model::records::{USER_DIRECTORY, WINDOWLESS};
+use crate::replica::node::{Node, NodeError};
+use crate::replica::{buffers, tag_text};
+use crate::text::Span;
+use crate::text::edit::Splice;
+
+/// Where a new window goes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Placement {
+    /// Into the column that has the focus, splitting its largest window.
+    #[default]
+    Active,
+    /// Into the last column, as `+Errors` goes.
+    LastColumn,
+    /// Below a window, splitting it.
+    Below(WindowId),
+    /// At the end of a column.
+    Column(ColumnId),
+}
+
+/// The place of a new window, and what the window it splits keeps.
+#[derive(Clone, Copy)]
+struct Place {
+    column: ColumnId,
+    index: u32,
+    weight: u32,
+    split: Option<(WindowId, u32)>,
+}
+
+/// Lays a new session out: top row, one column, and a directory window.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn init_session(
+    node: &mut Node,
+    directory: &str,
+    listing: &str,
+) -> Result<WindowId, NodeError> {
+    node.create_shard(Shard::Layout)?;
+    let top = new_tag(node, ViewId::Top, TOP_TAG)?;
+    node.append_layout(LayoutOp::Create { top })?;
+    let column = new_column(node)?;
+    let body = node.new_buffer(BufferKind::Directory, directory)?;
+    node.append_buffer(
+        body,
+        BufferOp::Load {
+            text: listing.into(),
+        },
+    )?;
+    let window = new_window(node, body, Placement::Column(column))?;
+    focus(node, Some(ViewId::Body(window)))?;
+    tags::refresh(node)?;
+    Ok(window)
+}
+
+/// Makes the buffer of a tag, with its view.
+fn new_tag(node: &mut Node, view: ViewId, text: &str) -> Result<BufferId, NodeError> {
+    let tag = node.new_buffer(BufferKind::Tag, "")?;
+    node.append_buffer(tag, BufferOp::ViewAdd(view))?;
+    if !text.is_empty() {
+        node.append_edit(tag, Splice::new(Span::at(0), text), None)?;
+    }
+    Ok(tag)
+}
+
+/// Adds a column at the right, taking two fifths of the last one, and returns it.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn new_column(node: &mut Node) -> Result<ColumnId, NodeError> {
+    let id = ColumnId::new(node.alloc());
+    let last = node
+        .state()
+        .layout()
+        .and_then(|layout| layout.columns.last());
+    let (old, weight) = match last {
+        Some(last) => {
+            let taken = last.weight / 5 * 2;
+            (Some((last.id, last.weight - taken)), taken.max(1))
+        }
+        None => (None, WEIGHT_DEFAULT),
+    };
+    let tag = new_tag(node, ViewId::Column(id), COLUMN_TAG)?;
+    let index = u32::MAX;
+    node.append_layout(LayoutOp::ColumnAdd {
+        column: id,
+        tag,
+        index,
+        weight,
+    })?;
+    if let Some(old) = old {
+        node.append_layout(LayoutOp::ColumnWeights(vec![old]))?;
+    }
+    Ok(id)
+}
+
+/// Checks that this node leads all that ends with a window.
+pub(super) fn check_closing(node: &Node, id: WindowId) -> Result<(), NodeError> {
+    let window = node.state().window(id);
+    let window = window.ok_or(NodeError::Missing("the window"))?;
+    let shards = [Shard::Layout, Shard::Window(id), Shard::Buffer(window.tag)];
+    shards
+        .into_iter()
+        .try_for_each(|shard| node.check_led(shard))?;
+    match window.body {
+        Body::Buffer(body) => node.check_led(Shard::Buffer(body)),
+        Body::Term(_) => Ok(()),
+    }
+}
+
+/// Removes a column with all its windows. Does not ask whether they are clean.
+///
+/// # Errors
+/// No such column, or another party leads some of it; nothing was changed.
+pub fn close_column(node: &mut Node, id: ColumnId) -> Result<(), NodeError> {
+    let layout = existing_layout(node)?;
+    let column = layout.column(id).ok_or(NodeError::Missing("the column"))?;
+    let tag = column.tag;
+    let weight = column.weight;
+    let windows: Vec<WindowId> = column.windows.iter().map(|slot| slot.window).collect();
+    let index = layout
+        .columns
+        .iter()
+        .position(|column| column.id == id)
+        .unwrap_or(0);
+    let heir = if index > 0 { index - 1 } else { 1 };
+    let heir = layout
+        .columns
+        .get(heir)
+        .map(|heir| (heir.id, heir.weight + weight));
+    node.check_led(Shard::Buffer(tag))?;
+    let mut parts = windows.iter();
+    parts.try_for_each(|window| check_closing(node, *window))?;
+    for window in windows {
+        close_window(node, window)?;
+    }
+    node.append_layout(LayoutOp::ColumnDel(id))?;
+    if let Some(heir) = heir {
+        node.append_layout(LayoutOp::ColumnWeights(vec![heir]))?;
+    }
+    if focus_view(node) == Some(ViewId::Column(id)) {
+        focus(node, None)?;
+    }
+    node.delete_shard(Shard::Buffer(tag))
+}
+
+fn existing_layout(node: &Node) -> Result<&Layout, NodeError> {
+    node.state()
+        .layout()
+        .ok_or(NodeError::Missing("the layout"))
+}
+
+/// Returns which view has the keyboard.
+#[must_use]
+pub fn focus_view(node: &Node) -> Option<ViewId> {
+    node.state().layout().and_then(|layout| layout.focus)
+}
+
+/// Gives a view the keyboard.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn focus(node: &mut Node, view: Option<ViewId>) -> Result<(), NodeError> {
+    if focus_view(node) != view {
+        node.append_layout(LayoutOp::Focus(view))?;
+    }
+    Ok(())
+}
+
+/// Shows a buffer in a new window. The focus stays where it is.
+///
+/// # Errors
+/// No such buffer or column, or as [`Node::append`].
+pub fn new_window(
+    node: &mut Node,
+    body: BufferId,
+    placement: Placement,
+) -> Result<WindowId, NodeError> {
+    node.existing(body)?;
+    let place = place_for(node, placement)?;
+    let needed_repair = node.trackers.layout.needs_repair;
+    let id = WindowId::new(node.alloc());
+    let tag = new_tag(node, ViewId::Tag(id), "")?;
+    if node.state().is_private(body) {
+        node.make_private(tag)?;
+    }
+    node.create_shard(Shard::Window(id))?;
+    let shown = match node.state().term(body.term()) {
+        Some(_) => Body::Term(body.term()),
+        None => Body::Buffer(body),
+    };
+    node.append_window(id, WindowOp::Create { tag, body: shown })?;
+    // A buffer that the daemon still loads gets its view with its lease.
+    if node.leads(Shard::Buffer(body)) {
+        add_body_view(node, body, ViewId::Body(id))?;
+    }
+    add_to_column(node, id, &place)?;
+    // The window is complete, so it is no reason to scan the layout.
+    node.trackers.layout.needs_repair = needed_repair;
+    tags::refresh(node)?;
+    Ok(id)
+}
+
+/// Adds a window's view to a buffer. If a tool or script has loaded and edited the file without
+/// a window, the view starts at the change.
+fn add_body_view(node: &mut Node, id: BufferId, view: ViewId) -> Result<(), NodeError> {
+    let buffer = node.existing(id)?;
+    let is_unseen = WINDOWLESS.get(buffer).is_some() && buffer.views().next().is_none();
+    let start = latest_change(buffer).filter(|_| is_unseen && !preset::is_acme(node.state()));
+    node.append_buffer(id, BufferOp::ViewAdd(view))?;
+    if let Some(View { dot, origin }) = start {
+        node.append_buffer(id, BufferOp::Select(Dot { view, at: dot }))?;
+        node.append_buffer(id, BufferOp::Origin { view, at: origin })?;
+    }
+    Ok(())
+}
+
+/// Puts a window that is in no column into one.
+fn place_window(node: &mut Node, window: WindowId, placement: Placement) -> Result<(), NodeError> {
+    let place = place_for(node, placement)?;
+    add_to_column(node, window, &place)
+}
+
+fn add_to_column(node: &mut Node, window: WindowId, place: &Place) -> Result<(), NodeError> {
+    let Place {
+        column,
+        index,
+        weight,
+        split,
+    } = *place;
+    node.append_layout(LayoutOp::WindowAdd {
+        window,
+        column,
+        index,
+        weight,
+    })?;
+    if let Some(split) = split {
+        node.append_layout(LayoutOp::WindowWeights(vec![split]))?;
+    }
+    Ok(())
+}
+
+/// Returns column, index and weight of a new window, and what the window it splits keeps.
+fn place_for(node: &mut Node, placement: Placement) -> Result<Place, NodeError> {
+    if node
+        .state()
+        .layout()
+        .is_some_and(|layout| layout.columns.is_empty())
+    {
+        new_column(node)?;
+    }
+    let layout = existing_layout(node)?;
+    let missing = NodeError::Missing("the column");
+    let column = match placement {
+        Placement::Active => active_column(node),
+        Placement::LastColumn => layout.columns.last(),
+        Placement::Below(window) => layout
+            .place(window)
+            .and_then(|(column, _)| layout.column(column)),
+        Placement::Column(column) => layout.column(column),
+    };
+    let column = column.ok_or(missing)?;
+    let split = match placement {
+        Placement::Below(window) => column.windows.iter().position(|s| s.window == window),
+        _ => (0..column.windows.len()).max_by_key(|i| (column.windows[*i].weight, *i)),
+    };
+    let Some(split) = split else {
+        let index = 0;
+        let weight = WEIGHT_DEFAULT;
+        return Ok(Place {
+            column: column.id,
+            index,
+            weight,
+            split: None,
+        });
+    };
+    let slot = column.windows[split];
+    let taken = slot.weight / 2;
+    let index = u32::try_from(split + 1).unwrap_or(u32::MAX);
+    let split = Some((slot.window, slot.weight - taken));
+    Ok(Place {
+        column: column.id,
+        index,
+        weight: taken,
+        split,
+    })
+}
+
+/// Returns the column that has the focus, else the last one.
+#[must_use]
+pub fn active_column(node: &Node) -> Option<&Column> {
+    let layout = node.state().layout()?;
+    let focused = layout.focus.and_then(|focus| match focus {
+        ViewId::Column(column) => Some(column),
+        view => layout.place(view.window()?).map(|(id, _)| id),
+    });
+    focused
+        .and_then(|id| layout.column(id))
+        .or_else(|| layout.columns.last())
+}
+
+/// Shows a window's buffer in a second window below it, with a view of its own.
+///
+/// # Errors
+/// No such window, or as [`Node::append`].
+pub(crate) fn zerox(node: &mut Node, window: WindowId) -> Result<WindowId, NodeError> {
+    let old = ViewId::Body(window);
+    let body = node.buffer_of(old)?;
+    let view = node.view(old)?;
+    let id = new_window(node, body, Placement::Below(window))?;
+    if node.state().term(body.term()).is_some() {
+        // Views on a terminal are each screen's own.
+        return Ok(id);
+    }
+    buffers::select(node, ViewId::Body(id), view.dot)?;
+    buffers::set_origin(node, ViewId::Body(id), view.origin)?;
+    Ok(id)
+}
+
+/// Closes a window, and its buffer when no other window shows it. Does not ask whether it is
+/// clean.
+///
+/// # Errors
+/// No such window, or another party leads some of it; nothing was changed.
+pub fn close_window(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
+    check_closing(node, window)?;
+    let closed = node
+        .state()
+        .window(window)
+        .ok_or(NodeError::Missing("the window"))?;
+    let tag = closed.tag;
+    let body = closed.body;
+    let layout = existing_layout(node)?;
+    let heir = layout.place(window).and_then(|(column, index)| {
+        let windows = &layout.column(column)?.windows;
+        let heir = if index > 0 {
+            windows.get(index - 1)
+        } else {
+            windows.get(1)
+        }?;
+        Some((heir.window, heir.weight + windows[index].weight))
+    });
+    let is_placed = layout.place(window).is_some();
+    let had_focus = focus_view(node).and_then(ViewId::window) == Some(window);
+    if is_placed {
+        node.append_layout(LayoutOp::WindowDel(window))?;
+    }
+    if let Some(heir) = heir {
+        node.append_layout(LayoutOp::WindowWeights(vec![heir]))?;
+    }
+    if had_focus {
+        focus(node, heir.map(|(window, _)| ViewId::Body(window)))?;
+    }
+    if let Body::Buffer(body) = body {
+        leave_buffer(node, body, window)?;
+    }
+    node.trackers.renaming.cancel(window);
+    node.delete_shard(Shard::Window(window))?;
+    node.delete_shard(Shard::Buffer(tag))
+}
+
+fn leave_buffer(node: &mut Node, body: BufferId, window: WindowId) -> Result<(), NodeError> {
+    let is_shared = node.state().windows_of(body).any(|other| other != window);
+    if is_shared {
+        node.append_buffer(body, BufferOp::ViewDel(ViewId::Body(window)))?;
+        return Ok(());
+    }
+    node.delete_shard(Shard::Buffer(body))
+}
+
+/// Returns the window that shows a buffer: the focused one if it does, else the first.
+#[must_use]
+pub fn window_of_buffer(node: &Node, buffer: BufferId) -> Option<WindowId> {
+    let focused = focus_view(node).and_then(ViewId::window);
+    let mut windows = node.state().windows_of(buffer);
+    let first = windows.next()?;
+    Some(
+        windows
+            .find(|window| Some(*window) == focused)
+            .unwrap_or(first),
+    )
+}
+
+/// Returns the scratch window of a name, made in the last column if there is none.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn scratch_window(
+    node: &mut Node,
+    name: &str,
+    placement: Placement,
+) -> Result<(BufferId, WindowId), NodeError> {
+    let buffer = match node.state().buffer_named(name) {
+        Some(buffer) => buffer,
+        None => node.new_buffer(BufferKind::Scratch, name)?,
+    };
+    node.protect(buffer, name)?;
+    let window = match window_of_buffer(node, buffer) {
+        Some(window) => window,
+        None => new_window(node, buffer, placement)?,
+    };
+    Ok((buffer, window))
+}
+
+/// Appends to a scratch window (`DIR/+Errors`, `DIR/+Recovered`), made if there is none. Views
+/// that stood at the end follow the new text.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn append_scratch(
+    node: &mut Node,
+    name: &str,
+    text: &str,
+) -> Result<(BufferId, WindowId), NodeError> {
+    let (id, window) = scratch_window(node, name, Placement::LastColumn)?;
+    let buffer = node.existing(id)?;
+    let end = buffer.text().len();
+    let followers: Vec<ViewId> = buffer
+        .views()
+        .filter(|(_, view)| view.dot == Span::at(end))
+        .map(|(view, _)| view)
+        .collect();
+    node.append_edit(id, Splice::new(Span::at(end), text), None)?;
+    for view in followers {
+        buffers::select(node, view, Span::at(u64::MAX))?;
+    }
+    Ok((id, window))
+}
+
+/// Records the directory in which windows without a file name work. The root is ignored.
+///
+/// # Errors
+/// As [`Node::append`].
+pub fn set_user_directory(node: &mut Node, directory: &str) -> Result<(), NodeError> {
+    let top = node.buffer_of(ViewId::Top)?;
+    let value = alloc::format!("{}/", directory.trim_end_matches('/'));
+    let known = node
+        .state()
+        .buffer(top)
+        .and_then(|top| USER_DIRECTORY.get(top));
+    if value != "/" && known != Some(&value) {
+        node.append_buffer(top, USER_DIRECTORY.set(&value).into())?;
+    }
+    Ok(())
+}
+
+/// Returns the directory that a window's name stands for, ending in a slash; purely textual.
+#[must_use]
+pub(crate) fn directory_of(node: &Node, view: ViewId) -> Option<String> {
+    let window = view.window()?;
+    let name = match node.state().buffer_of(ViewId::Body(window)) {
+        Some(body) if node.trackers.renaming.window() != Some(window) => {
+            node.state().buffer(body)?.name().to_string()
+        }
+        _ => tag_text::name_in_tag(node.state(), ViewId::Tag(window))?,
+    };
+    name.rfind('/').map(|slash| name[..=slash].to_string())
+}
+
+/// Returns a view with its cursor at the start of a buffer's latest edit, a few lines from its top.
+fn latest_change(buffer: &Buffer) -> Option<View> {
+    const CONTEXT_LINES: u64 = 3;
+    let text = buffer.text();
+    let steps = buffer.undo_groups().next()?.steps();
+    let first = steps.iter().rev().find_map(|step| step.splices().first())?;
+    let q = text.align(first.at.q0);
+    Some(View {
+        dot: Span::at(q),
+        origin: text.line_start(text.line_of(q).saturating_sub(CONTEXT_LINES)),
+    })
+}
