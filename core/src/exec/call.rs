@@ -3,7 +3,7 @@
 use alloc::string::String;
 
 use crate::ids::ViewId;
-use crate::replica::node::windows::Placement;
+use crate::replica::windows::Placement;
 use crate::text::Span;
 
 #[derive(Clone, Debug)]

@@ -27,7 +27,8 @@ use crate::model::proposal::{Change, Outcome};
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::exec::Report;
 use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
-use crate::replica::private;
+use crate::replica::undo::{self, Direction};
+use crate::replica::{buffers, private, windows};
 use crate::sam::command::Memory;
 use crate::sam::command::monitor::Monitor;
 use crate::text::Span;
@@ -363,7 +364,7 @@ impl<'a> Context<'a> {
                 self.env
                     .buffer(view)
                     .is_ok_and(|(_, buffer)| buffer.undo_group() == Some(group))
-                    && self.env.node_mut().undo(view).is_ok_and(|undone| {
+                    && undo::step(self.env.node_mut(), view, Direction::Back).is_ok_and(|undone| {
                         undone.diverged.is_empty() && undone.elsewhere.is_empty()
                     })
             }
@@ -740,7 +741,7 @@ impl Context<'_> {
         let name = self.error_window(is_private);
         let text = terminated(text);
         if self.env.is_leading()
-            && let Ok((_, window)) = self.env.node_mut().append_scratch(&name, &text)
+            && let Ok((_, window)) = windows::append_scratch(self.env.node_mut(), &name, &text)
         {
             return self.emit(Effect::RevealEnd(ViewId::Body(window)));
         }
@@ -750,7 +751,7 @@ impl Context<'_> {
     /// Focuses a view and makes at least `rows` rows of it visible.
     pub(crate) fn focus(&mut self, view: ViewId, rows: u16) -> Result {
         if self.env.is_leading() {
-            self.env.node_mut().focus(Some(view))?;
+            windows::focus(self.env.node_mut(), Some(view))?;
         }
         self.env.focus = Some(view);
         self.env.last_window = view.window().or(self.env.last_window);
@@ -762,7 +763,7 @@ impl Context<'_> {
         let (buffer, _) = self.env.buffer(view)?;
         let is_led = self.env.node().leads(Shard::Buffer(buffer));
         if is_led {
-            self.env.node_mut().select(view, at)?;
+            buffers::select(self.env.node_mut(), view, at)?;
         }
         if !is_led || self.env.local_view(view).is_some() {
             self.emit(Effect::Select { view, at });

@@ -21,8 +21,9 @@ use super::table::{self, Completion};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Exec};
-use crate::replica::node::decide::FollowUp;
+use crate::replica::judge::FollowUp;
 use crate::replica::node::{Node, NodeError};
+use crate::replica::windows::tags;
 use crate::sam::address::user::is_address;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
@@ -306,7 +307,7 @@ fn go_to(cx: &mut Context<'_>, body: ViewId, address: &str) -> Result {
 /// # Errors
 /// As [`Node::append`].
 pub fn commit_rename(node: &mut Node, last_window: Option<WindowId>) -> Result<(), NodeError> {
-    node.commit_rename()?;
+    tags::commit_rename(node)?;
     let relative: Vec<(BufferId, String)> = node
         .state()
         .buffers()

@@ -14,6 +14,7 @@ use crate::protocol::v2::{ClientMessage, Takeover};
 use crate::replica::authority::{Authority, Output};
 use crate::replica::client::Client;
 use crate::replica::node::Node;
+use crate::replica::windows;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
 
@@ -55,7 +56,7 @@ impl<'a> Env<'a> {
 
     /// Returns the environment of the daemon, which must settle the authority afterwards.
     pub fn daemon(authority: &'a mut Authority, out: &'a mut Vec<Output>, now: Millis) -> Self {
-        let focus = authority.node().focus_view();
+        let focus = windows::focus_view(authority.node());
         Self {
             focus,
             last_window: focus.and_then(ViewId::window),
@@ -236,7 +237,7 @@ impl<'a> Env<'a> {
 #[must_use]
 pub fn directory(node: &Node, view: ViewId, last_window: Option<WindowId>) -> String {
     let window = view.window().or(last_window);
-    let named = window.and_then(|window| node.directory_of(ViewId::Tag(window)));
+    let named = window.and_then(|window| windows::directory_of(node, ViewId::Tag(window)));
     let state = node.state();
     state.directory_for(named.as_deref().unwrap_or("")).into()
 }

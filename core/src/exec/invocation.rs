@@ -4,8 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::ids::{Version, ViewId};
-use crate::replica::node::undoing::discarding::OwnEdits;
-use crate::replica::node::windows::Placement;
+use crate::replica::undo::discarding::OwnEdits;
+use crate::replica::windows::Placement;
 use crate::text::Span;
 
 /// Something that the user asked for.

@@ -12,6 +12,7 @@ use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::shell::BUILD_WINDOW;
 use crate::replica::anchor::Revision;
+use crate::replica::windows;
 use crate::text::Text;
 
 /// The most windows whose latest command is remembered.
@@ -109,7 +110,7 @@ impl Output {
         let mut unshown = self.runs.iter_mut().filter(|run| !run.is_shown);
         unshown.find_map(|run| {
             let id = env.state().buffer_named(&run.window)?;
-            let window = env.node().window_of_buffer(id)?;
+            let window = windows::window_of_buffer(env.node(), id)?;
             run.is_shown = env.state().buffer(id).map(Buffer::version) != run.before;
             run.is_shown.then_some(ViewId::Body(window))
         })
@@ -134,7 +135,12 @@ impl Output {
         };
         let mut windows: Vec<_> = scratch_buffers(env)
             .filter(|(id, buffer)| self.seen.get(id) != Some(&buffer.version()))
-            .filter_map(|(id, it)| Some((rank(it)?, Reverse(env.node().window_of_buffer(id)?))))
+            .filter_map(|(id, it)| {
+                Some((
+                    rank(it)?,
+                    Reverse(windows::window_of_buffer(env.node(), id)?),
+                ))
+            })
             .collect();
         windows.sort_unstable();
         windows.iter().map(|(_, id)| ViewId::Body(id.0)).collect()

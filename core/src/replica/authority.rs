@@ -56,7 +56,9 @@ pub use self::replay::RecoverError;
 pub(super) use self::replay::replay_one;
 use self::reservations::Reservations;
 use self::turns::Turns;
+use super::judge;
 use super::node::{Node, NodeError};
+use super::windows::{repair, tags};
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
 use crate::ids::{
@@ -426,9 +428,9 @@ impl Authority {
     /// Distributes the entries that the daemon has appended since the last call, Meta first.
     fn publish(&mut self, out: &mut Vec<Output>) {
         // A tag that the daemon cannot refresh is led, and refreshed, by a client.
-        let _ = self.node.refresh_tags().is_ok();
+        let _ = tags::refresh(&mut self.node).is_ok();
         // This appends only while the daemon leads the layout, so it cannot fail.
-        let _ = self.node.mend_layout().is_ok();
+        let _ = repair::fix_layout(&mut self.node).is_ok();
         let mut records = Vec::new();
         for shard in core::mem::take(&mut self.node.unshipped) {
             if canary::is_on(Canary::CompactedPastReader) && shard == Shard::Layout {
@@ -554,7 +556,7 @@ impl Authority {
 
     /// Decides a part whose shards the daemon leads.
     fn decide(&mut self, part: &Part, out: &mut Vec<Output>) {
-        let (outcome, follow_ups) = self.node.decide(part.proposal());
+        let (outcome, follow_ups) = judge::decide(&mut self.node, part.proposal());
         // The author must have the entries by the time that it gets the outcome.
         self.publish(out);
         self.finish(part, outcome, out);

@@ -22,7 +22,7 @@
 //! 1. As the author, it resends a proposal under the same id, and reports `Retry` only when its own
 //!    replica is free of the proposal's entries (`proposals`).
 //! 2. As the leader, it repeats its outcome for a proposal that it has decided (`decisions`). After
-//!    a snapshot, the buffers recognize the proposal instead ([`Node::decide`]).
+//!    a snapshot, the buffers recognize the proposal instead (`judge::decide`).
 //! 3. It sends a proposal's entries alone in one append, which is accepted or rejected whole.
 //! 4. It never recovers a proposal's rejected entries, because the next leader decides on that
 //!    proposal again (`reconcile`, `typed`).
@@ -61,9 +61,11 @@ use self::sharing::Requests;
 use self::tails::{Resolution, Tails};
 pub use self::tails::{private_recovery, recovery};
 use self::typed::Typed;
+use super::departures;
 use super::node::marks::{Checker, Verdict};
-use super::node::undoing::{Direction, Undone};
 use super::node::{Node, NodeError};
+use super::undo::{self, Direction, Undone};
+use super::windows::repair;
 use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Seq, Shard, ViewId};
 use crate::model::entry::{AttachmentKind, MetaOp, Op, Origin};
@@ -231,7 +233,7 @@ impl Client {
         self.proposals.remove(id);
     }
 
-    /// Undoes or redoes a group like `Node::step`. For each of the group's buffers that has another
+    /// Undoes or redoes a group like `undo::step`. For each of the group's buffers that has another
     /// leader, it sends a separate proposal, so that one refusal does not block the others.
     ///
     /// # Errors
@@ -243,7 +245,7 @@ impl Client {
         out: &mut Vec<ClientMessage>,
     ) -> Result<Undone, NodeError> {
         let node = self.node_mut().ok_or(NodeError::Missing("the session"))?;
-        let mut undone = node.step(view, direction)?;
+        let mut undone = undo::step(node, view, direction)?;
         let Some(group) = undone.group else {
             return Ok(undone);
         };
@@ -290,7 +292,9 @@ impl Client {
     pub fn is_recovering(&self) -> bool {
         self.connection.is_resyncing()
             || !self.tails.is_empty()
-            || self.node().is_some_and(Node::has_overtaken_names)
+            || self
+                .node()
+                .is_some_and(|node| node.trackers.renaming.has_queued())
     }
 
     /// Returns whether a snapshot that will replace the node is on its way.
@@ -356,7 +360,7 @@ impl Client {
             self.outbox.remove(shard);
             out.push(ClientMessage::DeleteShard(shard));
         }
-        if node.has_overtaken_names() {
+        if node.trackers.renaming.has_queued() {
             self.propose_tails(out);
         }
     }
@@ -437,7 +441,7 @@ impl Client {
             let meta = welcome.marks.iter().filter(|m| m.shard == Shard::Meta);
             out.push(ClientMessage::Ack(meta.map(|m| (m.shard, m.seq)).collect()));
         }
-        fresh.touched = fresh.state.buffers().map(|(id, _)| id).collect();
+        fresh.trackers.stale_tags.mark_all(&fresh.state);
         self.node = Some(fresh);
         self.begin_leading();
         self.events.push(ClientEvent::Welcome);
@@ -573,7 +577,7 @@ impl Client {
         if !moved_leases.is_empty() {
             self.requests.forget();
             let node = self.valid_node_mut();
-            if !node.is_some_and(|node| node.adopt_new_shards(&moved_leases)) {
+            if !node.is_some_and(|node| repair::adopt_new_shards(node, &moved_leases)) {
                 self.begin_leading();
                 self.release_requested(out);
             }
@@ -594,7 +598,7 @@ impl Client {
                 shard, to, epoch, ..
             } if to == node.attachment => {
                 if let Shard::Buffer(id) = shard {
-                    node.touched.insert(id);
+                    node.trackers.stale_tags.mark(id);
                 }
                 // After the first grant, or during a resync, the log may end in unaccepted entries.
                 if epoch.raw() > 1 && !self.connection.is_resyncing() {
@@ -629,7 +633,7 @@ impl Client {
             }
             MetaOp::Detach(id) => {
                 // If this fails, another attachment leads the buffer and cleans it up.
-                node.forget(id).ok();
+                departures::forget(node, id).ok();
                 self.flush(out);
                 None
             }
@@ -691,7 +695,7 @@ impl Client {
     pub(crate) fn propose_tails(&mut self, out: &mut Vec<ClientMessage>) {
         let is_valid = !self.connection.is_resyncing();
         if let Some(node) = self.node.as_mut().filter(|_| is_valid) {
-            let names = node.take_overtaken_names();
+            let names = node.trackers.renaming.take_queued();
             self.tails.add_names(node, names);
             self.tails.propose(node, &mut self.proposals, out);
         }
@@ -754,11 +758,11 @@ impl Client {
             // These append only to shards that the node leads, so they cannot fail.
             for (shard, _) in node.log.held_by(node.attachment).collect::<Vec<_>>() {
                 if let Shard::Buffer(id) = shard {
-                    node.forget_gone(id).ok();
+                    departures::forget_gone(node, id).ok();
                 }
             }
-            node.mend_views().ok();
-            node.is_unmended = true;
+            repair::fix_views(node).ok();
+            node.trackers.layout.needs_repair = true;
         }
         self.repair_layout();
     }
@@ -766,7 +770,7 @@ impl Client {
     /// Returns whether anything was repaired.
     fn repair_layout(&mut self) -> bool {
         let node = self.valid_node_mut();
-        node.is_some_and(|node| node.mend_layout() == Ok(true))
+        node.is_some_and(|node| repair::fix_layout(node) == Ok(true))
     }
 
     /// Compares the daemon's hash of a shard with the replica's, and resyncs if they differ.

@@ -14,10 +14,11 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::anchor::{Anchor, Gravity, Revision};
+use super::buffers;
 use super::client::{Client, ClientEvent};
 use super::node::refusals::refused;
-use super::node::rewriting::Rewrite;
 use super::node::{Node, NodeError};
+use super::rewriting::{self, Rewrite};
 use super::sharing;
 use crate::editing::{Plan, Selections};
 use crate::ids::{BufferId, GroupId, Shard, ViewId};
@@ -114,7 +115,7 @@ impl Views {
         let revision = node.revision(node.buffer_of(view)?);
         let selections = Anchor::new(revision, selections, Gravity::Left).get(node);
         if !self.is_local(node, view) {
-            node.select(view, selections.primary().span())?;
+            buffers::select(node, view, selections.primary().span())?;
             self.keep_list(revision, view, selections);
         } else if let Some(mut local) = self.take_local(node, view) {
             if local.selections.get(node) != selections {
@@ -133,7 +134,7 @@ impl Views {
     pub fn scroll(&mut self, node: &mut Node, view: ViewId, origin: u64) -> Result<(), NodeError> {
         let revision = node.revision(node.buffer_of(view)?);
         if !self.is_local(node, view) {
-            node.set_origin(view, origin)?;
+            buffers::set_origin(node, view, origin)?;
         } else if let Some(mut local) = self.take_local(node, view) {
             local.origin = Anchor::new(revision, origin, Gravity::Left);
             self.put_local(node, view, local);
@@ -164,7 +165,7 @@ impl Views {
         let buffer = node.buffer_of(view).map_err(refused)?;
         let at = plan.selections.primary().span();
         match <[_; 1]>::try_from(plan.splices) {
-            Ok([splice]) => node.replace(view, splice, at, group).map_err(refused)?,
+            Ok([splice]) => buffers::replace(node, view, splice, at, group).map_err(refused)?,
             Err(splices) => {
                 let base = node.state().buffer(buffer).map(Buffer::version);
                 let rewrite = Rewrite {
@@ -173,7 +174,7 @@ impl Views {
                     splices,
                     dot: Some(Dot { view, at }),
                 };
-                node.rewrite(vec![rewrite], group)?;
+                rewriting::rewrite(node, vec![rewrite], group)?;
             }
         }
         self.keep_list(node.revision(buffer), view, plan.selections);
@@ -277,7 +278,7 @@ impl Views {
             && let Some(local) = self.take_local(node, view)
         {
             self.select(node, view, local.selections.get(node))?;
-            node.set_origin(view, local.origin.get(node))?;
+            buffers::set_origin(node, view, local.origin.get(node))?;
         }
         Ok(())
     }

@@ -14,6 +14,7 @@ use apex_core::model::term::{SIZE_MAX, Term, mode};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::terminal::Input;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Run};
+use apex_core::replica::windows;
 use apex_core::text::Span;
 use apex_core::text::name::quote;
 use apex_ui_model::input::key::{Code, Key};
@@ -251,8 +252,7 @@ async fn start(
         .log()
         .lease(Shard::Layout)
         .is_some_and(|lease| lease.holder != SERVER);
-    let focus = node
-        .focus_view()
+    let focus = windows::focus_view(node)
         .and_then(ViewId::window)
         .filter(|_| has_ui);
     let focus = focus.and_then(|window| node.state().buffer_of(ViewId::Body(window)));

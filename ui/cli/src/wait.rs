@@ -11,6 +11,7 @@ use apex_core::model::proposal::Change;
 use apex_core::model::records::AWAITED;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::replica::node::Node;
+use apex_core::replica::windows;
 use apex_core::text::name::list;
 
 use crate::ask::{Asker, Context, Missing};
@@ -69,7 +70,7 @@ async fn in_running_ui(
     is_inside: bool,
 ) -> Result<(), CliError> {
     let mut following = Following::join(asker, context, "wait").await?;
-    let previous = following.node().focus_view().and_then(ViewId::window);
+    let previous = windows::focus_view(following.node()).and_then(ViewId::window);
     let mut buffers = Vec::with_capacity(request.places.len());
     for place in &request.places {
         let opened = following
@@ -92,8 +93,8 @@ async fn in_running_ui(
     }
     let ending = until_closed(&mut following, &buffers, is_inside).await?;
     let node = following.node();
-    let unfocused =
-        previous.filter(|window| node.focus_view().and_then(ViewId::window) != Some(*window));
+    let unfocused = previous
+        .filter(|window| windows::focus_view(node).and_then(ViewId::window) != Some(*window));
     if let Some(buffer) = unfocused.and_then(|window| node.state().buffer_of(ViewId::Body(window)))
     {
         // The edit has succeeded even if that window closes meanwhile.
@@ -133,7 +134,7 @@ async fn until_closed(
 ) -> Result<Ending, CliError> {
     let record = AWAITED.at(following.attachment());
     let is_aborted = |node: &Node| record.get(node.state().meta()).is_none();
-    let is_closed = |node: &Node, id: &BufferId| node.window_of_buffer(*id).is_none();
+    let is_closed = |node: &Node, id: &BufferId| windows::window_of_buffer(node, *id).is_none();
     following
         .until(|node| {
             is_aborted(node)

@@ -13,7 +13,8 @@ use apex_core::model::entry::{BufferOp, MetaOp, Op, SaveCause};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::replica::node::Node;
-use apex_core::replica::node::tags::split_tag;
+use apex_core::replica::tag_text::split_tag;
+use apex_core::replica::windows::{self, tags};
 use apex_core::sam::address::{self, AddressError};
 use apex_core::sam::regexp::Dialect;
 use apex_core::text::edit::Splice;
@@ -249,7 +250,7 @@ fn standard_input() -> Result<String, CliError> {
 }
 
 fn tag_of(node: &Node, window: WindowId) -> String {
-    node.tag_text(window).unwrap_or_default()
+    tags::text(node, window).unwrap_or_default()
 }
 
 #[derive(Serialize)]
@@ -377,7 +378,12 @@ fn event_of(node: &Node, record: &SharedRecord) -> Option<EventJson> {
         (Op::Buffer(BufferOp::Saved(saved)), Shard::Buffer(buffer)) => {
             let is_read = saved.cause == SaveCause::Load;
             let event = if is_read { "get" } else { "put" };
-            (event, buffer, node.window_of_buffer(buffer), String::new())
+            (
+                event,
+                buffer,
+                windows::window_of_buffer(node, buffer),
+                String::new(),
+            )
         }
         (Op::Meta(MetaOp::Exec(exec) | MetaOp::Offer(exec)), _) => {
             let event = if exec.is_look { "look" } else { "exec" };

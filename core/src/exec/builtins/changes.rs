@@ -14,8 +14,9 @@ use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::history::{ChangeId, HistoryRequest, Reversal};
 use crate::protocol::v2::extension::{Request, payload};
-use crate::replica::node::rewriting::Rewrite;
-use crate::replica::node::windows::Placement;
+use crate::replica::buffers;
+use crate::replica::rewriting::{self, Rewrite};
+use crate::replica::windows::{self, Placement};
 use crate::text::Span;
 
 const WINDOW: &str = "+Changes";
@@ -28,11 +29,11 @@ pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
         let text: String = payload::decode(&reply.answer?)?;
         cx.capture(&text);
         let node = cx.env.node_mut();
-        let (buffer, window) = node.scratch_window(WINDOW, Placement::LastColumn)?;
+        let (buffer, window) = windows::scratch_window(node, WINDOW, Placement::LastColumn)?;
         let view = ViewId::Body(window);
-        node.set_scratch_text(buffer, &text)?;
-        node.select(view, Span::at(0))?;
-        node.set_origin(view, 0)?;
+        rewriting::set_scratch_text(node, buffer, &text)?;
+        buffers::select(node, view, Span::at(0))?;
+        buffers::set_origin(node, view, 0)?;
         cx.focus(view, WINDOW_ROWS)
     })
 }
@@ -66,7 +67,7 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
         }
         let node = cx.env.node_mut();
         let group = node.new_group();
-        node.rewrite(parts, group)
+        rewriting::rewrite(node, parts, group)
             .map_err(|refusal| Error::alert(format!("cannot revert {id}: {refusal}")))?;
         cx.say(&format!("reverted {id}"));
         Ok(())

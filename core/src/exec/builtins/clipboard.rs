@@ -10,6 +10,7 @@ use crate::exec::effect::UiCommand;
 use crate::exec::error::{Error, Result};
 use crate::ids::ViewId;
 use crate::model::records;
+use crate::replica::buffers;
 use crate::text::Span;
 use crate::text::edit::Splice;
 use crate::text::lines::LineEnding;
@@ -91,6 +92,12 @@ fn replace(cx: &mut Context<'_>, view: ViewId, text: String) -> Result {
         let splice = Splice::new(at, &*buffer.text().adapt(at.q0, &text, ending));
         let dot = Span::new(at.q0, at.q0 + splice.count());
         let group = cx.env.node_mut().new_group();
-        Ok(cx.env.node_mut().replace(view, splice, dot, group)?)
+        Ok(buffers::replace(
+            cx.env.node_mut(),
+            view,
+            splice,
+            dot,
+            group,
+        )?)
     })
 }

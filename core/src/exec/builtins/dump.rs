@@ -22,8 +22,9 @@ use crate::model::buffer::is_errors_name;
 use crate::model::entry::{BufferKind, LayoutOp};
 use crate::model::layout::WEIGHT_DEFAULT;
 use crate::protocol::v2::{Answer, ClientMessage, Run};
-use crate::replica::node::windows::Placement;
 use crate::replica::node::{Node, NodeError};
+use crate::replica::windows::{self, Placement};
+use crate::replica::{buffers, rewriting};
 use crate::text::Span;
 use crate::text::edit::Splice;
 use crate::text::name::{quote, unquote};
@@ -98,7 +99,7 @@ fn restore_columns(node: &mut Node, dump: &Dump) -> Result<Vec<ColumnId>> {
     let layout = layout.ok_or(NodeError::Missing("the layout"))?;
     let mut columns: Vec<ColumnId> = layout.columns.iter().map(|column| column.id).collect();
     while columns.len() < dump.columns.len().max(1) {
-        columns.push(node.new_column()?);
+        columns.push(windows::new_column(node)?);
     }
     if columns.len() == dump.columns.len() {
         let ends = dump.columns.iter().skip(1).chain([&100.0]);
@@ -108,7 +109,7 @@ fn restore_columns(node: &mut Node, dump: &Dump) -> Result<Vec<ColumnId>> {
     }
     for (column, text) in &dump.tags {
         let view = column.map_or(ViewId::Top, |index| ViewId::Column(columns[index]));
-        node.set_scratch_text(node.buffer_of(view)?, text)?;
+        rewriting::set_scratch_text(node, node.buffer_of(view)?, text)?;
     }
     Ok(columns)
 }
@@ -166,14 +167,17 @@ impl Loader {
                     BufferKind::File
                 };
                 let buffer = node.new_buffer(kind, &window.name)?;
-                let (id, group) = (node.new_window(buffer, placement)?, node.new_group());
+                let (id, group) = (
+                    windows::new_window(node, buffer, placement)?,
+                    node.new_group(),
+                );
                 let splice = Splice::new(Span::at(0), text.as_str());
-                node.replace(ViewId::Body(id), splice, Span::at(0), group)?;
+                buffers::replace(node, ViewId::Body(id), splice, Span::at(0), group)?;
                 self.texts.insert(window.id, buffer);
                 id
             }
             Contents::Clone(id) if let Some(buffer) = self.texts.get(id) => {
-                node.new_window(*buffer, placement)?
+                windows::new_window(node, *buffer, placement)?
             }
             Contents::File | Contents::Clone(_) if is_scratch => return Ok(()),
             Contents::File | Contents::Clone(_) => {

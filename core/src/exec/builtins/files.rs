@@ -15,7 +15,8 @@ use crate::model::entry::{BufferKind, SaveCause};
 use crate::model::format::charset_of;
 use crate::protocol::v2::{ClientMessage, ErrorCode, PipeInput};
 use crate::replica::node::NodeError;
-use crate::replica::node::windows::Placement;
+use crate::replica::rewriting;
+use crate::replica::windows::{self, Placement};
 use crate::text::Span;
 use crate::text::name::{quote, unquote};
 
@@ -63,7 +64,7 @@ pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     cx.status(format!("saving {} files", files.len()));
     for id in files {
         let save = move |cx: &mut Context<'_>| save(cx, id, None, false, SaveCause::PutAll);
-        cx.attempt(|cx| match cx.env.node().window_of_buffer(id) {
+        cx.attempt(|cx| match windows::window_of_buffer(cx.env.node(), id) {
             Some(window) => cx.with_lease(ViewId::Body(window), save),
             None => save(cx),
         });
@@ -170,8 +171,9 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
         let advice = "In its window, Merge keeps both, Put! overwrites and Get reloads.";
         let text = format!("{file} changed on disk. {advice}\n{}", reply.text);
         let node = cx.env.node_mut();
-        let (diff, _) = node.scratch_window(&format!("{file}+Diff"), Placement::LastColumn)?;
-        Ok(node.set_scratch_text(diff, &text)?)
+        let (diff, _) =
+            windows::scratch_window(node, &format!("{file}+Diff"), Placement::LastColumn)?;
+        Ok(rewriting::set_scratch_text(node, diff, &text)?)
     })
 }
 
@@ -179,9 +181,9 @@ pub(super) fn close_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
     let name = format!("{}+Diff", cx.env.name(buffer));
     let diff = cx.env.state().buffer_named(&name);
     if cx.env.is_leading()
-        && let Some(window) = diff.and_then(|id| cx.env.node().window_of_buffer(id))
+        && let Some(window) = diff.and_then(|id| windows::window_of_buffer(cx.env.node(), id))
     {
-        cx.env.node_mut().close_window(window)?;
+        windows::close_window(cx.env.node_mut(), window)?;
     }
     Ok(())
 }

@@ -13,8 +13,8 @@ use crate::exec::error::{Error, Result};
 use crate::ids::{GroupId, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::proposal::{Change, Refusal};
-use crate::replica::node::undoing::discarding::{Discarded, OwnEdits};
-use crate::replica::node::undoing::{Direction, Stepped};
+use crate::replica::undo::discarding::{self, Discarded, OwnEdits};
+use crate::replica::undo::{self, Direction, Stepped};
 
 pub(crate) fn undo(cx: &mut Context<'_>, call: &Call) -> Result {
     step(cx, cx.env.body(call.view)?, Direction::Back, 1)
@@ -29,7 +29,7 @@ pub(super) fn step(cx: &mut Context<'_>, view: ViewId, direction: Direction, cou
     cx.with_lease(view, move |cx| {
         let (buffer, _) = cx.env.buffer(view)?;
         for done in 0..count {
-            if done > 0 && cx.env.node().next_group(buffer, direction).is_none() {
+            if done > 0 && undo::next_group(cx.env.node(), buffer, direction).is_none() {
                 break;
             }
             step_once(cx, view, direction)?;
@@ -40,7 +40,7 @@ pub(super) fn step(cx: &mut Context<'_>, view: ViewId, direction: Direction, cou
 
 fn step_once(cx: &mut Context<'_>, view: ViewId, direction: Direction) -> Result {
     let is_undo = direction == Direction::Back;
-    let (undone, inverse) = match cx.env.node_mut().try_step(view, direction)? {
+    let (undone, inverse) = match undo::try_step(cx.env.node_mut(), view, direction)? {
         Stepped::Done { undone, inverse } => (undone, inverse),
         Stepped::OnlyOthers => return Err(Error::hint("nothing to undo but other UIs' edits")),
         Stepped::Blocked { name, line, .. } => {
@@ -103,7 +103,7 @@ pub(crate) fn discard(cx: &mut Context<'_>, views: Vec<ViewId>, own: &OwnEdits) 
 
 fn discard_in(cx: &mut Context<'_>, view: ViewId, own: &OwnEdits, group: GroupId) -> Result {
     let (id, _) = cx.env.buffer(view)?;
-    match cx.env.node_mut().discard(id, own, group)? {
+    match discarding::discard(cx.env.node_mut(), id, own, group)? {
         Discarded::Done => Ok(()),
         Discarded::NeedsReload => files::reload(cx, id),
         Discarded::Blocked(at) => {

@@ -25,6 +25,7 @@ use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::rule::Action;
 use crate::protocol::v2::extension::shell::{Convention, Origin};
+use crate::replica::windows;
 use crate::sam::address::user as address;
 use crate::text::name::unquote;
 use crate::text::{Span, Text};
@@ -279,7 +280,7 @@ fn find_open<'a>(env: &Env<'_>, files: &'a [Candidate]) -> Option<(ViewId, &'a s
         let (state, path) = (env.state(), path.trim_end_matches('/'));
         let file = state.buffer_named(path);
         let buffer = file.or_else(|| state.buffer_named(&format!("{path}/")))?;
-        let window = env.node().window_of_buffer(buffer)?;
+        let window = windows::window_of_buffer(env.node(), buffer)?;
         Some((ViewId::Body(window), address.as_str()))
     })
 }

@@ -18,9 +18,10 @@ use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::{self, Request};
 use crate::protocol::v2::{Answer, ClientMessage};
 use crate::replica::anchor::{Anchor, Gravity};
-use crate::replica::node::tags::split_tag;
-use crate::replica::node::windows::Placement;
 use crate::replica::private::{self, is_private_name};
+use crate::replica::rewriting;
+use crate::replica::tag_text::split_tag;
+use crate::replica::windows::{self, Placement};
 use crate::sam::address::user as address;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
@@ -145,12 +146,12 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
             "the file was opened, but another UI took over before it could be shown",
         ));
     }
-    let window = match cx.env.node().window_of_buffer(buffer) {
+    let window = match windows::window_of_buffer(cx.env.node(), buffer) {
         Some(window) if !target.is_clone => window,
         _ => {
             let inherited = settings::include_directories(&cx.env, ViewId::Top);
             let node = cx.env.node_mut();
-            let window = node.new_window(buffer, target.placement.unwrap_or_default())?;
+            let window = windows::new_window(node, buffer, target.placement.unwrap_or_default())?;
             settings::set_include_directories(node, window, &inherited)?;
             cx.task().created = Some(window);
             window
@@ -231,7 +232,7 @@ pub(super) fn set_tag(cx: &mut Context<'_>, window: WindowId, text: &str) -> Res
     let old = tag.text().to_string();
     if let Some((fixed, _)) = split_tag(&old).filter(|_| !text.is_empty()) {
         let tag = format!("{fixed}|{text}");
-        cx.env.node_mut().set_scratch_text(id, &tag)?;
+        rewriting::set_scratch_text(cx.env.node_mut(), id, &tag)?;
     }
     Ok(())
 }

@@ -22,6 +22,7 @@ use crate::protocol::features::Feature;
 use crate::protocol::v2::ClientMessage;
 use crate::protocol::v2::extension;
 use crate::replica::node::Node;
+use crate::replica::{buffers, undo};
 use crate::text::name;
 
 const TAB: &str = "tab";
@@ -37,7 +38,12 @@ fn print(cx: &mut Context<'_>, body: ViewId, text: &str) -> Result {
 fn set(cx: &mut Context<'_>, body: ViewId, key: &'static str, value: String) -> Result {
     let (id, _) = cx.env.buffer(body)?;
     cx.with_lease(body, move |cx| {
-        Ok(cx.env.node_mut().set_buffer(id, key, Some(&value))?)
+        Ok(buffers::set_buffer(
+            cx.env.node_mut(),
+            id,
+            key,
+            Some(&value),
+        )?)
     })
 }
 
@@ -77,7 +83,7 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
             let led = cx.env.state().buffers().filter(|(id, _)| cx.env.leads(*id));
             let overrides = led.filter(|(_, buffer)| buffer.setting(indent::AUTOMATIC).is_some());
             for id in overrides.map(|(id, _)| id).collect::<Vec<_>>() {
-                cx.env.node_mut().set_buffer(id, indent::AUTOMATIC, None)?;
+                buffers::set_buffer(cx.env.node_mut(), id, indent::AUTOMATIC, None)?;
             }
             let op = MetaOp::Setting {
                 key: indent::AUTOMATIC.into(),
@@ -184,7 +190,7 @@ fn reformat(cx: &mut Context<'_>, body: ViewId, base: Version, change: Reformat)
             "the buffer changed during the conversion; try again",
         ));
     }
-    Ok(cx.env.node_mut().reformat(id, change)?)
+    Ok(undo::reformat(cx.env.node_mut(), id, change)?)
 }
 
 pub(crate) fn encoding(cx: &mut Context<'_>, call: &Call) -> Result {

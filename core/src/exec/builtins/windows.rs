@@ -18,7 +18,7 @@ use crate::model::entry::{BufferKind, LayoutOp};
 use crate::model::layout::Column;
 use crate::model::term::mode;
 use crate::replica::node::NodeError;
-use crate::replica::node::windows::Placement;
+use crate::replica::windows::{self, Placement};
 
 /// An unnamed window with fewer characters is closed without a warning, as in acme.
 const UNNAMED_COUNT_MAX: u64 = 100;
@@ -37,7 +37,7 @@ pub(crate) fn new(cx: &mut Context<'_>, call: &Call) -> Result {
 
 fn new_empty(cx: &mut Context<'_>, placement: Placement) -> Result {
     let buffer = cx.env.node_mut().new_buffer(BufferKind::File, "")?;
-    let window = cx.env.node_mut().new_window(buffer, placement)?;
+    let window = windows::new_window(cx.env.node_mut(), buffer, placement)?;
     cx.focus(ViewId::Body(window), 1)
 }
 
@@ -46,7 +46,7 @@ pub(crate) fn newcol(cx: &mut Context<'_>, _: &Call) -> Result {
     if cx.env.last_column_width < COLUMN_WIDTH_MIN {
         return Err(Error::alert("the last column is too narrow to split"));
     }
-    let column = cx.env.node_mut().new_column()?;
+    let column = windows::new_column(cx.env.node_mut())?;
     new_empty(cx, Placement::Column(column))
 }
 
@@ -78,7 +78,7 @@ pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
         if cx.env.buffer(ViewId::Body(window))?.1.kind() == BufferKind::Directory {
             return Err(Error::alert("Zerox does not work on a directory"));
         }
-        let clone = cx.env.node_mut().zerox(window)?;
+        let clone = windows::zerox(cx.env.node_mut(), window)?;
         cx.focus(ViewId::Body(clone), 1)
     })
 }
@@ -116,7 +116,7 @@ pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
         let (still_saved, kept_count) = other_files(&cx.env, own);
         let checked: BTreeSet<_> = windows.into_iter().collect();
         for window in still_saved.into_iter().filter(|id| checked.contains(id)) {
-            cx.env.node_mut().close_window(window)?;
+            windows::close_window(cx.env.node_mut(), window)?;
         }
         cx.emit(Effect::Closed);
         if kept_count > 0 {
@@ -140,7 +140,7 @@ fn other_files(env: &Env<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
 
 pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
     cx.env.require_lead()?;
-    cx.env.node_mut().close_window(window)?;
+    windows::close_window(cx.env.node_mut(), window)?;
     cx.emit(Effect::Closed);
     Ok(())
 }
@@ -270,7 +270,7 @@ fn close_column(cx: &mut Context<'_>, view: ViewId) -> Result {
         if self::column(&cx.env, view)? != (column, checked) {
             return Err(Error::alert("the column has changed; run Delcol again"));
         }
-        cx.env.node_mut().close_column(column)?;
+        windows::close_column(cx.env.node_mut(), column)?;
         cx.emit(Effect::Closed);
         Ok(())
     })

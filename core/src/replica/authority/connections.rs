@@ -14,6 +14,7 @@ use crate::model::state::snapshot::Snapshot;
 use crate::protocol::v2::{
     ErrorCode, ErrorMessage, Hello, Resume, Resumed, ServerMessage, Standing, Takeover, Welcome,
 };
+use crate::replica::departures;
 
 impl Authority {
     /// Resumes the attachment that a hello proves to own, or else creates one. A resumed attachment
@@ -226,9 +227,9 @@ impl Authority {
         // The attachment is in the metalog, so neither step can fail.
         let _ = self.node.append_meta(MetaOp::Detach(id)).is_ok();
         if !canary::is_on(Canary::ForgetSkipped) {
-            let _ = self.node.forget(id).is_ok();
+            let _ = departures::forget(&mut self.node, id).is_ok();
         }
-        self.node.touched = self.node.state().buffers().map(|(id, _)| id).collect();
+        self.node.trackers.stale_tags.mark_all(&self.node.state);
     }
 
     /// Journals what the metalog does not record about an attachment.

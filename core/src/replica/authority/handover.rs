@@ -16,6 +16,7 @@ use crate::model::records::SHARING_UI;
 use crate::model::role;
 use crate::protocol::v2::ServerMessage;
 use crate::replica::sharing::{self, Tie};
+use crate::replica::windows;
 
 /// Requests.
 impl Authority {
@@ -95,7 +96,7 @@ impl Authority {
             // A UI that was alone has not reported where it is.
             let was_alone = |_: &_| sharing::uis(self.node.state()).count() == 2;
             if let Some(leader) = self.leading_ui().filter(was_alone) {
-                let focus = self.node.focus_view();
+                let focus = windows::focus_view(&self.node);
                 let buffer = focus.and_then(|view| self.node.state().buffer_of(view));
                 self.turns.note_activity(Millis::default(), leader, buffer);
             }

@@ -21,6 +21,7 @@ use crate::model::entry::{BufferKind, MetaOp};
 use crate::model::meta::Lease;
 use crate::model::state::State;
 use crate::protocol::v2::{ErrorCode, ErrorMessage, Mark};
+use crate::replica::departures;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
 use crate::timeouts::Deadline;
@@ -466,11 +467,11 @@ impl LeaseChange<'_> {
         if mark.seq == Seq::default() {
             self.delete(shard);
         } else if let Shard::Buffer(id) = shard {
-            self.node.touched.insert(id);
-            let forgotten = self.node.forget_gone(id);
+            self.node.trackers.stale_tags.mark(id);
+            let forgotten = departures::forget_gone(self.node, id);
             debug_assert!(forgotten.is_ok(), "the daemon leads the buffer");
         } else if shard == Shard::Layout {
-            self.node.is_unmended = true;
+            self.node.trackers.layout.needs_repair = true;
         }
     }
 

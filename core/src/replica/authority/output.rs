@@ -17,8 +17,8 @@ use crate::protocol::request::{FileRequest, Save};
 use crate::protocol::v2::{
     ClientMessage, ErrorMessage, Pipe, Query, Run, ServerMessage, ShardHash, ToolOrder, Welcome,
 };
+use crate::replica::judge::FollowUp;
 use crate::replica::node::Node;
-use crate::replica::node::decide::FollowUp;
 use crate::replica::node::marks::Divergence;
 use crate::text::Span;
 

@@ -50,6 +50,7 @@ use crate::limits;
 use crate::log::Record;
 use crate::model::entry::Origin;
 use crate::model::proposal::{self, Change, Outcome, Parts, Proposal, Refusal};
+use crate::replica::judge;
 use crate::replica::node::Node;
 
 /// Every proposal from its submission to its outcome.
@@ -247,7 +248,7 @@ impl Proposals {
         let mut outcome = self.history.reconcile(node, part.proposal(), outcome);
         let mut pending = self.pending.remove(&origin)?;
         if let Some(positions) = part.positions() {
-            let places = node.places_of(part.proposal());
+            let places = judge::places_of(node, part.proposal());
             pending.outcomes.note(positions, places, outcome);
             if !pending.outcomes.is_complete() {
                 self.pending.insert(origin, pending);

@@ -24,6 +24,7 @@ use crate::journal::{Checkpoint, Item, Kept, KeptParty, Marks};
 use crate::limits;
 use crate::model::entry::{BufferKind, MetaOp};
 use crate::replica::private::closed_notice;
+use crate::replica::terminals;
 
 /// The exit code of a process that was lost in a restart: that of SIGKILL.
 const LOST_PROCESS_CODE: i32 = 128 + 9;
@@ -153,7 +154,8 @@ impl Authority {
         }
         authority.end_processes(keeps_terminals);
         // This refreshes the tags. Followers will get everything so far in their snapshots.
-        authority.node.touched = authority.node.state().buffers().map(|(id, _)| id).collect();
+        let node = &mut authority.node;
+        node.trackers.stale_tags.mark_all(&node.state);
         authority.publish(&mut Vec::new());
         let marks = authority.node.log().marks().into_iter();
         authority.published = marks.map(|mark| (mark.shard, mark.seq)).collect();
@@ -213,7 +215,7 @@ impl Authority {
             }
         }
         if !keeps_terminals {
-            self.node.end_terms(code);
+            terminals::end_terms(&mut self.node, code);
         }
     }
 }

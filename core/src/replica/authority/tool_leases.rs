@@ -8,6 +8,7 @@ use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, Seq, Shard};
 use crate::limits;
 use crate::model::proposal::{Change, Outcome, Proposal, Refusal};
 use crate::protocol::v2::ErrorMessage;
+use crate::replica::judge;
 use crate::replica::node::Node;
 
 impl Authority {
@@ -95,7 +96,7 @@ impl Authority {
                 mirror.recent.insert(id, recent.clone());
             }
         }
-        let items = mirror.decide(proposal).0?;
+        let items = judge::decide(&mut mirror, proposal).0?;
         let entries = |shard: &Shard| {
             let records = mirror.log().after(*shard, Seq::default());
             (*shard, records.map(|record| record.bytes.clone()).collect())

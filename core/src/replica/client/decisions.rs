@@ -9,8 +9,8 @@ use core::mem;
 
 use crate::ids::{AttachmentId, ProposalId};
 use crate::model::proposal::{Atomicity, Outcome, Proposal, Refusal};
+use crate::replica::judge::{self, FollowUp};
 use crate::replica::node::Node;
-use crate::replica::node::decide::FollowUp;
 
 /// The number of outcomes in each of the two generations that are remembered.
 const GENERATION_COUNT: usize = 256;
@@ -48,7 +48,7 @@ impl Decisions {
         if is_whole && let Some(outcome) = self.newer.get(&key).or_else(|| self.older.get(&key)) {
             return Decision::Repeated(outcome.clone());
         }
-        let (outcome, follow_ups) = node.decide(proposal);
+        let (outcome, follow_ups) = judge::decide(node, proposal);
         if is_whole && !matches!(outcome, Err(Refusal::Retry(_))) {
             if self.newer.len() >= GENERATION_COUNT {
                 self.older = mem::take(&mut self.newer);

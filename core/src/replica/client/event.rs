@@ -8,7 +8,7 @@ use crate::ids::{BufferId, ProposalId, RequestId};
 use crate::log::SharedRecord;
 use crate::model::proposal::Outcome;
 use crate::protocol::v2::{Answer, ErrorMessage};
-use crate::replica::node::decide::FollowUp;
+use crate::replica::judge::FollowUp;
 use crate::replica::node::marks::Divergence;
 use crate::text::edit::Splice;
 

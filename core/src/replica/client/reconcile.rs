@@ -13,6 +13,7 @@ use crate::ids::{BufferId, Seq, Shard, Version};
 use crate::limits;
 use crate::protocol::v2::Mark;
 use crate::replica::node::Node;
+use crate::replica::windows::tags;
 
 /// The comparison of an old node with the fresh one that replaces it.
 pub(super) struct Reconciler<'a> {
@@ -34,7 +35,7 @@ impl Reconciler<'_> {
         let reopened = buffers.filter(|id| old.state.buffer(*id).is_none());
         let mut forks: Forks = reopened.map(|id| (id, Version::default())).collect();
         forks.extend(old.log.shards().filter_map(|shard| self.reconcile(shard)));
-        let names = self.fresh.take_renaming(old);
+        let names = tags::resume_rename(self.fresh, old);
         self.tails.add_names(self.fresh, names);
         if self.continuity.has_restarted {
             for (&id, &(base, last_own)) in &self.continuity.interleaved {

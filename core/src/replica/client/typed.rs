@@ -12,6 +12,7 @@ use crate::canary::{self, Canary};
 use crate::ids::{BufferId, GroupId, SERVER, Seq, Shard, Version};
 use crate::model::entry::{BufferKind, BufferOp, Entry, Op};
 use crate::replica::node::Node;
+use crate::replica::windows::tags;
 use crate::text::Span;
 use crate::text::edit::Splice;
 use crate::text::edit::apart::Apart;
@@ -64,7 +65,7 @@ impl Typed {
         // continue the group of a draft that was proposed.
         let proposed = entries().filter(|entry| is_proposed(entry));
         let proposed_groups: BTreeSet<GroupId> = proposed.filter_map(group_of).collect();
-        let mut bars = node.bars_before(id, &changes).into_iter();
+        let mut bars = tags::bars_before(node, id, &changes).into_iter();
         let mut entries = entries().peekable();
         let mut typed = Apart::new();
         for (seq, splices) in changes {

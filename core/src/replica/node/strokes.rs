@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use super::Node;
 use super::refusals::refused;
 use super::trail::Stroke;
-use super::undoing::authors::Author;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version};
 use crate::model::buffer::Buffer;
@@ -17,6 +16,8 @@ use crate::model::buffer::history::Standing;
 use crate::model::proposal::{Change, Proposal, Refusal};
 use crate::model::state::State;
 use crate::protocol::v2::change::Operation;
+use crate::replica::rewriting;
+use crate::replica::undo::authors::Author;
 use crate::text::edit;
 use crate::text::edit::hunks::Hunks;
 
@@ -91,7 +92,7 @@ impl Proposed {
 impl Node {
     /// Carries a proposal's strokes to the newest version and appends them. Those whose undo group
     /// has ended go into `group`. Returns false for a proposal of another kind.
-    pub(super) fn apply_strokes(
+    pub(in crate::replica) fn apply_strokes(
         &mut self,
         proposal: &Proposal,
         group: GroupId,
@@ -140,7 +141,7 @@ impl Node {
         let group = stroke
             .group_in(&self.state, self.target(id)?)
             .unwrap_or(group);
-        self.append_proposed(id, stroke.splices, group)
+        rewriting::append_proposed(self, id, stroke.splices, group)
     }
 }
 

@@ -18,8 +18,8 @@ use crate::replica::node::Node;
 use crate::replica::node::drafts::Addition;
 use crate::replica::node::drafts::following::Sent;
 use crate::replica::node::refusals::refused;
-use crate::replica::sharing;
 use crate::replica::views::{Run, leads};
+use crate::replica::{sharing, windows};
 use crate::text::edit::Splice;
 
 impl<T: Task> Pending<T> {
@@ -82,7 +82,7 @@ impl<T: Task> Pending<T> {
             if let Some(node) = client.node_mut()
                 && !node.leads(Shard::Buffer(buffer))
                 && !node.has_draft(buffer)
-                && let Some(view) = node.window_of_buffer(buffer).map(ViewId::Body)
+                && let Some(view) = windows::window_of_buffer(node, buffer).map(ViewId::Body)
             {
                 self.pin_views(node, buffer, view);
                 let begun = node.begin_draft(buffer).ok().and(self.views.run(view));

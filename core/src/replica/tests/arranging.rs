@@ -23,10 +23,10 @@ fn opening_a_file_does_not_scan_other_windows_for_repairs() {
     let other = node.state().buffer_of(view).unwrap();
     // A scan would add this view back.
     node.append_buffer(other, BufferOp::ViewDel(view)).unwrap();
-    node.is_unmended = false;
+    node.trackers.layout.needs_repair = false;
     let new = node.new_buffer(BufferKind::File, "/tmp/new").unwrap();
     node.new_window(new, Placement::Active).unwrap();
-    assert!(!node.is_unmended);
+    assert!(!node.trackers.layout.needs_repair);
     world.flush(ui);
     assert!(is_shown(&world, new));
     let state = world.node(ui).state();

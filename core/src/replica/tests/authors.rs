@@ -1,7 +1,7 @@
 //! Undo and Redo with several sharing UIs, against a reference that tracks unique characters.
 
 use super::*;
-use crate::replica::node::undoing::{Direction, Stepped};
+use crate::replica::undo::{self, Direction, Stepped};
 
 const UI_COUNT: usize = 3;
 const STEP_COUNT: usize = 60;
@@ -122,7 +122,7 @@ impl Session {
     fn step(&mut self, user: usize, direction: Direction) -> bool {
         let before = self.text();
         let (ui, stacks) = &mut self.uis[user];
-        let stepped = self.world.node(*ui).try_step(self.view, direction).unwrap();
+        let stepped = undo::try_step(self.world.node(*ui), self.view, direction).unwrap();
         self.world.flush(*ui);
         let after = self.world.text(self.buffer);
         stacks.open = None;

@@ -64,7 +64,7 @@ fn a_tag_is_right_after_every_step() {
         }
         node.refresh_tags().unwrap();
         let mark = node.log().mark(tag);
-        node.touched.insert(buffer);
+        node.trackers.stale_tags.mark(buffer);
         node.refresh_tags().unwrap();
         assert_eq!(node.log().mark(tag), mark, "step {step}");
     }
@@ -109,8 +109,8 @@ fn a_follower_retains_nothing_of_a_closed_buffer() {
     for index in [ui, tool] {
         let node = world.node(index);
         assert!(!node.recent.contains_key(&buffer), "{index}");
-        assert!(!node.touched.contains(&buffer));
-        assert!(!node.hashes.contains_key(&Shard::Buffer(buffer)));
+        assert!(!node.trackers.stale_tags.clone().take().contains(&buffer));
+        assert!(!node.hashes.latest.contains_key(&Shard::Buffer(buffer)));
     }
     world.check();
 }

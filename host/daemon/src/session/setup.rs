@@ -4,6 +4,7 @@ use apex_core::ids::{Incarnation, SessionId};
 use apex_core::model::entry::ApplyLimits;
 use apex_core::model::records::HOME_DIRECTORY;
 use apex_core::replica::authority::{Authority, Genesis};
+use apex_core::replica::windows;
 use uuid::Uuid;
 
 use super::config::Config;
@@ -43,8 +44,8 @@ pub(super) async fn lay_out(ctx: &mut Context, config: &Config) -> Vec<String> {
     let listing = listing.map_err(|warning| warnings.push(warning));
     let name = format!("{}/", directory.strip_suffix('/').unwrap_or(directory));
     let node = ctx.authority.node_mut();
-    let created = node.init_session(&name, first_piece(&listing.unwrap_or_default()));
-    if let Err(error) = created.and_then(|_| node.set_user_directory(&name)) {
+    let created = windows::init_session(node, &name, first_piece(&listing.unwrap_or_default()));
+    if let Err(error) = created.and_then(|_| windows::set_user_directory(node, &name)) {
         tracing::error!(
             session = ctx.label(),
             "cannot create the initial layout: {error}"

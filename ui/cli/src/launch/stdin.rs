@@ -7,6 +7,7 @@ use apex_client::path::name_of;
 use apex_core::exec::path::join;
 use apex_core::limits::PIECE_LEN_MAX;
 use apex_core::model::proposal::Change;
+use apex_core::replica::windows;
 use apex_core::text::Decoder;
 use apex_ui_model::{STDIN_WINDOW, fresh_window};
 
@@ -42,7 +43,7 @@ pub(super) async fn show(context: &Context) -> Result<(), CliError> {
     let name = names
         .find(|name| following.node().state().buffer_named(name).is_none())
         .unwrap_or_default();
-    let column = following.node().active_column().map(|column| column.id);
+    let column = windows::active_column(following.node()).map(|column| column.id);
     let board = Change::Board {
         name: name.clone(),
         text: String::new(),

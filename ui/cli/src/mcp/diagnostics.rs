@@ -6,6 +6,7 @@ use apex_core::ids::{BufferId, Version};
 use apex_core::model::decoration::Diagnostic;
 use apex_core::protocol::v2::extension::agent::Content;
 use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::replica::windows;
 use serde_json::{Value, json};
 
 use super::calls::{Diagnostics, Failure, warn};
@@ -27,7 +28,7 @@ pub(super) async fn run(session: &mut Session, call: &Diagnostics) -> Result<Val
     let mut buffers = session.buffers().await?;
     buffers.retain(|id, _| {
         wanted.is_none_or(|wanted| wanted == *id)
-            && session.following.node().window_of_buffer(*id).is_some()
+            && windows::window_of_buffer(session.following.node(), *id).is_some()
             && !disk::is_gone(session, *id, differences.get(id).copied())
     });
     let before = versions(session, &buffers);
@@ -76,7 +77,9 @@ pub(super) async fn run(session: &mut Session, call: &Diagnostics) -> Result<Val
 
 async fn open_buffer(session: &mut Session, path: &str) -> Result<BufferId, Failure> {
     match disk::existing_file(session, path).await?.0.content {
-        Content::Open(id) if session.following.node().window_of_buffer(id).is_some() => Ok(id),
+        Content::Open(id) if windows::window_of_buffer(session.following.node(), id).is_some() => {
+            Ok(id)
+        }
         _ => Err(Failure::Invalid(format!(
             "{path} is not open, and only open files have diagnostics; open it with `show` if you \
              have that call, or ask the user to"
@@ -98,7 +101,9 @@ async fn wait(
         session.following.node(),
         buffers.keys().map(BufferId::to_string),
     );
-    let window = buffers.keys().find_map(|id| node.window_of_buffer(*id));
+    let window = buffers
+        .keys()
+        .find_map(|id| windows::window_of_buffer(node, *id));
     let Some(window) = window.filter(|_| lsp::provides(session, "Diagnostics")) else {
         return Ok(ids.map(|id| (id, "none".into())).collect());
     };

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use apex_core::ids::{BufferId, Version, WindowId};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::exec::{Mode, Packet, Submission};
+use apex_core::replica::windows;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -151,7 +152,7 @@ pub(super) async fn ask(session: &mut Session, query: &Query<'_>) -> Result<Answ
     // A server can outlive the windows of its project.
     let others = node.state().buffers().filter(|(_, it)| !it.is_private());
     let window = (buffers.into_keys().chain(others.map(|(id, _)| id)))
-        .find_map(|id| node.window_of_buffer(id));
+        .find_map(|id| windows::window_of_buffer(node, id));
     let Some(window) = window.filter(|_| provides(session, "Lsp")) else {
         return Ok(Answer::Problem(Problem::NoServer));
     };

@@ -10,6 +10,7 @@ use apex_core::model::role::Role;
 use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::agent::{AgentRequest, Content, File, Root};
 use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::replica::windows;
 use apex_core::text::Text;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -165,7 +166,7 @@ impl Session {
     pub(super) async fn open(&mut self, file: &File) -> Result<BufferId, Failure> {
         if let Content::Open(id) = file.content
             && self.buffer(id)?.saved().is_some()
-            && self.following.node().window_of_buffer(id).is_some()
+            && windows::window_of_buffer(self.following.node(), id).is_some()
         {
             return Ok(id);
         }
@@ -183,7 +184,7 @@ impl Session {
     /// Like [`Self::open`] for an existing file, until [`Self::release`].
     pub(super) async fn borrow(&mut self, file: &File) -> Result<BufferId, Failure> {
         if let Content::Open(id) = file.content
-            && self.following.node().window_of_buffer(id).is_some()
+            && windows::window_of_buffer(self.following.node(), id).is_some()
         {
             return self.open(file).await;
         }
@@ -205,7 +206,7 @@ impl Session {
         let unloaded = async {
             for id in borrowed {
                 while following.node().state().buffer(id).is_some()
-                    && following.node().window_of_buffer(id).is_none()
+                    && windows::window_of_buffer(following.node(), id).is_none()
                     && following.step().await.is_ok()
                 {}
             }

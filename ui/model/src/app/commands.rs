@@ -3,6 +3,7 @@
 use apex_core::exec::Kind;
 use apex_core::exec::{Effect, Engine, Env, Invocation, JobResult};
 use apex_core::ids::{Millis, ViewId, WindowId};
+use apex_core::replica::{rewriting, windows};
 use apex_core::text::Span;
 use apex_core::timeouts::Deadline;
 
@@ -160,14 +161,12 @@ pub(super) fn show_keys(ws: &mut Workspace, text: &str) {
     let known = ws
         .state()
         .buffer_named(KEYS_WINDOW)
-        .and_then(|buffer| Some((buffer, ws.node().window_of_buffer(buffer)?)));
+        .and_then(|buffer| Some((buffer, windows::window_of_buffer(ws.node(), buffer)?)));
     let node = ws.node_mut();
     let shown = match known {
         // The window may be from an earlier UI, with other bindings.
-        Some((buffer, window)) => node.set_scratch_text(buffer, text).map(|()| window),
-        None => node
-            .append_scratch(KEYS_WINDOW, text)
-            .map(|(_, window)| window),
+        Some((buffer, window)) => rewriting::set_scratch_text(node, buffer, text).map(|()| window),
+        None => windows::append_scratch(node, KEYS_WINDOW, text).map(|(_, window)| window),
     };
     let window = match shown {
         Ok(window) => window,

@@ -16,6 +16,7 @@ use apex_core::editing::motion::to_matching_bracket;
 use apex_core::editing::typing::{self, Extent};
 use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
 use apex_core::ids::{GroupId, Version, ViewId};
+use apex_core::replica::undo;
 use apex_core::text::Span;
 
 use self::history::{History, Step};
@@ -289,7 +290,7 @@ impl Editor {
             buffer.redo_group().is_none()
                 && dot.is_empty()
                 && (is_latest && dot.q0 == step.position
-                    || ws.node().continues_group(id, step.group, dot.q0))
+                    || undo::continues_group(ws.node(), id, step.group, dot.q0))
         };
         let open = self.undo_step.filter(is_continued);
         open.map_or_else(|| ws.node_mut().new_group(), |step| step.group)

@@ -14,7 +14,8 @@ use apex_core::ids::{BufferId, SERVER, Version, ViewId, WindowId};
 use apex_core::model::decoration::{Item, Kind, Layer, LayerId};
 use apex_core::model::records::HELP_TOPIC;
 use apex_core::replica::node::NodeError;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::windows::{Placement, close_window, scratch_window};
+use apex_core::replica::{buffers, rewriting};
 use apex_core::text::Span;
 
 pub(super) use self::keys::Configuration;
@@ -145,7 +146,7 @@ impl Help {
         if ws.is_shown_elsewhere(window) && ws.focus.and_then(ViewId::window) != Some(window) {
             return ws.arrange();
         }
-        if let Err(error) = ws.node_mut().close_window(window) {
+        if let Err(error) = close_window(ws.node_mut(), window) {
             ws.error(&error);
         }
         self.shown = None;
@@ -321,9 +322,8 @@ impl Shown {
         let can_follow = |link: &str| Destination::parse(link).is_some();
         let document = source.map(|source| Document::render(&source, inputs.width, can_follow));
         if let Some(document) = document.as_ref().filter(|_| may_write && inputs.is_led)
-            && let Err(error) = ws
-                .node_mut()
-                .set_scratch_text(inputs.buffer, &document.text)
+            && let Err(error) =
+                rewriting::set_scratch_text(ws.node_mut(), inputs.buffer, &document.text)
         {
             ws.error(&error);
         }
@@ -385,8 +385,8 @@ fn block_at(document: &Document, q: u64) -> usize {
 
 fn create_window(ws: &mut Workspace, topic: &str) -> Result<WindowId, NodeError> {
     let node = ws.node_mut();
-    let (buffer, window) = node.scratch_window(HELP_WINDOW, Placement::LastColumn)?;
-    node.set_buffer(buffer, HELP_TOPIC.key(), Some(topic))?;
+    let (buffer, window) = scratch_window(node, HELP_WINDOW, Placement::LastColumn)?;
+    buffers::set_buffer(node, buffer, HELP_TOPIC.key(), Some(topic))?;
     Ok(window)
 }
 

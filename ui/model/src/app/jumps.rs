@@ -7,6 +7,7 @@ use apex_core::exec::Invocation;
 use apex_core::ids::{BufferId, Millis, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_core::replica::windows;
 use apex_core::text::Span;
 
 use super::intent::Intent;
@@ -126,7 +127,9 @@ impl Jumps {
                 continue;
             }
             let own = ws.state().window(mark.window).map(|_| mark.window);
-            if let Some(window) = own.or_else(|| ws.node().window_of_buffer(mark.buffer())) {
+            if let Some(window) =
+                own.or_else(|| windows::window_of_buffer(ws.node(), mark.buffer()))
+            {
                 let view = ViewId::Body(window);
                 ws.set_focus(view);
                 ws.set_dot(view, Span::at(mark.at.get(ws.node())));

@@ -17,7 +17,8 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::{Answer, ErrorMessage};
 use apex_core::replica::node::NodeError;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::rewriting;
+use apex_core::replica::windows::{self, Placement};
 
 use self::formats::{PICTURE_LEN_MAX, is_previewable, picture_type};
 use self::linked::LinkedPictures;
@@ -92,7 +93,7 @@ impl MediaWindows {
         };
         let visible = ws.geometry.visible_windows().find(is_preview);
         let result = match visible {
-            Some(preview) => ws.node_mut().close_window(preview),
+            Some(preview) => windows::close_window(ws.node_mut(), preview),
             None => open_preview(ws, window, &name),
         };
         if let Err(error) = result {
@@ -239,8 +240,8 @@ impl Revision {
 
 fn open_preview(ws: &mut Workspace, source: WindowId, name: &str) -> Result<(), NodeError> {
     let node = ws.node_mut();
-    let (buffer, preview) = node.scratch_window(name, Placement::LastColumn)?;
-    node.set_scratch_text(buffer, PLACEHOLDER)?;
+    let (buffer, preview) = windows::scratch_window(node, name, Placement::LastColumn)?;
+    rewriting::set_scratch_text(node, buffer, PLACEHOLDER)?;
     ws.set_focus(ViewId::Body(source));
     ws.arrange();
     let shown = &mut ws.geometry.panes.shown;

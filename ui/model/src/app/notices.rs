@@ -10,7 +10,8 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Meta;
 use apex_core::model::reserved::NOTICES_WINDOW;
 use apex_core::model::role::Role;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::rewriting;
+use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::text::Span;
 
 use super::scroll::{Reveal, reveal};
@@ -127,10 +128,7 @@ impl Notices {
         if self.all.is_empty() {
             return ws.info("there are no notices");
         }
-        let window = match ws
-            .node_mut()
-            .scratch_window(NOTICES_WINDOW, Placement::LastColumn)
-        {
+        let window = match scratch_window(ws.node_mut(), NOTICES_WINDOW, Placement::LastColumn) {
             Ok((_, window)) => window,
             Err(error) => return ws.error(&error),
         };
@@ -146,10 +144,10 @@ impl Notices {
     fn update_window(&self, ws: &mut Workspace) {
         if let Some(buffer) = ws.state().buffer_named(NOTICES_WINDOW)
             && ws.session.is_leading()
-            && ws.node().window_of_buffer(buffer).is_some()
+            && window_of_buffer(ws.node(), buffer).is_some()
         {
             let text: String = self.all.values().map(Notice::line).collect();
-            if let Err(error) = ws.node_mut().set_scratch_text(buffer, &text) {
+            if let Err(error) = rewriting::set_scratch_text(ws.node_mut(), buffer, &text) {
                 ws.error(&error);
             }
         }

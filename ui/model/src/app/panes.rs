@@ -4,6 +4,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::panel::Side;
 use apex_core::model::records::{PANEL_WIDTHS, PANES};
+use apex_core::replica::windows;
 
 use super::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
@@ -254,7 +255,7 @@ pub(super) fn update(ws: &mut Workspace) {
                 continue;
             }
             ws.geometry.panes.forget_copy(window);
-            if is_spare(ws, window) && ws.node_mut().close_window(window).is_ok() {
+            if is_spare(ws, window) && windows::close_window(ws.node_mut(), window).is_ok() {
                 ws.refresh();
             }
         }

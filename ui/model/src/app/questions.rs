@@ -10,7 +10,8 @@ use apex_core::model::records::{
 use apex_core::model::reserved::GRANTS_WINDOW;
 use apex_core::protocol::v2::wording::is_optional_permission;
 use apex_core::replica::node::NodeError;
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::rewriting;
+use apex_core::replica::windows::{self, Placement};
 use apex_core::text::name::one_line;
 
 use super::windows::uncover_rows;
@@ -110,10 +111,10 @@ fn update_questions(ws: &mut Workspace, name: &str, text: &str, rows_max: usize)
         return;
     }
     let known = ws.state().buffer_named(name);
-    let shown = known.and_then(|buffer| ws.node().window_of_buffer(buffer));
+    let shown = known.and_then(|buffer| windows::window_of_buffer(ws.node(), buffer));
     let asked = match (shown, text.is_empty()) {
         (None, true) => Ok(()),
-        (Some(window), true) => ws.node_mut().close_window(window).map(drop),
+        (Some(window), true) => windows::close_window(ws.node_mut(), window).map(drop),
         (_, false) => show_questions(ws, name, text, rows_max),
     };
     if let Err(error) = asked {
@@ -127,8 +128,8 @@ fn show_questions(
     text: &str,
     rows_max: usize,
 ) -> Result<(), NodeError> {
-    let (buffer, window) = ws.node_mut().scratch_window(name, Placement::LastColumn)?;
-    ws.node_mut().set_scratch_text(buffer, text)?;
+    let (buffer, window) = windows::scratch_window(ws.node_mut(), name, Placement::LastColumn)?;
+    rewriting::set_scratch_text(ws.node_mut(), buffer, text)?;
     let rows = text.lines().count().min(rows_max);
     uncover_rows(ws, window, u16::try_from(rows).unwrap_or(u16::MAX));
     Ok(())

@@ -19,6 +19,7 @@ use apex_core::replica::anchor::{Anchor, Gravity, Place};
 use apex_core::replica::node::Node;
 use apex_core::replica::node::decorations::Store;
 use apex_core::replica::pending::Pending;
+use apex_core::replica::windows::{self, tags};
 use apex_core::text::Span;
 
 use super::causes::Causes;
@@ -349,7 +350,7 @@ impl Workspace {
     pub(super) fn set_focus(&mut self, view: ViewId) {
         if self.focus != Some(view) {
             self.focus_epoch += 1;
-            if self.node().renaming().is_some()
+            if tags::renaming(self.node()).is_some()
                 && let Err(error) = exec::commit_rename(self.session.node_mut(), self.last_window)
             {
                 self.error(&error);
@@ -358,7 +359,7 @@ impl Workspace {
         self.focus = Some(view);
         self.last_window = view.window().or(self.last_window);
         if self.session.is_leading()
-            && let Err(error) = self.node_mut().focus(Some(view))
+            && let Err(error) = windows::focus(self.node_mut(), Some(view))
         {
             self.error(&error);
         }
@@ -460,7 +461,7 @@ impl Workspace {
 
     /// Updates tags, focus and layout after the session has changed.
     pub(super) fn refresh(&mut self) {
-        if let Err(error) = self.node_mut().refresh_tags() {
+        if let Err(error) = tags::refresh(self.node_mut()) {
             self.error(&error);
         }
         let node = self.session.node();
@@ -468,7 +469,7 @@ impl Workspace {
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
         if !self.focus.as_ref().is_some_and(exists) {
             let was_closed = self.focus.is_some();
-            self.focus = node.focus_view().filter(exists);
+            self.focus = windows::focus_view(node).filter(exists);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focus.and_then(ViewId::window));
             let previous = self.recent.find(|window| exists(&ViewId::Body(window)));

@@ -8,7 +8,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::preset;
 use apex_core::model::state::State;
-use apex_core::replica::node::tags::tag_name;
+use apex_core::replica::tag_text::tag_name;
 use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 

@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::replica::node::tags::{split_tag, tag_name};
+use crate::replica::tag_text::{split_tag, tag_name};
 use crate::text::lines::BOM;
 use crate::text::name::unquote;
 use crate::text::{Span, escaped_byte};

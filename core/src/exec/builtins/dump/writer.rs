@@ -8,6 +8,7 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, ViewId, WindowId};
 use crate::model::entry::BufferKind;
+use crate::replica::windows::tags;
 use crate::text::Span;
 
 /// The largest dump, in bytes. It is sent to the daemon in one frame.
@@ -62,7 +63,7 @@ impl Writer {
         let original = self.buffers.iter().position(|other| *other == id);
         self.buffers.push(id);
         let (number, len) = (self.buffers.len(), buffer.text().len());
-        let tag = env.node().tag_text(window).unwrap_or_default();
+        let tag = tags::text(env.node(), window).unwrap_or_default();
         let tag = tag.lines().next().unwrap_or_default();
         let control = format!(
             "{number:>11} {:>11} {len:>11} {:>11} {:>11} {tag}\n",

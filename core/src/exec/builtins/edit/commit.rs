@@ -15,7 +15,7 @@ use crate::limits::PROPOSAL_LEN_MAX;
 use crate::model::buffer::Buffer;
 use crate::model::entry::Dot;
 use crate::model::proposal::{Change, Refusal};
-use crate::replica::node::rewriting::Rewrite;
+use crate::replica::rewriting::{self, Rewrite};
 
 /// An upper bound on the encoded size of a splice without its text.
 const SPLICE_LEN: usize = 16;
@@ -69,7 +69,7 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
             undo_group(cx, script)
         };
         script.changed.extend(local.iter().map(|part| part.buffer));
-        let rewritten = cx.env.node_mut().rewrite(local, group);
+        let rewritten = rewriting::rewrite(cx.env.node_mut(), local, group);
         rewritten.map_err(|refusal| refused(&cx.env, &refusal))?;
         cx.task().applied = match cx.task().applied {
             Applied::Nothing if !is_proposed => Applied::Group(script.drafts[*first].view, group),
@@ -107,7 +107,7 @@ fn propose(
     is_exact: bool,
 ) -> Result<GroupId> {
     for part in local {
-        let rebased = cx.env.node().carried_part(part.clone());
+        let rebased = rewriting::carried_part(cx.env.node(), part.clone());
         rebased.map_err(|refusal| refused(&cx.env, &refusal))?;
     }
     let splices = remote.iter().flat_map(|part| &part.splices);

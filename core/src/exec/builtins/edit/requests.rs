@@ -16,8 +16,8 @@ use crate::ids::{Shard, ViewId};
 use crate::model::entry::BufferOp;
 use crate::model::proposal::Change;
 use crate::protocol::v2::{Answer, ClientMessage};
-use crate::replica::node::undoing::Direction;
-use crate::replica::node::windows::Placement;
+use crate::replica::undo::Direction;
+use crate::replica::windows::Placement;
 use crate::sam::command::{Command, Request};
 use crate::text::Span;
 

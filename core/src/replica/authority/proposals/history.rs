@@ -8,6 +8,7 @@ use crate::ids::{AttachmentId, ProposalId, SERVER, Shard};
 use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::proposal::{self, Atomicity, Change, Landed, Outcome, Parts, Proposal};
+use crate::replica::judge;
 use crate::replica::node::Node;
 
 /// Each author's newest [`limits::TOLD_COUNT_MAX`] applied proposals and outcomes. For older ones
@@ -86,8 +87,8 @@ impl History {
             return reported;
         }
         let mut corrected = Parts::new(proposal.changes.len());
-        for (shard, indexes) in node.parts_of(proposal) {
-            let places = node.places_of(&proposal.part(&indexes));
+        for (shard, indexes) in judge::parts_of(node, proposal) {
+            let places = judge::places_of(node, &proposal.part(&indexes));
             let is_applied = self.is_applied_to(proposal.origin(), shard);
             let outcome = match &reported {
                 Err(_) if is_applied => Ok(places.clone()),

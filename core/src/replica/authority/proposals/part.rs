@@ -8,6 +8,7 @@ use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::proposal::{Atomicity, Landed, Outcome, Proposal, Refusal};
 use crate::replica::authority::attachments::Attachments;
+use crate::replica::judge;
 use crate::replica::node::Node;
 use crate::timeouts::Deadline;
 
@@ -157,7 +158,7 @@ impl Part {
     /// Returns the shards that its leader must hold, given the current state.
     pub(in crate::replica::authority) fn shards(&self, node: &Node) -> impl Iterator<Item = Shard> {
         let changes = self.proposal.changes.iter();
-        changes.flat_map(|change| node.shards_of(change))
+        changes.flat_map(|change| judge::shards_of(node, change))
     }
 
     pub(in crate::replica::authority) fn is_led_by(&self, node: &Node, id: AttachmentId) -> bool {
@@ -197,7 +198,7 @@ impl Part {
     pub(in crate::replica::authority) fn items_from_log(&self, node: &Node) -> Vec<Landed> {
         let message =
             "the leader disconnected before replying; check whether the change was applied";
-        let mut items = node.places_of(&self.proposal);
+        let mut items = judge::places_of(node, &self.proposal);
         for (item, change) in items.iter_mut().zip(&self.proposal.changes) {
             if change.is_follow_up() {
                 item.refusal = Some(Refusal::Refused(message.into()));

@@ -11,6 +11,7 @@ use crate::model::entry::Origin;
 use crate::replica::authority::attachments::Attachments;
 use crate::replica::authority::leases::Leases;
 use crate::replica::authority::mirrors::Mirrors;
+use crate::replica::judge;
 use crate::replica::node::Node;
 
 /// Where a part goes.
@@ -71,11 +72,11 @@ impl Router<'_> {
     fn route_each(&self, part: Part) -> Vec<(Route, Part)> {
         let (origin, changes) = (part.origin(), &part.proposal().changes);
         let mut routes: BTreeMap<Route, Vec<usize>> = BTreeMap::new();
-        for (shard, indexes) in self.node.parts_of(part.proposal()) {
+        for (shard, indexes) in judge::parts_of(self.node, part.proposal()) {
             let route = if self.history.is_applied_to(origin, shard) {
                 Route::Applied
             } else {
-                let shards_of = |index: &usize| self.node.shards_of(&changes[*index]);
+                let shards_of = |index: &usize| judge::shards_of(self.node, &changes[*index]);
                 let shards = indexes.iter().flat_map(shards_of).chain([shard]);
                 self.find_leader(origin, &shards.collect())
             };

@@ -19,6 +19,7 @@ use apex_core::protocol::v2::adapter::{self, NO_REPLY};
 use apex_core::protocol::v2::extension::ClientFrame;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_core::replica::buffers;
 use apex_core::replica::client::ClientEvent;
 
 use self::router::{Local, Router};
@@ -255,7 +256,7 @@ fn scroll(ctx: &mut Context, view: ViewId, position: u64) {
     let line = text.line_of(position.min(text.len()));
     let origin = text.line_start(line.saturating_sub(CONTEXT_LINES));
     // This fails for a terminal, which each UI scrolls for itself.
-    let _ = ctx.authority.node_mut().set_origin(view, origin).is_ok();
+    let _ = buffers::set_origin(ctx.authority.node_mut(), view, origin).is_ok();
 }
 
 #[cfg(test)]

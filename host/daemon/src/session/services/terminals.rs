@@ -22,6 +22,7 @@ use apex_core::protocol::v2::extension::unsupported;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_core::replica::authority::Output;
 use apex_core::replica::private::COMMAND_PLACEHOLDER;
+use apex_core::replica::terminals;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
@@ -239,11 +240,13 @@ impl Terminals {
         if !run.command.is_empty() && is_from_private_window(ctx.state(), &run.environment) {
             launch.name = COMMAND_PLACEHOLDER.into();
         }
-        let (term, process) = ctx
-            .authority
-            .node_mut()
-            .new_term(size, launch.name.clone(), run.directory.clone())
-            .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
+        let (term, process) = terminals::new_term(
+            ctx.authority.node_mut(),
+            size,
+            launch.name.clone(),
+            run.directory.clone(),
+        )
+        .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
         if let Some(frame) = old_text {
             launch.run_directly();
             record_frame(ctx, term, frame);
@@ -420,7 +423,7 @@ impl Terminals {
             return;
         }
         self.shared.palette.update(ctx.state().meta());
-        let windowless = ctx.authority.node().unseen_terms();
+        let windowless = terminals::unseen_terms(ctx.authority.node());
         self.open.retain(|term, handle| {
             if handle.follow_typist(ctx) {
                 let activity = Activity::Typist(handle.typist);
@@ -567,7 +570,7 @@ fn attach(ctx: &Context, term: TermId, held: Held) -> io::Result<Terminal> {
 }
 
 fn record_frame(ctx: &mut Context, term: TermId, frame: &Frame) {
-    if let Err(error) = ctx.authority.node_mut().show_frame(term, frame) {
+    if let Err(error) = terminals::show_frame(ctx.authority.node_mut(), term, frame) {
         tracing::warn!("cannot record a terminal's screen update: {error}");
     }
 }
@@ -575,10 +578,8 @@ fn record_frame(ctx: &mut Context, term: TermId, frame: &Frame) {
 fn record_exit(ctx: &mut Context, term: TermId, code: i32) {
     let process = ProcessId::new(term.raw());
     ctx.append_meta(MetaOp::ProcExit { process, code });
-    if let Err(error) = ctx
-        .authority
-        .node_mut()
-        .append_term(term, TermOp::Exit { code })
+    if let Err(error) =
+        terminals::append_term(ctx.authority.node_mut(), term, TermOp::Exit { code })
     {
         // Its last window was closed.
         tracing::debug!("cannot record that a terminal exited: {error}");

@@ -5,7 +5,7 @@ use apex_core::editing::{BufferSettings, Plan, Selections, indent};
 use apex_core::ids::{BufferId, GroupId, Version, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::records;
-use apex_core::replica::node::rewriting::Rewrite;
+use apex_core::replica::rewriting::{self, Rewrite};
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
@@ -136,17 +136,17 @@ pub(super) fn carry(
 
 fn apply(ws: &mut Workspace, buffer: BufferId, splices: Vec<Splice>, group: GroupId) -> Option<()> {
     let base = ws.state().buffer(buffer)?.version();
-    ws.node_mut()
-        .rewrite(
-            vec![Rewrite {
-                buffer,
-                base,
-                splices,
-                dot: None,
-            }],
-            group,
-        )
-        .ok()
+    rewriting::rewrite(
+        ws.node_mut(),
+        vec![Rewrite {
+            buffer,
+            base,
+            splices,
+            dot: None,
+        }],
+        group,
+    )
+    .ok()
 }
 
 /// Returns a text in the line endings used at `q`.

@@ -8,7 +8,7 @@ use apex_core::exec::{self, Invocation};
 use apex_core::ids::{RequestId, ViewId};
 use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
-use apex_core::replica::node::tags::tag_name;
+use apex_core::replica::tag_text::tag_name;
 use apex_core::text::Span;
 use apex_core::text::name;
 

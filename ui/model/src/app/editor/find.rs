@@ -4,7 +4,8 @@ use apex_core::exec::Invocation;
 use apex_core::exec::search::find_next;
 use apex_core::ids::ViewId;
 use apex_core::model::buffer::View;
-use apex_core::replica::node::tags::split_tag;
+use apex_core::replica::tag_text::split_tag;
+use apex_core::replica::windows::tags;
 use apex_core::text::Span;
 
 use crate::app::intent::Intent;
@@ -43,7 +44,7 @@ impl Find {
             return None;
         };
         let (tag, body) = (ViewId::Tag(window), ViewId::Body(window));
-        let (text, start) = (ws.node().tag_text(window)?, ws.text(body)?.2);
+        let (text, start) = (tags::text(ws.node(), window)?, ws.text(body)?.2);
         let previous = split_tag(&text).and_then(|(_, user)| user.rsplit_once(PREFIX));
         let count = previous.map_or(0, |(_, query)| query.chars().count() as u64);
         let end = ws.end_of(tag);
@@ -115,7 +116,7 @@ impl Find {
 fn query(ws: &Workspace) -> String {
     let tag = ws
         .focus
-        .and_then(|view| ws.node().tag_text(view.window()?))
+        .and_then(|view| tags::text(ws.node(), view.window()?))
         .unwrap_or_default();
     tag.rsplit_once(PREFIX)
         .map_or("", |(_, query)| query)

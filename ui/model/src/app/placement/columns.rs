@@ -6,6 +6,7 @@ use apex_core::model::entry::LayoutOp;
 use apex_core::model::layout::{Column, WEIGHT_DEFAULT};
 use apex_core::model::panel::Side;
 use apex_core::replica::node::NodeError;
+use apex_core::replica::windows;
 
 use super::history::History;
 use super::measure::content;
@@ -64,7 +65,7 @@ pub(super) fn choose(
         _ if side_of(own).is_some() => plain.next_back().map(|column| column.id),
         _ if !is_wide || !has_files(own) => None,
         _ if plain.clone().count() == 1 && layout.columns.last().map(|it| it.id) == Some(from) => {
-            Some(ws.node_mut().new_column()?)
+            Some(windows::new_column(ws.node_mut())?)
         }
         _ => plain.next_back().map(|column| column.id),
     };
@@ -96,7 +97,7 @@ fn add_side(ws: &mut Workspace, side: Side, size: u16) -> Result<ColumnId, NodeE
     let width = initial_width(size, screen);
     let weight = total * u64::from(width) / u64::from(screen - width);
     let node = ws.node_mut();
-    let column = node.new_column()?;
+    let column = windows::new_column(node)?;
     weights.push((
         column,
         u32::try_from(weight).unwrap_or(WEIGHT_DEFAULT).max(1),
@@ -122,7 +123,7 @@ pub(super) fn close_unused(history: &History, ws: &mut Workspace) -> Result<(), 
             && tag.is_none_or(|tag| tag.undo_group().is_none())
     });
     match unused.map(|column| column.id) {
-        Some(id) => ws.node_mut().close_column(id),
+        Some(id) => windows::close_column(ws.node_mut(), id),
         None => Ok(()),
     }
 }

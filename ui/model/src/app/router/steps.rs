@@ -5,7 +5,7 @@ use apex_core::ids::{GroupId, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::protocol::v2::extension::call::{SelectionList, Step};
-use apex_core::replica::node::decide::FollowUp;
+use apex_core::replica::judge::FollowUp;
 use apex_core::text::edit::Bias;
 
 use super::Router;

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use apex_core::editing::Plan;
 use apex_core::ids::{GroupId, Version, ViewId};
-use apex_core::replica::node::rewriting::Rewrite;
+use apex_core::replica::rewriting::{self, Rewrite};
 use apex_core::replica::sharing;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
@@ -141,8 +141,7 @@ impl Replace {
                 splices,
                 dot: None,
             };
-            ws.node_mut()
-                .rewrite(vec![rewrite], self.group)
+            rewriting::rewrite(ws.node_mut(), vec![rewrite], self.group)
                 .map_err(|refusal| ReplaceError::Refused(refusal.to_string()))?;
         }
         let (_, shown, _) = ws.text(self.view).ok_or(ReplaceError::Changed)?;

@@ -4,9 +4,9 @@ use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, BufferOp, LayoutOp};
 use apex_core::model::state::State;
-use apex_core::replica::node::windows::Placement;
 use apex_core::replica::node::{Node, NodeError};
-use apex_core::replica::private;
+use apex_core::replica::windows::{self, Placement};
+use apex_core::replica::{buffers, private};
 use apex_core::text::edit;
 
 #[derive(Debug)]
@@ -72,18 +72,18 @@ impl Closed {
             !self.name().is_empty() && node.state().buffer_named(self.name()).is_some();
         let id = if is_reopened {
             let name = private::recovered_name(self.name());
-            node.restore_private(&self.buffer, BufferKind::Scratch, &name)?
+            buffers::restore_private(node, &self.buffer, BufferKind::Scratch, &name)?
         } else {
-            node.restore_private(&self.buffer, self.buffer.kind(), self.name())?
+            buffers::restore_private(node, &self.buffer, self.buffer.kind(), self.name())?
         };
         let mut focus = None;
         for old in self.before.windows_of(self.id) {
-            let new = node.new_window(id, Placement::LastColumn)?;
+            let new = windows::new_window(node, id, Placement::LastColumn)?;
             self.restore_place(node, old, new)?;
             self.restore_tag(node, old, new)?;
             let view = self.buffer.view(ViewId::Body(old)).unwrap_or_default();
-            node.select(ViewId::Body(new), view.dot)?;
-            node.set_origin(ViewId::Body(new), view.origin)?;
+            buffers::select(node, ViewId::Body(new), view.dot)?;
+            buffers::set_origin(node, ViewId::Body(new), view.origin)?;
             if self.focus == Some(ViewId::Body(old)) {
                 focus = Some(ViewId::Body(new));
             } else if self.focus == Some(ViewId::Tag(old)) {
@@ -142,7 +142,7 @@ impl Closed {
             };
             node.append_buffer(id, op)?;
         }
-        node.select(ViewId::Tag(new), dot)
+        buffers::select(node, ViewId::Tag(new), dot)
     }
 }
 

@@ -5,6 +5,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
+use apex_core::replica::windows;
 
 use super::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
@@ -47,7 +48,7 @@ impl Excerpt {
         {
             let mut shown = Box::new(Workspace::new(hello, ws.geometry.size));
             shown.session.client.show_excerpt(state);
-            shown.focus = shown.node().focus_view();
+            shown.focus = windows::focus_view(shown.node());
             TerminalViews::default().follow_output(&mut shown);
             self.shown = Some(shown);
         }

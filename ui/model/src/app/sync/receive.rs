@@ -4,6 +4,7 @@ use apex_core::ids::BufferId;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::replica::client::ClientEvent;
+use apex_core::replica::windows::{focus_view, window_of_buffer};
 
 use crate::app::windows;
 use crate::app::workspace::Workspace;
@@ -13,7 +14,7 @@ pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientE
     let (shown, sent) = (shown_buffers(&message), ws.session.outbox.len());
     let panel = focused_panel(&message);
     ws.placement.on_message(&message);
-    let leaders_focus = |ws: &Workspace| ws.session.client.node()?.focus_view();
+    let leaders_focus = |ws: &Workspace| focus_view(ws.session.client.node()?);
     let is_following =
         ws.session.is_watcher && ws.focus == leaders_focus(ws) && ws.peers.following.is_none();
     let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
@@ -34,7 +35,7 @@ pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientE
     if ws.session.is_leading() && ws.session.outbox[sent..].iter().any(is_accepted) {
         let panel = panel.and_then(|name| ws.state().buffer_named(&name));
         for buffer in shown.into_iter().chain(panel) {
-            if let Some(window) = ws.node().window_of_buffer(buffer) {
+            if let Some(window) = window_of_buffer(ws.node(), buffer) {
                 windows::show(ws, window);
             }
         }

@@ -9,7 +9,7 @@ use apex_core::model::state::State;
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
 use apex_core::replica::client::ClientEvent;
 use apex_core::replica::node::marks::Divergence;
-use apex_core::replica::private;
+use apex_core::replica::{private, windows};
 
 use super::closed::Closed;
 use super::connection::{Connection, is_snapshot};
@@ -243,7 +243,7 @@ fn recover_lines(
     }
     let target = format!("{}+Recovered", ws.state().directory_for(copy.name()));
     let text = format!("text that apexd lost from {}:\n{lines}\n", copy.name());
-    match ws.node_mut().append_scratch(&target, &text) {
+    match windows::append_scratch(ws.node_mut(), &target, &text) {
         Ok(_) => ws.error(&"apexd lost edits made in another UI; see +Recovered"),
         Err(error) => ws.error(&error),
     }

@@ -11,8 +11,9 @@ use apex_core::model::entry::{BufferKind, BufferOp};
 use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ServerMessage};
-use apex_core::replica::node::windows::Placement;
+use apex_core::replica::buffers;
 use apex_core::replica::node::{Node, NodeError};
+use apex_core::replica::windows::{self, Placement};
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text};
 
@@ -133,9 +134,9 @@ fn put_back(
     if target.is_some() && records::SALVAGED_VERSION.get(current) != Some(current.version()) {
         let name = format!("{}+Recovered", node.state().directory_for(copy.name()));
         let title = format!("{} before the journal was damaged:\n", copy.name());
-        node.append_scratch(&name, &title)?;
+        windows::append_scratch(node, &name, &title)?;
         for piece in pieces(copy.text()) {
-            node.append_scratch(&name, &piece)?;
+            windows::append_scratch(node, &name, &piece)?;
         }
         return Ok(None);
     }
@@ -145,15 +146,15 @@ fn put_back(
     for record in [records::ENCODING, records::EOL] {
         node.append_buffer(id, record.replace(record.get(copy)).into())?;
     }
-    let shown = ViewId::Body(match node.window_of_buffer(id) {
+    let shown = ViewId::Body(match windows::window_of_buffer(node, id) {
         Some(window) => window,
-        None => node.new_window(id, Placement::Active)?,
+        None => windows::new_window(node, id, Placement::Active)?,
     });
     for (view, place) in copy.views() {
         let is_open = node.state().buffer_of(view) == Some(id);
         let view = if is_open { view } else { shown };
-        node.select(view, place.dot)?;
-        node.set_origin(view, place.origin)?;
+        buffers::select(node, view, place.dot)?;
+        buffers::set_origin(node, view, place.origin)?;
     }
     Ok(Some(shown))
 }

@@ -15,9 +15,9 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
 use apex_core::replica::client::recovery;
-use apex_core::replica::node::windows::Placement;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
+use apex_core::replica::windows::{self, Placement};
 use apex_core::replica::{recovered, sharing};
 
 use super::gate::{Gate, Target};
@@ -156,7 +156,7 @@ impl Startup {
 
     /// Stores the working directory, and asks the daemon for its project.
     fn record_directory(&mut self, ws: &mut Workspace, path: String) {
-        if let Err(error) = ws.node_mut().set_user_directory(&path) {
+        if let Err(error) = windows::set_user_directory(ws.node_mut(), &path) {
             ws.error(&error);
         }
         if path != "/" && ws.session.client.daemon_features().has(Feature::Extensions) {
@@ -210,7 +210,7 @@ impl Startup {
                 .focus
                 .and_then(ViewId::window)
                 .is_some_and(|focus| focus != window)
-            && ws.node_mut().close_window(window).is_ok()
+            && windows::close_window(ws.node_mut(), window).is_ok()
         {
             ws.refresh();
         }
@@ -244,7 +244,7 @@ impl Startup {
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         if let Some(path) = self.last_path.take_if(|_| self.is_finished)
             && let Some(buffer) = ws.state().buffer_named(&path)
-            && let Some(window) = ws.node().window_of_buffer(buffer)
+            && let Some(window) = windows::window_of_buffer(ws.node(), buffer)
         {
             ws.set_focus(ViewId::Body(window));
             uncover(ws, window);
@@ -333,7 +333,7 @@ fn show_home(
     buffer: BufferId,
     replaces: Option<WindowId>,
 ) -> Result<(), NodeError> {
-    let known = ws.node().window_of_buffer(buffer);
+    let known = windows::window_of_buffer(ws.node(), buffer);
     // A remote daemon may not have the directory.
     if let Some(file) = ws
         .state()
@@ -351,9 +351,11 @@ fn show_home(
     }
     let window = match known {
         Some(window) => window,
-        None => ws
-            .node_mut()
-            .new_window(buffer, replaces.map_or(Placement::Active, Placement::Below))?,
+        None => windows::new_window(
+            ws.node_mut(),
+            buffer,
+            replaces.map_or(Placement::Active, Placement::Below),
+        )?,
     };
     let home = ws.directory(ViewId::Body(window));
     let is_outdated = |focus: ViewId| match replaces {
@@ -364,7 +366,7 @@ fn show_home(
         ws.set_focus(ViewId::Body(window));
     }
     if let Some(replaces) = replaces.filter(|replaces| *replaces != window) {
-        ws.node_mut().close_window(replaces)?;
+        windows::close_window(ws.node_mut(), replaces)?;
     }
     uncover(ws, window);
     Ok(())

@@ -14,6 +14,7 @@ use apex_core::model::entry::{BufferKind, BufferOp, SaveCause, Saved};
 use apex_core::model::format::{EOL, EolCounts};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::replica::buffers;
 use tokio::sync::oneshot;
 
 use super::errors;
@@ -222,7 +223,7 @@ impl Load {
         let eol = self.endings.majority();
         if let Some(eol) = eol.filter(|eol| eol.setting() != buffer.setting(EOL)) {
             // If this fails, so does the append below.
-            let _ = node.set_buffer(id, EOL, eol.setting()).is_ok();
+            let _ = buffers::set_buffer(node, id, EOL, eol.setting()).is_ok();
         }
         node.append_buffer(id, BufferOp::Load { text }).ok()?;
         self.version = node.state().buffer(id).map(Buffer::version)?;

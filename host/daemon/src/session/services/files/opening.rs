@@ -16,6 +16,7 @@ use apex_core::protocol::v2::adapter::NO_REPLY;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::node::NodeError;
 use apex_core::replica::private::is_private_name;
+use apex_core::replica::{buffers, windows};
 
 use self::windowless::Windowless;
 use super::loading::{self, Loader, first_piece};
@@ -280,7 +281,7 @@ fn create_buffer(
         buffer
     };
     for (key, value) in &unopened.settings {
-        node.set_buffer(buffer, key, Some(value))?;
+        buffers::set_buffer(node, buffer, key, Some(value))?;
     }
     if matches!(opener, Opener::Load(..)) {
         windowless::mark(node, buffer)?;
@@ -312,7 +313,7 @@ fn unseen<'a>(ctx: &'a Context, tracker: &Tracker, id: BufferId) -> Option<&'a B
         buffer.kind() == BufferKind::File
             && !buffer.is_modified()
             && !tracker.loader.is_loading(id)
-            && ctx.authority.node().window_of_buffer(id).is_none()
+            && windows::window_of_buffer(ctx.authority.node(), id).is_none()
     })
 }
 

@@ -6,7 +6,8 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Gravity;
-use apex_core::replica::node::undoing::discarding::{OwnEdits, has_others_edits};
+use apex_core::replica::undo::discarding::{OwnEdits, has_others_edits};
+use apex_core::replica::windows::window_of_buffer;
 use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, play};
@@ -284,7 +285,7 @@ fn discard(scene: &Scene<'_>, buffers: impl IntoIterator<Item = BufferId>) -> St
     let views = buffers
         .into_iter()
         .filter(|id| node.shown(*id).is_some_and(|it| own.are_in(it)))
-        .filter_map(|id| node.window_of_buffer(id))
+        .filter_map(|id| window_of_buffer(node, id))
         .map(ViewId::Body)
         .collect();
     Step::Run(Invocation::Discard { views, own })
@@ -375,7 +376,7 @@ pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next>
         }
     }
     let window = match found[..] {
-        [(id, _)] => ws.node().window_of_buffer(id),
+        [(id, _)] => window_of_buffer(ws.node(), id),
         _ => None,
     };
     let window =

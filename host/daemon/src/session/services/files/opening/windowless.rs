@@ -16,6 +16,7 @@ use apex_core::model::records::WINDOWLESS;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::node::{Node, NodeError};
+use apex_core::replica::{buffers, windows};
 
 use crate::channels::reply::Reply;
 use crate::project::buffers::Buffers;
@@ -119,7 +120,7 @@ impl Windowless {
                 return;
             };
             if let Some(buffer) = ctx.state().buffer(id)
-                && ctx.authority.node().window_of_buffer(id).is_none()
+                && windows::window_of_buffer(ctx.authority.node(), id).is_none()
                 && self.held.values().all(|held| !held.contains(&id))
                 && !self.orphans.contains(&id)
                 && !self.is_unloading(id)
@@ -134,7 +135,7 @@ impl Windowless {
 /// Marks a new buffer, so that it can be recognised as an orphan.
 pub(super) fn mark(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let (key, value) = WINDOWLESS.entry("1");
-    node.set_buffer(id, &key, Some(&value))
+    buffers::set_buffer(node, id, &key, Some(&value))
 }
 
 /// Checks that a name may be loaded. Blocks.
