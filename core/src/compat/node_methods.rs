@@ -1,5 +1,4 @@
 //! The released methods of `Node` that are now functions of the modules above it.
-#![expect(missing_docs, reason = "hidden")]
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;

@@ -139,7 +139,10 @@ fn a_rename_after_a_release_goes_to_the_next_leader() {
     node.commit_rename().unwrap();
     assert!(world.client(first).is_recovering(), "it must not exit yet");
     world.peer(first).flush();
-    assert!(!world.node(first).has_overtaken_names(), "proposed at once");
+    assert!(
+        !world.node(first).trackers.renaming.has_queued(),
+        "proposed at once"
+    );
     world.wake(first);
     assert!(world.is_leading(second));
     assert_eq!(world.buffer(buffer).name(), "/tmp/new");
