@@ -1,8 +1,8 @@
-//! The logs of one session: the authority that fences and orders, and the mirror of a client.
+//! The logs of one session in memory, either the daemon's (the authority) or a client's (a mirror).
 //!
-//! The same type plays both roles. The authority sequences the metalog itself and owns the lease
-//! table. A mirror assigns the numbers that the authority will assign, writes no metalog entries,
-//! reports shards that its node makes or ends, and learns leases by replay.
+//! The authority appends to the metalog, owns the leases and rejects entries from old epochs. A
+//! mirror may run ahead of it in the shards that its node leads. A mirror never appends to the
+//! metalog: it reports the shards that its node creates or deletes, and learns leases by replay.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
@@ -19,9 +19,9 @@ use crate::protocol::v2::Mark;
 /// An entry with its bytes and the chain hash after it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// Which log.
+    /// The shard that the entry belongs to.
     pub shard: Shard,
-    /// The entry.
+    /// The decoded entry.
     pub entry: Entry,
     /// Its bytes, encoded once.
     pub bytes: Bytes,
@@ -32,62 +32,62 @@ pub struct Record {
 /// A record that the log, connections and tools share.
 pub type SharedRecord = triomphe::Arc<Record>;
 
-/// Which part a log plays.
+/// Whether a log is the daemon's or a client's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// Fences and orders.
+    /// The definitive log, which checks leases and epochs.
     Authority,
-    /// Sequences ahead of the authority.
+    /// A copy, which may run ahead of the authority.
     Mirror,
 }
 
-/// What a mirror reports to its client: the hook.
+/// A change in a mirror that its client must report to the daemon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MirrorNotice {
-    /// The node made a shard.
+    /// The node created a shard.
     Created(Shard),
-    /// The node ended a shard.
+    /// The node deleted a shard.
     Deleted(Shard),
 }
 
-/// Why an entry is not appended.
+/// The reason why an entry cannot be appended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LogError {
     /// No such shard.
     #[error("no shard {0}")]
     UnknownShard(Shard),
-    /// A shard of this name exists already.
+    /// A shard with this id already exists.
     #[error("shard {0} already exists")]
     ShardExists(Shard),
-    /// Another party holds the lease, or it was given back.
+    /// Another attachment holds the lease, or it has been released.
     #[error("{shard} is led by client {holder}")]
     NotLeader {
-        /// Which shard.
+        /// The entry's shard.
         shard: Shard,
-        /// Who holds it.
+        /// The holder of its lease.
         holder: AttachmentId,
     },
-    /// The fence is not the current one.
+    /// The entry's epoch is not the current one.
     #[error("fenced: {shard} is at epoch {current}, but the append has epoch {found}")]
     Fenced {
-        /// Which shard.
+        /// The entry's shard.
         shard: Shard,
-        /// The current fence.
+        /// The shard's epoch.
         current: Epoch,
-        /// The entry's.
+        /// The entry's epoch.
         found: Epoch,
     },
-    /// The seq is not the next one.
+    /// The entry is out of sequence.
     #[error("received entry {found} of {shard}, expected entry {expected}")]
     WrongSeq {
-        /// Which shard.
+        /// The entry's shard.
         shard: Shard,
-        /// The seq that would be right.
+        /// The shard's next sequence number.
         expected: Seq,
-        /// The entry's.
+        /// The entry's sequence number.
         found: Seq,
     },
-    /// The operation is of another kind of shard.
+    /// The operation is for another kind of shard.
     #[error("the operation is not valid for {0}")]
     DoesNotFit(Shard),
 }
@@ -96,19 +96,19 @@ pub enum LogError {
 #[derive(Clone, Debug)]
 struct ShardLog {
     lease: Lease,
-    /// The last entry before the lease was granted: the holder goes on behind it.
+    /// The last entry before the lease was granted. The holder continues after it.
     granted: Seq,
-    /// The entry before the first that is kept, and the chain hash there.
+    /// The entry before the first retained one.
     base: Seq,
     base_chain: ChainHash,
     records: VecDeque<SharedRecord>,
-    /// Bytes of their entries.
+    /// The encoded size of `records`, in bytes.
     len: usize,
-    /// The chain hashes at the entries of others before `base` that a mirror dropped last, the
-    /// newest at the end: the authority may have lost some of these.
+    /// The chain hashes of other leaders' entries just before `base`, oldest first. A mirror
+    /// retains them because the authority may lose those entries in a crash.
     passed: VecDeque<ChainHash>,
-    /// Up to where the entries of each party that is attached are here, the newest at the end; also
-    /// where they are not kept. Only the authority's log has it.
+    /// Each current attachment's last entry, retained or not, with the newest last. Only the
+    /// authority tracks this.
     last: Vec<(AttachmentId, Seq)>,
 }
 
@@ -126,18 +126,18 @@ impl ShardLog {
         }
     }
 
-    /// Returns whether an attachment may append now. A mirror may hear of a grant before it has the
-    /// entries that came before it.
+    /// Returns whether an attachment may append now. A mirror can receive a grant before the
+    /// entries that precede it.
     fn is_held_by(&self, attachment: AttachmentId) -> bool {
         let Lease {
             holder, released, ..
         } = self.lease;
-        // Mostly the entries up to the grant have left: then the newest need not be looked at.
+        // `base` is usually past the grant, which saves reading the last record.
         let is_reached = self.base >= self.granted || self.head() >= self.granted;
         holder == attachment && released.is_none() && is_reached
     }
 
-    /// Notes the last entry of a party: mostly of the one that had the last before.
+    /// Records an attachment's last entry. Usually it also appended the previous one.
     #[inline]
     fn note_last(&mut self, attachment: AttachmentId, seq: Seq) {
         if let Some((newest, last)) = self.last.last_mut()
@@ -183,11 +183,12 @@ impl ShardLog {
 #[derive(Clone, Debug)]
 pub struct Log {
     role: Role,
-    /// The fence of pinned shards; every start of the authority raises it.
+    /// The epoch of the shards that the daemon always leads. Every restart raises it.
     pinned: Epoch,
     shards: MruMap<Shard, ShardLog>,
     notices: Vec<MirrorNotice>,
-    /// What this mirror ended, as it was: the authority may have come to know other entries.
+    /// The logs of the shards that this mirror has deleted, to detect whether the authority has
+    /// accepted other entries for them.
     ended: BTreeMap<Shard, ShardLog>,
     /// Includes every shard that has records.
     occupied: BTreeSet<Shard>,
@@ -208,7 +209,7 @@ impl Log {
         }
     }
 
-    /// Returns a mirror that continues at these marks, with the leases that the state knows.
+    /// Returns a mirror that continues from these marks, with the leases in `meta`.
     #[must_use]
     pub fn mirror(meta: &Meta, marks: &[Mark]) -> Self {
         let shard_log = |mark: &Mark| {
@@ -225,8 +226,8 @@ impl Log {
         }
     }
 
-    /// Makes a mirror of what an authority left behind the authority's own log, which leads the
-    /// pinned shards under this fence.
+    /// Turns a mirror that has replayed the journal into the authority. `pinned` is the new epoch
+    /// of the shards that the daemon always leads.
     pub fn become_authority(&mut self, pinned: Epoch) {
         (self.role, self.pinned) = (Role::Authority, pinned);
         let shards: Vec<Shard> = self.shards().filter(|shard| shard.is_pinned()).collect();
@@ -235,8 +236,8 @@ impl Log {
         }
     }
 
-    /// Keeps the records of another log of the same shard that this one begins behind, if that is
-    /// where they end. Returns whether it did.
+    /// Copies a shard's earlier records from `old`, if this log has none and `old` passes through
+    /// its starting point. Returns whether it did.
     pub fn keep_records(&mut self, shard: Shard, old: &Self) -> bool {
         let Some(log) = self.shards.get_mut(&shard) else {
             return false;
@@ -260,19 +261,19 @@ impl Log {
         true
     }
 
-    /// Returns which part it plays.
+    /// Returns whether this is the authority or a mirror.
     #[must_use]
     pub const fn role(&self) -> Role {
         self.role
     }
 
-    /// Returns who leads a shard.
+    /// Returns a shard's lease.
     #[must_use]
     pub fn lease(&self, shard: Shard) -> Option<Lease> {
         self.shards.get(&shard).map(|log| log.lease)
     }
 
-    /// Returns the fence of a shard; that of no grant when the shard is not known.
+    /// Returns a shard's epoch, or 0 for an unknown shard.
     #[must_use]
     pub fn epoch(&self, shard: Shard) -> Epoch {
         self.lease(shard).unwrap_or_default().epoch
@@ -298,7 +299,7 @@ impl Log {
         self.shards.keys().copied()
     }
 
-    /// Returns where a shard's log stands.
+    /// Returns the head of a shard's log.
     #[must_use]
     pub fn mark(&self, shard: Shard) -> Option<Mark> {
         let log = self.shards.get(&shard)?;
@@ -309,7 +310,7 @@ impl Log {
         })
     }
 
-    /// Returns where every log stands, Meta first.
+    /// Returns the head of every log, Meta first.
     #[must_use]
     pub fn marks(&self) -> Vec<Mark> {
         self.shards
@@ -318,8 +319,8 @@ impl Log {
             .collect()
     }
 
-    /// Returns where every log stands before the first entry that is kept, Meta first: a mirror
-    /// keeps what the authority has not acknowledged.
+    /// Returns the position before each log's first retained entry, Meta first. A mirror retains
+    /// the entries that the authority has not acknowledged.
     #[must_use]
     pub fn bases(&self) -> Vec<Mark> {
         let base = |(shard, log): (&Shard, &ShardLog)| Mark {
@@ -330,20 +331,19 @@ impl Log {
         self.shards.iter().map(base).collect()
     }
 
-    /// Returns the first entry of a shard that is still kept; one past the head when none is.
+    /// Returns a shard's first retained entry, or one past the head if there is none.
     #[must_use]
     pub fn floor(&self, shard: Shard) -> Option<Seq> {
         self.shards.get(&shard).map(|log| log.base.next())
     }
 
-    /// Returns the chain hash of a shard after entry `seq`; none when that entry is not kept, or
-    /// not there yet.
+    /// Returns the chain hash after entry `seq`, or `None` if it was dropped or has not arrived.
     #[must_use]
     pub fn chain_at(&self, shard: Shard, seq: Seq) -> Option<ChainHash> {
         self.shards.get(&shard)?.chain_at(seq)
     }
 
-    /// Returns whether the entry of a mark is one that this mirror followed and dropped last.
+    /// Returns whether a mark matches an entry that this mirror has recently followed and dropped.
     #[must_use]
     pub fn has_passed(&self, mark: &Mark) -> bool {
         let chain_at = |log: &ShardLog| {
@@ -358,12 +358,12 @@ impl Log {
         chain == Some(mark.chain)
     }
 
-    /// Returns the shards that may have kept entries. In a client these are few.
+    /// Returns the shards that may have retained entries. A client has few of them.
     pub fn occupied_shards(&self) -> impl Iterator<Item = Shard> + '_ {
         self.occupied.iter().copied()
     }
 
-    /// Returns the kept entries of a shard after `after`, in order.
+    /// Returns the retained entries of a shard after `after`, in order.
     pub fn after(&self, shard: Shard, after: Seq) -> impl Iterator<Item = &SharedRecord> {
         let log = self.shards.get(&shard);
         let passed = log.map_or(0, |log| after.raw().saturating_sub(log.base.raw()));
@@ -372,7 +372,7 @@ impl Log {
             .flat_map(move |log| log.records.iter().skip(passed))
     }
 
-    /// Returns up to where the entries of a party are here that is attached.
+    /// Returns a current attachment's last entry in a shard.
     #[must_use]
     pub fn last_of(&self, shard: Shard, attachment: AttachmentId) -> Option<Seq> {
         let mut last = self.shards.get(&shard)?.last.iter();
@@ -380,7 +380,7 @@ impl Log {
         own.map(|(_, seq)| *seq)
     }
 
-    /// Returns up to where the entries of each party are here that is attached, shard by shard.
+    /// Returns every current attachment's last entry in each shard.
     pub fn lasts(&self) -> impl Iterator<Item = (Shard, AttachmentId, Seq)> + '_ {
         self.shards.iter().flat_map(|(shard, log)| {
             let last = log.last.iter();
@@ -388,18 +388,17 @@ impl Log {
         })
     }
 
-    /// Notes up to where the entries of a party are here, although they are not kept.
+    /// Records an attachment's last entry in a shard, which need not be retained.
     pub fn note_last(&mut self, shard: Shard, attachment: AttachmentId, seq: Seq) {
         if let Some(log) = self.shards.get_mut(&shard) {
             log.note_last(attachment, seq);
         }
     }
 
-    /// Returns the next record of a party that holds the lease, encoded once. It is in the log when
-    /// [`Self::push`] was called with it.
+    /// Builds and encodes the leader's next record. [`Self::push`] then appends it.
     ///
     /// # Errors
-    /// The party does not hold the lease, or the operation does not fit.
+    /// The attachment does not hold the lease, or the operation is for another kind of shard.
     #[inline]
     pub(crate) fn next(
         &self,
@@ -438,8 +437,8 @@ impl Log {
         }))
     }
 
-    /// Returns the next record of a shard, made of an entry that another party sequenced and its
-    /// own bytes. It is in the log when [`Self::push`] was called with it.
+    /// Builds the next record from another leader's entry and its original bytes. [`Self::push`]
+    /// then appends it.
     ///
     /// # Errors
     /// As [`Self::check`].
@@ -466,7 +465,7 @@ impl Log {
     /// Appends the next record of a shard.
     ///
     /// # Panics
-    /// When there is no such shard.
+    /// If the shard does not exist.
     #[inline]
     pub(crate) fn push(&mut self, record: SharedRecord) -> &SharedRecord {
         let log = self.shards.get_mut(&record.shard);
@@ -482,11 +481,11 @@ impl Log {
         log.records.back().expect("it was appended just now")
     }
 
-    /// Checks an entry that another party sequenced; `ahead` entries of the shard, checked before
-    /// it, are not appended yet.
+    /// Checks another leader's entry. `ahead` counts the earlier entries of the shard that have
+    /// been checked but not yet appended.
     ///
     /// # Errors
-    /// The entry is fenced, out of place or does not fit.
+    /// The entry has the wrong epoch, leader, sequence number or kind of operation.
     pub fn check(&self, shard: Shard, entry: &Entry, ahead: u64) -> Result<(), LogError> {
         let log = self
             .shards
@@ -523,7 +522,7 @@ impl Log {
         }
     }
 
-    /// Takes back the last record of a shard: its operation turned out not to apply.
+    /// Removes a shard's last record, for a rollback.
     pub fn take_back(&mut self, shard: Shard) -> Option<SharedRecord> {
         let log = self.shards.get_mut(&shard)?;
         let taken = log.records.pop_back()?;
@@ -534,7 +533,7 @@ impl Log {
         Some(taken)
     }
 
-    /// Takes back a shard that was made and that nobody was told of.
+    /// Rolls back the creation of a shard that has not been reported yet.
     pub fn uncreate_shard(&mut self, shard: Shard) {
         self.shards.remove(&shard);
         self.occupied.remove(&shard);
@@ -542,7 +541,7 @@ impl Log {
             .retain(|notice| *notice != MirrorNotice::Created(shard));
     }
 
-    /// Keeps the lease table in step with a metalog entry.
+    /// Updates the shards and leases for a metalog entry.
     pub fn note_meta(&mut self, op: &MetaOp) {
         match op {
             MetaOp::ShardNew(shard) => {
@@ -618,7 +617,7 @@ impl Log {
         }
     }
 
-    /// Makes a shard ahead of the metalog, with the grant that the authority will make.
+    /// Creates a shard before the metalog does, with the lease that the authority will grant.
     ///
     /// # Errors
     /// The shard exists.
@@ -641,7 +640,7 @@ impl Log {
         Ok(())
     }
 
-    /// Ends a shard ahead of the metalog.
+    /// Deletes a shard before the metalog does.
     pub fn drop_shard(&mut self, shard: Shard) {
         self.occupied.remove(&shard);
         if let Some(log) = self.shards.remove(&shard) {
@@ -650,13 +649,12 @@ impl Log {
         }
     }
 
-    /// Marks a shard as given back, ahead of the metalog: nothing more is appended to it.
+    /// Marks a lease as released before the metalog does, so that nothing more is appended.
     pub fn release(&mut self, shard: Shard, seq: Seq) {
         self.set_lease(shard, |lease| lease.released = Some(seq));
     }
 
-    /// Forgets what was given back ahead of the metalog and did not arrive: the metalog, as far as
-    /// it goes by now, tells of all that did.
+    /// Cancels the local releases that never reached the daemon. `meta` must be up to date.
     pub fn forget_releases(&mut self, meta: &Meta) {
         let shards: Vec<Shard> = self.shards().collect();
         for shard in shards {
@@ -666,8 +664,8 @@ impl Log {
         }
     }
 
-    /// Takes over how the shards stood that another log of this party ended, as far as they are
-    /// not here.
+    /// Copies the logs of deleted shards from this attachment's previous mirror, except for shards
+    /// that exist here.
     pub fn keep_ends(&mut self, old: &Self) {
         let is_ended = |(shard, _): &(&Shard, _)| !self.shards.contains_key(shard);
         let ended = old.ended.iter().filter(is_ended);
@@ -675,26 +673,25 @@ impl Log {
         self.ended.extend(ended);
     }
 
-    /// Returns whether a shard that was ended here stood at this mark then, or before: what is
-    /// behind the mark, if anything, was ended with it.
+    /// Returns whether this mirror deleted a shard whose log passed through this mark.
     #[must_use]
     pub fn has_ended_behind(&self, mark: &Mark) -> bool {
         let ended = self.ended.get(&mark.shard);
         ended.is_some_and(|log| log.chain_at(mark.seq) == Some(mark.chain))
     }
 
-    /// Forgets where a shard stood that was ended: nobody asks any more.
+    /// Drops the log of a deleted shard once it is no longer needed.
     pub fn forget_end(&mut self, shard: Shard) {
         self.ended.remove(&shard);
     }
 
-    /// Returns what the node made and ended since the last call.
+    /// Returns the creations and deletions since the last call.
     pub fn take_notices(&mut self) -> Vec<MirrorNotice> {
         core::mem::take(&mut self.notices)
     }
 
-    /// Has these reported, in place of what was to be: as far as the daemon, which knows of the
-    /// shards `known`, need hear of them.
+    /// Replaces the pending notices with those of `notices` that the daemon still needs. `known`
+    /// lists the shards that the daemon has.
     pub fn put_notices(&mut self, notices: Vec<MirrorNotice>, known: &BTreeSet<Shard>) {
         let is_news = |notice: &MirrorNotice| match *notice {
             MirrorNotice::Created(shard) => {
@@ -724,8 +721,8 @@ impl Log {
         }
     }
 
-    /// Drops the oldest entries of a shard, so that it has at most so many, of so many bytes; the
-    /// newest one stays.
+    /// Drops a shard's oldest entries until at most `count` entries and `len` bytes remain. The
+    /// newest entry is always retained.
     pub fn bound(&mut self, shard: Shard, (count, len): (usize, usize)) {
         let Some(log) = self.shards.get_mut(&shard) else {
             return;
@@ -735,8 +732,8 @@ impl Log {
         }
     }
 
-    /// Drops the entries at the front of a shard that are of others: a mirror keeps its own until
-    /// they are safe, and what came behind them.
+    /// Drops other leaders' entries from the start of a shard's log. A mirror retains its own
+    /// entries, and all after them, until they are durable.
     pub fn drop_others(&mut self, shard: Shard, own: AttachmentId) {
         let Some(log) = self.shards.get_mut(&shard) else {
             return;

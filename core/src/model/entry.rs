@@ -1,8 +1,7 @@
-//! Entries of a log and the operations in them, one enum per kind of shard.
+//! Log entries and their operations, with one enum for each kind of shard.
 //!
-//! Postcard writes enums by index and structs by order: variants and fields are only ever added at
-//! the end of an enum, and a shipped operation never changes its meaning; a new meaning is a new
-//! operation.
+//! Postcard encodes variants by index and fields by position, so the only compatible change is a
+//! new variant at the end of an enum. A released operation never changes its meaning.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -20,49 +19,49 @@ use crate::limits;
 use crate::text::Span;
 use crate::text::edit::Splices;
 
-/// Version of `apply`: mixed into every state hash, and told in the first frame.
+/// The version of `apply`. It is part of every state hash and is sent in the first frame.
 pub const APPLY_VERSION: u32 = 5;
 
-/// The first version whose states users have in journals: from it on, all of them are read.
+/// The oldest released version. Stored states of this and all later versions must stay readable.
 pub const APPLY_VERSION_MIN: u32 = 5;
 
-/// One line of a log.
+/// One entry of a shard's log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// Position in the shard, from 1, without gaps.
+    /// The position in the log, counted from 1 without gaps.
     pub seq: Seq,
-    /// Who sequenced it.
+    /// The leader that appended it.
     pub attachment: AttachmentId,
-    /// Under which fence.
+    /// The epoch of that leader's lease.
     pub epoch: Epoch,
-    /// Whose accepted proposal it is part of, if any.
+    /// The proposal that it belongs to, if any.
     pub origin: Option<Origin>,
-    /// What it does.
+    /// The change to the state.
     pub op: Op,
 }
 
-/// The proposal behind an entry.
+/// Identifies the proposal that produced an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Origin {
-    /// Who proposed.
+    /// The attachment that sent the proposal.
     pub author: AttachmentId,
-    /// Which of the author's proposals.
+    /// The id that its author gave it.
     pub id: ProposalId,
 }
 
-/// Hash of an entry's bytes and of the chain before it, so that logs compare in constant time.
+/// A hash of an entry and all earlier ones, so that logs can be compared in constant time.
 ///
-/// It finds logs that differ by accident, one in 2^128 of them not. Whoever wants two logs of one
-/// hash may be able to make them, and gains nothing: who appends to a log needs no such trick.
+/// It misses an accidental difference with probability 2^-128. It need not resist deliberate
+/// collisions, because an attacker who can append to a log already controls its contents.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ChainHash(pub [u8; 32]);
 
 impl ChainHash {
-    /// Returns the hash after an entry of these bytes: 16 bytes of SipHash-1-3 and 16 zeros. Logs
-    /// that protocol 1 wrote have 32 bytes here, and are read.
+    /// Returns the hash after one more entry: 16 bytes of SipHash-1-3 and 16 zeros. Logs from
+    /// protocol 1 use all 32 bytes, and remain readable.
     #[must_use]
     pub fn extend(self, entry_bytes: &[u8]) -> Self {
-        // The hash before is the key: as input it would cost as much as the entry does.
+        // The previous hash is the key, because hashing it as input would double the cost.
         let mut key = [0; 16];
         key.copy_from_slice(&self.0[..16]);
         let hash = SipHasher13::new_with_key(&key).hash(entry_bytes);
@@ -115,8 +114,8 @@ impl Op {
         )
     }
 
-    /// Returns a text of the operation that is longer than it may be in a new entry: what it is,
-    /// and the most bytes of it. An entry that is in a log already is applied whatever it holds.
+    /// Returns the description and byte limit of a string that is too long for a new entry. These
+    /// limits do not apply to entries that are already in a log.
     #[must_use]
     pub fn too_long(&self) -> Option<(&'static str, usize)> {
         let name = |name: &String| (name.len(), "the name", limits::NAME_LEN_MAX);
@@ -142,66 +141,66 @@ impl Op {
     }
 }
 
-/// What a buffer is for.
+/// The purpose of a buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BufferKind {
     /// A file, or text that may become one.
     File,
     /// A directory listing; its name ends in a slash.
     Directory,
-    /// Never modified, never put: `+Errors`, guides, boards of tools.
+    /// Text that never counts as modified and is not saved: `+Errors`, guides and tool output.
     Scratch,
     /// A tag of a window, a column or the top row.
     Tag,
 }
 
-/// Why a file was written or read.
+/// The reason why a file was written or read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SaveCause {
     /// The user's Put.
     Put,
-    /// A put in a tool's proposal.
+    /// A save that a tool proposed.
     Tool,
-    /// Putall.
+    /// The user's Putall.
     PutAll,
     /// The text was read from the file.
     Load,
 }
 
-/// What a buffer's text is on disk.
+/// The state of a buffer's file when it was last written or read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Saved {
     /// The version that was written or read.
     pub version: Version,
-    /// Which content that version had: the version at which it first arose.
+    /// Identifies that version's content by the version in which it first appeared.
     pub content: Version,
-    /// blake3 of the file's bytes.
+    /// The BLAKE3 hash of the file's bytes.
     pub digest: [u8; 32],
     /// The file's absolute path.
     pub path: String,
-    /// Why.
+    /// The action that wrote or read the file.
     pub cause: SaveCause,
 }
 
 /// A selection that an operation sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Dot {
-    /// Of which view.
+    /// The view whose selection is set.
     pub view: ViewId,
-    /// In positions after the operation.
+    /// The selection, in positions after the operation.
     pub at: Span,
 }
 
 /// One annotated span of a layer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Annotation {
-    /// Where; edits move it as they move views.
+    /// The annotated text. Edits move it as they move selections.
     pub at: Span,
     /// A style name of the theme; empty for none.
     pub style: String,
     /// 0 style only, 1 hint, 2 information, 3 warning, 4 error.
     pub severity: u8,
-    /// What it says; may be empty.
+    /// The message for the user, which may be empty.
     pub message: String,
 }
 
@@ -210,68 +209,69 @@ pub struct Annotation {
 pub enum BufferOp {
     /// First entry of the shard.
     Create {
-        /// What it is for.
+        /// Its purpose.
         kind: BufferKind,
         /// Its name: an absolute path, or empty.
         name: String,
     },
-    /// Appends text read from the file. No undo, no view moves, the buffer stays clean.
+    /// Appends text read from the file. It is not undoable, moves no view and keeps the buffer
+    /// clean.
     Load {
         /// At most [`limits::PIECE_LEN_MAX`] bytes.
         text: String,
     },
     /// Changes the text, as part of an undo group.
     Edit {
-        /// Ordered, disjoint, in positions of the version before.
+        /// Ordered and disjoint, in positions before the edit.
         splices: Splices,
-        /// Its step of undo; `None` is not undoable (tags, `+Errors`).
+        /// The undo group, or `None` if the edit cannot be undone, as in tags and `+Errors`.
         group: Option<GroupId>,
-        /// The selection of the view that typed, if any.
+        /// The new selection of the view in which the edit was made, if any.
         dot: Option<Dot>,
     },
     /// Undoes the latest group, which must be `group`.
     Undo {
         /// The group on top of the history.
         group: GroupId,
-        /// Which view's selection goes to what was touched last.
+        /// The view that selects the last change.
         view: Option<ViewId>,
     },
     /// Redoes the group undone last, which must be `group`.
     Redo {
-        /// The group on top of the undone ones.
+        /// The group on top of the redo history.
         group: GroupId,
-        /// Which view's selection goes to what was touched last.
+        /// The view that selects the last change.
         view: Option<ViewId>,
     },
     /// Sets a view's selection.
     Select(Dot),
     /// Sets the position at which a view's first visible line begins.
     Origin {
-        /// The view.
+        /// The view to scroll.
         view: ViewId,
-        /// The position.
+        /// Its first visible character.
         at: u64,
     },
     /// Adds a view with an empty selection at the start.
     ViewAdd(ViewId),
     /// Removes a view.
     ViewDel(ViewId),
-    /// Renames the buffer; a step of undo of its own group.
+    /// Renames the buffer.
     Name {
         /// The new name.
         name: String,
-        /// Its step of undo.
+        /// The undo group, or `None` if the rename cannot be undone.
         group: Option<GroupId>,
     },
-    /// The file on disk holds this version.
+    /// Records which version the file on disk holds.
     Saved(Saved),
     /// Replaces one owner's layer of annotations; an empty list removes it.
     Annotate {
-        /// Whose; gone when it detaches.
+        /// The layer is removed when this attachment detaches.
         owner: AttachmentId,
-        /// Which of the owner's layers.
+        /// The layer's name, unique for its owner.
         layer: String,
-        /// In order of `q0`.
+        /// Sorted by `q0`.
         spans: Vec<Annotation>,
     },
     /// Sets or, with `None`, removes a setting of the buffer (`tab`, `indent`, `read-only`).
@@ -281,22 +281,22 @@ pub enum BufferOp {
         /// Its value.
         value: Option<String>,
     },
-    /// Drops what an attachment that left owned here: annotations, proposal ids. An entry of the
-    /// buffer, not an effect of Detach, because two shards have no common order.
+    /// Removes a departed attachment's annotations and proposal ids. `Detach` cannot do that,
+    /// because entries of different shards have no common order.
     Forget(AttachmentId),
 }
 
-/// What a window shows.
+/// The contents of a window, below its tag.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Body {
-    /// A text.
+    /// A buffer.
     Buffer(BufferId),
     /// A terminal.
     Term(TermId),
 }
 
 impl Body {
-    /// Returns the text that it shows.
+    /// Returns the buffer that holds its text.
     #[must_use]
     pub const fn text(self) -> BufferId {
         match self {
@@ -313,10 +313,10 @@ pub enum WindowOp {
     Create {
         /// The buffer of its tag.
         tag: BufferId,
-        /// What it shows.
+        /// Its contents.
         body: Body,
     },
-    /// Shows something else.
+    /// Replaces the window's body.
     Body(Body),
     /// Sets or, with `None`, removes a setting of the window (`owner`, `scroll`).
     Setting {
@@ -341,7 +341,7 @@ pub enum LayoutOp {
         column: ColumnId,
         /// The buffer of its tag.
         tag: BufferId,
-        /// Its index, from 0; past the end is the end.
+        /// Its index, from 0. An index past the end appends it.
         index: u32,
         /// Its width.
         weight: u32,
@@ -350,18 +350,18 @@ pub enum LayoutOp {
     ColumnDel(ColumnId),
     /// Moves a column to an index.
     ColumnMove {
-        /// Which.
+        /// The column to move.
         column: ColumnId,
         /// Its index afterwards.
         index: u32,
     },
     /// Puts a window into a column.
     WindowAdd {
-        /// Which; it is in no column yet.
+        /// A window that is not in any column yet.
         window: WindowId,
-        /// Where.
+        /// The destination.
         column: ColumnId,
-        /// Its index, from 0; past the end is the end.
+        /// Its index, from 0. An index past the end appends it.
         index: u32,
         /// Its height.
         weight: u32,
@@ -370,9 +370,9 @@ pub enum LayoutOp {
     WindowDel(WindowId),
     /// Moves a window to an index of a column.
     WindowMove {
-        /// Which.
+        /// The window to move.
         window: WindowId,
-        /// To where.
+        /// The destination.
         column: ColumnId,
         /// Its index afterwards.
         index: u32,
@@ -383,18 +383,18 @@ pub enum LayoutOp {
     ColumnWeights(Vec<(ColumnId, u32)>),
     /// Sets heights of windows; 0 shows the tag alone.
     WindowWeights(Vec<(WindowId, u32)>),
-    /// Sorts the windows of a column into this order; it names each of them once.
+    /// Reorders the windows of a column.
     Sort {
-        /// Which.
+        /// The column to sort.
         column: ColumnId,
-        /// The order.
+        /// Each of its windows once, in the new order.
         windows: Vec<WindowId>,
     },
-    /// Says which view has the keyboard.
+    /// Sets the keyboard focus.
     Focus(Option<ViewId>),
 }
 
-/// One cell run of a terminal line.
+/// Adjacent cells of a terminal line that have the same style.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TermRun {
     /// Its text; wide characters take two cells.
@@ -417,36 +417,36 @@ pub struct TermLine {
 pub enum TermOp {
     /// First entry of the shard.
     Create {
-        /// Columns.
+        /// The width in cells.
         columns: u16,
-        /// Rows.
+        /// The height in cells.
         rows: u16,
         /// The command it runs.
         command: String,
     },
     /// Sets its size.
     Resize {
-        /// Columns.
+        /// The width in cells.
         columns: u16,
-        /// Rows.
+        /// The height in cells.
         rows: u16,
     },
     /// Replaces rows of the screen.
     Rows {
-        /// The first, from 0.
+        /// The first row to replace, from 0.
         first: u16,
         /// The new lines.
         lines: Vec<TermLine>,
     },
-    /// Lines that scrolled off the top, oldest first.
+    /// Adds lines to the scrollback, oldest first.
     Scrolled(Vec<TermLine>),
-    /// Where the cursor is.
+    /// Moves, shows or hides the cursor.
     Cursor {
         /// Row, from 0.
         row: u16,
         /// Column, from 0.
         column: u16,
-        /// Whether it shows.
+        /// Whether the cursor is drawn.
         is_visible: bool,
     },
     /// Sets the mode bits, see [`crate::model::term::mode`].
@@ -457,21 +457,22 @@ pub enum TermOp {
     Cwd(String),
     /// Marks a prompt at an absolute line.
     Prompt(u64),
-    /// Rings.
+    /// Rings the bell.
     Bell,
-    /// The process ended.
+    /// Records that the process has exited.
     Exit {
         /// Its exit code, or 128 plus the signal.
         code: i32,
     },
-    /// So many rows scrolled off the top as they are; blank ones follow the others.
+    /// Moves this many rows from the top of the screen to the scrollback, and adds blank rows
+    /// below.
     Rolled(u16),
-    /// So many lines scrolled off last are there no more: they come again in another width, or the
+    /// Removes this many of the newest scrollback lines, because they will be rewrapped or the
     /// program has cleared them.
     Recalled(u64),
 }
 
-/// What a party is.
+/// The kind of client behind an attachment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum AttachmentKind {
     /// A user interface; it may lead.
@@ -480,7 +481,7 @@ pub enum AttachmentKind {
     Tool,
 }
 
-/// Limits that `apply` obeys, written once into a session.
+/// The limits that `apply` enforces. They are fixed when a session is created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApplyLimits {
     /// Undo bytes per buffer.
@@ -491,22 +492,22 @@ pub struct ApplyLimits {
     pub scrollback_count: u64,
 }
 
-/// What was executed or looked up.
+/// A command or a Look, and the place where it was invoked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exec {
     /// Its id.
     pub id: ExecId,
-    /// Who asked.
+    /// The attachment that invoked it.
     pub asked_by: AttachmentId,
-    /// In which view.
+    /// The view in which it was invoked.
     pub view: ViewId,
-    /// In which buffer, at which version; readers wait for that version.
+    /// That view's buffer.
     pub buffer: BufferId,
-    /// The version.
+    /// The buffer's version at the time. Readers wait until they have it.
     pub version: Version,
-    /// Where.
+    /// The position of the text in that version.
     pub at: Span,
-    /// What.
+    /// The command line, or the text to look for.
     pub text: String,
     /// The argument of a chord, or empty.
     pub argument: String,
@@ -521,82 +522,82 @@ pub enum MetaOp {
     Genesis {
         /// Format of the log.
         format: u32,
-        /// What `apply` obeys.
+        /// The limits that `apply` enforces.
         limits: ApplyLimits,
     },
     /// Second entry of a session.
     Identity(SessionId),
     /// Sets the session's label.
     Label(String),
-    /// A shard begins, led by SERVER at epoch 0 unless a grant follows.
+    /// Creates a shard, led by SERVER at epoch 0 unless a grant follows.
     ShardNew(Shard),
-    /// A shard ends.
+    /// Deletes a shard.
     ShardDel(Shard),
-    /// A party joins.
+    /// Adds an attachment.
     Attach {
         /// Its id.
         id: AttachmentId,
-        /// What it is.
+        /// Whether it is a UI or a tool.
         kind: AttachmentKind,
         /// Its name: a tool's id, or the program and host of a UI.
         name: String,
     },
-    /// A party leaves; what it owned goes.
+    /// Removes an attachment and everything that it owns in the metalog.
     Detach(AttachmentId),
-    /// A shard gets a leader.
+    /// Gives a shard a new leader.
     LeaseGrant {
-        /// Which.
+        /// The leased shard.
         shard: Shard,
-        /// Who.
+        /// The new leader.
         to: AttachmentId,
-        /// Its new fence.
+        /// The new epoch.
         epoch: Epoch,
-        /// The shard's last entry then.
+        /// The shard's last entry at the time of the grant.
         head: Seq,
-        /// The chain hash there.
+        /// The chain hash at `head`.
         chain: ChainHash,
     },
-    /// Somebody asks the holder for a shard.
+    /// Asks the holder to release a lease.
     LeaseRequest {
-        /// Which.
+        /// The requested shard.
         shard: Shard,
-        /// Who.
+        /// The requester.
         by: AttachmentId,
     },
-    /// The holder gave it back.
+    /// Records that the holder has released a lease.
     LeaseRelease {
-        /// Which.
+        /// The released shard.
         shard: Shard,
-        /// Its last entry.
+        /// The shard's last entry under that lease.
         seq: Seq,
     },
-    /// The daemon took it back.
+    /// Returns a lease to the daemon.
     LeaseReclaim {
-        /// Which.
+        /// The reclaimed shard.
         shard: Shard,
-        /// The new fence, held by SERVER.
+        /// The new epoch, in which SERVER leads.
         epoch: Epoch,
-        /// The shard's last entry then: later ones of the old holder were not accepted.
+        /// The last accepted entry. Any later entries of the former holder are rejected.
         head: Seq,
-        /// The chain hash there.
+        /// The chain hash at `head`.
         chain: ChainHash,
     },
-    /// A request was refused.
+    /// Refuses a request for a lease.
     LeaseRefuse {
-        /// Which.
+        /// The requested shard.
         shard: Shard,
-        /// Whose.
+        /// The requester.
         by: AttachmentId,
     },
-    /// A plumb rule.
+    /// Adds a plumb rule.
     RuleAdd {
         /// Its id.
         rule: RuleId,
-        /// Whose; gone when it detaches.
+        /// The rule is removed when this attachment detaches.
         owner: AttachmentId,
-        /// The window it is for, or all.
+        /// The window that it applies to, or `None` for all windows.
         window: Option<WindowId>,
-        /// What it matches.
+        /// The pattern that the plumbed text must match.
         pattern: String,
         /// The port that matches go to.
         port: String,
@@ -610,66 +611,66 @@ pub enum MetaOp {
         /// Its value.
         value: Option<String>,
     },
-    /// Tells the user something.
+    /// Shows a notice to the user.
     Notify {
         /// Its id.
         notice: NoticeId,
-        /// Whose; gone when it detaches.
+        /// The notice is removed when this attachment detaches.
         owner: AttachmentId,
         /// 0 debug, 1 information, 2 warning, 3 error.
         level: u8,
-        /// What.
+        /// The message.
         text: String,
     },
-    /// Takes a notice back.
+    /// Removes a notice.
     NotifyClear(NoticeId),
-    /// A process began.
+    /// Records that a process has started.
     ProcStart {
         /// Its id.
         process: ProcessId,
-        /// Who asked.
+        /// The attachment that requested it.
         owner: AttachmentId,
         /// The command.
         command: String,
     },
-    /// A process ended.
+    /// Records that a process has exited.
     ProcExit {
-        /// Which.
+        /// The id from its `ProcStart`.
         process: ProcessId,
         /// Its exit code, or 128 plus the signal.
         code: i32,
     },
-    /// Something was executed or looked up.
+    /// Records a command or a Look.
     Exec(Box<Exec>),
-    /// A tool takes an execution for a time.
+    /// Records that a tool has claimed an execution for a limited time.
     Claim {
-        /// Which.
+        /// The claimed execution.
         exec: ExecId,
-        /// Who.
+        /// The tool.
         by: AttachmentId,
-        /// For how long, in milliseconds.
+        /// The duration of the claim, in milliseconds.
         ms: u32,
     },
-    /// A tool asks for rights.
+    /// Records a tool's request for permissions.
     GrantAsked {
         /// The tool's name.
         tool: String,
-        /// sha256 of the component.
+        /// The SHA-256 hash of the component.
         sha256: [u8; 32],
-        /// What it asks for, one line each.
+        /// The requested permissions, one line each.
         wants: Vec<String>,
     },
-    /// The user decided.
+    /// Records the user's answer to a request for permissions.
     GrantDecided {
         /// The tool's name.
         tool: String,
-        /// sha256 of the component.
+        /// The SHA-256 hash of the component.
         sha256: [u8; 32],
-        /// Granted or refused.
+        /// Whether the user granted them.
         is_granted: bool,
     },
-    /// A command is offered to the tool that takes those of its window. It is none before that has
-    /// said no.
+    /// Offers a command to the tool that handles its window's commands. It runs as an ordinary
+    /// command only if the tool declines.
     Offer(Box<Exec>),
 }
 
@@ -682,14 +683,15 @@ mod tests {
     #[test]
     fn the_chain_is_siphash_with_the_hash_before_as_its_key() {
         let chain = ChainHash::default().extend(b"one");
-        // Of another program, which also has the value for SipHash-2-4-128 of its authors.
+        // These come from another implementation, which matches the SipHash-2-4-128 reference
+        // value.
         let zeros = "0".repeat(32);
         let one = String::from("b325b1cbda5d3bac6ec4575e9fdcd634") + &zeros;
         assert_eq!(chain.to_string(), one);
         let two = chain.extend(b"an entry of more than one word");
         let known = String::from("aa1b39ff501486d8c82a86b572abdabb") + &zeros;
         assert_eq!(two.to_string(), known);
-        // What protocol 1 left in the second half says nothing.
+        // The second half, which protocol 1 used, is ignored.
         let mut older = chain;
         older.0[16..].fill(7);
         assert_eq!(older.extend(b"an entry of more than one word"), two);

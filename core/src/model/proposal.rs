@@ -1,7 +1,7 @@
-//! Changes asked for by somebody who does not lead: accepted whole or refused whole.
+//! Proposals: changes that a follower asks a leader to make, and their outcomes.
 //!
-//! Edits name the version they were computed on and are carried forward through the edits since.
-//! What follows edits (put, open, look) is asked of the daemon after they landed.
+//! An edit names the version that it was computed on, and is rebased over later edits. Follow-up
+//! work (put, open, look) is requested from the daemon after the edits have been applied.
 
 use alloc::string::{String, ToString};
 use alloc::vec;
@@ -16,32 +16,32 @@ use crate::model::entry::{Annotation, Origin, Saved};
 use crate::text::Span;
 use crate::text::edit::Splice;
 
-/// What several leaders do with one proposal.
+/// Whether a proposal may be applied in part.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Atomicity {
-    /// All or nothing; refused when more than one party leads what it changes.
+    /// All or nothing. The proposal is refused if its shards have different leaders.
     #[default]
     All,
-    /// Each buffer is decided on for itself, by whoever leads it, and so is what is about no
-    /// buffer. An item of the outcome has the refusal of its part.
+    /// Each buffer's leader decides on its changes separately, and changes without a buffer are
+    /// separate too. Each item of the outcome carries the refusal of its part, if any.
     Each,
 }
 
-/// A change to buffers and windows, asked of whoever leads them.
+/// A request to the leaders of buffers and windows to change them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proposal {
-    /// Who asks.
+    /// The attachment that sent it.
     pub author: AttachmentId,
-    /// Increasing per author: a repeated id is not applied twice.
+    /// Increases with each proposal of an author. A repeated id is not applied twice.
     pub id: ProposalId,
-    /// What several leaders do with it.
+    /// Whether it may be applied in part.
     pub atomicity: Atomicity,
-    /// In order; later edits of a buffer are in positions after the earlier ones.
+    /// In order. The positions of an edit refer to the text after the earlier edits.
     pub changes: Vec<Change>,
 }
 
 impl Proposal {
-    /// Returns what the entries of this proposal carry.
+    /// Returns the origin that marks this proposal's entries.
     #[must_use]
     pub const fn origin(&self) -> Origin {
         Origin {
@@ -50,7 +50,7 @@ impl Proposal {
         }
     }
 
-    /// Returns the proposal of some of its changes, named by their places, which are in order.
+    /// Returns a proposal with only the changes at these ascending indexes.
     #[must_use]
     pub fn part(&self, at: &[usize]) -> Self {
         Self {
@@ -67,58 +67,58 @@ impl Proposal {
 pub enum Change {
     /// Edits a buffer.
     Edit {
-        /// Which.
+        /// The buffer to edit.
         buffer: BufferId,
-        /// The version that the positions are of; for a second edit of the same buffer in one
-        /// proposal: the same version, the positions being those after the first edit.
+        /// The version that the positions refer to. Later edits of the buffer in the same proposal
+        /// repeat this version, but use positions after the earlier edits.
         base: Version,
         /// Ordered and disjoint.
         splices: Vec<Splice>,
     },
     /// Sets a selection, in positions of the newest version.
     Select {
-        /// Of which view.
+        /// The view whose selection is set.
         view: ViewId,
-        /// Where; clamped to the text.
+        /// The selection, which is clamped to the text.
         at: Span,
     },
-    /// Shows a buffer in a window, made if it has none, at an address.
+    /// Shows a buffer at an address, in a new window if it has none.
     Show {
-        /// Which.
+        /// The buffer to show.
         buffer: BufferId,
         /// A line number, `#n` or nothing.
         address: String,
     },
     /// Replaces a layer of the author's annotations.
     Annotate {
-        /// Of which buffer.
+        /// The buffer to annotate.
         buffer: BufferId,
-        /// The version that the positions are of.
+        /// The version that the positions refer to.
         base: Version,
-        /// Which layer.
+        /// The layer's name.
         layer: String,
-        /// Its spans; none clears it.
+        /// The new annotations. An empty list removes the layer.
         spans: Vec<Annotation>,
     },
-    /// Sets the text of a scratch window, found by name or made.
+    /// Sets the text of a scratch window, creating it if needed.
     Board {
         /// Its name.
         name: String,
         /// Its whole text.
         text: String,
-        /// Where it is made; the last column if none.
+        /// The column for a new window; by default the last one.
         column: Option<ColumnId>,
     },
-    /// Appends to a scratch window (`DIR/+Errors`, `+Recovered`), found by name or made.
+    /// Appends to a scratch window such as `DIR/+Errors`, creating it if needed.
     Append {
         /// Its name.
         name: String,
-        /// What is appended.
+        /// The text to append.
         text: String,
     },
-    /// A named segment of a window's tag; an empty text removes it.
+    /// Sets a named segment of a window's tag. An empty text removes it.
     TagSegment {
-        /// Which window.
+        /// The window whose tag shows it.
         window: WindowId,
         /// The segment's name.
         name: String,
@@ -132,9 +132,9 @@ pub enum Change {
         /// A line number, `#n` or nothing.
         address: String,
     },
-    /// Puts a buffer, unless others edited it since `version`.
+    /// Saves a buffer, unless others have edited it since `version`.
     Put {
-        /// Which.
+        /// The buffer to save.
         buffer: BufferId,
         /// The version that the author saw, before this proposal's own edits.
         version: Version,
@@ -143,46 +143,46 @@ pub enum Change {
     GetIfClean(BufferId),
     /// Closes a window whose buffer is clean or shown elsewhere.
     Close(WindowId),
-    /// Looks a text up in a window, as B3 does.
+    /// Runs Look in a window, as B3 does.
     Look {
-        /// Where.
+        /// The window to start in.
         window: WindowId,
-        /// What.
+        /// The text to look for.
         text: String,
     },
-    /// The daemon wrote or read a file: what the leader's `Saved` entry says.
+    /// Asks the leader to record that the daemon has written or read a file.
     Saved {
-        /// Which buffer.
+        /// The file's buffer.
         buffer: BufferId,
-        /// What is on disk.
+        /// The state of the file.
         saved: Saved,
     },
     /// Renames a buffer.
     Name {
-        /// Which.
+        /// The buffer to rename.
         buffer: BufferId,
         /// Its new name.
         name: String,
     },
-    /// Undoes a group, which must be the latest of the buffer: an Undo over several buffers comes
-    /// to a buffer that another party leads.
+    /// Undoes a buffer's latest group. An Undo that spans several buffers sends this for each one
+    /// that has another leader.
     Undo {
-        /// Which buffer.
+        /// The buffer to change.
         buffer: BufferId,
-        /// Which group.
+        /// The group to undo.
         group: GroupId,
     },
     /// Redoes a group, which must be the one undone last in the buffer.
     Redo {
-        /// Which buffer.
+        /// The buffer to change.
         buffer: BufferId,
-        /// Which group.
+        /// The group to redo.
         group: GroupId,
     },
 }
 
-/// The base of what was computed on a version that the log does not have: whoever leads refuses it
-/// as stale, if it did not land before.
+/// The base of a change that was computed on a version that is not in the log. The leader refuses
+/// it as stale, unless it has already been applied.
 pub const NO_VERSION: Version = Version::new(u64::MAX);
 
 impl Change {
@@ -197,7 +197,8 @@ impl Change {
         }
     }
 
-    /// Returns the buffer whose leader decides; none when the leader of the layout does.
+    /// Returns the buffer whose leader decides, or `None` if the change alone does not determine
+    /// one.
     #[must_use]
     pub const fn buffer(&self) -> Option<BufferId> {
         match self {
@@ -220,7 +221,7 @@ impl Change {
         }
     }
 
-    /// Returns whether it is done outside the logs, after the edits landed.
+    /// Returns whether it is carried out outside the logs, after the edits have been applied.
     #[must_use]
     pub const fn is_follow_up(&self) -> bool {
         matches!(
@@ -230,45 +231,44 @@ impl Change {
     }
 }
 
-/// Where one change ended.
+/// The result of one change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Landed {
-    /// The buffer it was about or made.
+    /// The buffer that it affected or created.
     pub buffer: Option<BufferId>,
     /// That buffer's version afterwards.
     pub version: Version,
-    /// The window it was about or made.
+    /// The window that it affected or created.
     pub window: Option<WindowId>,
-    /// Why a change that follows the edits was not carried out; why this part of a proposal was
-    /// refused that is decided on for each buffer.
+    /// The reason why this follow-up, or this part of an [`Atomicity::Each`] proposal, was refused.
     pub refusal: Option<Refusal>,
 }
 
-/// Why a proposal, or one change after its edits, was refused.
+/// The reason why a proposal or one of its changes was refused.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
-    /// An edit overlaps what was changed since its base.
+    /// An edit overlaps a change that was made after its base.
     #[error(
         "the edit of #{},#{} overlaps a later change of buffer {buffer} (now version {version}); \
          compute it again", .at.q0, .at.q1
     )]
     Conflict {
-        /// In which buffer.
+        /// The buffer with the conflict.
         buffer: BufferId,
-        /// Its version now.
+        /// Its current version.
         version: Version,
         /// The span of the edit.
         at: Span,
     },
-    /// The base is older than what is kept, or newer than what there is.
+    /// The base version is no longer retained, or does not exist yet.
     #[error(
         "computed on a version of buffer {buffer} that is not kept (now version {version}); read \
          it again"
     )]
     Stale {
-        /// Of which buffer.
+        /// The buffer to read again.
         buffer: BufferId,
-        /// Its version now.
+        /// Its current version.
         version: Version,
     },
     /// No such buffer, window or view.
@@ -277,30 +277,30 @@ pub enum Refusal {
     /// A span is outside its text, or out of order.
     #[error("out of range: {0}")]
     OutOfRange(String),
-    /// More than one party leads what it changes.
+    /// The affected shards have different leaders.
     #[error(
         "the proposal changes shards that have different leaders; send a separate proposal for each"
     )]
     SplitLeadership,
-    /// The leader is away or changing; the same proposal may be sent again.
+    /// The leader is disconnected or changing. The same proposal may be sent again.
     #[error("{0}; try again")]
     Retry(String),
-    /// Not allowed to the author.
+    /// The author lacks a permission.
     #[error("not granted: {0}")]
     NotGranted(String),
-    /// Something else, in words for the user.
+    /// Any other reason, as a message for the user.
     #[error("{0}")]
     Refused(String),
-    /// The group is not next in the buffer: it was changed since.
+    /// The group is not the next to undo or redo, because the buffer has changed since.
     #[error("buffer {buffer} has changed in the meantime (now version {version})")]
     Diverged {
-        /// Which buffer.
+        /// The changed buffer.
         buffer: BufferId,
-        /// Its version now.
+        /// Its current version.
         version: Version,
     },
-    /// More than one buffer, or leader, refuses: what each of them says. For edits: each buffer
-    /// whose edit must be computed again, with its version now.
+    /// The refusals of several buffers or leaders. For edits, it lists every buffer whose edit must
+    /// be computed again, with its current version.
     #[error("{}", Vec::from_iter(.0.iter().map(ToString::to_string)).join("; also "))]
     Several(#[serde(deserialize_with = "not_nested")] Vec<Self>),
 }
@@ -340,7 +340,7 @@ fn not_nested<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Refusal>
 }
 
 impl Refusal {
-    /// Returns what several refusals are together; none of none. What is said twice counts once.
+    /// Combines refusals into one, without duplicates. Returns `None` if there are none.
     #[must_use]
     pub fn of_all(refusals: impl IntoIterator<Item = Self>) -> Option<Self> {
         let mut all: Vec<Self> = Vec::new();
@@ -360,10 +360,10 @@ impl Refusal {
     }
 }
 
-/// How a proposal ended: one item a change, in order, or why nothing happened.
+/// A proposal's result: one item for each change, in order, or the reason why none was applied.
 pub type Outcome = Result<Vec<Landed>, Refusal>;
 
-/// Returns whether an author may ask again for something that was put off.
+/// Returns whether any part was refused only temporarily, so that the author may retry.
 #[must_use]
 pub fn is_put_off(outcome: &Outcome) -> bool {
     let is_retry = |refusal: &Refusal| match refusal {
@@ -377,17 +377,17 @@ pub fn is_put_off(outcome: &Outcome) -> bool {
     }
 }
 
-/// The outcomes of a proposal's parts, as they come.
+/// Collects the outcomes of a proposal's parts.
 #[derive(Clone, Debug)]
 pub struct Parts {
-    /// By place in the whole proposal.
+    /// Indexed like the changes of the whole proposal.
     items: Vec<Option<Landed>>,
     refusals: Vec<Refusal>,
     has_landed: bool,
 }
 
 impl Parts {
-    /// Returns the parts of a proposal of `count` changes, none of them decided on.
+    /// Returns an empty collection for a proposal of `count` changes.
     #[must_use]
     pub fn new(count: usize) -> Self {
         Self {
@@ -397,14 +397,15 @@ impl Parts {
         }
     }
 
-    /// Notes how one part ended: the changes at `at`, about `places` as they are now.
+    /// Records the outcome of the changes at the indexes `at`. `places` supplies the current buffer
+    /// and version for each change that has no item in the outcome.
     pub fn note(&mut self, at: &[usize], places: Vec<Landed>, outcome: Outcome) {
         let (landed, refusal) = match outcome {
             Ok(landed) => (landed, None),
             Err(refusal) => (Vec::new(), Some(refusal)),
         };
         self.has_landed |= refusal.is_none();
-        // Another party's outcome may be shorter than what it was asked.
+        // Another leader may return fewer items than it was sent changes.
         let missing = places.into_iter().skip(landed.len()).map(|mut place| {
             place.refusal = refusal.as_ref().map(|refusal| about(refusal, place.buffer));
             place
@@ -416,17 +417,16 @@ impl Parts {
         self.refusals.extend(refusal);
     }
 
-    /// Returns whether every change is decided on.
+    /// Returns whether every change has an outcome.
     #[must_use]
     pub fn is_complete(&self) -> bool {
         self.items.iter().all(Option::is_some)
     }
 
-    /// Returns how the proposal ended: one item a change, those of refused parts with the refusal;
-    /// a refusal when no part landed.
+    /// Returns one item for each change. The items of refused parts carry their refusals.
     ///
     /// # Errors
-    /// What all parts were refused for.
+    /// The combined refusals, if no part was applied.
     pub fn outcome(self) -> Outcome {
         let items = self.items.into_iter().map(Option::unwrap_or_default);
         match Refusal::of_all(self.refusals) {
@@ -436,7 +436,7 @@ impl Parts {
     }
 }
 
-/// Returns what a refusal of several buffers says of one of them; all of it, if nothing.
+/// Returns the part of a combined refusal that concerns a buffer, or all of it if no part does.
 fn about(refusal: &Refusal, buffer: Option<BufferId>) -> Refusal {
     let Refusal::Several(all) = refusal else {
         return refusal.clone();
