@@ -1,5 +1,8 @@
 //! Replication: a node leads some shards and follows the rest. The daemon's node is inside the
 //! [`authority`], and every other node is inside a [`client`].
+//!
+//! Start with [`node`]. The modules from `buffers` to `judge` choose the entries that a leader
+//! appends, and `trackers` holds their local state.
 
 pub mod private;
 

@@ -1,4 +1,4 @@
-//! Internal: editing as a leader does it: typing, replacing, selecting.
+//! Internal: changes the text, views and settings of a buffer that the node leads.
 
 use alloc::string::String;
 
@@ -16,7 +16,7 @@ const PIECE_COUNT: u64 = limits::PIECE_LEN_MAX as u64 / 4;
 
 /// Replaces a span of a view's text and selects `dot` in it afterwards.
 ///
-/// Tags are not part of undo; in them `group` is ignored.
+/// Tags have no undo history, so they ignore `group`.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -48,8 +48,8 @@ pub fn replace(
     Ok(())
 }
 
-/// Adds a view that the text of its window lacks. Whoever comes to lead a text adds them all,
-/// but not while a fresh snapshot is on its way, and the user goes on meanwhile.
+/// Adds a view if its buffer lacks it. A new leader normally adds all views, but not while it waits
+/// for a snapshot, and the user can keep typing meanwhile.
 fn add_missing_view(node: &mut Node, id: BufferId, view: ViewId) -> Result<(), NodeError> {
     let buffer = node.state().buffer(id);
     if buffer.is_some_and(|buffer| buffer.view(view).is_none()) {
@@ -58,8 +58,8 @@ fn add_missing_view(node: &mut Node, id: BufferId, view: ViewId) -> Result<(), N
     Ok(())
 }
 
-/// Cuts a text that is longer than one edit brings, and appends all pieces but the last, which
-/// it returns. They are one step of undo.
+/// Splits a splice that is too long for one entry. Appends all pieces but the last, which it
+/// returns.
 fn replace_but_last(
     node: &mut Node,
     (id, view): (BufferId, ViewId),
@@ -88,7 +88,7 @@ fn replace_but_last(
     Ok(Splice::new(at, rest))
 }
 
-/// Sets a view's selection, clamped to the text. Nothing is appended when it is so already.
+/// Sets a view's selection, clamped to the text. Appends nothing if it is unchanged.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -120,7 +120,7 @@ pub fn set_origin(node: &mut Node, view: ViewId, at: u64) -> Result<(), NodeErro
     Ok(())
 }
 
-/// Sets a setting of a buffer.
+/// Sets or, with `None`, removes a buffer setting.
 ///
 /// # Errors
 /// As [`Node::append`].

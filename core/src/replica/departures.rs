@@ -9,9 +9,6 @@ use crate::model::records::TAG_SEGMENT;
 use crate::replica::node::{Node, NodeError};
 
 /// Removes a departed attachment's data from the buffers and tags that this node leads.
-///
-/// # Errors
-/// As [`Node::append`].
 pub(crate) fn forget(node: &mut Node, attachment: AttachmentId) -> Result<(), NodeError> {
     let owned: Vec<BufferId> = node
         .state()
@@ -27,9 +24,6 @@ pub(crate) fn forget(node: &mut Node, attachment: AttachmentId) -> Result<(), No
 }
 
 /// Removes from a buffer the data of departed attachments that its previous leader left behind.
-///
-/// # Errors
-/// As [`Node::append`].
 pub(crate) fn forget_gone(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let Some(buffer) = node.state().buffer(id) else {
         return Ok(());
@@ -44,10 +38,7 @@ pub(crate) fn forget_gone(node: &mut Node, id: BufferId) -> Result<(), NodeError
     Ok(())
 }
 
-/// Takes back what an attachment said in the tags of the windows that this node leads.
-///
-/// # Errors
-/// As [`Node::append`].
+/// Removes an attachment's tag segments from the windows that this node leads.
 fn forget_segments(node: &mut Node, attachment: AttachmentId) -> Result<(), NodeError> {
     let windows = node.state().windows();
     let owned = windows.flat_map(|(id, window)| {

@@ -1,8 +1,13 @@
-//! An attachment's state and logs: it leads what it holds and follows the rest.
+//! One attachment's replica: its state and logs. It leads some shards and follows the rest.
 //!
-//! The daemon, a UI, the tool host, the simulator and the tests drive this same code. What a
-//! leader appends is applied at once; what a follower receives is applied in order. Further files:
-//! editing, windows, tags and proposals as any leader does them, then the two protocol parties.
+//! The daemon, the UIs and the simulator all run this code. An entry arrives in one of three ways,
+//! and is applied before it enters the log:
+//!
+//! - [`Node::append`]: this node leads the shard.
+//! - [`Node::accept`]: the authority checks the entries of another leader.
+//! - [`Node::follow`]: a mirror replays the entries that the authority has accepted.
+//!
+//! Editing, windows, undo and decisions on proposals are separate modules, which call `append`.
 
 pub(super) mod bridge;
 pub mod decorations;
@@ -47,25 +52,25 @@ use crate::protocol::v2::Mark;
 use crate::protocol::wire;
 use crate::text::edit::Splices;
 
-/// Missing for everyone but a panel's tool. [`NodeError`] cannot get a variant for that.
+/// Missing for every author but a panel's tool. The released [`NodeError`] has no such variant.
 pub(super) const WRITE_ACCESS: &str = "write access to the panel";
 
-/// Why a node does not do what was asked.
+/// The reason why an operation on a node failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NodeError {
-    /// The log refused it.
+    /// The log rejected the entry.
     #[error(transparent)]
     Log(#[from] LogError),
-    /// The state refused it.
+    /// The entry does not apply to the state.
     #[error("{0}: {1}")]
     Apply(Shard, ApplyError),
-    /// Bytes that are no entry.
+    /// The bytes are not a valid entry.
     #[error("cannot decode the entry")]
     Bytes,
-    /// No such view, window, column or buffer; says which.
+    /// The named object, such as a view, window, column or buffer, does not exist.
     #[error("{}", describe_missing(.0))]
     Missing(&'static str),
-    /// More than the entries of one proposal may be.
+    /// The entries of one proposal exceed their size limit.
     #[error(
         "more than {} MiB at once; split the change into smaller parts",
         limits::PROPOSAL_LEN_MAX >> 20
@@ -74,7 +79,7 @@ pub enum NodeError {
     /// The entries belong to a proposal that is not assigned to their leader.
     #[error("the entries belong to a withdrawn proposal")]
     Withdrawn,
-    /// More of something than there may be: of what, and the most of it.
+    /// A limit was exceeded. The fields are its description and its value.
     #[error("{0}: more than {1}")]
     Limit(&'static str, usize),
 }
@@ -95,7 +100,7 @@ pub struct Node {
     pub(super) log: Log,
     next_counter: u64,
     shared_group: Option<GroupId>,
-    /// Recent changes of each buffer, for carrying proposals forward.
+    /// The recent changes of each buffer, for rebasing proposals.
     pub(super) recent: MruMap<BufferId, Recent>,
     /// How many nodes this one has replaced.
     generation: u64,
@@ -103,7 +108,7 @@ pub struct Node {
     bridges: BTreeMap<BufferId, Bridge>,
     /// The drafts, and how positions in earlier ones continue.
     trails: BTreeMap<BufferId, Trail>,
-    /// Shards appended to by this node since they were last shipped.
+    /// The shards with entries by this node that have not been sent yet.
     pub(super) unshipped: BTreeSet<Shard>,
     /// Open while a proposal is being applied.
     transaction: Option<Transaction>,
@@ -160,13 +165,13 @@ impl Node {
         }
     }
 
-    /// Returns whose node it is.
+    /// Returns the attachment that owns this node.
     #[must_use]
     pub const fn attachment(&self) -> AttachmentId {
         self.attachment
     }
 
-    /// Returns the state, all appended and received entries applied.
+    /// Returns the state after all appended and received entries.
     #[must_use]
     pub const fn state(&self) -> &State {
         &self.state
@@ -217,7 +222,7 @@ impl Node {
             .ok_or(NodeError::Missing("the view"))
     }
 
-    /// Returns a view's selection and origin; at the start for a view that was not added.
+    /// Returns a view's selection and origin. Both are zero if its buffer lacks the view.
     ///
     /// # Errors
     /// No such view.
@@ -239,7 +244,7 @@ impl Node {
         party.is_some_and(|party| role::Role::of(party.kind, &party.name) == role::Role::Command)
     }
 
-    /// Returns the next counter of this node's ids.
+    /// Returns the counter of the next id that this node will issue.
     #[must_use]
     pub const fn counter(&self) -> u64 {
         self.next_counter
@@ -263,7 +268,7 @@ impl Node {
         self.shared_group = group;
     }
 
-    /// Returns a fresh proposal id, higher than all before.
+    /// Returns a fresh proposal id, higher than all earlier ones.
     pub fn new_proposal(&mut self) -> ProposalId {
         ProposalId::new(self.alloc())
     }
@@ -313,8 +318,8 @@ impl Node {
         Ok(self.log.push(record))
     }
 
-    /// Applies the next record of a shard, which comes into the log only then: one that is refused
-    /// leaves nothing.
+    /// Applies a shard's next record. Call it before pushing the record, so that an invalid one
+    /// never enters the log.
     #[inline]
     pub(super) fn apply(&mut self, record: &Record) -> Result<(), NodeError> {
         let applied = self.state.apply(record.shard, &record.entry);
@@ -412,7 +417,7 @@ impl Node {
         self.append(Shard::Window(id), Op::Window(op))
     }
 
-    /// Makes a shard that this node leads.
+    /// Creates a shard, led by this node.
     ///
     /// # Errors
     /// The shard exists.
@@ -433,7 +438,7 @@ impl Node {
         Ok(())
     }
 
-    /// Checks that there may be one more shard.
+    /// Checks that the session has room for another shard.
     pub(super) fn check_shard_count(&self) -> Result<(), NodeError> {
         let most = limits::SHARD_COUNT_MAX;
         if self.state.shard_count() < most as u64 {
@@ -442,7 +447,7 @@ impl Node {
         Err(NodeError::Limit("buffers and windows", most))
     }
 
-    /// Ends a shard that this node leads.
+    /// Deletes a shard that this node leads.
     ///
     /// # Errors
     /// The node does not lead the shard.
@@ -461,7 +466,7 @@ impl Node {
         Ok(())
     }
 
-    /// Drops what is kept beside the state of a shard that ended.
+    /// Drops the local data of a deleted shard.
     fn forget_shard(&mut self, shard: Shard) {
         self.unshipped.remove(&shard);
         self.hashes.forget(shard);
@@ -472,7 +477,7 @@ impl Node {
         }
     }
 
-    /// Makes an empty buffer that this node leads.
+    /// Creates an empty buffer, led by this node.
     ///
     /// # Errors
     /// As [`Self::append`].
@@ -481,7 +486,7 @@ impl Node {
             kind,
             name: name.into(),
         };
-        // Before the shard is made: refused is refused whole.
+        // Check first, so that a name that is too long leaves no empty shard behind.
         check_text(&Op::Buffer(create.clone()))?;
         let id = BufferId::new(self.alloc());
         self.create_shard(Shard::Buffer(id))?;
@@ -531,11 +536,11 @@ impl Node {
         self.state = before;
     }
 
-    /// Follows an entry that another party sequenced. Returns nothing for an entry that is here
-    /// already, or of a shard that ended.
+    /// Applies an entry from another leader. Returns `None` if it was already applied or its shard
+    /// has been deleted.
     ///
     /// # Errors
-    /// The entry is damaged, out of place or does not apply: the replica needs a fresh snapshot.
+    /// The entry is corrupt, out of sequence or does not apply. The replica needs a new snapshot.
     pub fn follow(
         &mut self,
         shard: Shard,
@@ -670,14 +675,14 @@ impl Node {
         Some(seq)
     }
 
-    /// Makes the node of an authority, which goes on behind what it has replayed: with ids from
-    /// this counter, and under this fence where SERVER always leads.
+    /// Turns a node that has replayed the journal into the authority's. New ids start at `counter`,
+    /// and `pinned` is the epoch of the shards that the daemon always leads.
     pub(super) fn begin_run(&mut self, counter: u64, pinned: Epoch) {
         self.next_counter = counter;
         self.log.become_authority(pinned);
     }
 
-    /// Drops the entries of a shard up to and including `upto`; the state keeps what they did.
+    /// Drops the entries of a shard up to and including `upto`. The state is unchanged.
     pub fn compact(&mut self, shard: Shard, upto: Seq) {
         self.log.compact(shard, upto);
     }

@@ -1,4 +1,4 @@
-//! Internal: changing several texts at once, as the commands of `Edit` do: one step of undo, or nothing.
+//! Internal: applies computed changes to buffers, such as those of `Edit` scripts and proposals.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,24 +12,24 @@ use crate::replica::node::{Node, NodeError};
 use crate::replica::windows::panels;
 use crate::text::edit::{self, Splice};
 
-/// What changes in one text, as it was computed on one of its versions.
+/// The changes to one buffer, computed on one of its versions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rewrite {
-    /// Which text.
+    /// The buffer to change.
     pub buffer: BufferId,
-    /// The version that the positions are of.
+    /// The version that the positions refer to.
     pub base: Version,
-    /// Ordered and disjoint; any number of any length.
+    /// Ordered and disjoint, with no limit on their number or size.
     pub splices: Vec<Splice>,
-    /// A selection behind the change; it is set only if nobody has changed the text since.
+    /// The selection after the change. It is set only if the buffer is still at `base`.
     pub dot: Option<Dot>,
 }
 
-/// Changes texts that this node leads as one step of undo, each carried over what happened
-/// since its base. A large change goes in several entries.
+/// Rebases and applies changes to buffers that this node leads, as one undo step. A large change is
+/// split into several entries.
 ///
 /// # Errors
-/// What each text has against it; then nothing was changed.
+/// The refusals of all parts that cannot be rebased. Nothing has changed.
 pub fn rewrite(node: &mut Node, parts: Vec<Rewrite>, group: GroupId) -> Result<(), Refusal> {
     let mut carried = Vec::new();
     let mut refusals = Vec::new();

@@ -1,4 +1,4 @@
-//! Internal: finds the name and the bar in the text of a tag, whatever characters the name contains.
+//! Internal: finds the name and the bar in a tag, whatever characters the name contains.
 
 use alloc::borrow::Cow;
 use alloc::string::{String, ToString};
@@ -66,7 +66,7 @@ pub(super) fn of(state: &State, window: WindowId) -> Option<String> {
     state.buffer(tag).map(|tag| tag.text().to_string())
 }
 
-/// Returns the name that a tag's text holds, if the view is a tag of a window.
+/// Returns the unquoted name in a view, if that is a window's tag.
 pub(super) fn name_in_tag(state: &State, view: ViewId) -> Option<String> {
     let ViewId::Tag(window) = view else {
         return None;
@@ -76,13 +76,13 @@ pub(super) fn name_in_tag(state: &State, view: ViewId) -> Option<String> {
     Some(name::unquote(name_in(&tag, &written(current))).into_owned())
 }
 
-/// Returns what a window shows.
+/// Returns the buffer that a window's tag describes.
 pub(super) fn body_buffer(state: &State, window: WindowId) -> Option<(BufferId, &Buffer)> {
     let id = state.window(window)?.body.text();
     Some((id, state.buffer(id)?))
 }
 
-/// Returns what a window shows if the user may name it: a terminal or a panel names itself.
+/// Like [`body_buffer`], but only if the user may rename it. Terminals and panels name themselves.
 pub(super) fn nameable(state: &State, window: WindowId) -> Option<(BufferId, &Buffer)> {
     let body = body_buffer(state, window);
     body.filter(|(id, _)| state.term(id.term()).is_none() && state.dock(*id).is_none())

@@ -1,4 +1,4 @@
-//! Internal: terminals as the daemon leads them: nobody else ever does.
+//! Internal: creates and updates terminal shards, which only the daemon leads.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,7 +8,7 @@ use crate::model::entry::{Op, TermOp};
 use crate::model::term::{Frame, Term};
 use crate::replica::node::{Node, NodeError};
 
-/// Makes a terminal that runs a command in a directory; the process has its number.
+/// Creates a terminal for a command. The terminal's id and its process id have the same number.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -39,7 +39,7 @@ pub fn append_term(node: &mut Node, id: TermId, op: TermOp) -> Result<(), NodeEr
     node.append(Shard::Term(id), Op::Term(op)).map(|_| ())
 }
 
-/// Brings a terminal to what its program's screen is by now.
+/// Appends the differences between a terminal's state and the emulator's current frame.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -61,7 +61,7 @@ pub fn unseen_terms(node: &Node) -> Vec<TermId> {
         .collect()
 }
 
-/// Notes that the programs of all terminals are gone, with the run of the daemon that had them.
+/// Marks all running terminals as exited, because their programs died with the previous daemon.
 pub(super) fn end_terms(node: &mut Node, code: i32) {
     let running = node
         .state()

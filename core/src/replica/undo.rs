@@ -1,4 +1,4 @@
-//! Internal: undo and Redo as a leader does them: over all buffers of a group, saying which could not follow.
+//! Internal: undoes and redoes a group in all of its buffers, and reports those that have diverged.
 //!
 //! A sharing UI steps over its own groups only. The `Undo` and `Redo` ops serve where such a group
 //! is next in the history, and an inverse edit everywhere else.
@@ -27,27 +27,27 @@ use crate::model::proposal::Refusal;
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 
-/// What an Undo or Redo did.
+/// The effects of an Undo or Redo.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Undone {
-    /// The group; none when there was nothing to do.
+    /// The group, or `None` if there was nothing to do.
     pub group: Option<GroupId>,
-    /// Buffers in which the group was taken back or brought again.
+    /// The buffers in which the group was undone or redone.
     pub buffers: Vec<BufferId>,
-    /// Buffers of the group that could not follow.
+    /// The group's buffers in which that was not possible.
     pub diverged: Vec<Diverged>,
-    /// Buffers in which the group is next and that other parties lead: to be proposed to them.
+    /// The buffers that need a proposal, because they have other leaders.
     pub elsewhere: Vec<BufferId>,
-    /// The proposals to these parties; their outcomes tell whether the buffers followed.
+    /// The proposals that were sent for those buffers.
     pub proposed: Vec<(ProposalId, BufferId)>,
 }
 
-/// A buffer that could not follow an Undo or Redo.
+/// A buffer in which a group could not be undone or redone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diverged {
-    /// Its name.
+    /// The buffer's name.
     pub name: String,
-    /// Whether it no longer knows the group; else it was changed since.
+    /// Whether the group has left its history. Otherwise the buffer has changed since.
     pub is_forgotten: bool,
 }
 
@@ -91,11 +91,8 @@ impl core::fmt::Display for Diverged {
     }
 }
 
-/// Undoes or redoes what is next in a view's buffer, in every buffer in which it is next. Those
-/// that other parties lead are only named.
-///
-/// # Errors
-/// As [`Node::append`].
+/// Undoes or redoes the next group of a view's buffer, in every buffer in which it is next. Buffers
+/// with other leaders are only listed in the result.
 pub(crate) fn step(
     node: &mut Node,
     view: ViewId,
@@ -270,7 +267,7 @@ fn append_step(
     formats::step_format(node, id, group)
 }
 
-/// Returns the asking view if it shows the buffer, else the buffer's first body view.
+/// Returns the requesting view if it shows the buffer, else the buffer's first body view.
 fn view_to_move(node: &Node, buffer: BufferId, asking: Option<ViewId>) -> Option<ViewId> {
     let buffer = node.state().buffer(buffer)?;
     asking

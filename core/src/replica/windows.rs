@@ -1,4 +1,4 @@
-//! Internal: windows and columns as a leader makes, places and closes them.
+//! Internal: creates, places and closes windows and columns.
 
 pub(super) mod panels;
 pub(crate) mod repair;
@@ -20,13 +20,13 @@ use crate::replica::{buffers, tag_text};
 use crate::text::Span;
 use crate::text::edit::Splice;
 
-/// Where a new window goes.
+/// The position of a new window.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Placement {
     /// Into the column that has the focus, splitting its largest window.
     #[default]
     Active,
-    /// Into the last column, as `+Errors` goes.
+    /// Into the last column, like `+Errors`.
     LastColumn,
     /// Below a window, splitting it.
     Below(WindowId),
@@ -34,7 +34,7 @@ pub enum Placement {
     Column(ColumnId),
 }
 
-/// The place of a new window, and what the window it splits keeps.
+/// The slot of a new window, and the remaining weight of the window that it splits.
 #[derive(Clone, Copy)]
 struct Place {
     column: ColumnId,
@@ -43,7 +43,7 @@ struct Place {
     split: Option<(WindowId, u32)>,
 }
 
-/// Lays a new session out: top row, one column, and a directory window.
+/// Creates a new session's layout: the top row, one column and a directory window.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -69,7 +69,7 @@ pub fn init_session(
     Ok(window)
 }
 
-/// Makes the buffer of a tag, with its view.
+/// Creates a tag's buffer and its view.
 fn new_tag(node: &mut Node, view: ViewId, text: &str) -> Result<BufferId, NodeError> {
     let tag = node.new_buffer(BufferKind::Tag, "")?;
     node.append_buffer(tag, BufferOp::ViewAdd(view))?;
@@ -110,7 +110,7 @@ pub fn new_column(node: &mut Node) -> Result<ColumnId, NodeError> {
     Ok(id)
 }
 
-/// Checks that this node leads all that ends with a window.
+/// Checks that this node leads every shard that closing a window changes.
 pub(super) fn check_closing(node: &Node, id: WindowId) -> Result<(), NodeError> {
     let window = node.state().window(id);
     let window = window.ok_or(NodeError::Missing("the window"))?;
@@ -124,10 +124,10 @@ pub(super) fn check_closing(node: &Node, id: WindowId) -> Result<(), NodeError> 
     }
 }
 
-/// Removes a column with all its windows. Does not ask whether they are clean.
+/// Closes a column and its windows, even if they have unsaved changes.
 ///
 /// # Errors
-/// No such column, or another party leads some of it; nothing was changed.
+/// The column does not exist, or part of it has another leader. Nothing has changed.
 pub fn close_column(node: &mut Node, id: ColumnId) -> Result<(), NodeError> {
     let layout = existing_layout(node)?;
     let column = layout.column(id).ok_or(NodeError::Missing("the column"))?;
@@ -166,13 +166,13 @@ fn existing_layout(node: &Node) -> Result<&Layout, NodeError> {
         .ok_or(NodeError::Missing("the layout"))
 }
 
-/// Returns which view has the keyboard.
+/// Returns the view that has the keyboard focus.
 #[must_use]
 pub fn focus_view(node: &Node) -> Option<ViewId> {
     node.state().layout().and_then(|layout| layout.focus)
 }
 
-/// Gives a view the keyboard.
+/// Gives a view the keyboard focus.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -206,12 +206,12 @@ pub fn new_window(
         None => Body::Buffer(body),
     };
     node.append_window(id, WindowOp::Create { tag, body: shown })?;
-    // A buffer that the daemon still loads gets its view with its lease.
+    // If the daemon is still loading the buffer, the view is added when the lease arrives.
     if node.leads(Shard::Buffer(body)) {
         add_body_view(node, body, ViewId::Body(id))?;
     }
     add_to_column(node, id, &place)?;
-    // The window is complete, so it is no reason to scan the layout.
+    // The window is complete, so creating it does not require a scan of the layout.
     node.trackers.layout.needs_repair = needed_repair;
     tags::refresh(node)?;
     Ok(id)
@@ -231,7 +231,7 @@ fn add_body_view(node: &mut Node, id: BufferId, view: ViewId) -> Result<(), Node
     Ok(())
 }
 
-/// Puts a window that is in no column into one.
+/// Adds an unplaced window to a column.
 fn place_window(node: &mut Node, window: WindowId, placement: Placement) -> Result<(), NodeError> {
     let place = place_for(node, placement)?;
     add_to_column(node, window, &place)
@@ -256,7 +256,7 @@ fn add_to_column(node: &mut Node, window: WindowId, place: &Place) -> Result<(),
     Ok(())
 }
 
-/// Returns column, index and weight of a new window, and what the window it splits keeps.
+/// Chooses the slot of a new window. Creates a column if there is none.
 fn place_for(node: &mut Node, placement: Placement) -> Result<Place, NodeError> {
     if node
         .state()
@@ -325,7 +325,7 @@ pub(crate) fn zerox(node: &mut Node, window: WindowId) -> Result<WindowId, NodeE
     let view = node.view(old)?;
     let id = new_window(node, body, Placement::Below(window))?;
     if node.state().term(body.term()).is_some() {
-        // Views on a terminal are each screen's own.
+        // Each UI keeps its views of a terminal locally.
         return Ok(id);
     }
     buffers::select(node, ViewId::Body(id), view.dot)?;
@@ -333,11 +333,10 @@ pub(crate) fn zerox(node: &mut Node, window: WindowId) -> Result<WindowId, NodeE
     Ok(id)
 }
 
-/// Closes a window, and its buffer when no other window shows it. Does not ask whether it is
-/// clean.
+/// Closes a window, and its buffer if no other window shows it, even with unsaved changes.
 ///
 /// # Errors
-/// No such window, or another party leads some of it; nothing was changed.
+/// The window does not exist, or part of it has another leader. Nothing has changed.
 pub fn close_window(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
     check_closing(node, window)?;
     let closed = node
@@ -397,7 +396,8 @@ pub fn window_of_buffer(node: &Node, buffer: BufferId) -> Option<WindowId> {
     )
 }
 
-/// Returns the scratch window of a name, made in the last column if there is none.
+/// Returns the buffer with this name and its window. Creates a scratch buffer or a window if
+/// needed.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -418,8 +418,8 @@ pub fn scratch_window(
     Ok((buffer, window))
 }
 
-/// Appends to a scratch window (`DIR/+Errors`, `DIR/+Recovered`), made if there is none. Views
-/// that stood at the end follow the new text.
+/// Appends to a scratch window such as `DIR/+Errors`, creating it if needed. Cursors at the end of
+/// the text stay at the end.
 ///
 /// # Errors
 /// As [`Node::append`].
@@ -460,7 +460,7 @@ pub fn set_user_directory(node: &mut Node, directory: &str) -> Result<(), NodeEr
     Ok(())
 }
 
-/// Returns the directory that a window's name stands for, ending in a slash; purely textual.
+/// Returns the directory part of a window's name, including the final slash.
 #[must_use]
 pub(crate) fn directory_of(node: &Node, view: ViewId) -> Option<String> {
     let window = view.window()?;

@@ -1,11 +1,10 @@
-//! Hashes of the state at the cost of what changed, so that checking replicas can stay on.
+//! Incremental hashes of the state, which are cheap enough to check replicas all the time.
 //!
 //! 1. A shard without new entries is not hashed again.
-//! 2. A buffer is hashed from what is kept of its last hash, and the changes that the node keeps
-//!    anyway, to carry proposals: typing itself pays nothing.
-//! 3. Some things are read again although little of them changed: a long group of undo, the layout
-//!    of many windows. [`Hashes::cost`] counts them, for whoever says when to
-//!    hash.
+//! 2. A buffer's hash is updated from the recent changes, which the node retains anyway for
+//!    rebasing. Typing therefore does no extra work.
+//! 3. Some data is read in full after a small change, such as a long undo group or a large layout.
+//!    [`Hashes::cost`] includes it, so that the caller can postpone the hash.
 
 use alloc::collections::BTreeMap;
 
@@ -17,11 +16,11 @@ use crate::model::buffer::hash::BufferHash;
 use crate::model::mru::MruMap;
 use crate::model::state::State;
 
-/// Bytes that an object of a shard is taken for: a window, a notice.
+/// The estimated bytes of one object, such as a window or a notice.
 const OBJECT_LEN: u64 = 64;
-/// Bytes that a window's place in the layout is taken for: two short numbers.
+/// The estimated bytes of a window's slot in the layout.
 const SLOT_LEN: u64 = 16;
-/// Bytes that a terminal is taken for: its scrollback is not counted anywhere.
+/// The assumed bytes of a terminal, because the size of its scrollback is not tracked.
 const TERM_LEN: u64 = limits::MARK_LEN_MAX;
 
 type RecentChanges = MruMap<BufferId, Recent>;
@@ -35,8 +34,7 @@ pub(in crate::replica) struct Hashes {
 }
 
 impl Hashes {
-    /// Returns the hash of a shard as [`crate::model::state::State::shard_hash`] does, at the
-    /// cost of what changed since this was asked last.
+    /// Returns the same hash as [`State::shard_hash`].
     pub(super) fn hash(&mut self, state: &State, recent: &RecentChanges, shard: Shard) -> [u8; 32] {
         let seq = state.applied(shard).unwrap_or_default();
         if let Some((_, hash)) = self.latest.get(&shard).filter(|(known, _)| *known == seq) {
@@ -55,8 +53,8 @@ impl Hashes {
         hash
     }
 
-    /// Returns about how many bytes the next hash of a shard reads; of undo, no more than it takes
-    /// to say that a mark may not read them. Costs the entries since it was hashed or asked for.
+    /// Estimates the bytes that the next hash will read. The undo history is counted only up to the
+    /// limit for a mark. The time is linear in the entries since the last hash or estimate.
     pub(super) fn cost(&mut self, state: &State, recent: &RecentChanges, shard: Shard) -> u64 {
         let seq = state.applied(shard).unwrap_or_default();
         if self
@@ -80,8 +78,8 @@ impl Hashes {
         }
     }
 
-    /// Reads about `len` bytes of a shard ahead of its next hash, for a quiet moment: the first
-    /// hash of a long text reads all of it. Returns whether nothing is left to read.
+    /// Reads about `len` bytes ahead, so that the first hash of a large buffer can be spread over
+    /// idle time. Returns whether none are left.
     pub(super) fn prepare(
         &mut self,
         state: &State,
@@ -96,8 +94,7 @@ impl Hashes {
         self.keep_up(state, recent, id, read).unwrap_or(true)
     }
 
-    /// Brings what is kept of a buffer in step with its text, and does something with both; none
-    /// when there is no such buffer.
+    /// Updates a buffer's cache and calls `act` with it. Returns `None` for an unknown buffer.
     fn keep_up<T>(
         &mut self,
         state: &State,
@@ -115,7 +112,7 @@ impl Hashes {
         Some(acted)
     }
 
-    /// Notes what a load brought to the end of a text: the changes that are kept do not say it.
+    /// Notes that `count` characters were loaded. The recent changes do not include loaded text.
     pub(super) fn note_load(
         &mut self,
         state: &State,
@@ -129,7 +126,7 @@ impl Hashes {
         }
     }
 
-    /// Takes out what is kept of a buffer, with the changes since noted.
+    /// Removes and returns a buffer's cache, updated with the changes since its version.
     fn take_kept(
         &mut self,
         state: &State,
@@ -143,7 +140,7 @@ impl Hashes {
         Some(known)
     }
 
-    /// Forgets the hashes of a shard that ended.
+    /// Drops the hashes of a deleted shard.
     pub(super) fn forget(&mut self, shard: Shard) {
         self.latest.remove(&shard);
         if let Shard::Buffer(id) = shard {

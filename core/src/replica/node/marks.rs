@@ -1,12 +1,11 @@
-//! Hash marks: what one party computed of a shard at an entry, for the others to compare.
+//! Hash marks: a shard's hash at one entry, which replicas compare to detect divergence.
 //!
-//! 1. A hash costs what changed in the shard, so a mark is taken when the entries since the last
-//!    one pay for it; and once a session is quiet, of what changed. A long text that was not hashed
-//!    yet is read ahead, a piece at a time, while nothing else is to be done.
-//! 2. The daemon's replica is the reference: it replays the log, which is the truth. Its leader is
-//!    checked against it like everybody else.
-//! 3. Marks compare states of the same entries. A leader that was overtaken and does not know it
-//!    yet has other entries: that is no divergence.
+//! 1. A mark is taken when there are enough new entries to justify its cost, or when the session is
+//!    idle. The first hash of a large buffer is prepared in pieces, during idle time.
+//! 2. The daemon's replica is the reference, because it replays the definitive log. A leader is
+//!    checked against it like any other client.
+//! 3. Only states of the same entries are compared. A leader that has lost its lease without
+//!    knowing has different entries, which is not a divergence.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
@@ -22,22 +21,21 @@ use crate::log::Record;
 use crate::model::state::State;
 use crate::protocol::v2::ShardHash;
 
-/// Bytes that the shortest mark is taken for.
+/// The minimum cost of a mark, in bytes.
 const MARK_LEN_MIN: u64 = 64;
 
-/// Two parties that computed different states of the same entries.
+/// A report that two replicas computed different states from the same entries.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Divergence {
-    /// Whose replica `ours` and the snapshot are of.
+    /// The attachment that `ours` and the snapshot belong to.
     pub of: AttachmentId,
-    /// What this party computed.
+    /// This replica's hash.
     pub ours: ShardHash,
-    /// What the other party computed.
+    /// The other replica's hash.
     pub theirs: ShardHash,
-    /// The shard's part of this party's state, by [`State::shard_snapshot`].
+    /// The shard's state in this replica, from [`State::shard_snapshot`].
     pub snapshot: Vec<u8>,
-    /// The last entries up to there that are kept, in order; at most
-    /// [`limits::DIVERGED_TAIL_COUNT_MAX`].
+    /// The last retained entries, in order; at most [`limits::DIVERGED_TAIL_COUNT_MAX`].
     pub tail: Vec<Bytes>,
 }
 
@@ -51,8 +49,8 @@ impl Divergence {
         self
     }
 
-    /// Returns it as the bytes of a file: lines for people, an empty line, then the snapshot and
-    /// the entries of the tail, each with the lengths that the lines give.
+    /// Encodes the report as a file: a text header, an empty line, the snapshot and the entries.
+    /// The header gives their lengths.
     #[must_use]
     pub fn to_file(&self) -> Vec<u8> {
         let mut head = String::from("apex diverged 1\n");
@@ -81,7 +79,7 @@ impl Divergence {
     }
 }
 
-/// Returns what a node computes of a shard, where its log stands.
+/// Returns a shard's hash at the head of its log.
 pub fn hash_of(node: &mut Node, shard: Shard) -> Option<ShardHash> {
     let mark = node.log().mark(shard)?;
     Some(ShardHash {
@@ -92,16 +90,16 @@ pub fn hash_of(node: &mut Node, shard: Shard) -> Option<ShardHash> {
     })
 }
 
-/// What was appended to a shard since its last mark.
+/// The entries that a shard has received since its last mark.
 #[derive(Clone, Copy, Debug, Default)]
 struct Work {
     count: u64,
     len: u64,
-    /// How many entries there were when the shard was last found to cost too much.
+    /// The value of `count` when a mark was last found to be too expensive.
     refused: u64,
 }
 
-/// When marks are taken.
+/// Decides when to take marks.
 #[derive(Debug, Default)]
 pub(in crate::replica) struct Pace {
     work: BTreeMap<Shard, Work>,
@@ -115,7 +113,7 @@ impl Pace {
         work.len += len as u64;
     }
 
-    /// Forgets what led to a mark.
+    /// Resets a shard's counts after a mark.
     pub(in crate::replica) fn clear(&mut self, shard: Shard) {
         self.work.remove(&shard);
     }
@@ -128,12 +126,12 @@ impl Pace {
         self.work.is_empty()
     }
 
-    /// Returns whether the entries of a shard since its last mark pay for one.
+    /// Returns whether the entries since a shard's last mark justify the cost of another.
     pub(in crate::replica) fn pays(&mut self, node: &mut Node, shard: Shard) -> bool {
         let Some(work) = self.work.get_mut(&shard) else {
             return false;
         };
-        // To know what it costs costs something too.
+        // Even estimating the cost takes time.
         if work.count < work.refused + limits::MARK_COUNT_MIN {
             return false;
         }
@@ -143,7 +141,7 @@ impl Pace {
         pays
     }
 
-    /// Takes the marks of those of these shards whose entries pay for one.
+    /// Takes a mark of each of these shards that is due for one.
     pub(in crate::replica) fn due(
         &mut self,
         node: &mut Node,
@@ -159,7 +157,7 @@ impl Pace {
         marks
     }
 
-    /// Takes the marks of what changed, as far as one moment allows; call again for the rest.
+    /// Takes marks of changed shards, within the budget of one idle step. Call again for the rest.
     pub(in crate::replica) fn quiet(&mut self, node: &mut Node) -> Vec<ShardHash> {
         let mut marks = Vec::new();
         let mut len = 0;
@@ -181,37 +179,36 @@ impl Pace {
     }
 }
 
-/// Reads of a shard what one moment allows, for a hash that costs more than a mark may. Returns
-/// whether it costs as little by now; none when more is to be read.
+/// Prepares an expensive hash for one idle step. Returns whether it is now cheap enough for a mark,
+/// or `None` if more remains to be read.
 fn read_ahead(node: &mut Node, shard: Shard) -> Option<bool> {
     let is_all = node.prepare_hash(shard, limits::MARK_LEN_MAX);
     is_all.then(|| node.hash_cost(shard) <= limits::MARK_LEN_MAX)
 }
 
-/// How the marks of others are checked by a client.
+/// Checks a client's replica against the daemon's marks.
 #[derive(Debug, Default)]
 pub(in crate::replica) struct Checker {
-    /// Marks of entries that are not here yet, or of shards that are to be read first: the newest
-    /// of each shard.
+    /// Each shard's newest mark that is waiting for its entry to arrive or its hash to be prepared.
     waiting: BTreeMap<Shard, ShardHash>,
-    /// What this client, leading, told of each shard last.
+    /// The last mark that this client sent as each shard's leader.
     told: BTreeMap<Shard, ShardHash>,
     /// How often each shard diverged.
     diverged: BTreeMap<Shard, u32>,
-    /// The last entries of others.
+    /// The latest entries from other leaders.
     tail: VecDeque<(Shard, Bytes)>,
     tail_len: usize,
 }
 
 impl Checker {
-    /// Remembers what this client told of shards that it leads.
+    /// Remembers the marks that this client has sent.
     pub(in crate::replica) fn tell(&mut self, marks: &[ShardHash]) {
         for mark in marks {
             self.told.insert(mark.shard, mark.clone());
         }
     }
 
-    /// Remembers an entry of others. Returns the mark that waited for it.
+    /// Remembers another leader's entry. Returns the mark that was waiting for it.
     pub(in crate::replica) fn follow(&mut self, record: &Record) -> Option<ShardHash> {
         self.tail_len += record.bytes.len();
         self.tail.push_back((record.shard, record.bytes.clone()));
@@ -229,9 +226,9 @@ impl Checker {
         mark.filter(|mark| mark.seq == record.entry.seq)
     }
 
-    /// Compares a mark of the daemon with the replica, now or once the replica is there; one that
-    /// the replica has passed only with what was told of that entry. `is_settled` says whether the
-    /// replica has no entries of its own up to there that the daemon may have refused.
+    /// Compares the daemon's mark with the replica, or stores it until the replica catches up. If
+    /// the replica is ahead, the mark that it sent for that entry is used. `is_settled` means that
+    /// the replica has no entries of its own up to there that the daemon may have rejected.
     pub(in crate::replica) fn check(
         &mut self,
         node: &mut Node,
@@ -280,28 +277,28 @@ impl Checker {
         Some(Verdict(is_first.then(|| Box::new(divergence))))
     }
 
-    /// Returns a shard of which a mark waits although its entries are here: it is to be read first.
+    /// Returns a shard whose mark is waiting only for its hash to be prepared.
     pub(in crate::replica) fn unread(&self, node: &Node) -> Option<Shard> {
         let is_here =
             |(shard, mark): &(&Shard, &ShardHash)| node.state().applied(**shard) == Some(mark.seq);
         self.waiting.iter().find(is_here).map(|(shard, _)| *shard)
     }
 
-    /// Reads of such a shard what one moment allows. Returns its mark once it can be compared.
+    /// Prepares such a hash for one idle step. Returns the mark once it can be compared.
     pub(in crate::replica) fn read(&mut self, node: &mut Node) -> Option<ShardHash> {
         let shard = self.unread(node)?;
         let is_cheap = read_ahead(node, shard)?;
-        // What costs so much without its text is not compared.
+        // A shard that is still too expensive after its text was read is not compared.
         self.waiting.remove(&shard).filter(|_| is_cheap)
     }
 
-    /// Returns whether fresh snapshots did not help: the shard is not checked any more.
+    /// Returns whether a shard is no longer checked, because new snapshots did not help.
     fn is_given_up(&self, shard: Shard) -> bool {
         let count = self.diverged.get(&shard).copied();
         count.is_some_and(|count| count >= limits::DIVERGED_COUNT_MAX)
     }
 
-    /// Goes on at a fresh snapshot.
+    /// Continues from a new snapshot.
     pub(in crate::replica) fn restart(&mut self, state: &State) {
         self.waiting
             .retain(|shard, mark| state.applied(*shard).is_some_and(|seq| seq < mark.seq));
@@ -311,6 +308,6 @@ impl Checker {
     }
 }
 
-/// A replica that needs a fresh snapshot, and what to tell of it, the first time.
+/// The finding that a replica needs a new snapshot, with a report for a shard's first divergence.
 #[derive(Debug)]
 pub(in crate::replica) struct Verdict(pub(in crate::replica) Option<Box<Divergence>>);

@@ -1,4 +1,4 @@
-//! Recent changes of each buffer, so that edits of an older version are carried forward.
+//! The recent changes of each buffer, over which edits of an older version are rebased.
 
 use alloc::collections::BTreeMap;
 use alloc::string::ToString;
@@ -17,17 +17,17 @@ use crate::model::proposal::Refusal;
 use crate::protocol::v2::Mark;
 use crate::text::edit::{self, EditError, Overlap, Splice, Splices};
 
-/// The entry that a change is of, and what it did.
+/// An entry's sequence number and the splices that it applied.
 pub type ChangeOf<'a> = (Seq, &'a [Splice]);
 
-/// Why an edit cannot be carried to the newest version.
+/// The reason why an edit cannot be rebased onto the current version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CarryError {
-    /// The base is not kept any more, or does not exist yet.
+    /// The base version is no longer retained, or does not exist yet.
     Stale,
-    /// It is no edit of that version of the text.
+    /// The edit is not valid for the base version.
     Unfit(EditError),
-    /// It overlaps a later change.
+    /// The edit overlaps a later change.
     Conflict(Overlap),
 }
 
@@ -56,8 +56,7 @@ impl Node {
         }
     }
 
-    /// Begins to remember the changes of a shard's text, before one of them is applied: those that
-    /// are applied together are noted when the text has the last of them.
+    /// Starts a buffer's list of changes at its current version, unless it has one.
     pub(in crate::replica) fn begin_recent(&mut self, shard: Shard) {
         let Shard::Buffer(id) = shard else { return };
         let floor = self.version_of(id);
@@ -80,9 +79,9 @@ impl Node {
         recent.push(change);
     }
 
-    /// Learns what entries changed that the state has already, in order and without gaps up to the
-    /// last entry of each shard: of a node that continues at a snapshot. What an undo did, they do
-    /// not say; what came before that stays unknown.
+    /// Fills in the recent changes from records that a snapshot already includes. They must be
+    /// consecutive and reach each shard's last entry. An entry such as `Undo` does not contain its
+    /// splices, so the changes up to it remain unknown.
     pub(in crate::replica) fn learn(&mut self, records: &[SharedRecord]) {
         let mut edits: BTreeMap<BufferId, (Seq, Vec<&SharedRecord>)> = BTreeMap::new();
         let mut unknown: BTreeMap<BufferId, Seq> = BTreeMap::new();
@@ -122,8 +121,7 @@ impl Node {
         }
     }
 
-    /// Keeps the changes of a text up to a mark that another node remembers, whose log goes the
-    /// same way there.
+    /// Copies a buffer's changes up to a mark from a node whose log is the same up to that mark.
     pub(in crate::replica) fn keep_changes(&mut self, other: &Self, mark: &Mark) {
         let Shard::Buffer(id) = mark.shard else {
             return;
@@ -136,14 +134,14 @@ impl Node {
         }
         let version = self.version_of(id);
         if recent.version() != version {
-            // What it remembers begins behind the mark.
+            // The other node's changes start after the mark.
             recent = Recent::at(version);
             recent.dropped = mark.seq;
         }
         self.recent.insert(id, recent);
     }
 
-    /// Forgets the changes that an entry made: it was taken back.
+    /// Drops the changes of an entry that was rolled back.
     pub(in crate::replica) fn forget_change(&mut self, id: BufferId, seq: Seq) {
         let Some(recent) = self.recent.get_mut(&id) else {
             return;
@@ -153,8 +151,8 @@ impl Node {
         }
     }
 
-    /// Returns what the entries after `after` did to a buffer's text, in order, each with the seq
-    /// of its entry, and the version before them. None when not all of it is kept.
+    /// Returns a buffer's version at entry `after` and all later changes, in order. Returns `None`
+    /// if some are no longer retained.
     #[must_use]
     pub fn changes_after(&self, id: BufferId, after: Seq) -> Option<(Version, Vec<ChangeOf<'_>>)> {
         let version = self.state.buffer(id)?.version();
@@ -173,8 +171,8 @@ impl Node {
         Some((Version::new(version.raw() - tail.len() as u64), tail))
     }
 
-    /// Returns the changes that made the newest version of `base`, in order; none when the base is
-    /// not kept or does not exist.
+    /// Returns the changes from `base` to the current version, in order. Returns `None` if `base`
+    /// is not retained or does not exist.
     #[must_use]
     pub fn changes_since(&self, id: BufferId, base: Version) -> Option<Vec<&[Splice]>> {
         let version = self.state.buffer(id)?.version();
@@ -189,10 +187,10 @@ impl Node {
         Some(change.splices.as_slice())
     }
 
-    /// Carries splices from version `base` to the newest one.
+    /// Rebases splices from version `base` onto the current one.
     ///
     /// # Errors
-    /// The base is not kept, the splices are no edit of it, or a later change overlaps.
+    /// The base is not retained, the splices are not valid for it, or a later change overlaps them.
     pub fn carry(
         &self,
         id: BufferId,
@@ -201,7 +199,7 @@ impl Node {
     ) -> Result<Vec<Splice>, CarryError> {
         let changes = self.changes_since(id, base).ok_or(CarryError::Stale)?;
         let buffer = self.state.buffer(id).ok_or(CarryError::Stale)?;
-        // Before it is carried: a position behind the end would come round at the largest number.
+        // Check first, because rebasing a position beyond the end could overflow.
         let len = edit::len_before(buffer.text().len(), &changes);
         edit::check_spans(&splices, len).map_err(CarryError::Unfit)?;
         let mut changes = changes.into_iter();
@@ -246,7 +244,7 @@ impl Node {
     }
 }
 
-/// Returns whether an operation makes versions and does not say of itself what changes in them.
+/// Returns whether an operation creates versions without containing their splices.
 const fn is_opaque(op: &BufferOp) -> bool {
     match op {
         BufferOp::Create { .. }

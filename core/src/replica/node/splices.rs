@@ -8,7 +8,7 @@ use crate::ids::{Seq, Version};
 use crate::limits;
 use crate::text::edit::{Splice, Splices};
 
-/// Returns about how many bytes the splices that made one version of the next take.
+/// Estimates the bytes that a change occupies in memory.
 fn len(change: &[Splice]) -> usize {
     let texts = change.iter().map(|splice| splice.text.len());
     size_of::<Applied>() + size_of_val(change) + texts.sum::<usize>()
@@ -27,15 +27,15 @@ pub(super) struct Applied {
 #[derive(Clone, Debug, Default)]
 pub struct Recent {
     pub(super) floor: Version,
-    /// Highest seq of a change that was dropped.
+    /// The highest sequence number of a dropped change.
     pub(super) dropped: Seq,
-    /// The splices that made each version of the one before it.
+    /// One change for each version after `floor`.
     pub(super) changes: VecDeque<Applied>,
     len: usize,
 }
 
 impl Recent {
-    /// Returns that nothing is known of what came before a version.
+    /// Returns an empty list that starts at a version.
     pub(super) fn at(floor: Version) -> Self {
         Self {
             floor,
@@ -89,7 +89,7 @@ impl Recent {
 
     pub(super) fn push(&mut self, change: Applied) {
         self.len += len(&change.splices);
-        // Before the new one comes, so that the list, which grows by doubling, ends at the limit.
+        // Evict first, or the list would double its capacity on reaching the limit.
         while (self.len > limits::RECENT_LEN_MAX || self.changes.len() >= limits::RECENT_COUNT_MAX)
             && let Some(old) = self.changes.pop_front()
         {
@@ -127,7 +127,7 @@ mod tests {
         }
     }
 
-    /// Pushes a change of so many bytes and checks what is known of all.
+    /// Pushes a change of `text_len` bytes and checks the list's invariants.
     fn check(recent: &mut Recent, number: u64, text_len: usize) {
         recent.push(insertion(number, text_len));
         let lens = recent.changes.iter().map(|change| len(&change.splices));

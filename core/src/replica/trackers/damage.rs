@@ -60,7 +60,7 @@ pub(in crate::replica) fn is_new_and_intact(state: &State, shard: Shard) -> bool
         }
 }
 
-/// Returns whether a window lacks its tag or its text.
+/// Returns whether a window lacks its tag or its body.
 pub(in crate::replica) fn is_half(state: &State, id: WindowId) -> bool {
     let window = state.window(id);
     window.is_some_and(|window| state.buffer(window.tag).is_none() || !has_text(state, window.body))

@@ -1,10 +1,10 @@
 //! The two directions through a buffer's history.
 
-/// Which way a step of undo goes.
+/// The direction of a step through the undo history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
-    /// Undo: the latest group is taken back.
+    /// Undo the latest group.
     Back,
-    /// Redo: what was undone last comes again.
+    /// Redo the most recently undone group.
     Forth,
 }

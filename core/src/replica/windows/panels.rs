@@ -1,4 +1,4 @@
-//! Docking panels, and keeping them read-only.
+//! Docks panels, and keeps their cursors on their rows.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -47,7 +47,7 @@ pub(in crate::replica) fn dock(
     Ok(())
 }
 
-/// Moves each cursor in a panel to where it follows its row through the next edit.
+/// Moves each cursor in a panel to a position that will stay in its row during the next edit.
 pub(in crate::replica) fn hold_rows(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     if node.state().dock(id).is_none() {
         return Ok(());

@@ -1,5 +1,7 @@
-//! Mending the layout: what a leader left half done that lost it while it made or closed windows
-//! and columns, or that was away when it closed them.
+//! Repairs the layout after an interrupted change.
+//!
+//! Creating or closing a window or column changes several shards. If the leader loses its leases or
+//! its connection meanwhile, only some of those changes reach the log.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -14,12 +16,8 @@ use crate::replica::node::{Node, NodeError};
 use crate::replica::trackers::damage::{has_text, is_changed, is_half, is_new_and_intact};
 use crate::replica::windows::{self, Placement};
 
-/// Places the windows that are in no column. Ends those without a text or a tag, and places,
-/// columns and tags of what is gone. Shows what was changed and is in no window. Returns
-/// whether there was anything.
-///
-/// # Errors
-/// As [`Node::append`].
+/// Places windows that are in no column, deletes incomplete windows and orphaned slots, columns and
+/// tags, and opens a window for each changed buffer without one. Returns whether anything changed.
 pub(crate) fn fix_layout(node: &mut Node) -> Result<bool, NodeError> {
     if !node.trackers.layout.needs_repair || !node.leads(Shard::Layout) || is_giving_layout(node) {
         return Ok(false);
@@ -76,8 +74,8 @@ pub(in crate::replica) fn adopt_new_shards(node: &mut Node, shards: &BTreeSet<Sh
     true
 }
 
-/// Shows each text that was changed and has no window: whoever closed the last one did not come
-/// to close the text, or changed it in a window that was never made.
+/// Opens a window for each changed buffer without one. Either closing its last window was
+/// interrupted, or the creation of its window never reached the log.
 fn show_unseen(node: &mut Node) -> Result<bool, NodeError> {
     let changed = node
         .state()
@@ -93,21 +91,21 @@ fn show_unseen(node: &mut Node) -> Result<bool, NodeError> {
     Ok(!unseen.is_empty())
 }
 
-/// Returns whether this node was asked for the layout: whoever gets it mends it. The daemon
-/// takes no new shards of a party that gives way to another one.
+/// Returns whether the layout's lease has been requested from this client. The next leader must
+/// then do the repair, because the daemon accepts no new shards from a client that is handing over.
 fn is_giving_layout(node: &Node) -> bool {
     let lease = node.log().lease(Shard::Layout).unwrap_or_default();
     node.attachment() != SERVER && lease.pending.is_some()
 }
 
-/// Columns whose tags are gone: one without windows goes too, another gets a new tag, which
-/// only a new column can have.
+/// Deletes the columns that have lost their tags. Their windows move to new columns, because no op
+/// replaces a column's tag.
 fn fix_columns(node: &mut Node) -> Result<bool, NodeError> {
     let columns = node.state().layout().map(|layout| layout.columns.clone());
     let columns = columns.unwrap_or_default().into_iter().enumerate();
     let is_bare = |(_, column): &(usize, Column)| node.state().buffer(column.tag).is_none();
     let bare: Vec<(usize, Column)> = columns.filter(is_bare).collect();
-    // From the right, so that the places of the others stay.
+    // Start at the right, so that the remaining indexes stay valid.
     for (index, column) in bare.iter().rev() {
         if !column.windows.is_empty() {
             replace_column(node, u32::try_from(*index).unwrap_or(u32::MAX), column)?;
@@ -120,7 +118,7 @@ fn fix_columns(node: &mut Node) -> Result<bool, NodeError> {
     Ok(!bare.is_empty())
 }
 
-/// Moves the windows of a column into a new one at its place.
+/// Moves a column's windows into a new column at the same index.
 fn replace_column(node: &mut Node, index: u32, old: &Column) -> Result<(), NodeError> {
     let column = ColumnId::new(node.alloc());
     let tag = windows::new_tag(node, ViewId::Column(column), COLUMN_TAG)?;
@@ -141,11 +139,11 @@ fn replace_column(node: &mut Node, index: u32, old: &Column) -> Result<(), NodeE
     Ok(())
 }
 
-/// Ends windows that are not whole, and tags of nothing. Returns whether there were any.
+/// Deletes incomplete windows and orphaned tags. Returns whether it deleted any.
 fn end_half(node: &mut Node, half: BTreeSet<WindowId>) -> Result<bool, NodeError> {
     let mut ended: Vec<Shard> = half.into_iter().map(Shard::Window).collect();
     ended.extend(loose_tags(node).into_iter().map(Shard::Buffer));
-    // What is on its way here, by its leader's end or as a lease, is ended when it has come.
+    // Shards with another leader must wait for a later repair, when their leases have arrived.
     node.trackers.layout.needs_repair = ended.iter().any(|shard| !node.leads(*shard));
     ended.retain(|shard| node.leads(*shard));
     for shard in &ended {
@@ -154,7 +152,7 @@ fn end_half(node: &mut Node, half: BTreeSet<WindowId>) -> Result<bool, NodeError
             _ => None,
         };
         node.delete_shard(*shard)?;
-        // A text whose last window went without it is shown again.
+        // A buffer that has lost its last window gets a new one.
         if let Some(text) = text.filter(|text| node.state().buffer(*text).is_some())
             && windows::window_of_buffer(node, text).is_none()
         {
@@ -165,7 +163,7 @@ fn end_half(node: &mut Node, half: BTreeSet<WindowId>) -> Result<bool, NodeError
     Ok(!ended.is_empty())
 }
 
-/// Returns the tags of nothing that is there with a text.
+/// Returns the tags that belong neither to the top row, a column nor a window with a body.
 fn loose_tags(node: &Node) -> Vec<BufferId> {
     let layout = node.state().layout();
     let columns = layout.into_iter().flat_map(|layout| &layout.columns);
@@ -181,11 +179,8 @@ fn loose_tags(node: &Node) -> Vec<BufferId> {
         .collect()
 }
 
-/// Adds the views that windows on the buffers of this node lack, and ends those of windows that
-/// are gone: what closed them may have been lost with the daemon.
-///
-/// # Errors
-/// As [`Node::append`].
+/// Adds missing views to the buffers that this node leads, and removes the views of closed windows.
+/// The entries that did so may have been lost in a daemon crash.
 pub(crate) fn fix_views(node: &mut Node) -> Result<(), NodeError> {
     let mut mended = Vec::new();
     for (id, window) in node.state().windows() {

@@ -1,8 +1,7 @@
-//! The text of tags: the editor's part on the left is rewritten, the user's part is left alone.
+//! Keeps the editor's part of each tag up to date, and leaves the user's part alone.
 //!
-//! A window's tag is `NAME Del Snarf [Undo] [Redo] [Put|Get] [what tools say] |` and what the user
-//! wrote behind the bar (acme's `wind.c`). The name is what the user may edit on the left: it
-//! renames the buffer.
+//! A window's tag is `NAME Del Snarf [Undo] [Redo] [Put|Get] [tools' segments] |`, followed by the
+//! user's text (as in acme's `wind.c`). Editing the name renames the buffer.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -18,18 +17,18 @@ use crate::replica::tag_text::{self, NAME_END, split_tag};
 use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
 
-/// What a new window's tag has behind the bar.
+/// The text after the bar in a new window's tag.
 const USER_PART: &str = " Look ";
-/// The same for a window on a program.
+/// The same for a terminal or a panel.
 const PROGRAM_PART: &str = " Look Send ";
-/// Most code points that tools say in one tag, blanks included.
+/// The most code points in all segments of one tag, including spaces.
 const SEGMENTS_COUNT_MAX: usize = 80;
 /// The tag of a new column.
 pub(super) const COLUMN_TAG: &str = "New Cut Paste Snarf Sort Zerox Delcol ";
 /// The tag of the top row.
 pub(super) const TOP_TAG: &str = "Newcol Kill Putall Exit ";
 
-/// Returns the editor's part of a tag, the bar included. `segments` is what tools say there.
+/// Returns the editor's part of a tag, including the tools' `segments` and the bar.
 fn left_part(name: &str, buffer: &Buffer, segments: &str) -> String {
     let mut left = String::from(name) + NAME_END;
     let words = [
@@ -73,8 +72,8 @@ pub fn text(node: &Node, window: WindowId) -> Option<String> {
     tag_text::of(node.state(), window)
 }
 
-/// Returns what tools that are here say in a window's tag, a blank before each part. What
-/// would end the editor's part is left out.
+/// Returns the attached tools' segments for a tag, with a space before each word. Bars and control
+/// characters are removed.
 fn segments(node: &Node, window: WindowId) -> String {
     let segments = node
         .state()
@@ -89,7 +88,7 @@ fn segments(node: &Node, window: WindowId) -> String {
     shown.take(SEGMENTS_COUNT_MAX).collect()
 }
 
-/// Returns how the program of a window's terminal has ended, a blank before it.
+/// Describes the exit status of a window's terminal, with a leading space.
 fn end_of_program(node: &Node, window: WindowId) -> String {
     let shown = node.state().window(window).map(|window| window.body.text());
     let term = shown.and_then(|text| node.state().term(text.term()));
@@ -107,11 +106,8 @@ pub const fn renaming(node: &Node) -> Option<WindowId> {
     node.trackers.renaming.window()
 }
 
-/// Renames the buffer of the tag that the user was editing, as its name now reads; if another
-/// party leads the buffer, the client proposes it.
-///
-/// # Errors
-/// As [`Node::append`].
+/// Gives a buffer the name that the user has typed in its tag. If the buffer has another leader,
+/// the name is queued for the client to propose.
 pub(crate) fn commit_rename(node: &mut Node) -> Result<(), NodeError> {
     let Some(window) = node.trackers.renaming.finish() else {
         return Ok(());
@@ -126,7 +122,7 @@ pub(crate) fn commit_rename(node: &mut Node) -> Result<(), NodeError> {
         return Ok(());
     }
     if !node.leads(Shard::Buffer(id)) {
-        // Given back, and nobody has it yet, or a tool's: it is proposed to who leads.
+        // The lease is being transferred, or another attachment holds it.
         node.trackers.renaming.queue_name(id, name);
         return Ok(());
     }
@@ -142,8 +138,8 @@ pub(in crate::replica) fn resume_rename(node: &mut Node, old: &Node) -> Vec<(Buf
     node.trackers.renaming.resume(&node.state, before, leads)
 }
 
-/// Returns where the bar stood before each of the last changes of a window's tag, which are in
-/// order. Empty for other texts, and for a tag without one.
+/// Returns the position of the bar before each of a window tag's latest `changes`, oldest first.
+/// The result is empty for other buffers and for a tag without a bar.
 pub(in crate::replica) fn bars_before(
     node: &Node,
     tag: BufferId,
@@ -169,8 +165,8 @@ pub(in crate::replica) fn bars_before(
     bars
 }
 
-/// Rewrites the editor's part of the tags whose buffers changed since the last call. A tag
-/// that another party leads is left to that party.
+/// Rewrites the editor's part of the tags whose buffers have changed since the last call. Tags with
+/// another leader are skipped.
 ///
 /// # Errors
 /// As [`Node::append`].
