@@ -9,6 +9,7 @@ mod builder;
 pub mod charset;
 pub mod cluster;
 mod code_points;
+pub(crate) mod conflict;
 #[doc(hidden)]
 pub mod diff;
 pub mod digest;
