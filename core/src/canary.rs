@@ -125,6 +125,12 @@ pub enum InputCanary {
     NeverSuspended,
     /// A transfer waits twice as long as it may.
     DeadlineDoubled,
+    /// One conflict keeps all of a draft out of its buffer.
+    AllOrNothing,
+    /// A merge leaves out the hunks that only delete.
+    DeletionsLost,
+    /// Edits that arrived just before their author's attachment expired are applied again.
+    ArrivalIgnored,
 }
 
 impl InputCanary {
@@ -137,6 +143,9 @@ impl InputCanary {
         Self::ExclusiveIgnored,
         Self::NeverSuspended,
         Self::DeadlineDoubled,
+        Self::AllOrNothing,
+        Self::DeletionsLost,
+        Self::ArrivalIgnored,
     ];
 }
 

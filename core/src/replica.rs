@@ -7,7 +7,7 @@
 pub mod private;
 
 #[doc(hidden)]
-pub mod recovered;
+pub mod draft;
 
 pub mod sharing;
 
@@ -34,6 +34,10 @@ pub mod undo;
 
 #[doc(hidden)]
 pub mod rewriting;
+
+mod strokes;
+
+mod projection;
 
 #[doc(hidden)]
 pub mod judge;

@@ -3,9 +3,11 @@
 
 use alloc::vec::Vec;
 
-use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId};
+use crate::ids::{AttachmentId, BufferId, Millis, ProposalId, RequestId};
+use crate::model::proposal::Outcome;
 use crate::protocol::v2::{ClientMessage, Query};
 use crate::replica::client::{Client, ClientEvent};
+use crate::replica::pending::{Pending, Task};
 
 #[doc(hidden)]
 impl Client {
@@ -37,7 +39,20 @@ impl Client {
     }
 
     pub fn retry(&mut self, out: &mut Vec<ClientMessage>) {
-        self.propose_tails(out);
+        self.retry_delivery(out);
+    }
+}
+
+impl<T: Task> Pending<T> {
+    /// The queue has no timer.
+    #[must_use]
+    pub const fn deadline(&self) -> Option<Millis> {
+        None
+    }
+
+    /// The client handles the outcomes of the queue's edits itself.
+    pub fn on_decided(&mut self, _: &Client, _: ProposalId, _: &Outcome) -> bool {
+        false
     }
 }
 

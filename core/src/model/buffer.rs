@@ -384,7 +384,7 @@ impl Buffer {
     ) -> Result<(), OpError> {
         edit::check(splices, self.text.len()).map_err(OpError::Edit)?;
         if let Some(dot) = dot {
-            self.check_dot(dot, new_len(self.text.len(), splices))?;
+            self.check_dot(dot, edit::len_after(self.text.len(), splices))?;
         }
         let before = self.content;
         let is_behind = matches!(splices, [splice] if splice.at == Span::at(self.text.len()));
@@ -542,13 +542,6 @@ pub(crate) fn set(settings: &mut BTreeMap<String, String>, key: &str, value: Opt
         Some(value) => settings.insert(key.into(), value.clone()),
         None => settings.remove(key),
     };
-}
-
-/// Returns the length of a text of `len` code points after checked splices.
-fn new_len(len: u64, splices: &[Splice]) -> u64 {
-    splices
-        .iter()
-        .fold(len, |len, splice| len - splice.at.len() + splice.count())
 }
 
 #[cfg(test)]

@@ -97,7 +97,7 @@ registry! {
     LSP_FORMATS: Family<str, str> = "tool.lsp.formats.*", Session, Tool, Attachment;
     /// The UI that attached in place of a disconnected one, and can undo its edits.
     SUCCESSOR: Family<AttachmentId, AttachmentId> = "ui.successor.*", Session, Daemon, Attachment;
-    /// Internal: the present attachment of a UI, by an attachment of its that has expired.
+    /// Internal: the present attachment of a UI, by an earlier one of its or of its spool.
     #[doc(hidden)]
     RETURNED_AS: Family<AttachmentId, AttachmentId> = "ui.returned-as.*", Session, Tool, Attachment;
     /// An open question about one tool's access to a project's files, by the root and the tool.

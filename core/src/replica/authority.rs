@@ -319,6 +319,7 @@ impl Authority {
             }
             ClientMessage::MetaRequest { request, op } => {
                 let answer = self.meta_request(from, op);
+                self.detach_predecessors(now, from, out);
                 let asker = Asker {
                     connection: Some(connection),
                     attachment: from,

@@ -10,9 +10,9 @@
 //! 1. An entry stays in the log until the daemon has synced it (`outbox`).
 //! 2. A requested lease is released only after the shard's last entry was sent (`leases`).
 //! 3. After a reconnection, everything unconfirmed is sent again (`connection`).
-//! 4. Before a snapshot replaces the node, the entries that it lacks are appended again or become
-//!    tails (`reconcile`).
-//! 5. A tail is proposed until it is in its buffer or in `+Recovered` (`tails`).
+//! 4. Before a snapshot replaces the node, the entries that it lacks are appended again
+//!    (`reconcile`), or their edits become unsent steps of a draft (`review`).
+//! 5. Those are delivered until they are in their buffer or in `+Recovered` (`delivery`).
 //!
 //! # A proposal is applied at most once
 //!
@@ -25,23 +25,26 @@
 //!    a snapshot, the buffers recognize the proposal instead (`judge::decide`).
 //! 3. It sends a proposal's entries alone in one append, which is accepted or rejected whole.
 //! 4. It never recovers a proposal's rejected entries, because the next leader decides on that
-//!    proposal again (`reconcile`, `typed`).
+//!    proposal again (`reconcile`).
 
 mod connection;
 mod continuity;
 mod decisions;
+mod delivery;
 mod event;
+mod inheritance;
 mod leases;
 mod missed;
 mod outbox;
 mod proposals;
 mod reconcile;
+mod recoveries;
+mod renames;
+mod review;
 mod shards;
 mod sharing;
-mod tails;
-mod typed;
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
@@ -50,24 +53,34 @@ use core::mem;
 use self::connection::{Connection, Progress};
 use self::continuity::Continuity;
 use self::decisions::{Decision, Decisions};
+use self::delivery::Delivery;
+pub(super) use self::delivery::needs_lease;
 pub use self::event::ClientEvent;
+use self::inheritance::Inheritance;
 use self::leases::{LeaseState, Leases, Reclaim};
 use self::missed::Missed;
 use self::outbox::{Outbox, has_own, own_after, retain_unsynced};
 use self::proposals::Proposals;
 use self::reconcile::Reconciler;
+use self::recoveries::Attempt;
+pub(super) use self::recoveries::Recovery;
+pub use self::recoveries::{private_recovery, recovery};
+use self::renames::Renames;
+use self::review::Review;
 use self::shards::ShardChanges;
 use self::sharing::Requests;
-use self::tails::{Resolution, Tails};
-pub use self::tails::{private_recovery, recovery};
-use self::typed::Typed;
 use super::departures;
+use super::draft::history::Draft;
+use super::draft::stored::{Stored, Update, Writer};
 use super::node::marks::{Checker, Verdict};
 use super::node::{Node, NodeError};
+use super::projection;
 use super::undo::{self, Direction, Undone};
 use super::windows::repair;
 use crate::bytes::Bytes;
-use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Seq, Shard, ViewId};
+use crate::ids::{
+    AttachmentId, BufferId, GroupId, ProposalId, RequestId, SERVER, Seq, SessionId, Shard, ViewId,
+};
 use crate::model::entry::{AttachmentKind, MetaOp, Op, Origin};
 use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
@@ -76,6 +89,7 @@ use crate::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, SessionName, ShardHash,
     Takeover, Welcome,
 };
+use crate::text::edit::Splice;
 
 /// One attachment's side of the protocol. Methods that take `out` append the messages to send.
 #[derive(Debug)]
@@ -88,7 +102,11 @@ pub struct Client {
     requests: Requests,
     proposals: Proposals,
     decisions: Decisions,
-    tails: Tails,
+    delivery: Delivery,
+    inheritance: Inheritance,
+    renames: Renames,
+    /// The last news of `+Recovered`: that text is there, or which text is not and why.
+    pub(super) recovered: Option<Result<(), (String, Refusal)>>,
     checker: Checker,
     /// The events that the current call will return.
     events: Vec<ClientEvent>,
@@ -109,7 +127,10 @@ impl Client {
             requests: Requests::default(),
             proposals: Proposals::default(),
             decisions: Decisions::default(),
-            tails: Tails::default(),
+            delivery: Delivery::default(),
+            inheritance: Inheritance::default(),
+            renames: Renames::default(),
+            recovered: None,
             checker: Checker::default(),
             events: Vec::new(),
             last_request: RequestId::new(0),
@@ -290,23 +311,34 @@ impl Client {
     /// either lacks that text or has a version that nobody else has.
     #[must_use]
     pub fn is_recovering(&self) -> bool {
-        self.connection.is_resyncing()
-            || !self.tails.is_empty()
-            || self
-                .node()
-                .is_some_and(|node| node.trackers.renaming.has_queued())
+        let has_late = |node: &Node| node.drafts.all.values().any(Draft::is_late);
+        self.is_outdated()
+            || self.recoveries().next().is_some()
+            || self.node().is_some_and(has_late)
     }
 
-    /// Returns whether a snapshot that will replace the node is on its way.
-    pub(super) fn awaits_snapshot(&self) -> bool {
-        self.connection.is_resyncing() && !self.is_disconnected()
+    /// Returns whether a snapshot or a rename has yet to reach the node.
+    pub(super) fn is_outdated(&self) -> bool {
+        let has_names = |node: &Node| node.trackers.renaming.has_queued();
+        self.connection.is_resyncing()
+            || !self.renames.is_empty()
+            || self.node().is_some_and(has_names)
     }
 
     /// Returns whether a proposal restores text that was typed here before a takeover.
     #[must_use]
     pub fn is_recovery(&self, origin: Origin) -> bool {
-        self.node().map(Node::attachment) == Some(origin.author)
-            && self.tails.is_proposed(origin.id)
+        let Some(node) = self.node().filter(|it| it.attachment == origin.author) else {
+            return false;
+        };
+        let buffer = self
+            .delivery
+            .undecided
+            .get(&origin.id)
+            .and_then(Option::as_ref);
+        buffer.is_some_and(|id| delivery::is_late(node, *id))
+            || self.delivery.recoveries.is_proposed(origin.id)
+            || self.renames.is_proposed(origin.id)
     }
 
     /// Records that the connection is lost. The node keeps leading, but nothing is sent.
@@ -324,7 +356,11 @@ impl Client {
     /// or [`ClientEvent::Welcome`] follows. If the attachment has expired, the client joins as a
     /// new one and recovers its unaccepted typing.
     pub fn rejoin(&mut self) -> ClientMessage {
+        if let Some(node) = &mut self.node {
+            node.drafts.interrupt();
+        }
         self.outbox.reconnect();
+        self.inheritance.reconnect();
         self.requests.forget();
         self.leases.forget_reclaims();
         self.proposals.interrupt();
@@ -361,7 +397,7 @@ impl Client {
             out.push(ClientMessage::DeleteShard(shard));
         }
         if node.trackers.renaming.has_queued() {
-            self.propose_tails(out);
+            self.propose_renames(out);
         }
     }
 
@@ -410,6 +446,7 @@ impl Client {
             // An owner that has a clipboard handles `Copied` itself.
             ServerMessage::Pong(_) | ServerMessage::Copied { .. } => {}
         }
+        self.deliver(out);
         mem::take(&mut self.events)
     }
 
@@ -442,16 +479,17 @@ impl Client {
             out.push(ClientMessage::Ack(meta.map(|m| (m.shard, m.seq)).collect()));
         }
         fresh.trackers.stale_tags.mark_all(&fresh.state);
+        fresh.drafts.author = Some(fresh.attachment);
         self.node = Some(fresh);
         self.begin_leading();
         self.events.push(ClientEvent::Welcome);
         self.flush(out);
         self.proposals.resend(out);
-        self.propose_tails(out);
+        self.retry_delivery(out);
         self.release_requested(out);
         self.decide_queued(out);
         for (id, outcome) in self.proposals.take_withheld() {
-            self.report_outcome(id, outcome, out);
+            self.report_outcome(id, outcome);
         }
     }
 
@@ -467,25 +505,35 @@ impl Client {
         let missed = missed.into_records(&old, fresh);
         fresh.learn(&missed);
         self.shards.restart(&mut old, fresh, continuity);
+        let mut reaches = BTreeMap::new();
         let reconciler = Reconciler {
             old: &old,
             fresh,
             continuity,
             outbox: &self.outbox,
             leases: &self.leases,
-            tails: &mut self.tails,
+            renames: &mut self.renames,
+            reaches: &mut reaches,
         };
         let forks = reconciler.run();
-        fresh.bridge_from(&mut old, &forks, continuity.has_restarted, |id| {
-            self.tails.collected(id)
-        });
+        let review = Review {
+            old: &mut old,
+            fresh,
+            continuity,
+            reaches: &reaches,
+            forks: &forks,
+            delivery: &mut self.delivery,
+            proposals: &mut self.proposals,
+            events: &mut self.events,
+        };
+        review.run();
         self.proposals.clear_forked_bases(&forks);
-        self.tails.clear_forked_bases(&forks);
         if old.attachment != fresh.attachment {
-            self.abandon_proposals();
+            self.delivery
+                .recoveries
+                .abandon(&fresh.state, &mut self.proposals);
+            self.proposals.abandon();
         }
-        // The owner maps its positions back over the tails, then forward over the missed entries.
-        self.tails.announce(&mut self.events);
         if !missed.is_empty() {
             self.events.push(ClientEvent::Entries(missed));
         }
@@ -496,15 +544,6 @@ impl Client {
         self.requests.forget();
         self.decisions.restart();
         self.checker.restart(&fresh.state);
-    }
-
-    fn abandon_proposals(&mut self) {
-        self.tails.abandon(&mut self.proposals);
-        let why = "the connection was down for too long; check whether the request was carried out";
-        for id in self.proposals.abandon() {
-            let outcome = Err(Refusal::Refused(why.into()));
-            self.events.push(ClientEvent::Decided { id, outcome });
-        }
     }
 
     fn on_resumed(&mut self, resumed: &Resumed, out: &mut Vec<ClientMessage>) {
@@ -524,7 +563,7 @@ impl Client {
             self.flush(out);
             self.proposals.resend(out);
             self.decide_queued(out);
-            self.propose_tails(out);
+            self.retry_delivery(out);
             self.release_requested(out);
         }
         self.events.push(ClientEvent::Resumed);
@@ -586,7 +625,7 @@ impl Client {
         if self.repair_layout() || !moved_leases.is_empty() {
             self.flush(out);
         }
-        self.propose_tails(out);
+        self.delivery.recoveries.wake();
     }
 
     /// Reacts to a metalog entry that has been applied. Returns the shard whose lease has moved.
@@ -620,16 +659,16 @@ impl Client {
             | MetaOp::LeaseReclaim {
                 shard, head, chain, ..
             } => {
-                let reclaim = self.leases.reclaim(node, shard, head, chain);
-                // The new leader may close the buffer before the snapshot is taken.
-                if let (Reclaim::Overtaken(accepted), Shard::Buffer(id)) = (reclaim, shard) {
-                    let typed = Typed::after(node, id, accepted, false);
-                    self.tails.collect(node, id, typed);
-                }
-                if reclaim != Reclaim::Clean {
+                if self.leases.reclaim(node, shard, head, chain) != Reclaim::Clean {
                     self.connection.request_resync(out);
                 }
                 Some(shard)
+            }
+            // The new leader may close a buffer before the snapshot is taken.
+            MetaOp::ShardDel(shard @ Shard::Buffer(id)) => {
+                let accepted = self.leases.last_accepted(shard)?;
+                node.drafts.all.get_mut(&id)?.retract_after(accepted);
+                None
             }
             MetaOp::Detach(id) => {
                 // If this fails, another attachment leads the buffer and cleans it up.
@@ -675,29 +714,45 @@ impl Client {
             self.connection.request_resync(out);
         } else {
             self.proposals.remove(id);
-            self.report_outcome(id, outcome, out);
+            self.report_outcome(id, outcome);
         }
     }
 
-    fn report_outcome(&mut self, id: ProposalId, outcome: Outcome, out: &mut Vec<ClientMessage>) {
-        let node = self.node.as_mut();
-        match node.and_then(|node| self.tails.resolve(node, id, &outcome)) {
-            None => self.events.push(ClientEvent::Decided { id, outcome }),
-            Some(Resolution::Restored(text)) => {
-                self.events.push(ClientEvent::Recovered(text));
-                self.propose_tails(out);
+    fn report_outcome(&mut self, id: ProposalId, outcome: Outcome) {
+        let recoveries = &mut self.delivery.recoveries;
+        match &mut self.node {
+            Some(node) if self.renames.is_proposed(id) => {
+                let news = self.renames.resolve(&node.state, id, &outcome, recoveries);
+                self.events.extend(news.map(ClientEvent::Recovered));
             }
-            Some(Resolution::ProposeNow) => self.propose_tails(out),
-            Some(Resolution::ProposeLater) => {}
+            Some(_) if recoveries.is_proposed(id) => match recoveries.resolve(outcome) {
+                Some(Attempt::Stored(Recovery {
+                    place,
+                    is_news: true,
+                    ..
+                })) => {
+                    let news =
+                        alloc::format!("text typed in {place} arrived late and is in +Recovered");
+                    self.events.push(ClientEvent::Recovered(news));
+                    self.recovered = Some(Ok(()));
+                }
+                Some(Attempt::Refused(text, refusal)) => {
+                    self.recovered = Some(Err((text, refusal)));
+                }
+                Some(Attempt::Stored(_)) | None => {}
+            },
+            Some(node) if self.delivery.undecided.contains_key(&id) => {
+                self.delivery.resolve(node, id, &outcome);
+            }
+            _ => self.events.push(ClientEvent::Decided { id, outcome }),
         }
     }
 
-    pub(crate) fn propose_tails(&mut self, out: &mut Vec<ClientMessage>) {
-        let is_valid = !self.connection.is_resyncing();
-        if let Some(node) = self.node.as_mut().filter(|_| is_valid) {
-            let names = node.trackers.renaming.take_queued();
-            self.tails.add_names(node, names);
-            self.tails.propose(node, &mut self.proposals, out);
+    fn propose_renames(&mut self, out: &mut Vec<ClientMessage>) {
+        if let Some(node) = &mut self.node {
+            self.renames
+                .add(&node.state, node.trackers.renaming.take_queued());
+            self.renames.propose(node, &mut self.proposals, out);
         }
     }
 
@@ -784,6 +839,126 @@ impl Client {
             self.events.extend(divergence.map(ClientEvent::Diverged));
             self.connection.request_resync(out);
         }
+    }
+}
+
+/// Drafts.
+impl Client {
+    /// Internal: returns the updates that bring a spool up to date. `is_online` says whether the
+    /// newest edits can reach the daemon.
+    #[doc(hidden)]
+    pub fn store_drafts(&self, writer: &mut Writer, is_online: bool) -> Vec<Update> {
+        let Some(node) = self.node() else {
+            return Vec::new();
+        };
+        let drafts = node.drafts.public(&node.state).into_iter();
+        let drafts = drafts.map(|draft| (draft, node.shown(draft.target.id)));
+        writer.follow(node.attachment, drafts.collect(), is_online)
+    }
+
+    /// Internal: takes over the draft that an earlier client of `session` has stored. That of
+    /// another session goes to `+Recovered`, whatever the name of its file.
+    #[doc(hidden)]
+    pub fn inherit(&mut self, session: SessionId, stored: Stored, out: &mut Vec<ClientMessage>) {
+        if self.welcome().is_some_and(|it| it.session == session) {
+            self.inheritance.waiting.push(stored);
+        } else if let Some(node) = &mut self.node {
+            self.delivery.restore(node, &stored, None);
+        }
+        self.deliver(out);
+    }
+
+    /// Internal: adds text that an earlier client could not place in the buffer `name` to
+    /// `+Recovered`.
+    #[doc(hidden)]
+    pub fn inherit_text(&mut self, name: &str, text: String, out: &mut Vec<ClientMessage>) {
+        let Some(node) = &self.node else { return };
+        self.recover(Recovery {
+            buffer: node.state.buffer_named(name).unwrap_or_default(),
+            place: name.into(),
+            directory: node.state.directory_for(name).into(),
+            text,
+            is_private: false,
+            is_news: false,
+        });
+        self.deliver(out);
+    }
+
+    /// Internal: returns whether an inherited draft has yet to become this client's own.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_inheriting(&self) -> bool {
+        !self.inheritance.waiting.is_empty()
+    }
+
+    /// Internal: returns whether the daemon has yet to store an edit that was proposed or drafted.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_delivering(&self) -> bool {
+        !self.delivery.undecided.is_empty()
+            || self.recoveries().next().is_some()
+            || self
+                .node()
+                .is_some_and(|node| node.drafts.projections().next().is_some())
+    }
+
+    /// Applies an edit of a buffer's shown text to its draft.
+    pub(super) fn draft(
+        &mut self,
+        id: BufferId,
+        splices: Vec<Splice>,
+        group: GroupId,
+    ) -> Result<(), Refusal> {
+        let sent_count = self.delivery.sent_count(id);
+        let add = |node| projection::add(node, id, splices, group, sent_count);
+        self.node.as_mut().map_or(Ok(()), add)
+    }
+
+    /// Returns whether a buffer's draft waits for a lease, which the caller must request.
+    pub(super) fn awaits_lease(&self, id: BufferId) -> bool {
+        let is_waiting = |node: &Node| node.has_draft(id) && delivery::awaits_lease(node, id);
+        self.connection.is_ready()
+            && self.delivery.sent_count(id) == 0
+            && self.node().is_some_and(is_waiting)
+    }
+
+    /// Sends a draft to `+Recovered` if it waits for a lease that was refused.
+    pub(super) fn give_up(&mut self, id: BufferId) {
+        if self.awaits_lease(id)
+            && let Some(node) = &mut self.node
+        {
+            self.delivery.give_up(node, id);
+        }
+    }
+
+    pub(super) fn recover(&mut self, recovery: Recovery) {
+        self.delivery.recoveries.push(recovery);
+    }
+
+    /// Returns the text that is on its way to `+Recovered`.
+    pub(super) fn recoveries(&self) -> impl Iterator<Item = &Recovery> {
+        self.delivery.recoveries.all()
+    }
+
+    /// Takes the drafts, renames and recovered text as far as they can go now.
+    pub(super) fn deliver(&mut self, out: &mut Vec<ClientMessage>) {
+        let Some(node) = self.node.as_mut().filter(|_| self.connection.is_ready()) else {
+            return;
+        };
+        self.inheritance.restore(node, &mut self.delivery, out);
+        let has_appended = self.delivery.advance(node, &mut self.proposals, out);
+        node.drafts.trim(&node.state, &node.log);
+        self.events
+            .extend(self.delivery.take_news(node).map(ClientEvent::Recovered));
+        if has_appended {
+            self.flush(out);
+        }
+        self.propose_renames(out);
+    }
+
+    pub(crate) fn retry_delivery(&mut self, out: &mut Vec<ClientMessage>) {
+        self.delivery.recoveries.wake();
+        self.deliver(out);
     }
 }
 

@@ -8,6 +8,7 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::strokes;
 use crate::canary::{self, Canary};
 use crate::ids::{
     AttachmentId, BufferId, GroupId, ProposalId, SERVER, Shard, Version, ViewId, WindowId,
@@ -234,7 +235,7 @@ fn apply_changes(
     }
     let versions = versions_before(node, proposal);
     let group = group_of(node, proposal);
-    if !node.apply_strokes(proposal, group)? {
+    if !strokes::apply(node, proposal, group)? {
         apply_edits(node, proposal, group)?;
     }
     let mut landed = Vec::new();

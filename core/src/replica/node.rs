@@ -21,17 +21,16 @@ pub mod recent;
 pub(super) mod refusals;
 mod revision;
 mod splices;
-mod strokes;
-mod trail;
+pub(super) mod trail;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use self::bridge::Bridge;
+use self::drafts::Drafts;
 use self::hashing::Hashes;
 use self::splices::Recent;
-use self::trail::Trail;
 use super::trackers::Trackers;
 use crate::bytes::Bytes;
 use crate::canary::{self, Canary};
@@ -106,8 +105,7 @@ pub struct Node {
     generation: u64,
     /// How positions in the last of them continue here.
     bridges: BTreeMap<BufferId, Bridge>,
-    /// The drafts, and how positions in earlier ones continue.
-    trails: BTreeMap<BufferId, Trail>,
+    pub(super) drafts: Drafts,
     /// The shards with entries by this node that have not been sent yet.
     pub(super) unshipped: BTreeSet<Shard>,
     /// Open while a proposal is being applied.
@@ -155,7 +153,7 @@ impl Node {
             recent: MruMap::new(),
             generation: 0,
             bridges: BTreeMap::new(),
-            trails: BTreeMap::new(),
+            drafts: Drafts::default(),
             unshipped: BTreeSet::new(),
             transaction: None,
             hashes: Hashes::default(),
@@ -322,6 +320,9 @@ impl Node {
     /// never enters the log.
     #[inline]
     pub(super) fn apply(&mut self, record: &Record) -> Result<(), NodeError> {
+        if let Shard::Buffer(id) = record.shard {
+            self.drafts.before_entry(&self.state, id, &record.entry);
+        }
         let applied = self.state.apply(record.shard, &record.entry);
         let effect = applied.map_err(|error| NodeError::Apply(record.shard, error))?;
         if let Op::Meta(op) = &record.entry.op {
@@ -336,6 +337,11 @@ impl Node {
         self.trackers
             .note(self.attachment, &self.state, &self.log, record, &effect);
         if let Shard::Buffer(id) = record.shard {
+            if !self.drafts.all.is_empty() {
+                let recent = self.recent.get(&id);
+                self.drafts
+                    .after_entry(&self.state, id, &record.entry, &effect, recent);
+            }
             self.note_effect(id, &record.entry, effect);
         } else if let Op::Meta(MetaOp::ShardDel(shard)) = record.entry.op {
             self.forget_shard(shard);

@@ -4,23 +4,10 @@
 //! its turn comes, so any number of takeovers can happen while it waits. In its turn the view shows
 //! the step's selections, and the owner carries the task out as if it had just been typed.
 //!
-//! ```text
-//! Queued     --turn, leading------------------------> done
-//! Queued     --turn, following----------------------> Drafted
-//! Drafted    --Retry, Stale, entries of some edits--> Drafted
-//! Drafted    --lease--------------------------------> done
-//! Drafted    --entries--> arrived --outcome---------> done
-//! any        --refused, place lost or view closed---> Recovering
-//! Recovering --outcome------------------------------> done
-//! ```
-//!
-//! The steps of a buffer stay in order, except that edits and motions do not wait for its draft:
-//! they act on it. A draft has one proposal under way at a time. The next, with all the edits made
-//! meanwhile, is sent when the entries arrive; the outcome, which needs a disk sync, comes later.
-//! If a tool leads the buffer, its lease is requested instead. Text that cannot be applied goes to
-//! `+Recovered`.
+//! The steps of a buffer stay in order. An edit that this UI cannot append goes into the buffer's
+//! draft, which the client delivers. Edits and motions act on a draft, and commands wait for it.
+//! The text of a step whose place is lost or whose view is closed goes to `+Recovered`.
 
-mod drafting;
 mod step;
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -29,25 +16,22 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
-use self::step::{Delivery, Stage, Step};
+use ecow::EcoString;
+
+use self::step::Step;
 pub use self::step::{Role, Task};
 use super::anchor::Anchor;
-use super::client::Client;
+use super::client::{Client, Recovery, needs_lease};
 use super::node::Node;
 use super::node::refusals::refused;
-use super::sharing::{self, Tie};
 use super::views::{Local, Run, Views, leads};
+use crate::canary::{self, InputCanary};
 use crate::editing::{Plan, Selections};
-use crate::ids::{BufferId, GroupId, Millis, ProposalId, Shard, ViewId};
-use crate::model::entry::AttachmentKind;
-use crate::model::proposal::{Outcome, Refusal};
+use crate::ids::{BufferId, GroupId, Millis, Shard, ViewId};
+use crate::model::proposal::Refusal;
 use crate::protocol::v2::ClientMessage;
-use crate::timeouts::Deadline;
 
 const STEP_COUNT_MAX: usize = 4096;
-const STALE_COUNT_MAX: u8 = 3;
-/// How long input for a buffer that this UI leads waits for overtaken edits to be reapplied.
-const RECOVERY_WAIT_MS: u64 = 5000;
 
 /// A UI's pending input. The methods that take a client do nothing until it has a node.
 #[derive(Debug)]
@@ -57,14 +41,16 @@ pub struct Pending<T> {
     steps: VecDeque<Step<T>>,
     /// Where the first step of each run acts.
     runs: BTreeMap<Run, Anchor<Selections>>,
-    /// Steps that are in their buffer but not yet acknowledged as stored.
-    arrived: Vec<Step<T>>,
+    /// The client's progress when this queue last saw it.
+    backlog: Backlog,
+    /// Text for `+Recovered`, and the buffers whose lease was refused, until the client is told.
+    diverted: Vec<Recovery>,
+    refused: Vec<BufferId>,
     /// Buffers whose lease has been requested.
     requested: BTreeSet<BufferId>,
     /// Buffers whose text or selections a command is still computing.
     busy: BTreeSet<BufferId>,
     turn: Option<Turn>,
-    patience: Patience,
     notices: Vec<Notice>,
 }
 
@@ -80,7 +66,7 @@ pub enum Notice {
     Conflict,
     /// The text of a failed step has been added to `+Recovered`.
     Recovered,
-    /// This text could not be added to `+Recovered` either, and is now nowhere else.
+    /// This text could not be added to `+Recovered` either. The client keeps trying.
     Unrecovered(String, Refusal),
     /// The queue is full, and a task was refused.
     Full,
@@ -98,12 +84,12 @@ pub enum Due<T> {
     Displaced(T),
 }
 
-/// Whether input in a buffer that this UI leads still waits for overtaken edits.
-#[derive(Clone, Copy, Debug)]
-enum Patience {
-    Unneeded,
-    Until(Millis),
-    Exhausted,
+/// The input that has had its turn, and that the client is delivering.
+#[derive(Debug, Default)]
+struct Backlog {
+    /// The text of each splice that its buffer's log lacks.
+    unapplied: Vec<EcoString>,
+    is_unconfirmed: bool,
 }
 
 /// The step that is being carried out.
@@ -115,8 +101,6 @@ struct Turn {
     run: Run,
     /// The view as the user sees it.
     shown: Local,
-    /// The task's text, or `None` if that is the text that it inserts.
-    text: Option<String>,
 }
 
 /// What the steps ahead of some point in the queue hold back.
@@ -131,26 +115,32 @@ struct Ahead {
 }
 
 impl Ahead {
-    fn add(&mut self, step: &Step<impl Task>) {
-        if step.is_draft() {
-            self.drafts.insert(step.buffer);
-        } else {
-            self.buffers.extend(step.role().map(|_| step.buffer));
+    /// Returns what the drafts hold back, which are ahead of every step.
+    fn new(node: &Node) -> Self {
+        let drafts: BTreeSet<BufferId> = node.drafts.projections().map(|(id, _)| id).collect();
+        Self {
+            changes_text: !drafts.is_empty(),
+            drafts,
+            ..Self::default()
         }
-        if step.role() == Some(Role::Command) {
+    }
+
+    fn add(&mut self, step: &Step<impl Task>) {
+        self.buffers.insert(step.buffer);
+        if step.task.role() == Role::Command {
             self.awaited.clone_from(&self.drafts);
         }
-        self.changes_text |= step.role() == Some(Role::Edit);
-        self.uses_clipboard |= step.task().is_some_and(Task::uses_clipboard);
+        self.changes_text |= step.task.role() == Role::Edit;
+        self.uses_clipboard |= step.task.uses_clipboard();
     }
 
     /// Returns whether a step with this role waits for steps in its own buffer.
-    fn holds(&self, client: &Client, buffer: BufferId, role: Option<Role>) -> bool {
+    fn holds(&self, client: &Client, buffer: BufferId, role: Role) -> bool {
         self.buffers.contains(&buffer)
             || match role {
-                Some(Role::Command | Role::Lease) => self.drafts.contains(&buffer),
-                Some(Role::Edit) => self.awaited.contains(&buffer) && !client.is_disconnected(),
-                Some(Role::Motion) | None => false,
+                Role::Command | Role::Lease => self.drafts.contains(&buffer),
+                Role::Edit => self.awaited.contains(&buffer) && !client.is_disconnected(),
+                Role::Motion => false,
             }
     }
 
@@ -168,11 +158,12 @@ impl<T> Default for Pending<T> {
             views: Views::default(),
             steps: VecDeque::new(),
             runs: BTreeMap::new(),
-            arrived: Vec::new(),
+            backlog: Backlog::default(),
+            diverted: Vec::new(),
+            refused: Vec::new(),
             requested: BTreeSet::new(),
             busy: BTreeSet::new(),
             turn: None,
-            patience: Patience::Unneeded,
             notices: Vec::new(),
         }
     }
@@ -183,46 +174,73 @@ impl<T: Task> Pending<T> {
     /// Returns whether all input has been carried out, and all proposals confirmed.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.steps.is_empty() && self.arrived.is_empty()
+        self.is_applied() && self.diverted.is_empty() && !self.backlog.is_unconfirmed
     }
 
     /// Returns whether all input has reached its buffer. Confirmations may be outstanding.
     #[must_use]
     pub fn is_applied(&self) -> bool {
-        self.steps.is_empty()
+        self.steps.is_empty() && self.backlog.unapplied.is_empty()
     }
 
     /// Returns whether all input shows in its buffer, if only in a draft.
     #[must_use]
     pub fn is_shown(&self) -> bool {
-        self.tasks().next().is_none()
+        self.steps.is_empty()
     }
 
     /// Returns the tasks that have not had their turn, with their views.
     pub fn tasks(&self) -> impl Iterator<Item = (ViewId, &T)> {
-        let steps = self.steps.iter();
-        steps.filter_map(|step| Some((step.view, step.task()?)))
+        self.steps.iter().map(|step| (step.view, &step.task))
     }
 
-    /// Returns the typed text that the daemon has not stored, in order, except private text.
+    /// Returns the drafted and the queued text, in order, except private text.
     pub fn texts<'a>(&'a self, node: &'a Node) -> impl Iterator<Item = (BufferId, &'a str)> {
-        let steps = self.arrived.iter().chain(&self.steps);
+        let drafted = node
+            .drafts
+            .public(&node.state)
+            .into_iter()
+            .flat_map(|draft| {
+                let id = draft.target.id;
+                let texts = node
+                    .drafts
+                    .projection(id)
+                    .into_iter()
+                    .flat_map(|it| it.patch.texts());
+                texts.map(move |text| (id, text.as_str()))
+            });
+        drafted
+            .chain(self.queued_texts(node))
+            .filter(|(_, text)| !text.is_empty())
+    }
+
+    /// Internal: returns the text that no draft has, because it has no place: it is queued, or on
+    /// its way to `+Recovered`. Private text is left out.
+    #[doc(hidden)]
+    pub fn unplaced_texts<'a>(
+        &'a self,
+        client: &'a Client,
+    ) -> impl Iterator<Item = (BufferId, &'a str)> {
+        let recoveries = client.recoveries().chain(&self.diverted);
+        let public = recoveries.filter(|it| !it.is_private);
+        let recovered = public.flat_map(|it| [(it.buffer, it.text.as_str()), (it.buffer, "\n")]);
+        let queued = client
+            .node()
+            .into_iter()
+            .flat_map(|node| self.queued_texts(node));
+        recovered.chain(queued)
+    }
+
+    fn queued_texts<'a>(&'a self, node: &'a Node) -> impl Iterator<Item = (BufferId, &'a str)> {
+        let steps = self.steps.iter();
         let public = steps.filter(|step| !step.is_private(node) && !step.text().is_empty());
         public.map(|step| (step.buffer, step.text()))
     }
 
     /// Returns the typed text that has not reached its buffer.
     pub fn unapplied_texts(&self) -> impl Iterator<Item = &str> {
-        self.steps.iter().map(Step::text)
-    }
-
-    /// Returns when [`Self::update`] must be called.
-    #[must_use]
-    pub const fn deadline(&self) -> Option<Millis> {
-        match self.patience {
-            Patience::Until(end) => Some(end),
-            Patience::Unneeded | Patience::Exhausted => None,
-        }
+        let drafted = self.backlog.unapplied.iter().map(EcoString::as_str);
+        drafted.chain(self.steps.iter().map(Step::text))
     }
 
     /// Takes the events since the last call.
@@ -236,12 +254,13 @@ impl<T: Task> Pending<T> {
         let Some((node, buffer)) = locate(client, view) else {
             return false;
         };
-        let (mut ahead, mut is_in_run) = (Ahead::default(), false);
+        let mut ahead = Ahead::new(node);
+        let mut is_in_run = false;
         for step in self.steps.range(..self.insertion_point()) {
             ahead.add(step);
             is_in_run |= step.acts_at_selections() && Some(step.run) == self.run_of(view);
         }
-        let is_held = ahead.holds(client, buffer, Some(task.role()));
+        let is_held = ahead.holds(client, buffer, task.role());
         let is_behind = match task.role() {
             Role::Edit | Role::Lease => !leads(node, view) || is_held,
             Role::Motion => is_in_run,
@@ -250,7 +269,7 @@ impl<T: Task> Pending<T> {
         is_behind
             || ahead.blocks(client, task)
             || task.role() != Role::Command && self.busy.contains(&buffer)
-            || self.awaits_recovery(client, view)
+            || awaits_recovery(client, view)
     }
 
     fn insertion_point(&self) -> usize {
@@ -262,41 +281,20 @@ impl<T: Task> Pending<T> {
         let turn = self.turn.as_ref().filter(|turn| turn.view == view);
         turn.map(|turn| turn.run).or_else(|| self.views.run(view))
     }
-
-    /// Returns whether a view must wait for edits that a takeover or a crash has retracted.
-    fn awaits_recovery(&self, client: &Client, view: ViewId) -> bool {
-        let Some(node) = client.node() else {
-            return false;
-        };
-        let is_patient = !client.is_disconnected() && !matches!(self.patience, Patience::Exhausted);
-        let buffer = node.state().buffer_of(view);
-        let is_led = || buffer.is_some_and(|id| node.leads(Shard::Buffer(id)));
-        self.lacks_edits(client, view)
-            && (!is_led() || self.views.run(view).is_some() && is_patient)
-    }
-
-    fn lacks_edits(&self, client: &Client, view: ViewId) -> bool {
-        let is_missing = |step: &Step<T>| {
-            locate(client, view)
-                .is_some_and(|(node, id)| step.buffer == id && step.is_missing(node))
-        };
-        client.is_recovering() || self.arrived.iter().any(is_missing)
-    }
 }
 
 /// Accepting input.
 impl<T: Task> Pending<T> {
     /// Queues a task at the view's current selections.
     pub fn push(&mut self, client: &Client, view: ViewId, task: T) {
-        let (index, run) = (self.insertion_point(), self.run_of(view));
-        if let Some(last) = self.steps.range_mut(..index).next_back()
-            && let (Stage::Queued(earlier), true) = (&mut last.stage, Some(last.run) == run)
-            && earlier.merge(&task)
-        {
-        } else if self.steps.len() >= STEP_COUNT_MAX && task.role() != Role::Lease {
-            return self.notices.push(Notice::Full);
-        } else {
-            self.insert(client, view, Stage::Queued(task));
+        let run = self.run_of(view);
+        let last = self.steps.range_mut(..self.insertion_point()).next_back();
+        let is_merged = last.is_some_and(|last| Some(last.run) == run && last.task.merge(&task));
+        if !is_merged {
+            if self.steps.len() >= STEP_COUNT_MAX && task.role() != Role::Lease {
+                return self.notices.push(Notice::Full);
+            }
+            self.insert(client, view, task);
         }
         let buffer = locate(client, view).map(|(_, buffer)| buffer);
         let requested = buffer.filter(|buffer| self.requested.contains(buffer));
@@ -326,12 +324,19 @@ impl<T: Task> Pending<T> {
         if leads(node, view) {
             return self.views.apply(node, view, plan, group);
         }
-        self.draft(client, view, plan, group)
+        let buffer = node.buffer_of(view).map_err(refused)?;
+        self.views.pin(node, view);
+        let before = self.views.selections(node, view);
+        client.draft(buffer, plan.splices, group)?;
+        self.observe(client);
+        let stays = canary::is_input_on(InputCanary::CursorStays);
+        let selections = before.filter(|_| stays).unwrap_or(plan.selections);
+        let select = |node| self.views.select(node, view, selections).map_err(refused);
+        client.node_mut().map_or(Ok(()), select)
     }
 
     /// Adds text that never reached a buffer to `+Recovered`, beside the buffer of `view`.
     /// `target` describes where it was meant to go.
-    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn recover(
         &mut self,
         client: &Client,
@@ -341,23 +346,20 @@ impl<T: Task> Pending<T> {
     ) {
         if let Some((node, buffer)) = locate(client, view) {
             let name = node.state().shown_name(buffer);
-            let directory = node.state().directory_for(name);
-            for stage in Stage::recoveries(directory, target, &text, is_private) {
-                self.steps.push_back(Step {
-                    buffer,
-                    view,
-                    run: Run::NONE,
-                    stage,
-                    is_private,
-                });
-            }
+            self.diverted.push(Recovery {
+                buffer,
+                place: target.into(),
+                directory: node.state().directory_for(name).into(),
+                text,
+                is_private,
+                is_news: false,
+            });
         }
     }
 
     /// Drops the tasks for which `is_kept` is false. It is called in the order of [`Self::tasks`].
     pub fn retain(&mut self, mut is_kept: impl FnMut(&T) -> bool) {
-        self.steps
-            .retain(|step| step.task().is_none_or(&mut is_kept));
+        self.steps.retain(|step| is_kept(&step.task));
     }
 
     /// Sets the buffers whose input waits for the result of a command.
@@ -365,7 +367,7 @@ impl<T: Task> Pending<T> {
         self.busy = buffers.into_iter().collect();
     }
 
-    fn insert(&mut self, client: &Client, view: ViewId, stage: Stage<T>) {
+    fn insert(&mut self, client: &Client, view: ViewId, task: T) {
         let Some((node, buffer)) = locate(client, view) else {
             return;
         };
@@ -385,7 +387,7 @@ impl<T: Task> Pending<T> {
             buffer,
             view,
             run,
-            stage,
+            task,
             is_private: node.state().is_private(buffer),
         };
         self.steps.insert(self.insertion_point(), step);
@@ -400,32 +402,82 @@ impl<T: Task> Pending<T> {
     /// Sends the proposals and lease requests that are due, and begins the turn of the first task
     /// that can have one.
     pub fn next(&mut self, client: &mut Client, out: &mut Vec<ClientMessage>) -> Option<Due<T>> {
+        self.deliver(client, out);
         // A place that the last message has lost must not pass for a known one.
         let node = client.node()?;
         self.runs.values_mut().for_each(|at| at.update(node));
-        let (mut index, mut ahead) = (0, Ahead::default());
+        let mut ahead = Ahead::new(node);
+        let mut index = 0;
         while let Some(step) = self.steps.get(index) {
-            let is_blocked = ahead.holds(client, step.buffer, step.role())
-                || self.awaits_recovery(client, step.view) && !self.may_draft(client, step)
-                || step.task().is_some_and(|task| {
-                    ahead.blocks(client, task) || self.busy.contains(&step.buffer)
-                });
+            let is_blocked = ahead.holds(client, step.buffer, step.task.role())
+                || awaits_recovery(client, step.view) && !self.may_draft(step)
+                || ahead.blocks(client, &step.task)
+                || self.busy.contains(&step.buffer);
             let progress = match is_blocked {
                 true => Progress::Waiting,
                 false => self.advance(client, index, out)?,
             };
             match progress {
                 Progress::Due(due) => return Some(due),
-                Progress::Replaced => {}
+                Progress::Diverted => self.deliver(client, out),
                 Progress::Waiting => {
                     ahead.add(&self.steps[index]);
                     index += 1;
                 }
             }
         }
+        for &buffer in &ahead.drafts {
+            if client.awaits_lease(buffer) {
+                self.request_lease(client, buffer, out);
+            }
+        }
         self.requested
             .retain(|id| ahead.buffers.contains(id) || ahead.drafts.contains(id));
         None
+    }
+
+    /// Has the client deliver what has left the queue.
+    fn deliver(&mut self, client: &mut Client, out: &mut Vec<ClientMessage>) {
+        self.refused
+            .drain(..)
+            .for_each(|buffer| client.give_up(buffer));
+        self.diverted
+            .drain(..)
+            .for_each(|recovery| client.recover(recovery));
+        // New drafts need local views before they can be appended.
+        self.observe(client);
+        if client.is_delivering() {
+            client.deliver(out);
+            self.observe(client);
+        }
+    }
+
+    /// Catches up with the client's drafts.
+    fn observe(&mut self, client: &mut Client) {
+        self.notices
+            .extend(client.recovered.take().map(|news| match news {
+                Ok(()) => Notice::Recovered,
+                Err((text, refusal)) => Notice::Unrecovered(text, refusal),
+            }));
+        self.backlog.is_unconfirmed = client.is_delivering();
+        self.backlog.unapplied.clear();
+        let Some(node) = client.node() else { return };
+        for (id, projection) in node.drafts.projections() {
+            self.backlog
+                .unapplied
+                .extend(projection.patch.texts().cloned());
+            // A logged dot is a position in the logged text.
+            for window in node.state().windows_of(id) {
+                self.views.pin(node, ViewId::Body(window));
+            }
+        }
+        self.views.update(node);
+    }
+
+    /// Returns whether a task can act on the shown text, although a snapshot will replace the log.
+    fn may_draft(&self, step: &Step<T>) -> bool {
+        let is_placed = self.runs.get(&step.run).is_some_and(Anchor::is_plain);
+        step.acts_at_selections() && is_placed && matches!(step.view, ViewId::Body(_))
     }
 
     fn advance(
@@ -434,27 +486,10 @@ impl<T: Task> Pending<T> {
         index: usize,
         out: &mut Vec<ClientMessage>,
     ) -> Option<Progress<T>> {
-        match &mut self.steps[index].stage {
-            Stage::Queued(_) => return self.advance_task(client, index, out),
-            Stage::Drafted(..) => return self.advance_draft(client, index, out),
-            Stage::Recovering(_, change, delivery @ Delivery::Unsent) => {
-                let (id, message) = client.propose(vec![change.clone()])?;
-                *delivery = Delivery::Sent(id);
-                out.push(message);
-            }
-            Stage::Recovering(..) => {}
-        }
-        Some(Progress::Waiting)
-    }
-
-    fn advance_task(
-        &mut self,
-        client: &mut Client,
-        index: usize,
-        out: &mut Vec<ClientMessage>,
-    ) -> Option<Progress<T>> {
-        let (node, step) = (client.node()?, &self.steps[index]);
-        let (view, run, role) = (step.view, step.run, step.role()?);
+        let node = client.node()?;
+        let step = &self.steps[index];
+        let Step { view, run, .. } = *step;
+        let role = step.task.role();
         let is_open = node.buffer_of(view).is_ok();
         let is_ready = match role {
             Role::Lease if !is_open => return Some(Progress::Due(Due::Closed(self.take(index)?))),
@@ -463,7 +498,7 @@ impl<T: Task> Pending<T> {
             }
             _ if !is_open => {
                 self.divert(node, index);
-                return Some(Progress::Replaced);
+                return Some(Progress::Diverted);
             }
             Role::Command | Role::Lease if awaits_lead(client, step.buffer) => {
                 out.extend(client.request_leases(&[Shard::Layout, Shard::Buffer(step.buffer)]));
@@ -475,39 +510,36 @@ impl<T: Task> Pending<T> {
             Role::Lease => leads(node, view),
         };
         if !is_ready {
-            return Some(self.request_lease(client, index, out));
+            self.request_lease(client, step.buffer, out);
+            return Some(Progress::Waiting);
         }
-        if !self.lacks_edits(client, view) {
+        if !client.is_outdated() {
             let at = self.runs.get_mut(&run)?;
             at.stop_waiting(node);
             if !at.is_plain() && matches!(role, Role::Edit | Role::Motion) {
-                self.on_conflict(node, index);
-                return Some(Progress::Replaced);
+                self.notices.push(Notice::Conflict);
+                self.divert(node, index);
+                return Some(Progress::Diverted);
             }
         }
         if leads(node, view) {
             self.requested.remove(&self.steps[index].buffer);
         }
         let task = self.take(index)?;
-        let text = (!task.uses_clipboard()).then(|| task.text().unwrap_or_default().into());
-        self.begin_turn(client.node_mut()?, index, (view, run), text);
+        self.begin_turn(client.node_mut()?, index, view, run);
         Some(Progress::Due(Due::Ready(view, task)))
     }
 
     fn take(&mut self, index: usize) -> Option<T> {
-        match self.steps.remove(index)?.stage {
-            Stage::Queued(task) => Some(task),
-            Stage::Drafted(..) | Stage::Recovering(..) => None,
-        }
+        self.steps.remove(index).map(|step| step.task)
     }
 
     fn request_lease(
         &mut self,
         client: &mut Client,
-        index: usize,
+        buffer: BufferId,
         out: &mut Vec<ClientMessage>,
-    ) -> Progress<T> {
-        let buffer = self.steps[index].buffer;
+    ) {
         if client.is_sharing() {
             out.extend(client.request_leases(&[Shard::Buffer(buffer)]));
         }
@@ -519,26 +551,19 @@ impl<T: Task> Pending<T> {
                 out.push(ClientMessage::LeaseRequest { shards, steal });
             }
         }
-        Progress::Waiting
     }
 
     /// Begins a turn for the result of a command, so that the input that has waited for it starts
     /// at the selections that it leaves. Returns that input's view. [`Self::end_turn`] must follow.
     pub fn begin_result_turn(&mut self, client: &mut Client) -> Option<ViewId> {
         let node = client.node_mut()?;
-        let is_held = |step: &&Step<T>| step.task().is_some() && self.busy.contains(&step.buffer);
+        let is_held = |step: &&Step<T>| self.busy.contains(&step.buffer);
         let &Step { view, run, .. } = self.steps.iter().find(is_held)?;
-        self.begin_turn(node, 0, (view, run), None);
+        self.begin_turn(node, 0, view, run);
         Some(view)
     }
 
-    fn begin_turn(
-        &mut self,
-        node: &mut Node,
-        index: usize,
-        (view, run): (ViewId, Run),
-        text: Option<String>,
-    ) {
+    fn begin_turn(&mut self, node: &mut Node, index: usize, view: ViewId, run: Run) {
         let Some((at, shown)) = self.runs.get(&run).zip(self.views.take_local(node, view)) else {
             return;
         };
@@ -552,7 +577,6 @@ impl<T: Task> Pending<T> {
             view,
             run,
             shown,
-            text,
         });
     }
 
@@ -574,34 +598,17 @@ impl<T: Task> Pending<T> {
 
     /// Follows the buffers' changes, and logs the views again that nothing is pending for. Call it
     /// after every message, and once [`Self::next`] has nothing to do.
-    pub fn update(&mut self, client: &mut Client, now: Millis) {
-        self.draft_overtaken(client);
+    pub fn update(&mut self, client: &mut Client, _now: Millis) {
+        self.observe(client);
         let Some(node) = client.node() else { return };
-        let is_missing = |step: &Step<T>| step.is_missing(node);
-        self.patience = match self.patience {
-            _ if !client.is_recovering() && !self.arrived.iter().any(is_missing) => {
-                Patience::Unneeded
-            }
-            Patience::Unneeded => {
-                Patience::Until(now.after(Deadline::Leader.scale(RECOVERY_WAIT_MS)))
-            }
-            Patience::Until(end) if now < end => Patience::Until(end),
-            Patience::Until(_) | Patience::Exhausted => Patience::Exhausted,
-        };
-        self.views.update(node);
-        let acting = self.steps.iter().filter(|step| step.task().is_some());
-        let (views, runs): (BTreeSet<_>, BTreeSet<_>) = acting.map(|it| (it.view, it.run)).unzip();
+        let steps = self.steps.iter();
+        let (views, runs): (BTreeSet<_>, BTreeSet<_>) = steps.map(|it| (it.view, it.run)).unzip();
         self.runs.retain(|run, _| runs.contains(run));
         self.runs.values_mut().for_each(|at| at.update(node));
-        for step in &mut self.steps {
-            if let Stage::Drafted(drafted, _) = &mut step.stage {
-                drafted.update(node, step.buffer);
-            }
-        }
         let local = self.views.active();
         let idle = local.filter(|view| !views.contains(view));
         for view in idle.collect::<Vec<_>>() {
-            if !self.awaits_recovery(client, view)
+            if !awaits_recovery(client, view)
                 && let Some(node) = client.node_mut()
             {
                 self.views.settle(node, view);
@@ -614,54 +621,6 @@ impl<T: Task> Pending<T> {
 
 /// Failures.
 impl<T: Task> Pending<T> {
-    /// Handles the outcome of a proposal. Returns whether the proposal carried a step.
-    pub fn on_decided(&mut self, client: &Client, id: ProposalId, outcome: &Outcome) -> bool {
-        let Some(node) = client.node() else {
-            return false;
-        };
-        let is_carried = |step: &Step<T>| step.proposal() == Some(id);
-        if let Some(index) = self.arrived.iter().position(is_carried) {
-            let step = self.arrived.remove(index);
-            // A daemon that crashed before its next sync has lost the entry.
-            if outcome.is_err() {
-                self.steps.push_back(step);
-                self.on_conflict(node, self.steps.len() - 1);
-            }
-            return true;
-        }
-        let Some(index) = self.steps.iter().position(is_carried) else {
-            return false;
-        };
-        let step = &mut self.steps[index];
-        match (&mut step.stage, outcome) {
-            (
-                Stage::Drafted(_, delivery) | Stage::Recovering(_, _, delivery),
-                Err(Refusal::Retry(_)),
-            ) => *delivery = Delivery::Unsent,
-            (Stage::Drafted(_, delivery), Ok(_)) => *delivery = Delivery::Accepted(id),
-            // The base included edits that a takeover or a crash has retracted.
-            (Stage::Drafted(drafted, delivery), Err(Refusal::Stale { .. }))
-                if drafted.stale_count < STALE_COUNT_MAX =>
-            {
-                drafted.stale_count += 1;
-                *delivery = Delivery::Unsent;
-            }
-            (Stage::Recovering(text, ..), _) => {
-                self.notices.extend(match outcome {
-                    Ok(_) => (step.run != Run::NONE).then_some(Notice::Recovered),
-                    Err(refusal) => Some(Notice::Unrecovered(mem::take(text), refusal.clone())),
-                });
-                self.steps.remove(index);
-            }
-            (Stage::Drafted(_, delivery), _) => {
-                self.notices.push(Notice::Conflict);
-                *delivery = Delivery::Refused;
-            }
-            (Stage::Queued(_), _) => {}
-        }
-        true
-    }
-
     /// Gives up on a buffer whose lease was refused. Returns the tasks that waited for the lease,
     /// or `None` if the refusal does not matter.
     pub fn on_refused(&mut self, client: &Client, buffer: BufferId) -> Option<Vec<T>> {
@@ -669,15 +628,11 @@ impl<T: Task> Pending<T> {
         if !self.requested.remove(&buffer) || !client.can_lead() {
             return None;
         }
-        for step in self.steps.iter_mut().filter(|step| step.buffer == buffer) {
-            if let Stage::Drafted(_, delivery @ Delivery::Unsent) = &mut step.stage {
-                *delivery = Delivery::Refused;
-            }
-        }
-        let is_waiting = |step: &Step<T>| step.buffer == buffer && step.task().is_some();
+        self.refused.push(buffer);
+        let is_waiting = |step: &Step<T>| step.buffer == buffer;
         let mut failed = Vec::new();
         while let Some(index) = self.steps.iter().position(is_waiting) {
-            if self.steps[index].role() == Some(Role::Lease) {
+            if self.steps[index].task.role() == Role::Lease {
                 failed.extend(self.take(index));
             } else {
                 self.divert(client.node()?, index);
@@ -691,13 +646,7 @@ impl<T: Task> Pending<T> {
         self.requested.clear();
     }
 
-    fn on_conflict(&mut self, node: &Node, index: usize) {
-        self.notices.push(Notice::Conflict);
-        self.divert(node, index);
-    }
-
-    /// Replaces a failed step, and the later edits in its view, with one step that recovers their
-    /// text.
+    /// Sends the text of a failed step, and of the later edits in its view, to `+Recovered`.
     fn divert(&mut self, node: &Node, index: usize) {
         let Some(step) = self.steps.remove(index) else {
             return;
@@ -710,25 +659,35 @@ impl<T: Task> Pending<T> {
                 self.steps.push_back(later);
             }
         }
-        if !text.is_empty() {
-            for recovery in step.recoveries(node, &text).into_iter().rev() {
-                self.steps.insert(index, recovery);
-            }
-        }
+        let name = node.state().shown_name(step.buffer);
+        self.diverted.push(Recovery {
+            buffer: step.buffer,
+            place: name.into(),
+            directory: node.state().directory_for(name).into(),
+            text,
+            is_private: step.is_private(node),
+            is_news: true,
+        });
     }
 }
 
 /// The result of trying to advance one step.
 enum Progress<T> {
     Waiting,
-    /// Another step, or none, is now at its index.
-    Replaced,
+    /// It has failed and left the queue.
+    Diverted,
     Due(Due<T>),
 }
 
 fn locate(client: &Client, view: ViewId) -> Option<(&Node, BufferId)> {
     let node = client.node()?;
     Some((node, node.state().buffer_of(view)?))
+}
+
+/// Returns whether a view of another leader's buffer waits for a snapshot or a rename.
+fn awaits_recovery(client: &Client, view: ViewId) -> bool {
+    let is_led = |(node, id): (&Node, _)| node.leads(Shard::Buffer(id));
+    client.is_outdated() && !locate(client, view).is_some_and(is_led)
 }
 
 fn awaits_lead(client: &Client, buffer: BufferId) -> bool {
@@ -739,13 +698,6 @@ fn awaits_lead(client: &Client, buffer: BufferId) -> bool {
 /// for the lease.
 #[must_use]
 pub fn can_propose(client: &Client, buffer: BufferId) -> bool {
-    let leader = client.node().and_then(|node| {
-        let lease = node.log().lease(Shard::Buffer(buffer))?;
-        node.state().meta().attachments.get(&lease.holder)
-    });
-    let is_tool = leader.is_some_and(|leader| leader.kind != AttachmentKind::Ui);
-    // Only a tag's leader can tell the user's edits to the name from the editor's own.
-    let is_tag = |node: &Node| sharing::tie(node.state(), Shard::Buffer(buffer)) == Tie::Tag;
-    let needs_lease = is_tool || client.is_sharing() && client.node().is_some_and(is_tag);
+    let needs_lease = client.node().is_some_and(|node| needs_lease(node, buffer));
     !client.can_lead() || !client.is_disconnected() && !needs_lease
 }

@@ -60,11 +60,6 @@ pub(super) struct Local {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Run(u64);
 
-impl Run {
-    /// For text that never had a place in a buffer.
-    pub(super) const NONE: Self = Self(0);
-}
-
 impl Views {
     /// Returns the views that override the session's.
     #[must_use]
@@ -307,9 +302,11 @@ impl Views {
         if let Some(local) = self.local.remove(&view) {
             return Some(local);
         }
-        self.update(node);
-        let revision = node.revision(node.buffer_of(view).ok()?);
-        Some(self.localize(view, revision, node.view(view).ok()?))
+        let (view, revision, logged) = logged(node, view)?;
+        if !node.has_draft(revision.buffer()) {
+            self.update(node);
+        }
+        Some(self.localize(view, revision, logged))
     }
 
     pub(super) fn put_local(&mut self, node: &Node, view: ViewId, mut local: Local) {
@@ -376,7 +373,8 @@ fn with_dot(selections: Selections, dot: Span) -> Selections {
 }
 
 fn logged(node: &Node, view: ViewId) -> Option<(ViewId, Revision, View)> {
-    let revision = node.revision(node.buffer_of(view).ok()?);
+    let id = node.buffer_of(view).ok()?;
+    let revision = node.revision(id).with_version(node.version_of(id));
     Some((view, revision, node.view(view).ok()?))
 }
 

@@ -8,6 +8,7 @@ pub mod apart;
 pub(crate) mod hunks;
 pub mod marks;
 pub(crate) mod reversal;
+pub(crate) mod swap;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -225,6 +226,13 @@ pub(crate) fn len_before(len: u64, edits: &[&[Splice]]) -> u64 {
         moved.pass(splice.at.len(), splice.count());
     }
     len + moved.removed - moved.added
+}
+
+/// Returns the length of a text of `len` code points after checked splices.
+pub(crate) fn len_after(len: u64, splices: &[Splice]) -> u64 {
+    splices
+        .iter()
+        .fold(len, |len, splice| len - splice.at.len() + splice.count())
 }
 
 /// Applies checked splices and returns those that undo them, in positions of the new text.
@@ -502,7 +510,7 @@ fn is_before(other: Span, at: Span) -> bool {
 }
 
 /// Returns whether two spans share text, or one is a point strictly inside the other.
-fn overlaps(one: Span, other: Span) -> bool {
+pub(crate) fn overlaps(one: Span, other: Span) -> bool {
     let is_inside = |point: Span, span: Span| span.q0 < point.q0 && point.q0 < span.q1;
     match (one.is_empty(), other.is_empty()) {
         (true, true) => false,

@@ -10,6 +10,7 @@ pub(crate) mod kept;
 pub(crate) mod logs;
 pub(crate) mod named;
 pub(crate) mod placed;
+pub(crate) mod sections;
 pub(crate) mod told;
 pub(crate) mod turns;
 pub(crate) mod typed;
@@ -34,6 +35,7 @@ pub(crate) struct Oracles {
     pub(crate) named: Named,
     pub(crate) told: Told,
     pub(crate) turns: Turns,
+    pub(crate) sections: sections::Sections,
     pub(crate) typed: Typed,
     pub(crate) failure: Option<Failure>,
 }

@@ -177,6 +177,9 @@ kinds! {
 
 /// The first seed whose world has sharing UIs. All UIs of the worlds before it are exclusive.
 pub const SHARED_SEED: u64 = 1_000_000_000;
+/// Internal: the first seed whose users only edit the sections of one file.
+#[doc(hidden)]
+pub const MERGING_SEED: u64 = 2_000_000_000;
 
 /// The index of the first key of a run, above all other decisions.
 const KEY_INDEX: usize = 4000;
@@ -212,6 +215,13 @@ impl Kind {
             || (Self::NewColumn..=Self::Sort).contains(&self)
             || (Self::NameTag..=Self::Name).contains(&self)
             || self.is_scripted()
+    }
+
+    fn is_about_merging(self) -> bool {
+        self <= Self::Paste
+            || (Self::TakeOver..=Self::Join).contains(&self)
+            || self == Self::Disk
+            || self.is_fault()
     }
 
     /// Returns whether it is one of the further kinds, which come at times of their own.
@@ -292,14 +302,19 @@ impl Plan {
         let random = &mut streams[0];
         let is_calm = random.percent(10);
         let ui_count = 2 + random.index(if seed < SHARED_SEED { 2 } else { 3 });
-        let tool_count = random.index(3);
+        let tool_count = if seed < MERGING_SEED {
+            random.index(3)
+        } else {
+            0
+        };
         let (mut kinds, mut further) = (BTreeMap::new(), BTreeMap::new());
         let mut scripted = BTreeMap::new();
         for kind in Kind::ALL.iter().filter(|kind| **kind != Kind::Key) {
             let random = &mut streams[kind.stream()];
             let (is_on, rate) = (random.percent(60), 1 + random.below(4));
             let is_needed = matches!(kind, Kind::Type | Kind::Join);
-            if (is_on || is_needed) && !(is_calm && kind.is_fault()) {
+            let is_possible = seed < MERGING_SEED || kind.is_about_merging();
+            if (is_on || is_needed) && is_possible && !(is_calm && kind.is_fault()) {
                 let list = match kind.stream() {
                     3 => &mut scripted,
                     2 => &mut further,
@@ -351,6 +366,10 @@ impl Plan {
             steps,
             end_us: at_us + 200_000,
         }
+    }
+
+    pub(crate) const fn is_merging(&self) -> bool {
+        self.seed >= MERGING_SEED
     }
 
     pub(crate) fn is_on(&self, kind: Kind) -> bool {

@@ -9,6 +9,7 @@ use apex_core::model::entry::{AttachmentKind, MetaOp};
 use apex_core::model::proposal::{Change, NO_VERSION, Proposal};
 use apex_core::protocol::v2::{Hello, PipeInput, SessionName, Takeover};
 use apex_core::replica::client::Client;
+use apex_core::replica::draft::stored::{Update, Writer};
 use apex_core::replica::pending::{Pending, Role, Task};
 
 use crate::clock::Clock;
@@ -93,6 +94,10 @@ pub(crate) struct Process {
     /// The step of undo that typing goes on with: its view, and where.
     pub(crate) typing: Option<(ViewId, GroupId, u64)>,
     pub(crate) pending: Pending<Input>,
+    pub(crate) spool: Vec<Update>,
+    pub(crate) writer: Writer,
+    /// Whether its client was given the spool of the process before it.
+    pub(crate) is_heir: bool,
     /// The last character that was typed in each view, unless the cursor has been moved since.
     pub(crate) last_typed: BTreeMap<ViewId, char>,
     pub(crate) requests: BTreeMap<RequestId, Request>,
@@ -138,6 +143,9 @@ impl Process {
             focus: None,
             typing: None,
             pending: Pending::default(),
+            spool: Vec::new(),
+            writer: Writer::new(),
+            is_heir: false,
             last_typed: BTreeMap::new(),
             requests: BTreeMap::new(),
             named: 0,

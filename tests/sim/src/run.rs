@@ -6,7 +6,7 @@ use std::panic::{self, AssertUnwindSafe};
 pub use crate::oracle::Failure;
 pub use crate::oracle::typed::KNOWN_DEFECT;
 use crate::plan::Plan;
-pub use crate::plan::{Choice, Kind, SHARED_SEED};
+pub use crate::plan::{Choice, Kind, MERGING_SEED, SHARED_SEED};
 use crate::world::World;
 
 /// What came of a world.

@@ -13,6 +13,7 @@ mod faults;
 mod host;
 mod jobs;
 mod links;
+mod merging;
 mod restarting;
 mod returning;
 mod scripting;
@@ -32,6 +33,7 @@ use apex_core::model::entry::{ApplyLimits, AttachmentKind, BufferKind};
 use apex_core::protocol::v2::Takeover;
 use apex_core::replica::authority::{Authority, Genesis, Output};
 use apex_core::replica::client::hashes_of;
+use apex_core::replica::draft::stored::Stored;
 
 use self::jobs::Host;
 use self::storage::Storage;
@@ -116,6 +118,8 @@ pub(crate) struct World {
     slots: Vec<Option<u64>>,
     /// The screen that was the last to ask for the session.
     last_wish: Option<u64>,
+    /// The draft that the last UI in each slot has left.
+    spools: BTreeMap<usize, Stored>,
     refused_us: u64,
     outlet_len_max: usize,
 }
@@ -178,6 +182,7 @@ impl World {
             last_process: 0,
             slots,
             last_wish: None,
+            spools: BTreeMap::new(),
             refused_us: 0,
             outlet_len_max: random.range(1_500, 6_000).try_into().unwrap_or(3_000),
             plan,
@@ -210,6 +215,9 @@ impl World {
         self.oracles.take(hold(is_laid_out, "a session begins", || {
             format!("{laid_out:?}")
         }));
+        if self.plan.is_merging() {
+            self.open_sections();
+        }
         self.settle();
         self.begin_journal();
         for slot in 0..self.slots.len() {
@@ -265,6 +273,9 @@ impl World {
 
     /// Nothing is under way: a last watcher joins, and all is looked at.
     fn audience(&mut self) -> Result<(), Failure> {
+        if self.plan.is_merging() {
+            self.check_sections()?;
+        }
         let slot = self.slots.len();
         self.slots.push(None);
         self.start_as(slot, AttachmentKind::Ui, Takeover::Watch);

@@ -160,7 +160,9 @@ async fn attach(
     let mut opening = Opening::default();
     (opening.files, opening.is_remote) = (files, is_remote);
     opening.directory = (!request.has_input).then(|| directory.clone());
-    opening.typed = left.iter().flat_map(Orphan::typed).collect();
+    for orphan in &left {
+        opening.inherit(&orphan.recording);
+    }
     opening.complaint = words.into_iter().next();
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
@@ -211,7 +213,7 @@ async fn sift(
         match orphan.session() {
             Some(of) if Some(of) == session => {
                 forget_arrived(&mut orphan.recording, asker, of).await?;
-                if orphan.typed().is_empty() {
+                if orphan.recording.is_empty() {
                     orphan.remove().map_err(CliError::System)?;
                 } else {
                     left.push(orphan);

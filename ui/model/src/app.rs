@@ -529,21 +529,17 @@ impl App {
                 let next = self.router.completer.on_reply(ws, *request, answer);
                 self.router.route(&mut self.ws, next.or(trusted));
             }
-            ClientEvent::Decided { id, outcome } => {
-                if !ws.pending.on_decided(&ws.session.client, *id, outcome)
-                    && !self.startup.on_decided(ws, *id, outcome)
-                    && let Err(refusal) = outcome
-                {
-                    ws.error(refusal);
-                }
-            }
+            ClientEvent::Decided {
+                outcome: Err(refusal),
+                ..
+            } => ws.error(refusal),
             ClientEvent::LeadershipChanged => ws.clear_lease_request(),
             ClientEvent::Recovered(text) => ws.info(text),
             ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
             ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
             ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
             ClientEvent::FollowUp(follow_up) => self.router.expect_follow_up(ws, follow_up),
-            ClientEvent::Overtaken { .. } => {}
+            ClientEvent::Decided { .. } | ClientEvent::Overtaken { .. } => {}
         }
         self.router
             .call_engine(&mut self.ws, |engine, env| engine.handle(env, event));
@@ -697,7 +693,6 @@ impl App {
     pub fn deadline(&self) -> Option<Millis> {
         let deadlines = [
             self.router.deadline(self.ws.now),
-            self.ws.pending.deadline(),
             self.startup.deadline(),
             self.overdue.deadline(self.ws.now),
             self.ws.session.delivery.deadline(),
@@ -767,7 +762,7 @@ impl App {
     pub fn is_owing(&self) -> bool {
         self.ws.session.is_attached()
             && !self.ws.session.is_offline()
-            && (self.startup.is_recovering()
+            && (self.client().is_inheriting()
                 || exit::has_unconfirmed(&self.ws, &self.router.commands.engine, &self.router.gate))
     }
 
@@ -791,6 +786,11 @@ impl App {
     #[must_use]
     pub fn held_texts(&self) -> HeldTexts {
         pending::texts(&self.ws)
+    }
+
+    /// Notes that the spool has everything that the daemon has not stored.
+    pub(crate) fn on_spooled(&mut self) {
+        self.startup.inheritance.release(&mut self.ws);
     }
 
     /// Returns the session that the user chose to switch to.

@@ -250,6 +250,11 @@ impl Model {
     }
 
     fn exit(&mut self) -> Step {
+        // By now the front end has carried out the last change to the spool, or reported a failure.
+        if matches!(self.phase, Phase::Running) && !self.recorder.is_suspended() {
+            self.app.on_spooled();
+            self.collect();
+        }
         let Phase::Ending { exit, deadline } = &self.phase else {
             return Step::Wait;
         };

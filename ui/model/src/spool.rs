@@ -1,8 +1,9 @@
 //! The contents of the spool: edits that the daemon has not stored yet, kept by the front end so
-//! that a later UI can show them.
+//! that a later UI can restore them.
 //!
 //! A [`Recorder`] decides what to write and when, and a [`Recording`] reads it back. The spool has
-//! one checksummed frame for each entry of a buffer, and none for private buffers.
+//! checksummed frames for the client's drafts and for text that has no place yet, and none for
+//! private buffers. Spools before version 3 have log entries instead of drafts.
 
 mod frame;
 mod typed;
@@ -11,11 +12,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::bytes::Bytes;
 use apex_core::ids::{BufferId, Epoch, GroupId, Seq, SessionId, Shard};
-use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferOp, Entry, Op};
-use apex_core::protocol::v2::{Mark, Query};
+use apex_core::protocol::v2::Query;
 use apex_core::protocol::wire::{WireError, decode_entry, encode_entry};
 use apex_core::replica::client::Client;
+use apex_core::replica::draft::stored::{Stored, Writer};
 use apex_core::replica::node::Node;
 use apex_core::text::Text;
 use apex_core::text::edit::difference;
@@ -26,7 +27,7 @@ pub(crate) use self::typed::Typed;
 /// The sequence number of queued text, which is in no log yet.
 const HELD: Seq = Seq::new(u64::MAX);
 
-/// Text that is queued for buffers that another client leads.
+/// Text that has no place in its buffer yet.
 pub type HeldTexts = BTreeMap<BufferId, String>;
 
 /// A change to the stored spool.
@@ -42,8 +43,9 @@ pub enum Change {
 #[derive(Clone, Debug)]
 struct Written {
     has_frames: bool,
-    /// How far each log has been recorded.
-    marks: BTreeMap<Shard, Mark>,
+    drafts: Writer,
+    /// Whether the client was offline when the spool was last brought up to date.
+    was_offline: bool,
     held: HeldTexts,
 }
 
@@ -71,7 +73,8 @@ impl Recorder {
         Self {
             written: Written {
                 has_frames: false,
-                marks: BTreeMap::new(),
+                drafts: Writer::new(),
+                was_offline: false,
                 held: HeldTexts::new(),
             },
             before: None,
@@ -81,27 +84,40 @@ impl Recorder {
 
     /// Returns the change that brings the spool up to date.
     pub fn follow(&mut self, client: &Client, held: &HeldTexts) -> Option<Change> {
-        if client.unsynced_count() == 0 && held.is_empty() {
-            self.is_suspended = false;
-            if !self.written.has_frames || client.is_recovering() {
-                return None;
+        let is_offline = client.is_disconnected();
+        if client.unsynced_count() == 0 && held.is_empty() && !client.is_delivering() {
+            let had_frames = self.written.has_frames;
+            if !had_frames || !client.is_recovering() {
+                *self = Self::new();
+                self.written.was_offline = is_offline;
+                return had_frames.then_some(Change::Clear);
             }
-            (self.written.has_frames, self.before) = (false, None);
-            self.written.held.clear();
-            return Some(Change::Clear);
         }
-        let (node, session) = (client.node()?, client.welcome()?.session);
+        let node = client.node()?;
+        let session = client.welcome()?.session;
+        self.written.was_offline &= is_offline;
         if self.is_suspended {
             return None;
         }
-        let (before, mut bytes) = (self.written.clone(), Vec::new());
-        self.written.record_entries(node, session, &mut bytes);
+        let before = self.written.clone();
+        let mut bytes = Vec::new();
+        // A conflict is stored as held text before its draft is stored without it.
         self.written.record_held(node, session, held, &mut bytes);
+        for update in client.store_drafts(&mut self.written.drafts, !before.was_offline) {
+            bytes.extend(frame::encode_update(session, &update));
+        }
+        self.written.was_offline = is_offline;
         if bytes.is_empty() {
             return None;
         }
-        (self.written.has_frames, self.before) = (true, Some(before));
+        self.written.has_frames = true;
+        self.before = Some(before);
         Some(Change::Append(bytes))
+    }
+
+    /// Returns whether a failure has stopped the writing.
+    pub(crate) const fn is_suspended(&self) -> bool {
+        self.is_suspended
     }
 
     /// Notes that the last [`Change::Append`] failed, and stops writing.
@@ -118,37 +134,6 @@ impl Recorder {
 }
 
 impl Written {
-    fn record_entries(&mut self, node: &Node, session: SessionId, bytes: &mut Vec<u8>) {
-        let log = node.log();
-        for shard in log.occupied_shards() {
-            let Shard::Buffer(buffer) = shard else {
-                continue;
-            };
-            let (mark, written) = (log.mark(shard), self.marks.get(&shard).copied());
-            if written == mark {
-                continue;
-            }
-            // A snapshot may have replaced the log.
-            let is_same = |written: &Mark| log.chain_at(shard, written.seq) == Some(written.chain);
-            let after = written.filter(is_same).map_or(Seq::default(), |w| w.seq);
-            self.marks.extend(mark.map(|mark| (shard, mark)));
-            if node.state().buffer(buffer).is_none_or(Buffer::is_private) {
-                continue;
-            }
-            let records = log.after(shard, after);
-            for record in records.filter(|record| record.entry.attachment == node.attachment()) {
-                let frame = Frame {
-                    session,
-                    buffer,
-                    name: node.state().shown_name(buffer).to_owned(),
-                    seq: record.entry.seq,
-                    entry: record.bytes.clone(),
-                };
-                bytes.extend(frame.encode());
-            }
-        }
-    }
-
     /// Records how each queued text has changed, as edits to a buffer that began empty.
     fn record_held(
         &mut self,
@@ -193,6 +178,8 @@ impl Written {
 /// The frames of a stored spool.
 #[derive(Debug)]
 pub struct Recording {
+    session: Option<SessionId>,
+    drafts: Vec<Stored>,
     frames: Vec<Frame>,
     is_damaged: bool,
     /// The entries of each buffer that have not been compared with the daemon's log.
@@ -203,8 +190,16 @@ impl Recording {
     /// Reads every frame that is intact.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Self {
-        let (mut frames, mut is_damaged) = (Vec::new(), false);
+        let mut session = None;
+        let mut updates = Vec::new();
+        let mut frames = Vec::new();
+        let mut is_damaged = false;
         for encoded in bytes.split_inclusive(|byte| *byte == 0) {
+            if let Some((id, update)) = frame::decode_update(encoded) {
+                session = Some(id);
+                updates.push(update);
+                continue;
+            }
             match Frame::decode(encoded) {
                 Some(frame) => {
                     is_damaged |= decode_entry(&frame.entry).is_err();
@@ -216,6 +211,8 @@ impl Recording {
             }
         }
         let mut recording = Self {
+            session,
+            drafts: Stored::collect(updates),
             frames,
             is_damaged,
             unchecked: BTreeMap::new(),
@@ -259,7 +256,10 @@ impl Recording {
     /// Returns the session that it is of; none when nothing is in it.
     #[must_use]
     pub fn session(&self) -> Option<SessionId> {
-        self.frames.first().map(|frame| frame.session)
+        self.frames
+            .first()
+            .map(|frame| frame.session)
+            .or(self.session)
     }
 
     /// Returns each buffer with the first and the last of its entries, as far as they are in a log.
@@ -281,9 +281,34 @@ impl Recording {
             .retain(|frame| frame.buffer != buffer || *frame.entry != *entry);
     }
 
-    /// Returns what was typed in the entries that are left, with the name of each text.
+    /// Returns all the inserted text, with the name of each buffer.
     #[must_use]
     pub fn typed(&self) -> Vec<(String, String)> {
+        let drafted = self
+            .drafts
+            .iter()
+            .map(|it| (it.name().to_owned(), it.typed()));
+        drafted
+            .filter(|(_, text)| !text.is_empty())
+            .chain(self.unplaced())
+            .collect()
+    }
+
+    /// Internal: returns whether there is nothing to restore, not even a deletion.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.drafts.is_empty() && self.unplaced().is_empty()
+    }
+
+    pub(crate) fn drafts(&self) -> impl Iterator<Item = (SessionId, Stored)> {
+        self.drafts
+            .iter()
+            .filter_map(|it| Some((self.session?, it.clone())))
+    }
+
+    /// Returns the text that is in no draft, with the name of each buffer.
+    pub(crate) fn unplaced(&self) -> Vec<(String, String)> {
         let mut texts: BTreeMap<(BufferId, bool), (String, Typed)> = BTreeMap::new();
         for frame in &self.frames {
             let text = (frame.buffer, frame.seq == HELD);

@@ -10,6 +10,7 @@ use crate::ids::{AttachmentId, ConnectionId, Millis, Secret, Shard};
 use crate::journal::Item;
 use crate::limits;
 use crate::model::entry::{AttachmentKind, MetaOp};
+use crate::model::records::RETURNED_AS;
 use crate::model::state::snapshot::Snapshot;
 use crate::protocol::v2::{
     ErrorCode, ErrorMessage, Hello, Resume, Resumed, ServerMessage, Standing, Takeover, Welcome,
@@ -204,6 +205,26 @@ impl Authority {
         for id in self.attachments.ids_where(is_former) {
             self.detach(now, id);
             self.settle(now, out);
+        }
+    }
+
+    /// Detaches the UIs whose spools another UI has taken over, so that no message of theirs that is
+    /// still on its way takes effect.
+    pub(super) fn detach_predecessors(
+        &mut self,
+        now: Millis,
+        heir: AttachmentId,
+        out: &mut Vec<Output>,
+    ) {
+        let meta = self.node.state().meta();
+        let is_predecessor = |id, _: &Attachment| {
+            id != heir
+                && [id, heir].iter().all(|it| self.attachments.is_ui(*it))
+                && RETURNED_AS.at(id).get(meta) == Some(heir)
+        };
+        for id in self.attachments.ids_where(is_predecessor) {
+            out.extend(self.attachments.connection_of(id).map(Output::Close));
+            self.detach(now, id);
         }
     }
 

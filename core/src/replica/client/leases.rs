@@ -25,8 +25,8 @@ pub(super) enum LeaseState {
 pub(super) enum Reclaim {
     /// The daemon has accepted all of this client's entries.
     Clean,
-    /// The client's entries after this one were not accepted, and form a tail.
-    Overtaken(Seq),
+    /// The client's last entries were not accepted.
+    Overtaken,
     /// The logs already differ before the reclaim. The snapshot will show where.
     Forked,
 }
@@ -74,11 +74,11 @@ impl Leases {
         let own_chain = node.log.chain_at(shard, head);
         let is_forked = own_chain.is_some_and(|own| own != chain);
         if !is_forked && has_own(node, shard, head) {
-            // If the shard was overtaken before, its tail starts at the earlier place.
+            // If the shard was overtaken before, the earlier place still holds.
             self.overtaken.entry(shard).or_insert(head);
         }
         match self.last_accepted(shard) {
-            Some(seq) => Reclaim::Overtaken(seq),
+            Some(_) => Reclaim::Overtaken,
             None if is_forked => Reclaim::Forked,
             None => Reclaim::Clean,
         }

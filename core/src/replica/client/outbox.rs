@@ -1,7 +1,7 @@
 //! The progress of a client's own entries: appended, sent, acknowledged, synced.
 //!
 //! An entry stays in the node's log until it is synced. Until then it can be sent again, with the
-//! same bytes, which the daemon skips if it has them, or be recovered as a tail.
+//! same bytes, which the daemon skips if it has them.
 
 use alloc::vec::Vec;
 use core::mem;
@@ -113,6 +113,10 @@ impl Outbox {
         self.sent.remove(&shard);
         self.acked.remove(&shard);
         self.pace.clear(shard);
+    }
+
+    pub(super) fn last_sent(&self, shard: Shard) -> Option<Seq> {
+        self.sent.get(&shard).copied()
     }
 
     pub(super) fn last_acked(&self, shard: Shard) -> Option<Seq> {

@@ -7,7 +7,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::ids::{BufferId, ProposalId, Version};
-use crate::model::proposal::{Atomicity, Change, NO_VERSION, Outcome, Proposal};
+use crate::model::proposal::{Atomicity, Change, NO_VERSION, Outcome, Proposal, Refusal};
 use crate::protocol::v2::ClientMessage;
 use crate::replica::node::Node;
 
@@ -88,12 +88,15 @@ impl Proposals {
         });
     }
 
-    /// Gives up on the unanswered proposals and returns their ids. The attachment has expired, so
-    /// nobody knows whether they were applied, and resending could apply them twice.
-    pub(super) fn abandon(&mut self) -> Vec<ProposalId> {
-        let is_unanswered = |_: &_, pending: &mut _| !matches!(pending, Pending::Withheld(_));
-        let unanswered = self.pending.extract_if(.., is_unanswered);
-        unanswered.map(|(id, _)| id).collect()
+    /// Refuses the unanswered proposals. The attachment has expired, so nobody knows whether they
+    /// were applied, and resending could apply them twice.
+    pub(super) fn abandon(&mut self) {
+        let why = "the connection was down for too long; check whether the request was carried out";
+        for pending in self.pending.values_mut() {
+            if !matches!(pending, Pending::Withheld(_)) {
+                *pending = Pending::Withheld(Err(Refusal::Refused(why.into())));
+            }
+        }
     }
 
     /// Clears base versions that only the old node had, because the same numbers now mean other
@@ -108,6 +111,16 @@ impl Proposals {
                     *base = NO_VERSION;
                 }
             }
+        }
+    }
+
+    /// Makes sure that a proposal is refused if it is sent again, unless it was applied before.
+    pub(super) fn void(&mut self, id: ProposalId) {
+        if let Some(Pending::Sent(proposal) | Pending::Interrupted(proposal)) =
+            self.pending.get_mut(&id)
+        {
+            let bases = proposal.changes.iter_mut().filter_map(Change::base_mut);
+            bases.for_each(|(_, base)| *base = NO_VERSION);
         }
     }
 

@@ -1,16 +1,19 @@
 //! Carries the entries that a new snapshot lacks over from the old node.
 //!
 //! If a log is unchanged and the client still leads it, the entries are appended again. Otherwise
-//! the typing in them becomes a tail.
+//! their edits are left to the draft (`review`).
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
 
 use super::continuity::Continuity;
 use super::leases::Leases;
-use super::outbox::{Outbox, base_of, has_mark, has_own};
+use super::outbox::{Outbox, base_of, has_mark, has_own, own_after};
 use super::proposals::Forks;
-use super::tails::Tails;
-use super::typed::{Typed, name_after};
+use super::renames::Renames;
+use super::review::Reach;
 use crate::ids::{BufferId, Seq, Shard, Version};
-use crate::limits;
+use crate::model::entry::{BufferOp, Op};
 use crate::protocol::v2::Mark;
 use crate::replica::node::Node;
 use crate::replica::windows::tags;
@@ -23,7 +26,9 @@ pub(super) struct Reconciler<'a> {
     /// The old node's acknowledgements and reclaims.
     pub(super) outbox: &'a Outbox,
     pub(super) leases: &'a Leases,
-    pub(super) tails: &'a mut Tails,
+    pub(super) renames: &'a mut Renames,
+    /// Receives how many of the old node's entries the fresh one has.
+    pub(super) reaches: &'a mut BTreeMap<BufferId, Reach>,
 }
 
 impl Reconciler<'_> {
@@ -36,7 +41,7 @@ impl Reconciler<'_> {
         let mut forks: Forks = reopened.map(|id| (id, Version::default())).collect();
         forks.extend(old.log.shards().filter_map(|shard| self.reconcile(shard)));
         let names = tags::resume_rename(self.fresh, old);
-        self.tails.add_names(self.fresh, names);
+        self.renames.add(&self.fresh.state, names);
         if self.continuity.has_restarted {
             for (&id, &(base, last_own)) in &self.continuity.interleaved {
                 let acked = self.outbox.last_acked(Shard::Buffer(id));
@@ -58,9 +63,8 @@ impl Reconciler<'_> {
         }
         let shared_mark = mark.filter(|mark| has_mark(old, mark));
         let mut kept = shared_mark.map_or_else(|| self.last_accepted(shard), |mark| mark.seq);
-        let has_unaccepted = has_own(old, shard, kept);
-        if has_unaccepted {
-            if shared_mark.is_some() && self.fresh.leads(shard) && !self.would_split(shard, kept) {
+        if has_own(old, shard, kept) {
+            if shared_mark.is_some() && self.fresh.leads(shard) {
                 kept = self.append_again(shard, kept);
             }
             self.delete_if_empty(shard);
@@ -68,17 +72,21 @@ impl Reconciler<'_> {
         let Shard::Buffer(id) = shard else {
             return None;
         };
-        let (has_tail, may_have_lost) =
-            (has_own(old, shard, kept), continuity.may_have_lost(shard));
-        if has_tail {
-            let is_intact = continuity.are_losses_known && !may_have_lost;
-            let has_base = shared_mark.is_some() || (mark.is_some() && is_intact);
-            self.collect_tail(id, kept, has_base);
-        } else if has_unaccepted {
-            self.tails.collect(old, id, None);
-        }
+        // The daemon acknowledges nothing to an attachment that has expired.
+        let is_exact = shared_mark.is_some() || old.attachment == self.fresh.attachment;
+        let sent = self.outbox.last_sent(shard).unwrap_or_default();
+        let reach = Reach {
+            certain: kept,
+            possible: if is_exact { kept } else { sent },
+        };
+        self.reaches.insert(id, reach);
+        self.renames.add(
+            &self.fresh.state,
+            name_after(old, id, kept).map(|name| (id, name)),
+        );
         // After a loss, even other leaders' versions may now stand for different text.
-        (has_tail || may_have_lost).then(|| (id, self.fork(id, kept, mark)))
+        let has_forked = has_own(old, shard, kept) || continuity.may_have_lost(shard);
+        has_forked.then(|| (id, self.fork(id, kept, mark)))
     }
 
     /// Returns the last own entry that the daemon accepted in a shard that another leader has
@@ -87,18 +95,6 @@ impl Reconciler<'_> {
         let reclaimed = self.leases.last_accepted(shard).unwrap_or_default();
         let acked = self.outbox.acked(self.old, shard);
         acked.max(reclaimed).max(base_of(self.old, shard))
-    }
-
-    /// Returns whether a buffer was overtaken, and only its entries before a proposal's could be
-    /// appended again. The tail would be based on those, which the next reclaim can take away.
-    /// Entries that are too large for one tail are split all the same.
-    fn would_split(&self, shard: Shard, kept: Seq) -> bool {
-        let records = || self.old.log.after(shard, kept);
-        let mut rest = records().skip_while(|it| it.entry.origin.is_none());
-        matches!(shard, Shard::Buffer(_))
-            && self.leases.last_accepted(shard).is_some()
-            && rest.any(|it| it.entry.origin.is_none())
-            && records().map(|it| it.bytes.len()).sum::<usize>() <= limits::PIECE_LEN_MAX
     }
 
     /// Appends the old node's entries after `kept` to the fresh node. Returns the last that fits.
@@ -136,20 +132,6 @@ impl Reconciler<'_> {
         }
     }
 
-    /// Collects the typing after `kept`. `has_base` says that the daemon has the version before it.
-    fn collect_tail(&mut self, id: BufferId, kept: Seq, has_base: bool) {
-        // The entry that made the buffer private may be among the unaccepted ones.
-        let would_leak = self.old.state.is_private(id) && !self.fresh.state.is_private(id);
-        let typed = Typed::after(self.old, id, kept, self.continuity.has_restarted);
-        let typed = typed.map(|typed| Typed {
-            edit: typed.edit.filter(|_| has_base && !would_leak),
-            ..typed
-        });
-        self.tails.collect(self.old, id, typed);
-        let name = name_after(self.old, id, kept).map(|name| (id, name));
-        self.tails.add_names(self.fresh, name);
-    }
-
     /// Returns a buffer's last version that the old node shares with the daemon, whose log ends at
     /// `mark`. It is the first version if the daemon has lost more than the old node remembers.
     fn fork(&self, id: BufferId, kept: Seq, mark: Option<Mark>) -> Version {
@@ -167,4 +149,13 @@ impl Reconciler<'_> {
         let changes = self.old.changes_after(id, seq);
         changes.map(|(version, _)| version).unwrap_or_default()
     }
+}
+
+/// Returns the name that the user gave to a buffer in the entries after `accepted`.
+fn name_after(node: &Node, id: BufferId, accepted: Seq) -> Option<String> {
+    own_after(node, Shard::Buffer(id), accepted).find(|record| {
+        let is_name = matches!(&record.entry.op, Op::Buffer(BufferOp::Name { .. }));
+        is_name && record.entry.origin.is_none()
+    })?;
+    Some(node.state.buffer(id)?.name().into())
 }

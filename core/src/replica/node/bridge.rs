@@ -19,7 +19,7 @@ pub(in crate::replica) enum Move {
 }
 
 /// Removes each pair of neighbouring moves in which one applies an edit and the other retracts it.
-pub(super) fn without_detours(moves: Vec<Move>) -> Vec<Move> {
+pub(in crate::replica) fn without_detours(moves: Vec<Move>) -> Vec<Move> {
     let mut direct: Vec<Move> = Vec::with_capacity(moves.len());
     for step in moves {
         if direct

@@ -1,342 +1,228 @@
-//! Drafts: a UI's own edits that are not in their buffer's log yet.
-//!
-//! 1. A draft is a copy of the buffer with those edits applied. The user sees and edits the copy,
-//!    so each key runs once, on the text that was on the screen.
-//! 2. It changes no log and no state. Its edits reach the buffer as proposals, or as entries once
-//!    the lease is here.
-//! 3. It has versions of its own, which no log reaches, and keeps the moves between them. Anchors
-//!    follow the text that is shown, into a draft and out of it.
-//! 4. It follows the log only when asked to. While the log lacks text that is on its way back, the
-//!    draft goes on showing it.
+//! A client's drafts, which its node carries and reports every entry to.
 
-pub(in crate::replica) mod following;
-
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
-use alloc::string::ToString as _;
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use triomphe::Arc;
-
-use super::Node;
-use super::bridge::Move;
-use super::moves::Revision;
-use super::refusals::refused;
-use super::trail::{Draft, Stroke, Trail};
-use crate::ids::{AttachmentId, BufferId, GroupId, Shard, Version};
-use crate::limits;
-use crate::model::buffer::Buffer;
-use crate::model::entry::BufferOp;
-use crate::model::proposal::{Change, Refusal};
+use super::splices::Recent;
+use super::trail::{Projection, Trail};
+use crate::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
+use crate::log::Log;
+use crate::model::buffer::Effect;
+use crate::model::entry::{BufferKind, BufferOp, Entry, Op};
 use crate::model::state::State;
 use crate::protocol::v2::change::Joining;
-use crate::text::edit::{self, Splice, Splices, hunks};
+use crate::replica::draft::history::{Draft, Source, Stage, Step, Target};
+use crate::replica::draft::stroke::{self, NO_GROUP};
+use crate::replica::tag_text;
+use crate::text::edit::{self, Splice, Splices};
+use crate::text::{self, Span, Text};
 
-/// The first version of a draft. A log would take centuries to reach it.
-const VERSION_MIN: Version = Version::new(1 << 62);
-const MOVE_COUNT_MAX: usize = 4096;
-/// How many changes are searched for the author of a character.
-const AUTHOR_SEARCH_COUNT_MAX: usize = 256;
-
-/// An edit to add to a draft.
-pub(in crate::replica) struct Addition {
-    pub(in crate::replica) splices: Vec<Splice>,
-    pub(in crate::replica) group: GroupId,
-    /// The bytes of input that it stands for.
-    pub(in crate::replica) typed_len: usize,
+#[derive(Clone, Debug, Default)]
+pub(in crate::replica) struct Drafts {
+    /// The attachment whose entries become steps. Only a client's node has one.
+    pub(in crate::replica) author: Option<AttachmentId>,
+    pub(in crate::replica) all: BTreeMap<BufferId, Draft>,
+    pub(in crate::replica) trails: BTreeMap<BufferId, Trail>,
+    begun_count: u64,
 }
 
-/// The first strokes of a draft, as a proposal.
-pub(in crate::replica) struct Batch {
-    pub(in crate::replica) changes: Vec<Change>,
-    pub(in crate::replica) stroke_count: usize,
-    pub(in crate::replica) typed_len: usize,
-}
-
-/// Reading.
-impl Node {
-    /// Returns a buffer as its user sees it, with the edits that are not in its log yet.
-    #[must_use]
-    pub fn shown(&self, id: BufferId) -> Option<&Buffer> {
-        let logged = self.state.buffer(id)?;
-        Some(self.draft(id).map_or(logged, |draft| &*draft.shown))
+impl Drafts {
+    pub(in crate::replica) fn projection(&self, id: BufferId) -> Option<&Projection> {
+        self.trails.get(&id)?.projection.as_ref()
     }
 
-    /// Returns a copy of the state whose buffers are as [`Self::shown`] returns them.
-    #[must_use]
-    pub fn shown_state(&self) -> State {
-        let mut state = self.state.clone();
-        for (id, trail) in &self.trails {
-            if let Some(draft) = &trail.draft {
-                state.overlay(*id, draft.shown.clone());
-            }
-        }
-        state
+    pub(in crate::replica) fn projection_mut(&mut self, id: BufferId) -> Option<&mut Projection> {
+        self.trails.get_mut(&id)?.projection.as_mut()
     }
 
-    /// Returns whether a buffer shows edits that are not in its log yet.
-    #[must_use]
-    pub fn has_draft(&self, id: BufferId) -> bool {
-        self.draft(id).is_some()
+    /// Returns the buffers that show more than their logs have.
+    pub(in crate::replica) fn projections(&self) -> impl Iterator<Item = (BufferId, &Projection)> {
+        self.all
+            .keys()
+            .filter_map(|id| Some((*id, self.projection(*id)?)))
     }
 
-    /// Returns the edits that have made the shown text of a revision, if all of them are known.
-    #[must_use]
-    pub fn edits_since(&self, from: Revision) -> Option<Vec<Splices>> {
-        let edit = |step| match step {
-            Move::Apply { splices, .. } => Some(splices),
-            Move::Retract { .. } | Move::Gap { .. } => None,
+    /// Returns the drafts that have edits of the user's, except private ones. The logged edits of a
+    /// closed buffer were discarded with it.
+    pub(in crate::replica) fn public(&self, state: &State) -> Vec<&Draft> {
+        let is_wanted = |draft: &&Draft| match state.buffer(draft.target.id) {
+            _ if draft.target.is_private || state.is_private(draft.target.id) => false,
+            Some(_) => draft.has(Stage::is_owed),
+            None => draft.has(Stage::is_unlogged),
         };
-        self.moves_since(from)?.into_iter().map(edit).collect()
+        self.all.values().filter(is_wanted).collect()
     }
 
-    /// Returns the moves from a revision to [`Self::latest`], or `None` if some are unknown.
-    pub(in crate::replica) fn moves_since(&self, from: Revision) -> Option<Vec<Move>> {
-        let Some(trail) = self.trails.get(&from.buffer()) else {
-            return self.logged_moves_since(from);
-        };
-        let target = trail.draft.as_ref().filter(|_| !from.is_logged);
-        if from.version < VERSION_MIN {
-            let mut moves = self.logged_moves_since(from)?;
-            if let Some(draft) = target {
-                let unfollowed = self.logged_moves_since(trail.base)?.len();
-                moves.truncate(moves.len().checked_sub(unfollowed)?);
-                moves.extend(draft.strokes.iter().map(|it| own(it.splices.clone())));
-            }
-            return Some(moves);
-        }
-        let passed = usize::try_from(from.version.raw().checked_sub(trail.floor.raw())?).ok()?;
-        let passed = Some(passed).filter(|passed| *passed <= trail.moves.len())?;
-        let mut moves: Vec<_> = trail.moves.range(passed..).cloned().collect();
-        if target.is_none() {
-            moves.extend(trail.draft.iter().flat_map(Draft::retractions));
-            moves.extend(self.logged_moves_since(trail.base)?);
-        }
-        Some(moves)
-    }
-
-    fn draft(&self, id: BufferId) -> Option<&Draft> {
-        self.trails.get(&id)?.draft.as_ref()
-    }
-
-    /// Returns whether this attachment wrote the character before a position of a revision.
-    pub(in crate::replica) fn follows_own_text(&self, at: Revision, q: u64) -> bool {
-        let (id, mut version, mut strokes) = (at.buffer(), at.version, &[][..]);
-        if let Some((trail, draft)) = self.trails.get(&id).zip(self.draft(id))
-            && version >= VERSION_MIN
+    /// Gives a buffer a draft of its logged text, unless it has one.
+    pub(in crate::replica) fn begin(&mut self, state: &State, id: BufferId) {
+        if !self.all.contains_key(&id)
+            && let Some((target, buffer)) = Target::of(state, id).zip(state.buffer(id))
         {
-            (version, strokes) = (trail.base.version, &draft.strokes);
+            self.begun_count += 1;
+            let draft = Draft::new(target, buffer.text().clone(), self.begun_count);
+            self.all.insert(id, draft);
         }
-        let strokes = strokes.iter().rev().map(|it| (it.splices.as_slice(), true));
-        let logged = (self.recent.get(&id).into_iter()).flat_map(|it| it.until(version));
-        let logged = logged.rev().map(|it| (it.splices.as_slice(), it.is_own));
-        is_own_before(strokes.chain(logged), q)
     }
-}
 
-/// Writing.
-impl Node {
-    /// Applies an edit of the shown text to a buffer's draft, whose first `sent_count` strokes must
-    /// stay as they are.
-    pub(in crate::replica) fn add_to_draft(
+    /// Moves the first `count` steps of one stage to another.
+    pub(in crate::replica) fn promote(
         &mut self,
         id: BufferId,
-        addition: Addition,
-        sent_count: usize,
-    ) -> Result<(), Refusal> {
-        self.check_writable(id).map_err(refused)?;
-        let len = self.shown(id).map_or(0, |buffer| buffer.text().len());
-        edit::check_spans(&addition.splices, len)
-            .map_err(|error| Refusal::OutOfRange(error.to_string()))?;
-        self.begin_draft(id)?;
-        let (group, mut typed_len) = (addition.group, addition.typed_len);
-        for splices in edit::steps(addition.splices) {
-            let start = splices.first().map_or(0, |splice| splice.at.q0);
-            let joining = Joining {
-                group,
-                is_continued: self.follows_own_text(self.revision(id), start),
+        from: Stage,
+        to: Stage,
+        count: usize,
+    ) {
+        if let Some(draft) = self.all.get_mut(&id) {
+            draft.promote(from, to, count);
+        }
+    }
+
+    /// Ends a draft, so that its buffer shows the logged text again.
+    pub(in crate::replica) fn remove(&mut self, id: BufferId) -> Option<Draft> {
+        if let Some(trail) = self.trails.get_mut(&id)
+            && let Some(projection) = trail.projection.take()
+        {
+            trail.extend(projection.retractions());
+        }
+        self.all.remove(&id)
+    }
+
+    /// Notes that the projections have stopped following their logs.
+    pub(in crate::replica) fn interrupt(&mut self) {
+        for projection in self.trails.values_mut().flat_map(|it| &mut it.projection) {
+            projection.seq = None;
+        }
+    }
+
+    /// Forgets the steps that are synced, and the logged ones of closed buffers.
+    pub(in crate::replica) fn trim(&mut self, state: &State, log: &Log) {
+        self.all.retain(|id, draft| {
+            let Some(mut target) = Target::of(state, *id) else {
+                return draft.has(Stage::is_unlogged);
             };
-            let stroke = Stroke {
+            target.is_private |= draft.target.is_private;
+            draft.target = target;
+            draft.trim(log.floor(Shard::Buffer(*id)).unwrap_or(Seq::new(0)));
+            !draft.steps.is_empty()
+                || self
+                    .trails
+                    .get(id)
+                    .is_some_and(|it| it.projection.is_some())
+        });
+    }
+
+    /// Keeps the text before an entry that may begin a draft.
+    pub(super) fn before_entry(&mut self, state: &State, id: BufferId, entry: &Entry) {
+        if self.source(entry).is_some() {
+            self.begin(state, id);
+        }
+    }
+
+    /// Adds the steps of an entry. A projection adds them later, when it follows the log.
+    pub(super) fn after_entry(
+        &mut self,
+        state: &State,
+        id: BufferId,
+        entry: &Entry,
+        effect: &Effect,
+        recent: Option<&Recent>,
+    ) {
+        let source = self.source(entry);
+        let Some((draft, buffer)) = self.following(id).zip(state.buffer(id)) else {
+            return;
+        };
+        let is_tag = buffer.kind() == BufferKind::Tag;
+        for splices in changes(entry, effect, buffer.text()) {
+            // The next leader rewrites the editor's part of a tag, and a rename travels separately.
+            let is_ours = |source: &Source| {
+                !is_tag || *source == Source::User && !is_left_of_bar(state, id, &splices)
+            };
+            let Some(source) = source.filter(is_ours) else {
+                draft.steps.push_back(Step::settled(splices));
+                continue;
+            };
+            let earlier = recent
+                .into_iter()
+                .flat_map(|it| it.authorship(it.version()));
+            let joining = Joining {
+                group: match entry.op {
+                    Op::Buffer(BufferOp::Edit {
+                        group: Some(group), ..
+                    }) => group,
+                    _ => NO_GROUP,
+                },
+                is_continued: stroke::is_continued(&splices, earlier),
+            };
+            let stage = Stage::Appended(entry.seq, source);
+            draft.steps.push_back(Step {
                 splices,
                 joining,
-                typed_len: core::mem::take(&mut typed_len),
-            };
-            if let Some(trail) = self.trails.get_mut(&id) {
-                trail.add(stroke, sent_count, &self.state);
+                stage,
+            });
+        }
+    }
+
+    /// Forgets the last change of a buffer, which was rolled back.
+    pub(super) fn take_back(&mut self, id: BufferId) {
+        if let Some(draft) = self.following(id) {
+            draft.steps.pop_back();
+        }
+    }
+
+    /// Returns a draft that ends in the logged text.
+    fn following(&mut self, id: BufferId) -> Option<&mut Draft> {
+        match self.projection(id) {
+            Some(_) => None,
+            None => self.all.get_mut(&id),
+        }
+    }
+
+    /// Returns the maker of an edit that nobody else would deliver if its entry were lost.
+    fn source(&self, entry: &Entry) -> Option<Source> {
+        let Op::Buffer(op) = &entry.op else {
+            return None;
+        };
+        if Some(entry.attachment) != self.author {
+            return None;
+        }
+        let source = match op {
+            BufferOp::Edit {
+                group: None,
+                dot: None,
+                ..
             }
-        }
-        Ok(())
-    }
-
-    /// Gives a buffer a draft without edits, unless it has one.
-    pub(in crate::replica) fn begin_draft(&mut self, id: BufferId) -> Result<(), Refusal> {
-        if self.has_draft(id) {
-            return Ok(());
-        }
-        let mut shown = self.target(id)?.clone();
-        let base = self.revision_of_log(id);
-        let mut trail = self.trails.remove(&id).unwrap_or(Trail {
-            base,
-            floor: VERSION_MIN,
-            moves: VecDeque::new(),
-            draft: None,
-        });
-        if let Some(moves) = self.logged_moves_since(trail.base) {
-            moves.into_iter().for_each(|step| trail.push(step));
-        } else {
-            trail.floor = trail.version().next();
-            trail.moves.clear();
-        }
-        shown.renumber(trail.version());
-        trail.base = base;
-        trail.draft = Some(Draft {
-            strokes: Vec::new(),
-            base: shown.text().clone(),
-            shown: Arc::new(shown),
-            seq: self.state.applied(Shard::Buffer(id)),
-        });
-        let state = &self.state;
-        self.trails
-            .retain(|id, trail| trail.draft.is_some() || state.buffer(*id).is_some());
-        self.trails.insert(id, trail);
-        Ok(())
-    }
-
-    /// Returns as many of a draft's strokes as fit into one proposal. `is_sticky` says whether the
-    /// leader keeps a stroke next to the text that it continues.
-    pub(in crate::replica) fn batch(&mut self, id: BufferId, is_sticky: bool) -> Option<Batch> {
-        self.renew_groups(id)?;
-        let trail = self.trails.get_mut(&id)?;
-        let (mut changes, mut typed_len, mut weight) = (Vec::new(), 0, 0);
-        for stroke in &mut trail.draft.as_mut()?.strokes {
-            weight += stroke.weight();
-            let is_full =
-                weight > limits::STEP_LEN_MAX || changes.len() >= limits::CHANGE_COUNT_MAX;
-            if is_full && !changes.is_empty() {
-                break;
-            }
-            stroke.joining.is_continued &= is_sticky;
-            changes.extend(stroke.changes(id, trail.base.version));
-            typed_len += stroke.typed_len;
-        }
-        Some(Batch {
-            stroke_count: changes.len() / 2,
-            changes,
-            typed_len,
-        })
-    }
-
-    /// Replaces the undo groups of an attachment that has expired. A proposal can join only those
-    /// of its author.
-    fn renew_groups(&mut self, id: BufferId) -> Option<()> {
-        let groups = self.draft(id)?.strokes.iter().map(|it| it.joining.group);
-        let is_expired = |it: &GroupId| AttachmentId::issuer_of(it.raw()) != self.attachment;
-        let expired: BTreeSet<GroupId> = groups.filter(is_expired).collect();
-        let renew = |old| (old, GroupId::new(self.alloc()));
-        let renewed: BTreeMap<_, _> = expired.into_iter().map(renew).collect();
-        for Stroke { joining, .. } in &mut self.trails.get_mut(&id)?.draft.as_mut()?.strokes {
-            joining.group = *renewed.get(&joining.group).unwrap_or(&joining.group);
-        }
-        Some(())
-    }
-
-    /// Appends a draft that has followed the log to a buffer that this node leads, and ends it.
-    pub(in crate::replica) fn commit_draft(&mut self, id: BufferId) -> Result<(), Refusal> {
-        let strokes = self.draft(id).map(|draft| draft.strokes.clone());
-        let group = GroupId::new(self.alloc());
-        for stroke in strokes.unwrap_or_default() {
-            self.append_stroke(id, stroke, group)?;
-        }
-        let base = self.revision_of_log(id);
-        if let Some(trail) = self.trails.get_mut(&id) {
-            (trail.base, trail.draft) = (base, None);
-        }
-        Ok(())
-    }
-
-    /// Drops a draft's edits, so that the buffer shows its logged text again.
-    pub(in crate::replica) fn discard_draft(&mut self, id: BufferId) {
-        if let Some(trail) = self.trails.get_mut(&id)
-            && let Some(draft) = trail.draft.take()
-        {
-            draft.retractions().for_each(|step| trail.push(step));
+            | BufferOp::Load { .. } => Source::Editor,
+            BufferOp::Edit { .. } | BufferOp::Undo { .. } | BufferOp::Redo { .. } => Source::User,
+            _ => return None,
+        };
+        match entry.origin {
+            None => Some(source),
+            Some(origin) => (origin.author == SERVER).then_some(Source::Daemon),
         }
     }
 }
 
-impl Trail {
-    fn version(&self) -> Version {
-        Version::new(self.floor.raw() + self.moves.len() as u64)
-    }
-
-    fn push(&mut self, step: Move) {
-        if self.moves.len() == MOVE_COUNT_MAX {
-            self.moves.pop_front();
-            self.floor = self.floor.next();
+/// Returns an edit for each version that an entry has made. `after` is the last of them.
+fn changes(entry: &Entry, effect: &Effect, after: &Text) -> Vec<Splices> {
+    match (effect, &entry.op) {
+        (Effect::Edited, Op::Buffer(BufferOp::Edit { splices, .. })) => [splices.clone()].into(),
+        (Effect::Loaded(count), _) => {
+            let at = Span::new(after.len() - count, after.len());
+            [Splice::new(Span::at(at.q0), after.piece(at)).into()].into()
         }
-        self.moves.push_back(step);
-    }
-
-    fn add(&mut self, stroke: Stroke, sent_count: usize, state: &State) {
-        self.push(own(stroke.splices.clone()));
-        let version = self.version();
-        let Some(draft) = &mut self.draft else { return };
-        let shown = Arc::make_mut(&mut draft.shown);
-        show(shown, &stroke, state);
-        shown.renumber(version);
-        let unsent = draft.strokes.get_mut(sent_count..).unwrap_or_default();
-        if let Some(last) = unsent.last_mut()
-            && last.joining.group == stroke.joining.group
-            && last.weight() + stroke.weight() <= limits::PIECE_LEN_MAX
-            && let splices = edit::compose(&last.splices, &stroke.splices)
-            && !splices.is_empty()
-        {
-            last.splices = splices;
-            last.typed_len += stroke.typed_len;
-        } else {
-            draft.strokes.push(stroke);
-        }
+        (Effect::Steps(steps), _) => steps.iter().map(|it| it.clone().into()).collect(),
+        _ => Vec::new(),
     }
 }
 
-impl Draft {
-    /// Returns the moves from the shown text back to the logged one.
-    fn retractions(&self) -> impl Iterator<Item = Move> {
-        self.strokes.iter().rev().map(|stroke| Move::Retract {
-            splices: stroke.splices.clone().into(),
-            is_own: true,
-        })
-    }
-}
-
-/// Returns whether the character before `q` came with one's own change. `changes` are the newest
-/// first, each with whether it is one's own.
-fn is_own_before<'a, I: Iterator<Item = (&'a [Splice], bool)>>(changes: I, q: u64) -> bool {
-    let Some(mut index) = q.checked_sub(1) else {
+/// Returns whether the edit that a window's tag has just had is left of its `|`.
+fn is_left_of_bar(state: &State, tag: BufferId, splices: &[Splice]) -> bool {
+    let text = state
+        .windows_with(tag)
+        .find_map(|window| tag_text::of(state, window));
+    let Some((left, _)) = text.as_deref().and_then(tag_text::split_tag) else {
         return false;
     };
-    for (splices, is_own) in changes.take(AUTHOR_SEARCH_COUNT_MAX) {
-        match hunks::index_before(splices, index) {
-            Some(before) => index = before,
-            None => return is_own,
-        }
-    }
-    false
-}
-
-fn own(splices: Vec<Splice>) -> Move {
-    Move::Apply {
-        splices: splices.into(),
-        is_own: true,
-    }
-}
-
-/// Applies a stroke to a copy of a buffer. As in the log, it cannot join a group that has ended.
-fn show(buffer: &mut Buffer, stroke: &Stroke, state: &State) {
-    let op = BufferOp::Edit {
-        splices: stroke.splices.clone().into(),
-        group: Some(stroke.group_in(state, buffer).unwrap_or(GroupId::new(0))),
-        dot: None,
-    };
-    let applied = buffer.apply(&op, None, &state.meta().limits);
-    debug_assert!(applied.is_ok(), "a stroke fits the text before it");
+    let bar = edit::map_back(splices, text::count(left));
+    splices.iter().all(|splice| splice.at.q0 <= bar)
 }

@@ -1,27 +1,96 @@
 //! The moves between an earlier revision of a buffer and the current one, which anchors follow.
 
 use alloc::collections::BTreeMap;
-use alloc::vec;
 use alloc::vec::Vec;
 
 use super::bridge::{Bridge, Move};
 pub use super::revision::Revision;
 use super::splices::{Applied, Recent};
+use super::trail::{Projection, VERSION_MIN};
 use super::{Node, gaps};
 use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
-use crate::text::edit::Splice;
-
-/// Typing that a snapshot lacks, and that will be proposed again.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::replica) struct Overtaken<'a> {
-    pub(in crate::replica) base: Version,
-    pub(in crate::replica) typed: &'a [Splice],
-    /// Removes the other changes that were applied since `base`.
-    pub(in crate::replica) without_others: &'a [Splice],
-}
+use crate::model::state::State;
+use crate::text::edit::Splices;
 
 impl Node {
+    /// Returns a buffer as its user sees it, with the edits that are not in its log yet.
+    #[must_use]
+    pub fn shown(&self, id: BufferId) -> Option<&Buffer> {
+        let logged = self.state.buffer(id)?;
+        Some(self.drafts.projection(id).map_or(logged, |it| &*it.shown))
+    }
+
+    /// Returns a copy of the state whose buffers are as [`Self::shown`] returns them.
+    #[must_use]
+    pub fn shown_state(&self) -> State {
+        let mut state = self.state.clone();
+        for (id, projection) in self.drafts.projections() {
+            state.overlay(id, projection.shown.clone());
+        }
+        state
+    }
+
+    /// Returns whether a buffer shows edits that are not in its log yet.
+    #[must_use]
+    pub fn has_draft(&self, id: BufferId) -> bool {
+        self.drafts.projection(id).is_some()
+    }
+
+    /// Returns the edits that have made the shown text of a revision, if all of them are known.
+    #[must_use]
+    pub fn edits_since(&self, from: Revision) -> Option<Vec<Splices>> {
+        let edit = |step| match step {
+            Move::Apply { splices, .. } => Some(splices),
+            Move::Retract { .. } | Move::Gap { .. } => None,
+        };
+        self.moves_since(from)?.into_iter().map(edit).collect()
+    }
+
+    /// Returns the moves from a revision to [`Self::latest`], or `None` if some are unknown.
+    pub(in crate::replica) fn moves_since(&self, from: Revision) -> Option<Vec<Move>> {
+        let Some(trail) = self.drafts.trails.get(&from.buffer) else {
+            return self.logged_moves_since(from);
+        };
+        if from.version >= VERSION_MIN {
+            let mut moves = trail.moves_since(from.version)?;
+            if from.is_logged || trail.projection.is_none() {
+                moves.extend(trail.projection.iter().flat_map(Projection::retractions));
+                moves.extend(self.logged_moves_since(trail.base)?);
+            }
+            return Some(moves);
+        }
+        if from.is_logged {
+            return self.logged_moves_since(from);
+        }
+        if let Some(entrance) = &trail.entrance
+            && entrance.from.generation == from.generation
+        {
+            let count = entrance
+                .from
+                .version
+                .raw()
+                .checked_sub(from.version.raw())?;
+            let changes = self.bridge(from)?.recent.since(from.version)?.zip(0..count);
+            let mut moves: Vec<Move> = changes.map(|(change, _)| change.to_move()).collect();
+            moves.extend_from_slice(&entrance.moves);
+            moves.extend(self.moves_since(from.with_version(entrance.to))?);
+            return Some(moves);
+        }
+        let mut moves = self.logged_moves_since(from)?;
+        if let Some(projection) = &trail.projection {
+            let unfollowed = self.logged_moves_since(trail.base)?.len();
+            moves.truncate(moves.len().checked_sub(unfollowed)?);
+            moves.extend(projection.applications());
+        }
+        Some(moves)
+    }
+
+    /// Returns the way here from a revision of the node that this one has replaced.
+    fn bridge(&self, from: Revision) -> Option<&Bridge> {
+        (from.generation + 1 == self.generation).then(|| self.bridges.get(&from.buffer))?
+    }
+
     /// Returns the state of a buffer as it is [shown](Self::shown), for anchoring positions in it.
     #[must_use]
     pub fn revision(&self, buffer: BufferId) -> Revision {
@@ -34,7 +103,7 @@ impl Node {
         }
     }
 
-    pub(super) fn revision_of_log(&self, buffer: BufferId) -> Revision {
+    pub(in crate::replica) fn revision_of_log(&self, buffer: BufferId) -> Revision {
         let revision = self.revision(buffer).logged();
         revision.with_version(self.version_of(buffer))
     }
@@ -49,11 +118,10 @@ impl Node {
     }
 
     /// Returns the moves of the logged text since a revision, or `None` if some are unknown.
-    pub(super) fn logged_moves_since(&self, from: Revision) -> Option<Vec<Move>> {
+    pub(in crate::replica) fn logged_moves_since(&self, from: Revision) -> Option<Vec<Move>> {
         let (mut moves, mut version) = (Vec::new(), from.version);
         if from.generation != self.generation {
-            let bridge = self.bridges.get(&from.buffer);
-            let bridge = bridge.filter(|_| from.generation + 1 == self.generation)?;
+            let bridge = self.bridge(from)?;
             moves.extend(bridge.recent.since(version)?.map(Applied::to_move));
             moves.extend_from_slice(&bridge.moves);
             version = bridge.version;
@@ -67,25 +135,24 @@ impl Node {
 
     /// Lets positions in `old`, which this node replaces, continue here. `forks` has the last
     /// shared version of each buffer whose history differs, or the first one if that is unknown.
-    pub(in crate::replica) fn bridge_from<'a>(
+    pub(in crate::replica) fn bridge_from(
         &mut self,
         old: &mut Self,
         forks: &BTreeMap<BufferId, Version>,
         has_restarted: bool,
-        overtaken: impl Fn(BufferId) -> Option<Overtaken<'a>>,
     ) {
         self.generation = old.generation + 1;
-        self.trails = core::mem::take(&mut old.trails);
+        self.drafts = core::mem::take(&mut old.drafts);
+        self.drafts.interrupt();
         for (id, before) in old.state.buffers() {
             let Some(after) = self.state.buffer(id) else {
                 continue;
             };
             let recent = old.recent.remove(&id);
             let recent = recent.unwrap_or_else(|| Recent::at(before.version()));
-            let (mut moves, shared) = match (overtaken(id), forks.get(&id)) {
-                (Some(typing), _) => (typing.retract(), Some(typing.base)),
-                (None, Some(fork)) => retract_since(&recent, *fork),
-                (None, None) => (Vec::new(), Some(before.version())),
+            let (mut moves, shared) = match forks.get(&id) {
+                Some(fork) => retract_since(&recent, *fork),
+                None => (Vec::new(), Some(before.version())),
             };
             let shared = shared.filter(|version| self.changes_since(id, *version).is_some());
             // A terminal's text changes without edits, and its views are moved separately.
@@ -115,21 +182,6 @@ impl Applied {
             splices: self.splices.clone(),
             is_own: self.is_own,
         }
-    }
-}
-
-impl Overtaken<'_> {
-    fn retract(self) -> Vec<Move> {
-        vec![
-            Move::Apply {
-                splices: self.without_others.to_vec().into(),
-                is_own: false,
-            },
-            Move::Retract {
-                splices: self.typed.to_vec().into(),
-                is_own: true,
-            },
-        ]
     }
 }
 

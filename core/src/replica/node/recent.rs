@@ -148,6 +148,7 @@ impl Node {
         };
         while recent.changes.back().is_some_and(|it| it.seq == seq) {
             recent.take_back();
+            self.drafts.take_back(id);
         }
     }
 

@@ -8,7 +8,7 @@ use crate::ids::{BufferId, Version};
 pub struct Revision {
     pub(super) buffer: BufferId,
     pub(super) generation: u64,
-    pub(super) version: Version,
+    pub(in crate::replica) version: Version,
     /// Whether positions in it lead to the logged text, and not to a draft on top of that.
     pub(super) is_logged: bool,
 }

@@ -54,6 +54,15 @@ impl Recent {
         (passed <= self.changes.len()).then(|| self.changes.range(passed..))
     }
 
+    /// Returns the changes up to a version, the newest first, each with whether it is this node's.
+    pub(in crate::replica) fn authorship(
+        &self,
+        version: Version,
+    ) -> impl Iterator<Item = (&[Splice], bool)> {
+        let changes = self.until(version).rev();
+        changes.map(|it| (it.splices.as_slice(), it.is_own))
+    }
+
     /// Returns the changes up to a version.
     pub(super) fn until(&self, version: Version) -> Iter<'_, Applied> {
         let later = self

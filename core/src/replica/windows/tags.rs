@@ -11,9 +11,8 @@ use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp};
 use crate::model::records::{self, TAG_SEGMENT};
-use crate::replica::node::recent::ChangeOf;
 use crate::replica::node::{Node, NodeError};
-use crate::replica::tag_text::{self, NAME_END, split_tag};
+use crate::replica::tag_text::{self, NAME_END};
 use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
 
@@ -136,33 +135,6 @@ pub(in crate::replica) fn resume_rename(node: &mut Node, old: &Node) -> Vec<(Buf
     let leads = |id| node.log.is_held_by(Shard::Buffer(id), node.attachment);
     let before = (&old.trackers.renaming, old.state());
     node.trackers.renaming.resume(&node.state, before, leads)
-}
-
-/// Returns the position of the bar before each of a window tag's latest `changes`, oldest first.
-/// The result is empty for other buffers and for a tag without a bar.
-pub(in crate::replica) fn bars_before(
-    node: &Node,
-    tag: BufferId,
-    changes: &[ChangeOf<'_>],
-) -> Vec<u64> {
-    let mut windows = node.state().windows_with(tag);
-    let is_tag = |id| {
-        node.state()
-            .window(id)
-            .is_some_and(|window| window.tag == tag)
-    };
-    let window = windows.find(|id| is_tag(*id));
-    let text = window.and_then(|window| text(node, window));
-    let Some(bar) = text.and_then(|text| Some(split_tag(&text)?.0.chars().count())) else {
-        return Vec::new();
-    };
-    let back = |bar: &mut u64, (_, splices): &ChangeOf<'_>| {
-        *bar = edit::map_back(splices, *bar);
-        Some(*bar)
-    };
-    let mut bars: Vec<u64> = changes.iter().rev().scan(bar as u64, back).collect();
-    bars.reverse();
-    bars
 }
 
 /// Rewrites the editor's part of the tags whose buffers have changed since the last call. Tags with

@@ -23,6 +23,7 @@ pub(super) enum Unit {
     Line,
     /// A run of letters and digits, a run of blanks, or any other character.
     Word,
+    Character,
 }
 
 /// Corresponding parts of two texts.
@@ -130,8 +131,8 @@ impl Unit {
             let end = match (self, text.chars().next()?) {
                 (Self::Line, _) => memchr::memchr(b'\n', text.as_bytes()).map(|at| at + 1),
                 (Self::Word, ' ' | '\t') => text.find(|c| c != ' ' && c != '\t'),
-                (Self::Word, c) if c.is_alphanumeric() => text.find(|c: char| !c.is_alphanumeric()),
-                (Self::Word, c) => Some(c.len_utf8()),
+                (Self::Word, c) if is_in_word(c) => text.find(|c| !is_in_word(c)),
+                (Self::Word | Self::Character, c) => Some(c.len_utf8()),
             };
             let (token, rest) = text.split_at(end.unwrap_or(text.len()));
             text = rest;
@@ -151,6 +152,12 @@ impl Pair<'_> {
             new: &self.new[start.new..end.new],
         }
     }
+}
+
+/// Returns whether a character is a word together with its neighbours. East Asian scripts may have
+/// no spaces, so each of their characters is a word of its own.
+pub(super) fn is_in_word(c: char) -> bool {
+    c < '\u{2E80}' && c.is_alphanumeric()
 }
 
 /// Returns the starts of anchors that are in the same order in both texts.

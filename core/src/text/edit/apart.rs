@@ -61,12 +61,6 @@ impl Apart {
         self.kept.as_deref()
     }
 
-    /// Returns an edit that leads from the text with all changes to the one with those kept. Only
-    /// the lengths of its texts are meaningful.
-    pub(crate) fn without_left(&self) -> &[Splice] {
-        &self.back
-    }
-
     /// Returns the text that the kept changes brought, and did not take away again.
     #[must_use]
     pub fn typed(&self) -> String {

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::{Overlap, Shift, Splice, is_before, overlaps};
-use crate::text::Span;
+use crate::text::{Span, Text};
 
 /// The hunks of a series of edits, in order.
 #[derive(Clone, Debug, Default)]
@@ -70,6 +70,50 @@ impl Hunks {
     /// Returns the replaced spans.
     pub(crate) fn spans(&self) -> impl Iterator<Item = Span> {
         self.0.iter().map(|hunk| hunk.at)
+    }
+
+    /// Returns the series as one splice for each hunk, given the text that it has made.
+    pub(crate) fn splices(&self, edited: &Text) -> Vec<Splice> {
+        let mut moved = Shift::default();
+        let splice = |hunk: &Hunk| {
+            let start = moved.forward(hunk.at.q0);
+            moved.pass(hunk.at.len(), hunk.count);
+            Splice::new(hunk.at, edited.piece(Span::new(start, start + hunk.count)))
+        };
+        self.0.iter().map(splice).collect()
+    }
+
+    /// Makes the hunks at some spans stay before text that is inserted there.
+    pub(crate) fn stick(&mut self, is_sticky: impl Fn(Span) -> bool) {
+        for hunk in &mut self.0 {
+            hunk.is_sticky |= is_sticky(hunk.at);
+        }
+    }
+
+    /// Removes from the edits of the series whatever they do in the hunks that are not kept.
+    pub(crate) fn retain<'a, I>(&self, edits: I, is_kept: &[bool])
+    where
+        I: Iterator<Item = &'a mut Vec<Splice>>,
+    {
+        let mut lens: Vec<u64> = self.spans().map(Span::len).collect();
+        for splices in edits {
+            let mut rest = core::mem::take(splices).into_iter().peekable();
+            let mut before = Shift::default();
+            let mut dropped = Shift::default();
+            for ((hunk, len), is_kept) in self.0.iter().zip(&mut lens).zip(is_kept) {
+                let end = before.forward(hunk.start) + *len;
+                before.pass(hunk.at.len(), *len);
+                if !is_kept {
+                    dropped.pass(*len, hunk.at.len());
+                }
+                while let Some(splice) = rest.next_if(|splice| splice.at.q1 <= end) {
+                    *len = *len + splice.count() - splice.at.len();
+                    if *is_kept {
+                        splices.push(moved(&splice, dropped));
+                    }
+                }
+            }
+        }
     }
 
     /// Carries the hunks over `other`, which came first in the log, by the rules of
@@ -153,7 +197,8 @@ mod tests {
     use alloc::vec;
 
     use super::*;
-    use crate::text::{Text, edit};
+    use crate::text::edit;
+    use crate::text::edit::swap::swap;
 
     /// Returns every edit of a text that has one splice of up to two code points, and some of two.
     fn edits(text: &Text, new: &str) -> Vec<Vec<Splice>> {
@@ -196,6 +241,33 @@ mod tests {
             }
         }
         assert!(carried_count > 5000, "{carried_count}");
+    }
+
+    #[test]
+    fn a_series_can_be_swapped_or_lose_any_of_its_hunks() {
+        let base = Text::from("1234");
+        for first in edits(&base, "ab") {
+            for second in edits(&after(&base, &[&first]), "c") {
+                let edited = after(&base, &[&first, &second]);
+                let swapped = swap(&first, &second);
+                assert_eq!(after(&base, &[&swapped.second, &swapped.first]), edited);
+                assert!(!after(&base, &[&swapped.second]).to_string().contains('a'));
+                let mut hunks = Hunks::default();
+                hunks.add(&first, false);
+                hunks.add(&second, false);
+                for dropped in 0..hunks.0.len() {
+                    let is_kept: Vec<_> = (0..hunks.0.len()).map(|it| it != dropped).collect();
+                    let mut series = [first.clone(), second.clone()];
+                    hunks.retain(series.iter_mut(), &is_kept);
+                    let mut rest = hunks.splices(&edited);
+                    rest.remove(dropped);
+                    assert_eq!(
+                        after(&base, &[&series[0], &series[1]]),
+                        after(&base, &[&rest])
+                    );
+                }
+            }
+        }
     }
 
     #[test]

@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{AttachmentId, GroupId, ProposalId, WindowId};
+use apex_core::model::proposal::{Change, Proposal};
 
 use super::failure::{Failure, hold};
 use crate::random::Random;
@@ -23,8 +24,11 @@ const MEANT: &str = "a key lands where it was meant (19)";
 const UNDO: &str = "undo takes back one step";
 const REFUSED: &str = "what was refused is not in a text";
 
+const CONFLICT: &str = "<<<<<<<";
+
 /// One character.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 struct Char {
     process: u64,
     /// Whether the one before it was typed before it, in its place.
@@ -33,6 +37,8 @@ struct Char {
     put_count: u32,
     /// Whether somebody took it out of a text.
     is_removed: bool,
+    /// Whether it was in the lines of a conflict.
+    is_quoted: bool,
     due: Due,
     /// Whether the daemon had it in a text and lost it: who saw it there shows it in `+Recovered`.
     is_lost: bool,
@@ -122,6 +128,7 @@ impl Typed {
             is_next,
             put_count: 1,
             is_removed: false,
+            is_quoted: false,
             due: Due::There,
             is_lost: false,
             groups: Vec::new(),
@@ -231,10 +238,14 @@ impl Typed {
         self.each(text, |c| c.due = Due::Free);
     }
 
-    /// What a process typed and had proposed is proposed again, and may have happened before.
-    pub(crate) fn may_be_twice(&mut self, process: u64) {
-        for c in self.chars.iter_mut().filter(|c| c.process == process) {
-            c.put_count += 1;
+    /// Notes the lines of conflicts, which `+Recovered` repeats.
+    pub(crate) fn quote(&mut self, proposal: &Proposal) {
+        for change in &proposal.changes {
+            if let Change::Append { text, .. } = change
+                && text.contains(CONFLICT)
+            {
+                self.each(text, |c| c.is_quoted = true);
+            }
         }
     }
 
@@ -286,10 +297,17 @@ impl Typed {
     /// Nothing is under way any more, and these are the texts, by name.
     pub(crate) fn end(&self, texts: &[(String, String)]) -> Result<(), Failure> {
         let mut found: Vec<Vec<(usize, usize)>> = vec![Vec::new(); self.chars.len()];
-        for (text_index, (_, text)) in texts.iter().enumerate() {
+        let mut quoted = BTreeSet::new();
+        for (text_index, (name, text)) in texts.iter().enumerate() {
+            // Users rename `+Recovered` too.
+            let has_conflicts = name.ends_with("+Recovered") || text.contains("====");
             for (at, c) in text.chars().enumerate() {
-                if let Some(found) = index_of(c).and_then(|index| found.get_mut(index)) {
-                    found.push((text_index, at));
+                match index_of(c).filter(|index| *index < found.len()) {
+                    Some(index) if has_conflicts && self.chars[index].is_quoted => {
+                        quoted.insert(index);
+                    }
+                    Some(index) => found[index].push((text_index, at)),
+                    None => {}
                 }
             }
         }
@@ -312,14 +330,17 @@ impl Typed {
                 told,
             )?;
             let is_due = c.due == Due::There && !c.is_removed;
-            hold(count > 0 || !is_due, KEPT, told)?;
+            hold(count > 0 || !is_due || quoted.contains(&index), KEPT, told)?;
             let before = index.checked_sub(1).map(|before| &found[before]);
             if let (true, Some([before]), [here]) =
                 (c.is_next, before.map(Vec::as_slice), places.as_slice())
             {
                 // What was typed into `+Recovered` and overtaken comes at its end, behind words.
                 let between = || texts[here.0].1.chars().take(before.1).skip(here.1);
-                let is_shown = || between().collect::<String>().contains("overtaken:");
+                let is_shown = || {
+                    let between: String = between().collect();
+                    between.contains("typed in") || between.contains("overtaken:")
+                };
                 let is_apart = before.0 != here.0 || (before.1 > here.1 && is_shown());
                 let is_replaced = c.put_count > 1 || self.chars[index - 1].put_count > 1;
                 let is_known = is_replaced && texts[here.0].0.ends_with("+Recovered");

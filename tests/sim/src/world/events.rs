@@ -93,6 +93,7 @@ impl World {
             Kind::Join => self.join(step, false),
             Kind::Watch => self.join(step, true),
             Kind::Grant => self.grant(step, &mut random),
+            Kind::Disk if self.plan.is_merging() => self.reload_sections(&mut random),
             Kind::Disk => self.write_file(&mut random),
             _ => self.fault_step(step, &mut random),
         };

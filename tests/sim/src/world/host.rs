@@ -120,7 +120,7 @@ impl World {
         }
     }
 
-    fn propose_as_server(&mut self, changes: Vec<Change>, purpose: Purpose) {
+    pub(super) fn propose_as_server(&mut self, changes: Vec<Change>, purpose: Purpose) {
         let now = self.clock.at(self.now_us);
         let mut out = Vec::new();
         let id = self.authority.propose_as_server(now, changes, &mut out);

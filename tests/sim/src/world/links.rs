@@ -46,9 +46,13 @@ impl World {
 
     /// Lets a process say something.
     pub(super) fn say(&mut self, process: &mut Process, messages: Vec<ClientMessage>) {
+        if self.plan.is_merging() {
+            self.write_spool(process);
+        }
         for message in messages {
             if let ClientMessage::Propose(proposal) = &message {
                 self.oracles.told.propose(process.id, proposal);
+                self.oracles.typed.quote(proposal);
             }
             if matches!(&message, ClientMessage::Hello(hello) if hello.resume.is_some()) {
                 self.oracles.told.come_back(process.id);
@@ -200,7 +204,6 @@ impl World {
         }
         let mut out = Vec::new();
         let old = process.client.node().map(Node::attachment);
-        let was_recovering = process.client.is_recovering();
         let events =
             process
                 .pending
@@ -208,7 +211,7 @@ impl World {
                 .receive(&mut process.client, process.focus, message, &mut out);
         let new = process.client.node().map(Node::attachment);
         if let Some(old) = old.filter(|_| old != new) {
-            self.begin_anew(process, old, was_recovering);
+            self.begin_anew(process, old);
         }
         self.say(process, out);
         if let (Some(before), Some(node)) = (before, process.client.node()) {
@@ -307,5 +310,6 @@ impl World {
             let at_us = self.now_us + 100_000 + id % 7 * 300_000;
             self.push(at_us, Event::Start(process.slot, false));
         }
+        self.leave_spool(process);
     }
 }

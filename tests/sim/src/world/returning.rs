@@ -112,19 +112,10 @@ impl World {
     }
 
     /// A party that was away for too long is somebody else now: whether what it had proposed
-    /// happened is not known to it. Typed text may be there twice that was sent while another party
-    /// led, or was being recovered.
-    pub(super) fn begin_anew(
-        &mut self,
-        process: &mut Process,
-        old: AttachmentId,
-        was_recovering: bool,
-    ) {
+    /// happened is not known to it.
+    pub(super) fn begin_anew(&mut self, process: &mut Process, old: AttachmentId) {
         let shown = self.oracles.told.give_up((process.id, old));
         self.oracles.typed.put_again(&shown);
-        if !process.pending.is_empty() || was_recovering {
-            self.oracles.typed.may_be_twice(process.id);
-        }
         process.landed.clear();
         process.asked.clear();
     }

@@ -31,6 +31,13 @@ impl World {
         random: &mut Random,
     ) -> bool {
         let is_done = match kind {
+            Kind::Type | Kind::Erase | Kind::Cut | Kind::Paste | Kind::Key
+                if self.plan.is_merging() =>
+            {
+                let edited = self.edit_section(process, kind, random);
+                self.oracles.take(edited.clone().map(drop));
+                edited == Ok(true)
+            }
             Kind::Key => self.press_key(process, random),
             _ if kind.is_command() && process.client.is_sharing() => {
                 self.queue_command(process, kind, random)

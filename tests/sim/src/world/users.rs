@@ -134,7 +134,7 @@ impl World {
         true
     }
 
-    fn take_over(&mut self, process: &mut Process, is_steal: bool) -> bool {
+    pub(super) fn take_over(&mut self, process: &mut Process, is_steal: bool) -> bool {
         if process.client.is_leading() {
             return false;
         }
@@ -368,6 +368,7 @@ impl World {
             ClientEvent::Welcome => {
                 process.pending.on_reconnect();
                 process.stand_anew();
+                self.inherit_spool(process);
                 if let Some(node) = process.client.node() {
                     let drafted: String = process.pending.unapplied_texts().collect();
                     self.oracles.typed.renew_groups(&drafted, node.attachment());
@@ -392,8 +393,6 @@ impl World {
                 self.oracles.take(found);
                 if process.asked.contains_key(&id) {
                     self.asked_decided(process, (author, id), &outcome);
-                } else {
-                    process.pending.on_decided(&process.client, id, &outcome);
                 }
             }
             ClientEvent::FollowUp(FollowUp::Put { buffer, .. }) => {

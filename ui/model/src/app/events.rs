@@ -5,16 +5,17 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_core::exec::{Job, JobResult};
-use apex_core::ids::{Millis, RequestId, WindowId};
+use apex_core::ids::{Millis, RequestId, SessionId, WindowId};
 use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
+use apex_core::replica::draft::stored::Stored;
 
 use crate::backoff::Retry;
 use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
 use crate::shutdown::Shutdown;
-use crate::spool::Change;
+use crate::spool::{Change, Recording};
 use crate::theme::Surroundings;
 use crate::theme::scheme::Scheme;
 use crate::view::grid::Grid;
@@ -234,4 +235,15 @@ pub struct Opening {
     pub key_note: String,
     /// Whether this UI has vim keys, if it does not follow the session's setting.
     pub vim_keys: Option<bool>,
+    /// The drafts from the recovery files of earlier UIs.
+    pub(crate) drafts: Vec<(SessionId, Stored)>,
+}
+
+impl Opening {
+    /// Internal: has the UI restore what an earlier one left in its spool.
+    #[doc(hidden)]
+    pub fn inherit(&mut self, recording: &Recording) {
+        self.typed.extend(recording.unplaced());
+        self.drafts.extend(recording.drafts());
+    }
 }

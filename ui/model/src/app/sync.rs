@@ -8,6 +8,7 @@ pub(super) mod excerpt;
 pub(super) mod exit;
 pub(super) mod focused;
 pub(super) mod gate;
+pub(super) mod inheritance;
 pub(super) mod lead;
 pub(super) mod overdue;
 pub(super) mod pending;

@@ -4,12 +4,16 @@
 //! |---|---|
 //! | 1 | The [`Frame`] in postcard, which always starts with 16, the length of a UUID |
 //! | 2 | The byte 2, the frame in postcard, and the CRC-32 of both, little-endian |
+//! | 3 | The same with the byte 3, and the session's id and an update of a draft |
 
 use apex_core::bytes::Bytes;
 use apex_core::ids::{BufferId, Seq, SessionId};
+use apex_core::replica::draft::stored::Update;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u8 = 2;
+const DRAFT_VERSION: u8 = 3;
 
 /// A log entry, with what is needed to recover its text without the session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,33 +33,57 @@ pub struct Frame {
 impl Frame {
     /// Returns the bytes to append to the file, including the terminator.
     #[must_use]
-    #[expect(clippy::missing_panics_doc, reason = "a frame always encodes")]
     pub fn encode(&self) -> Vec<u8> {
-        let mut bytes = postcard::to_extend(self, vec![VERSION]).expect("a frame is plain data");
-        bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
-        let mut encoded = vec![0; cobs::max_encoding_length(bytes.len())];
-        let len = cobs::encode(&bytes, &mut encoded);
-        encoded.truncate(len);
-        encoded.push(0);
-        encoded
+        seal(VERSION, self)
     }
 
-    /// Decodes a frame of either version. The last byte carries no data and is not checked.
+    /// Decodes a frame of version 1 or 2.
+    #[must_use]
     pub fn decode(encoded: &[u8]) -> Option<Self> {
-        let mut bytes = encoded.split_last()?.1.to_vec();
-        let len = cobs::decode_in_place(&mut bytes).ok()?;
-        bytes.truncate(len);
-        let contents = if bytes.first() == Some(&VERSION) {
-            let (checked, sum) = bytes.split_last_chunk()?;
-            let contents = checked.get(1..)?;
-            (crc32fast::hash(checked) == u32::from_le_bytes(*sum)).then_some(contents)?
-        } else {
-            &bytes
-        };
-        let (frame, rest) = postcard::take_from_bytes(contents).ok()?;
-        // A damaged terminator joins two frames, and the second would be ignored.
-        rest.is_empty().then_some(frame)
+        let bytes = unstuff(encoded)?;
+        match *bytes.first()? {
+            VERSION => unseal(VERSION, &bytes),
+            _ => parse(&bytes),
+        }
     }
+}
+
+pub(super) fn encode_update(session: SessionId, update: &Update) -> Vec<u8> {
+    seal(DRAFT_VERSION, &(session, update))
+}
+
+pub(super) fn decode_update(encoded: &[u8]) -> Option<(SessionId, Update)> {
+    unseal(DRAFT_VERSION, &unstuff(encoded)?)
+}
+
+fn seal(version: u8, contents: &impl Serialize) -> Vec<u8> {
+    let mut bytes = postcard::to_extend(contents, vec![version]).expect("a frame is plain data");
+    bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
+    let mut encoded = vec![0; cobs::max_encoding_length(bytes.len())];
+    let len = cobs::encode(&bytes, &mut encoded);
+    encoded.truncate(len);
+    encoded.push(0);
+    encoded
+}
+
+/// Reverses COBS. The last byte carries no data and is not checked.
+fn unstuff(encoded: &[u8]) -> Option<Vec<u8>> {
+    let mut bytes = encoded.split_last()?.1.to_vec();
+    let len = cobs::decode_in_place(&mut bytes).ok()?;
+    bytes.truncate(len);
+    Some(bytes)
+}
+
+fn unseal<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Option<T> {
+    let (checked, sum) = bytes.split_last_chunk()?;
+    let contents = checked.strip_prefix(&[version])?;
+    (crc32fast::hash(checked) == u32::from_le_bytes(*sum)).then(|| parse(contents))?
+}
+
+fn parse<T: DeserializeOwned>(contents: &[u8]) -> Option<T> {
+    let (frame, rest) = postcard::take_from_bytes(contents).ok()?;
+    // A damaged terminator joins two frames, and the second would be ignored.
+    rest.is_empty().then_some(frame)
 }
 
 #[cfg(test)]

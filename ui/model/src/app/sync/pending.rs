@@ -266,23 +266,21 @@ fn show_notices(ws: &mut Workspace) {
     }
 }
 
-/// Returns the typed text that the daemon has not stored, except private text.
+/// Returns the drafted and the queued text, except private text.
 pub(crate) fn text(ws: &Workspace) -> String {
-    pieces(ws).map(|(_, text)| text).collect()
+    let node = ws.session.client.node().into_iter();
+    node.flat_map(|node| ws.pending.texts(node))
+        .map(|(_, text)| text)
+        .collect()
 }
 
-/// Returns the same text by buffer.
+/// Returns the text that no draft has, by buffer.
 pub(crate) fn texts(ws: &Workspace) -> HeldTexts {
     let mut texts = HeldTexts::new();
-    for (buffer, text) in pieces(ws) {
+    for (buffer, text) in ws.pending.unplaced_texts(&ws.session.client) {
         texts.entry(buffer).or_default().push_str(text);
     }
     texts
-}
-
-fn pieces(ws: &Workspace) -> impl Iterator<Item = (BufferId, &str)> {
-    let node = ws.session.client.node().into_iter();
-    node.flat_map(|node| ws.pending.texts(node))
 }
 
 pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, wanted: Kind) -> bool {

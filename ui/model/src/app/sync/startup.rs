@@ -1,28 +1,23 @@
 //! Start-up: lists the working directory or opens the files on the command line,
 //! and recovers what earlier UIs left behind. Input is held back until its target is on the screen.
 
-use std::collections::BTreeSet;
-
 use apex_core::exec::Invocation;
-use apex_core::ids::{
-    AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, ViewId, WindowId,
-};
+use apex_core::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, ViewId, WindowId};
 use apex_core::limits::TRANSFER_MS;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
-use apex_core::model::proposal::Outcome;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
-use apex_core::replica::client::recovery;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
+use apex_core::replica::sharing;
 use apex_core::replica::windows::{self, Placement};
-use apex_core::replica::{recovered, sharing};
 
 use super::gate::{Gate, Target};
+use super::inheritance::Inheritance;
 use crate::app::commands::Commands;
-use crate::app::events::{Effect, Opening};
+use crate::app::events::Opening;
 use crate::app::windows::uncover;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
@@ -50,8 +45,7 @@ pub(crate) struct Startup {
     has_address: bool,
     deadline: Option<Millis>,
     is_finished: bool,
-    /// The proposals that carry text from the recovery files.
-    recovering: BTreeSet<ProposalId>,
+    pub(crate) inheritance: Inheritance,
 }
 
 /// The listing of the working directory, which replaces a new session's only window.
@@ -75,10 +69,6 @@ impl Startup {
         self.is_finished
     }
 
-    pub(crate) fn is_recovering(&self) -> bool {
-        !self.recovering.is_empty()
-    }
-
     pub(crate) fn deadline(&self) -> Option<Millis> {
         self.deadline.filter(|_| !self.is_finished)
     }
@@ -93,6 +83,7 @@ impl Startup {
 
     /// Takes the next step. Returns the files to open once their time has come.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Vec<Invocation> {
+        self.inheritance.settle(ws);
         if ws.awaits_lead {
             return Vec::new();
         }
@@ -124,12 +115,7 @@ impl Startup {
         if let Some(error) = self.opening.complaint.take() {
             ws.error(&error);
         }
-        for (name, text) in self.opening.typed.drain(..) {
-            for part in recovered::parts(&name, &text) {
-                let change = recovery(ws.state().directory_for(&name), &part.target, part.text);
-                self.recovering.extend(ws.session.propose(change));
-            }
-        }
+        self.inheritance.begin(ws, &mut self.opening);
         let last_column = ws
             .state()
             .layout()
@@ -277,34 +263,6 @@ impl Startup {
             (Some(_), Err(error)) => ws.error(&error.message),
             _ => {}
         }
-    }
-
-    /// Returns whether the proposal carried recovered text. If it is refused, the recovery files
-    /// stay for the next UI.
-    pub(crate) fn on_decided(
-        &mut self,
-        ws: &mut Workspace,
-        id: ProposalId,
-        outcome: &Outcome,
-    ) -> bool {
-        if !self.recovering.remove(&id) {
-            return false;
-        }
-        match outcome {
-            Ok(_) => {
-                ws.info("the last edits of a previous UI are in +Recovered");
-                if self.recovering.is_empty() {
-                    ws.effects.push(Effect::Recovered);
-                }
-            }
-            Err(refusal) => {
-                self.recovering.clear();
-                ws.error(&format!(
-                    "cannot add the recovered edits to +Recovered yet: {refusal}"
-                ));
-            }
-        }
-        true
     }
 }
 

@@ -1,5 +1,6 @@
 //! Typing in a buffer that another UI leads, over slow links.
 
+mod like_git;
 mod merging;
 mod random;
 mod together;

@@ -1,59 +1,201 @@
 //! Edits that were made offline, by the buffer's leader (UI 1) or by another UI.
 
 use super::*;
+use crate::spool::Recording;
 
 const LINES: &str = "|one 1\ntwo 2\nthree 3\nfour 4\nfive 5\n";
 
+/// The ways in which the edits of a UI that has lost its connection come back.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Return {
+    Soon,
+    AfterGrace,
+    /// It is killed, and a new UI finds its spool.
+    BySpool,
+}
+
+/// Each of them, for the UI that leads and for the one that does not.
+pub(super) fn returns() -> impl Iterator<Item = (usize, Return)> + Clone {
+    let ways = [Return::Soon, Return::AfterGrace, Return::BySpool];
+    ways.into_iter().flat_map(|way| [(0, way), (1, way)])
+}
+
 impl Room {
-    /// Lets the other of two UIs edit, and then connects `away` again.
-    fn return_after(&mut self, away: usize, keys: &str, away_ms: u64) -> String {
+    /// Lets the other of two UIs edit, and brings back the edits of `away`. Returns the UI that has
+    /// them now.
+    pub(super) fn return_after(&mut self, away: usize, keys: &str, way: Return) -> usize {
         self.press(1 - away, keys);
         self.world.run();
         self.world.pass(2000);
-        self.world.pass(away_ms);
-        self.world.connect(away);
-        self.finish()
+        let mut ui = away;
+        match way {
+            Return::Soon => self.world.connect(away),
+            Return::AfterGrace => {
+                self.world.pass(2 * GRACE_UI_MS);
+                self.world.connect(away);
+            }
+            Return::BySpool => ui = self.inherit(&self.world.uis[away].spool.clone()),
+        }
+        self.world.run();
+        self.world.pass(1000);
+        assert!(self.world.uis[ui].model.is_settled() && self.world.uis[ui].spool.is_empty());
+        ui
+    }
+
+    fn inherit(&mut self, spool: &[u8]) -> usize {
+        let ui = self.world.uis.len();
+        self.world.add_ui(
+            Size {
+                width: 60,
+                height: 14,
+            },
+            Takeover::Transfer,
+            true,
+        );
+        self.world.uis[ui]
+            .app
+            .startup
+            .opening
+            .inherit(&Recording::decode(spool));
+        self.world.run();
+        self.world.pass(1000);
+        assert!(self.world.uis[ui].is_recovered);
+        ui
+    }
+
+    pub(super) fn text(&self) -> String {
+        self.world.text_of(FILE).unwrap()
+    }
+
+    /// Types keys that reach the daemon, although the UI never hears of that.
+    fn press_unacknowledged(&mut self, ui: usize, keys: &str) {
+        self.press(ui, keys);
+        for message in self.world.sent(ui) {
+            self.world.tell_daemon(ui, message);
+        }
     }
 }
 
 #[test]
-fn a_conflict_costs_the_leader_only_that_hunk() {
-    let away = 1;
-    for away_ms in [0, 2 * GRACE_UI_MS] {
+fn a_conflict_costs_only_its_hunk_and_can_be_reapplied() {
+    for (away, way) in returns() {
         let mut room = Room::new(LINES, &[0, 0]);
         room.world.cut(away);
         room.press(
             away,
-            "End a Down End Backspace Down End Left c Down Down End e",
+            "End a Down End Left c Down Down End Backspace Down End e",
         );
-        let text = room.return_after(away, "Down Shift-Down Shift-Down Delete", away_ms);
-        assert_eq!(text, "one 1a\nfour 4\nfive 5e\n", "{away} {away_ms}");
+        let ui = room.return_after(away, "Down Shift-Down Delete", way);
+        assert_eq!(
+            room.text(),
+            "one 1a\nthree 3\nfour \nfive 5e\n",
+            "{away} {way:?}"
+        );
         let recovered = room.recovered().unwrap();
-        let listed: Vec<_> = recovered.lines().filter(|it| it.starts_with('/')).collect();
-        assert_eq!(listed, ["/t/f.rs:2: (a deletion)", "/t/f.rs:3: c"]);
-        assert!(room.world.status(away).contains("+Recovered"));
-        assert_eq!(room.shown(away), "one 1a\nfour 4\nfive 5e|\n");
-        room.press(away, "Ctrl-Z");
-        assert_eq!(room.finish(), "one 1\nfour 4\nfive 5\n");
+        let block = "/t/f.rs:2\n<<<<<<< current\nthree 3\n=======\ntwo c2\nthree 3\n>>>>>>>";
+        assert!(recovered.contains(block), "{recovered}");
+        assert!(room.world.status(ui).contains("+Recovered"));
+        if ui == away {
+            assert!(room.shown(ui).ends_with("five 5e|\n"), "{away} {way:?}");
+        }
+        room.select(ui, Span::at(0));
+        room.press(ui, "Ctrl-Z");
+        room.world.run();
+        let ws = &mut room.world.uis[ui].app.ws;
+        let id = ws.state().buffer_named("/t/+Recovered").unwrap();
+        let window = ws.state().windows_of(id).next().unwrap();
+        ws.set_focus(ViewId::Body(window));
+        room.world.act(ui, "run Reapply");
+        assert_eq!(
+            room.text(),
+            "one 1a\ntwo c2\nthree 3\nfour \nfive 5\n",
+            "{away} {way:?}"
+        );
     }
 }
 
 #[test]
-fn text_that_is_larger_than_a_proposal_is_recovered_whole() {
+fn a_paste_that_is_larger_than_a_frame_is_merged_or_recovered_whole() {
     let line = "é".repeat(500) + "\n";
-    for (away, count) in [(0, 3500), (1, 3500), (1, 9000)] {
+    let pasted = line.repeat(9000);
+    let typed = format!("obefore{pasted}afterne 1\n");
+    for ((away, way), conflicts) in returns().zip([true, false, false, true, false, false]) {
         let mut room = Room::new(LINES, &[0, 0]);
         room.world.cut(away);
         room.press(away, "Right before");
-        room.input(away, Input::Edit(Edit::Insert(line.repeat(count))));
+        room.input(away, Input::Edit(Edit::Insert(pasted.clone())));
         room.press(away, "after");
-        room.return_after(away, "Shift-Down Delete", 0);
-        let recovered = room.recovered().unwrap();
-        let lines = recovered.split_inclusive('\n');
-        let text: String = lines.filter(|it| !it.contains("(part ")).collect();
-        let typed = format!("before{}after", line.repeat(count));
-        assert!(text.contains(&typed), "{away} {count}");
+        room.return_after(
+            away,
+            if conflicts {
+                "Shift-Down Delete"
+            } else {
+                "Down x"
+            },
+            way,
+        );
+        assert_eq!(
+            room.recovered().map(|it| it.contains(&typed)),
+            conflicts.then_some(true)
+        );
+        assert_eq!(
+            room.text().starts_with(&format!("{typed}xtwo")),
+            !conflicts,
+            "{away} {way:?}"
+        );
     }
+}
+
+#[test]
+fn keys_that_arrived_before_the_link_died_are_not_applied_again() {
+    let filler: Vec<_> = (0..900).map(|it| format!("line {it}\n")).collect();
+    let (head, tail) = filler.split_at(450);
+    let [head, tail] = [head.concat(), tail.concat()];
+    for (away, way) in returns() {
+        let mut room = Room::new(&format!("{head}|\n{tail}"), &[0, 0]);
+        room.press_unacknowledged(away, "aaa");
+        room.press(away, "aa");
+        room.world.sent(away);
+        room.world.cut(away);
+        room.return_after(away, "Ctrl-Home x Ctrl-End y", way);
+        assert_eq!(
+            room.text().replace(&head, "<").replace(&tail, ">"),
+            "x<aaaaa\n>y",
+            "{away} {way:?}"
+        );
+        assert_eq!(room.recovered(), None);
+    }
+}
+
+#[test]
+fn a_spool_that_is_restored_twice_changes_the_file_once() {
+    let mut room = Room::new(LINES, &[0, 0]);
+    room.world.cut(1);
+    room.press(1, "Delete Down End Enter new");
+    room.world.run();
+    for _ in 0..2 {
+        room.inherit(&room.world.uis[1].spool.clone());
+        assert!(room.text().starts_with("ne 1\ntwo 2\nnew\nthree"));
+    }
+    assert_eq!(room.recovered(), None);
+}
+
+#[test]
+fn a_damaged_frame_costs_its_keys_and_misplaces_no_others() {
+    let mut room = Room::new(LINES, &[0, 0]);
+    room.world.cut(1);
+    for key in ["X", "Y", "Z"] {
+        room.press(1, key);
+        room.world.run();
+    }
+    let spool = &room.world.uis[1].spool;
+    let mut frames: Vec<_> = spool.split_inclusive(|it| *it == 0).collect();
+    frames[1] = b"damage\0";
+    let spool = frames.concat();
+    assert!(Recording::decode(&spool).is_damaged());
+    room.inherit(&spool);
+    assert!(room.text().starts_with("Xone"));
+    assert!(room.recovered().unwrap().ends_with(":\nZ\n"));
 }
 
 #[test]
@@ -65,7 +207,7 @@ fn undo_keeps_the_text_of_a_ui_whose_attachment_has_expired() {
     }
     for _ in 0..2 {
         room.world.cut(1);
-        room.return_after(1, "", 2 * GRACE_UI_MS);
+        room.return_after(1, "", Return::AfterGrace);
     }
     for (ui, start) in [(0, "one 1\ntwo 2b\n"), (1, "one 1\ntwo 2\n")] {
         room.press(ui, "Ctrl-Z");

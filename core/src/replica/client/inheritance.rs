@@ -1,0 +1,56 @@
+//! The drafts that earlier clients have left in their spools.
+//!
+//! Their last messages may still be on their way. So this client first records that it succeeds a
+//! draft's author, which makes the daemon detach that author, and only then looks what has arrived.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::delivery::Delivery;
+use crate::ids::{AttachmentId, RequestId, SERVER, Shard};
+use crate::model::records::RETURNED_AS;
+use crate::protocol::v2::ClientMessage;
+use crate::replica::draft::stored::Stored;
+use crate::replica::node::Node;
+
+#[derive(Debug, Default)]
+pub(super) struct Inheritance {
+    pub(super) waiting: Vec<Stored>,
+    /// The authors whose record was requested on this connection.
+    claimed: BTreeSet<AttachmentId>,
+}
+
+impl Inheritance {
+    pub(super) fn reconnect(&mut self) {
+        self.claimed.clear();
+    }
+
+    /// Restores the drafts whose authors are gone and whose files are loaded.
+    pub(super) fn restore(
+        &mut self,
+        node: &mut Node,
+        delivery: &mut Delivery,
+        out: &mut Vec<ClientMessage>,
+    ) {
+        for stored in core::mem::take(&mut self.waiting) {
+            let author = stored.author();
+            let record = RETURNED_AS.at(author);
+            // An older daemon only stores the record.
+            let is_gone = !node.is_attached(author) || record.get(node.state.meta()).is_some();
+            if !is_gone && self.claimed.insert(author) {
+                out.push(ClientMessage::MetaRequest {
+                    request: RequestId::default(),
+                    op: record.set(node.attachment).into(),
+                });
+            }
+            let buffer = stored.target().find(&node.state);
+            let is_loading =
+                buffer.is_some_and(|id| node.log.is_held_by(Shard::Buffer(id), SERVER));
+            if is_gone && !is_loading {
+                delivery.restore(node, &stored, buffer);
+            } else {
+                self.waiting.push(stored);
+            }
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Finds out how many strokes have reached a buffer, when the daemon can no longer say.
+//!
+//! That happens after the author's attachment has ended. Strokes arrive in order, so the answer is
+//! a number. The buffer's undo history usually gives it: it shows which of the author's groups are
+//! there, and how much they have lengthened the text. If several numbers remain, the texts decide.
+
+use alloc::collections::BTreeSet;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::ops::RangeInclusive;
+
+use serde::{Deserialize, Serialize};
+
+use super::history::{Draft, Stage};
+use super::patch::Patch;
+use super::stroke::{self, NO_GROUP, Stroke};
+use crate::canary::{self, InputCanary};
+use crate::ids::{AttachmentId, GroupId};
+use crate::model::buffer::Buffer;
+use crate::model::buffer::history::Standing;
+use crate::model::entry::BufferKind;
+use crate::text::diff::{self, cautious};
+use crate::text::edit::{self, Bias, Splice};
+use crate::text::{Span, Text};
+
+/// The code points that are compared on each side of the strokes.
+const MARGIN: u64 = 4096;
+/// The code points that are compared in all, beyond the first few candidates.
+const WORK_MAX: u64 = 1 << 27;
+const CANDIDATE_COUNT_MIN: u64 = 4;
+
+/// How much the undo groups of a draft's authors have lengthened its buffer. Moving strokes and
+/// joining them does not change that. Its encoding is part of the spool's format.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(in crate::replica) struct Tally {
+    /// The first group of each author that counts. An author's later groups have higher ids.
+    firsts: Vec<GroupId>,
+    growth: i64,
+}
+
+/// What is known about the unlogged steps of a draft.
+#[derive(Default)]
+pub(in crate::replica) struct Evidence {
+    /// How many of them may have been sent.
+    sent_count: usize,
+    /// The tally with all of them, and what each adds to it.
+    tally: Option<Tally>,
+    growths: Vec<i64>,
+}
+
+impl Tally {
+    /// Returns `None` if the history of the shown buffer does not account for every step.
+    pub(in crate::replica) fn of(draft: &Draft, shown: &Buffer) -> Option<Self> {
+        let own = draft.steps.iter().filter(|it| it.stage != Stage::Settled);
+        let mut firsts: Vec<GroupId> = own.map(|it| it.joining.group).collect();
+        firsts.dedup();
+        if firsts.contains(&NO_GROUP) || shown.undo_standing(*firsts.first()?) == Standing::Apart {
+            return None;
+        }
+        firsts.sort();
+        firsts.dedup_by_key(|it| author_of(*it));
+        let growth = growth_since(&firsts, shown);
+        Some(Self { firsts, growth })
+    }
+}
+
+impl Evidence {
+    pub(in crate::replica) fn new(draft: &Draft, sent_count: usize, tally: Option<Tally>) -> Self {
+        let unlogged = draft.steps.iter().filter(|it| it.stage.is_unlogged());
+        Self {
+            sent_count,
+            tally,
+            growths: unlogged.map(|it| growth(&it.splices)).collect(),
+        }
+    }
+
+    /// Returns how many of the steps are in a buffer. `patch` has a stroke for each.
+    pub(in crate::replica) fn count(&self, patch: &Patch, buffer: &Buffer) -> usize {
+        if self.sent_count == 0 || canary::is_input_on(InputCanary::ArrivalIgnored) {
+            return 0;
+        }
+        let sent = &patch.strokes[..self.sent_count];
+        let plausible = plausible_counts(sent, buffer);
+        let mut counts = BTreeSet::new();
+        if let Some(tally) = &self.tally {
+            let mut lacking = tally.growth - growth_since(&tally.firsts, buffer);
+            for count in (0..=self.growths.len()).rev() {
+                lacking -= self.growths.get(count).unwrap_or(&0);
+                if lacking == 0 && plausible.contains(&count) {
+                    counts.insert(count);
+                }
+            }
+        }
+        if counts.is_empty() {
+            counts.extend(plausible);
+        }
+        closest(&patch.base, sent, &counts, buffer.text())
+    }
+}
+
+const fn author_of(group: GroupId) -> AttachmentId {
+    AttachmentId::issuer_of(group.raw())
+}
+
+fn growth(splices: &[Splice]) -> i64 {
+    splices
+        .iter()
+        .map(|it| it.count().cast_signed() - it.at.len().cast_signed())
+        .sum()
+}
+
+/// Returns how much some groups, and the later ones of their authors, have lengthened a buffer.
+fn growth_since(firsts: &[GroupId], buffer: &Buffer) -> i64 {
+    let mut open = firsts.to_vec();
+    let mut total = 0;
+    for group in buffer.undo_groups() {
+        match open
+            .iter()
+            .position(|it| author_of(*it) == author_of(group.id()))
+        {
+            Some(index) if group.id() < open[index] => _ = open.remove(index),
+            // The history has the steps that would undo the group.
+            Some(_) => {
+                total -= group
+                    .steps()
+                    .iter()
+                    .map(|it| growth(it.splices()))
+                    .sum::<i64>()
+            }
+            None if open.is_empty() => break,
+            None => {}
+        }
+    }
+    total
+}
+
+/// Returns the one of `counts` for which the strokes make a text most like `now`.
+fn closest(base: &Text, sent: &[Stroke], counts: &BTreeSet<usize>, now: &Text) -> usize {
+    let spans: Vec<Span> = stroke::hunks(sent).spans().collect();
+    let Some((first, last)) = spans.first().zip(spans.last()) else {
+        return counts.first().copied().unwrap_or(0);
+    };
+    let head = first.q0.saturating_sub(MARGIN);
+    let tail = base.len().saturating_sub(last.q1 + MARGIN);
+    let changes = diff::splices(base, now);
+    let start = edit::map(&changes, head, Bias::Left);
+    let end = edit::map(&changes, base.len() - tail, Bias::Right);
+    let now = trimmed(now, start, now.len() - end);
+
+    let mut text = base.clone();
+    let mut candidates = vec![(0, text.clone())];
+    for (count, stroke) in (1..).zip(sent) {
+        edit::apply(&mut text, &stroke.splices);
+        candidates.push((count, text.clone()));
+    }
+    // The difference in length is a lower bound of the distance.
+    let bound = |text: &Text| (text.len() - head - tail).abs_diff(now.len());
+    candidates.retain(|(count, text)| {
+        // A file that was saved and read again has the strokes without their history.
+        let is_equal = || bound(text) == 0 && trimmed(text, head, tail) == now;
+        counts.contains(count) || Some(count) > counts.last() && is_equal()
+    });
+    candidates.sort_by_key(|(_, text)| bound(text));
+    let allowance = CANDIDATE_COUNT_MIN + WORK_MAX / (now.len() + 1);
+    let mut best = (u64::MAX, 0);
+    for ((count, text), _) in candidates.into_iter().zip(0..allowance) {
+        if bound(&text) <= best.0 {
+            best = best.min((cautious::distance(&trimmed(&text, head, tail), &now), count));
+        }
+    }
+    best.1
+}
+
+/// Returns the counts that agree with the buffer's undo history. Only a file keeps it reliably.
+fn plausible_counts(sent: &[Stroke], buffer: &Buffer) -> RangeInclusive<usize> {
+    let mut first = 0;
+    let mut last = 0;
+    let mut start = 0;
+    for run in sent.chunk_by(|a, b| a.joining.group == b.joining.group) {
+        let group = run[0].joining.group;
+        let standings = [buffer.undo_standing(group), buffer.redo_standing(group)];
+        if standings != [Standing::Apart; 2] {
+            first = start;
+            last = start + run.len();
+        } else if group == NO_GROUP || buffer.kind() != BufferKind::File {
+            last = start + run.len();
+        }
+        start += run.len();
+    }
+    first..=last
+}
+
+/// Returns a text without its first `head` and its last `tail` code points.
+fn trimmed(text: &Text, head: u64, tail: u64) -> Text {
+    let mut text = text.clone();
+    text.replace(Span::new(text.len() - tail, text.len()), "");
+    text.replace(Span::new(0, head), "");
+    text
+}

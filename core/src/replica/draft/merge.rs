@@ -1,0 +1,264 @@
+//! Merges a patch into a text that has changed since its base, hunk by hunk.
+//!
+//! "Ours" are the hunks of the patch and "theirs" are the changes. Both are splices of the base.
+
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::patch::Patch;
+use super::stroke::{self, Stroke};
+use crate::canary::{self, InputCanary};
+use crate::text::conflict::Conflict;
+use crate::text::diff::cautious;
+use crate::text::edit::{self, Bias, Mapping, Splice};
+use crate::text::{Span, Text};
+
+/// The most lines that are added above a conflict to make its place recognizable.
+const CONTEXT_LINES_MAX: u64 = 3;
+
+/// The result of a merge.
+pub(in crate::replica) struct Merged {
+    /// The strokes without the hunks that were left out, placed in the new text.
+    pub(in crate::replica) strokes: Vec<Stroke>,
+    /// The hunks that were left out, as an edit that leads to the text of the whole patch.
+    pub(in crate::replica) withdrawn: Vec<Splice>,
+    /// Leads from the patch's text without those hunks to the merged text.
+    pub(in crate::replica) incoming: Vec<Splice>,
+    pub(in crate::replica) conflicts: Vec<Conflict>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verdict {
+    Keep,
+    /// The new text already is as the hunk wants it.
+    Needless,
+    Conflict,
+}
+
+struct Sides<'a> {
+    base: &'a Text,
+    ours: Vec<Splice>,
+    theirs: Vec<Splice>,
+}
+
+/// Whole lines of the base, and the splices of each side in them.
+struct Region {
+    at: Span,
+    ours: Range<usize>,
+    theirs: Range<usize>,
+}
+
+/// Merges a patch into `now`, the text of the buffer `name`. `known` leads there from the base.
+/// Without it, the texts are compared.
+pub(in crate::replica) fn merge(
+    patch: &Patch,
+    now: &Text,
+    known: Option<Vec<Splice>>,
+    name: &str,
+) -> Merged {
+    let base = &patch.base;
+    let sides = Sides {
+        base,
+        ours: stroke::hunks(&patch.strokes).splices(&patch.edited()),
+        theirs: match known {
+            Some(changes) => changes
+                .into_iter()
+                .flat_map(|it| narrow(base, it))
+                .collect(),
+            None => cautious::splices(base, now),
+        },
+    };
+    let regions = sides.regions();
+    let mut verdicts: Vec<Verdict> = regions.iter().flat_map(|it| sides.judge(it)).collect();
+    if canary::is_input_on(InputCanary::AllOrNothing) && verdicts.contains(&Verdict::Conflict) {
+        verdicts.fill(Verdict::Conflict);
+    }
+    let is_kept: Vec<bool> = verdicts.iter().map(|it| *it == Verdict::Keep).collect();
+    let mut strokes = patch.with_hunks(&is_kept).strokes;
+    strokes.retain(|it| !it.splices.is_empty());
+
+    let mut hunks = stroke::hunks(&strokes);
+    let left_out = sides
+        .ours
+        .iter()
+        .zip(is_kept)
+        .filter(|(_, is_kept)| !is_kept);
+    let left_out: Vec<Splice> = left_out.map(|(hunk, _)| hunk.clone()).collect();
+    let withdrawn = hunks.clone().carry(&left_out).expect("hunks are disjoint");
+    let kept = stroke::composed(&strokes);
+    hunks.stick(|at| sides.ends_line_before_new_ones(at));
+    let incoming = hunks.carry(&sides.theirs).expect("no kept hunk overlaps");
+    stroke::place(&mut strokes, &hunks);
+
+    let mut merged = now.clone();
+    edit::apply(&mut merged, &stroke::composed(&strokes));
+    let mappings = [Mapping::new(&kept), Mapping::new(&incoming)];
+    let map = |q, bias| mappings.iter().fold(q, |q, mapping| mapping.map(q, bias));
+    let is_conflict = |it: &&Region| verdicts[it.ours.clone()].contains(&Verdict::Conflict);
+    let conflicts = regions.iter().filter(is_conflict).map(|region| {
+        let at = Span::new(
+            map(region.at.q0, Bias::Left),
+            map(region.at.q1, Bias::Right),
+        );
+        describe(name, &merged, at, &sides.our_text(region))
+    });
+    Merged {
+        conflicts: conflicts.filter(|it| it.current != it.yours).collect(),
+        strokes,
+        withdrawn,
+        incoming,
+    }
+}
+
+/// Describes every hunk of a patch that cannot be applied at all.
+pub(in crate::replica) fn reject(patch: &Patch, name: &str) -> Vec<Conflict> {
+    let sides = Sides {
+        base: &patch.base,
+        ours: stroke::composed(&patch.strokes),
+        theirs: Vec::new(),
+    };
+    let conflict = |it: Region| describe(name, &patch.base, it.at, &sides.our_text(&it));
+    let conflicts = sides.regions().into_iter().map(conflict);
+    conflicts.filter(|it| it.current != it.yours).collect()
+}
+
+impl Sides<'_> {
+    /// Returns the regions that have a hunk of ours. No two share a line.
+    fn regions(&self) -> Vec<Region> {
+        let splices = self.ours.iter().chain(&self.theirs);
+        let mut spans: Vec<Span> = splices.map(|it| lines_of(self.base, it.at)).collect();
+        spans.sort_by_key(|it| it.q0);
+        spans.dedup_by(|next, last| {
+            let is_shared = next.q0 <= last.q1;
+            if is_shared {
+                last.q1 = last.q1.max(next.q1);
+            }
+            is_shared
+        });
+        let regions = spans.into_iter().map(|at| Region {
+            at,
+            ours: touching(&self.ours, at),
+            theirs: touching(&self.theirs, at),
+        });
+        regions.filter(|it| !it.ours.is_empty()).collect()
+    }
+
+    fn our_text(&self, region: &Region) -> String {
+        excerpt(self.base, region.at, &self.ours[region.ours.clone()])
+    }
+
+    fn judge(&self, region: &Region) -> Vec<Verdict> {
+        let ours = &self.ours[region.ours.clone()];
+        let theirs = &self.theirs[region.theirs.clone()];
+        if self.our_text(region) == excerpt(self.base, region.at, theirs) {
+            return vec![Verdict::Needless; ours.len()];
+        }
+        ours.iter().map(|it| self.judge_hunk(it)).collect()
+    }
+
+    fn judge_hunk(&self, hunk: &Splice) -> Verdict {
+        let is_forgotten = hunk.text.is_empty() && canary::is_input_on(InputCanary::DeletionsLost);
+        if is_forgotten || hunk.text == self.base.piece(hunk.at) {
+            return Verdict::Needless;
+        }
+        // The same line can be inserted or deleted on either side of a line ending.
+        let around = Span::new(hunk.at.q0.saturating_sub(2), hunk.at.q1 + 2);
+        let near = &self.theirs[touching(&self.theirs, around)];
+        let collides = |it: &Splice| edit::overlaps(it.at, hunk.at) || self.removes_line(it, hunk);
+        let is_conflict = near.iter().any(collides);
+        if near.iter().any(|it| self.fulfils(it, hunk)) {
+            Verdict::Needless
+        } else if is_conflict {
+            Verdict::Conflict
+        } else {
+            Verdict::Keep
+        }
+    }
+
+    /// Returns whether a change has the effect of a hunk, or deletes all that it deletes.
+    fn fulfils(&self, change: &Splice, hunk: &Splice) -> bool {
+        let both = Span::new(change.at.q0.min(hunk.at.q0), change.at.q1.max(hunk.at.q1));
+        let after = |splice| excerpt(self.base, both, core::slice::from_ref(splice));
+        let is_covered = change.text.is_empty() && hunk.text.is_empty() && both == change.at;
+        let grows_alike = change.count() + hunk.at.len() == hunk.count() + change.at.len();
+        is_covered || grows_alike && after(change) == after(hunk)
+    }
+
+    /// Returns whether a change removes the line to whose start or end a hunk adds. The addition
+    /// would otherwise join the neighbouring line.
+    fn removes_line(&self, change: &Splice, hunk: &Splice) -> bool {
+        let mut line = lines_of(self.base, hunk.at);
+        if self.base.chars_before(line.q1).next() == Some('\r') {
+            line.q1 -= 1;
+        }
+        let is_own_line = hunk.at.q0 == line.q0 && hunk.text.ends_with('\n')
+            || hunk.at.q0 == line.q1 && starts_line(&hunk.text);
+        let is_covered = change.at.q0 <= line.q0 && line.q1 <= change.at.q1;
+        is_covered && change.at != line && !line.is_empty() && !is_own_line
+    }
+
+    /// Returns whether they have inserted lines below the one that ends at `at`.
+    fn ends_line_before_new_ones(&self, at: Span) -> bool {
+        let mut there = self.theirs[touching(&self.theirs, at)].iter();
+        matches!(self.base.char_at(at.q0), None | Some('\r' | '\n'))
+            && there.any(|it| it.at == at && starts_line(&it.text))
+    }
+}
+
+/// Reduces a change that replaces several lines, or puts the same text back, to what differs.
+fn narrow(base: &Text, change: Splice) -> Vec<Splice> {
+    let old = base.piece(change.at);
+    if old != change.text && !(old.contains('\n') && change.text.contains('\n')) {
+        return vec![change];
+    }
+    let mut parts = cautious::splices(&old.as_str().into(), &change.text.as_str().into());
+    for Splice { at, .. } in &mut parts {
+        *at = Span::new(at.q0 + change.at.q0, at.q1 + change.at.q0);
+    }
+    parts
+}
+
+/// Describes lines of a text that the user had as `yours`.
+fn describe(name: &str, text: &Text, at: Span, yours: &str) -> Conflict {
+    let mut line = text.line_of(at.q0);
+    let highest = line.saturating_sub(CONTEXT_LINES_MAX);
+    let from = |line, end| text.slice(Span::new(text.line_start(line), end));
+    while line > highest && !from(line, at.q1).contains(char::is_alphanumeric) {
+        line -= 1;
+    }
+    Conflict {
+        name: name.into(),
+        line: line + 1,
+        current: from(line, at.q1),
+        yours: from(line, at.q0) + yours,
+    }
+}
+
+/// Returns the text of a span after some splices inside it.
+fn excerpt(base: &Text, at: Span, splices: &[Splice]) -> String {
+    let mut text = String::new();
+    let mut start = at.q0;
+    for splice in splices {
+        text.extend(base.chunks_of(Span::new(start, splice.at.q0)));
+        text += &splice.text;
+        start = splice.at.q1;
+    }
+    text.extend(base.chunks_of(Span::new(start, at.q1)));
+    text
+}
+
+/// Returns the indexes of the splices that are in or next to a span.
+fn touching(splices: &[Splice], at: Span) -> Range<usize> {
+    splices.partition_point(|it| it.at.q1 < at.q0)..splices.partition_point(|it| it.at.q0 <= at.q1)
+}
+
+/// Returns the lines of a span, without the last newline.
+fn lines_of(text: &Text, at: Span) -> Span {
+    Span::new(text.line_start(text.line_of(at.q0)), text.line_end(at.q1))
+}
+
+fn starts_line(text: &str) -> bool {
+    text.starts_with('\n') || text.starts_with("\r\n")
+}

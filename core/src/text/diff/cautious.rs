@@ -1,0 +1,119 @@
+//! A difference that edits can be merged over.
+//!
+//! A diff also matches what two texts share by chance, such as the spaces of a rewritten sentence.
+//! That is good enough for a cursor, but an edit that is placed by such a match lands in other
+//! text. Here those matches count as changed, so the edit conflicts instead.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use super::matcher::{Matcher, Pair, Unit, is_in_word};
+use super::{Hunk, Hunks, SPLICE_COUNT_MAX, hunks};
+use crate::text::edit::Splice;
+use crate::text::{Span, Text};
+
+/// The most code points of a hunk that is compared again.
+const REFINED_COUNT_MAX: u64 = 2048;
+/// The most spaces and punctuation marks that are taken for a chance match.
+const CHANCE_COUNT_MAX: u64 = 32;
+/// The fewest characters of a word that are recognized between two changes.
+const RECOGNIZED_COUNT_MIN: u64 = 3;
+
+/// Returns an edit that turns `old` into `new`.
+pub(crate) fn splices(old: &Text, new: &Text) -> Vec<Splice> {
+    let mut found = certain_hunks(old, new);
+    // One line of several may resemble its neighbour, so a part of a word proves nothing.
+    for index in 0..found.len() {
+        let floor = found[..index].last().map_or(0, |it| it.old.q1 + 1);
+        let ceiling = found.get(index + 1).map_or(old.len(), |it| it.old.q0 - 1);
+        let hunk = &mut found[index];
+        if old.line_of(hunk.old.q0) < old.line_of(hunk.old.q1) {
+            hunk.widen_to_words(old, Span::new(floor, ceiling));
+        }
+    }
+    let splice = |hunk: Hunk| Splice::new(hunk.old, new.slice(hunk.new));
+    found.into_iter().map(splice).collect()
+}
+
+/// Returns how many code points must be removed and inserted to turn `old` into `new`.
+pub(crate) fn distance(old: &Text, new: &Text) -> u64 {
+    let found = certain_hunks(old, new).into_iter();
+    let fine = found.flat_map(|hunk| hunk.refine(Unit::Character, old, new));
+    fine.map(|hunk| hunk.old.len() + hunk.new.len()).sum()
+}
+
+fn certain_hunks(old: &Text, new: &Text) -> Vec<Hunk> {
+    // A blank line that was matched with the wrong one hides the words on both sides of it.
+    let coarse = join_chance_matches(hunks(old, new, SPLICE_COUNT_MAX), old).into_iter();
+    let words = coarse.flat_map(|hunk| hunk.refine(Unit::Word, old, new));
+    let fine = words.flat_map(|hunk| {
+        let parts = hunk.refine(Unit::Character, old, new);
+        let has_only_grown = parts.iter().all(|part| part.old.is_empty());
+        let is_recognized = |pair: &[Hunk]| pair[1].old.q0 - pair[0].old.q1 >= RECOGNIZED_COUNT_MIN;
+        if has_only_grown && parts.windows(2).all(is_recognized) {
+            parts
+        } else {
+            vec![hunk]
+        }
+    });
+    join_chance_matches(fine.collect(), old)
+}
+
+/// Joins the hunks that have only a chance match between them, unless both only insert.
+fn join_chance_matches(mut hunks: Vec<Hunk>, old: &Text) -> Vec<Hunk> {
+    hunks.dedup_by(|next, last| {
+        let between = Span::new(last.old.q1, next.old.q0);
+        let is_chance = !(last.old.is_empty() && next.old.is_empty())
+            && between.len() <= CHANCE_COUNT_MAX
+            && is_featureless(&old.slice(between));
+        if is_chance {
+            last.old.q1 = next.old.q1;
+            last.new.q1 = next.new.q1;
+        }
+        is_chance
+    });
+    hunks
+}
+
+/// Returns whether a text has no letter or digit, and no whole line that is not blank.
+fn is_featureless(text: &str) -> bool {
+    let mut whole_lines = text
+        .split_inclusive('\n')
+        .skip(1)
+        .filter(|it| it.ends_with('\n'));
+    !text.contains(char::is_alphanumeric) && whole_lines.all(|it| it.trim().is_empty())
+}
+
+impl Hunk {
+    fn refine(self, unit: Unit, old: &Text, new: &Text) -> Vec<Self> {
+        if self.old.len() + self.new.len() > REFINED_COUNT_MAX {
+            return vec![self];
+        }
+        let mut hunks = Hunks::at(self.old.q0);
+        hunks.new = self.new.q0;
+        let texts = Pair {
+            old: &old.slice(self.old),
+            new: &new.slice(self.new),
+        };
+        for part in Matcher::new(unit).align(texts) {
+            hunks.pass(part);
+        }
+        hunks.found
+    }
+
+    /// Includes the words that it cuts, as far as they lie within `limits`.
+    fn widen_to_words(&mut self, old: &Text, limits: Span) {
+        let before = |q| old.chars_before(q).take_while(|c| is_in_word(*c)).count() as u64;
+        let after = |q| old.chars_from(q).take_while(|c| is_in_word(*c)).count() as u64;
+        if after(self.old.q0) > 0 {
+            let count = before(self.old.q0).min(self.old.q0.saturating_sub(limits.q0));
+            self.old.q0 -= count;
+            self.new.q0 -= count;
+        }
+        if before(self.old.q1) > 0 {
+            let count = after(self.old.q1).min(limits.q1.saturating_sub(self.old.q1));
+            self.old.q1 += count;
+            self.new.q1 += count;
+        }
+    }
+}

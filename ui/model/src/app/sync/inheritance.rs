@@ -1,0 +1,52 @@
+//! Takes over the edits in the spools of earlier UIs, and says when those spools can go.
+
+use crate::app::events::{Effect, Opening};
+use crate::app::workspace::Workspace;
+
+#[derive(Debug, Default)]
+pub(crate) struct Inheritance {
+    has_spools: bool,
+    /// Whether text without a place is on its way to `+Recovered`.
+    has_text: bool,
+}
+
+impl Inheritance {
+    /// Gives the client the edits.
+    pub(crate) fn begin(&mut self, ws: &mut Workspace, opening: &mut Opening) {
+        let session = &mut ws.session;
+        for (name, text) in opening.typed.drain(..) {
+            session
+                .client
+                .inherit_text(&name, text, &mut session.outbox);
+            self.has_spools = true;
+            self.has_text = true;
+        }
+        for (id, stored) in opening.drafts.drain(..) {
+            session.client.inherit(id, stored, &mut session.outbox);
+            self.has_spools = true;
+            ws.pending.update(&mut session.client, ws.now);
+        }
+    }
+
+    /// Ends once the daemon has stored the edits.
+    pub(crate) fn settle(&mut self, ws: &mut Workspace) {
+        let client = &ws.session.client;
+        if self.has_text && !client.is_recovering() {
+            self.has_text = false;
+            ws.info("the last edits of a previous UI are in +Recovered");
+        }
+        let client = &ws.session.client;
+        if self.has_spools && !client.is_recovering() && !client.is_delivering() {
+            self.release(ws);
+        }
+    }
+
+    /// Lets the spools go, unless the client has yet to take all their edits. Call it as soon as
+    /// those are stored elsewhere, or the next UI would find them twice.
+    pub(crate) fn release(&mut self, ws: &mut Workspace) {
+        if self.has_spools && !ws.session.client.is_inheriting() {
+            self.has_spools = false;
+            ws.effects.push(Effect::Recovered);
+        }
+    }
+}
