@@ -14,6 +14,7 @@ pub(super) mod next_error;
 pub(super) mod open;
 pub(super) mod permissions;
 mod plumbing;
+pub(super) mod reapply;
 pub(super) mod settings;
 pub(super) mod shell;
 pub(super) mod tools;

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::builtins::{
     build, changes, clipboard, dump, edit, files, history, local, look, next_error, open,
-    permissions, settings, shell, windows,
+    permissions, reapply, settings, shell, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -320,6 +320,9 @@ const COMMANDS: &[Command] = &[
         .help("save all modified files")
         .kind(Kind::SaveAll)
         .for_tools(ToolAccess::PutAll),
+    Command::new("Reapply", reapply::reapply)
+        .help("put your side of a conflict in +Recovered into its file")
+        .kind(Kind::Focus),
     Command::new("Redo", history::redo)
         .help("redo the last undone change")
         .risks(&[Risk::OwnText])

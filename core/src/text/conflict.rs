@@ -11,6 +11,8 @@
 //!
 //! The location has a line of its own, so that Look finds a name with any number of spaces.
 
+pub(crate) mod block;
+
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use core::fmt;

@@ -13,7 +13,7 @@ use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
-use self::changes::{merge, merge_formats, merge_undone, revert};
+use self::changes::{merge, merge_formats, merge_undone, reapply, reapply_private, revert};
 use super::screen;
 
 const TEXT: &str = "one\ntwo\nthree\n";
@@ -132,6 +132,8 @@ in_both_modes! {
     dump_and_load,
     kill,
     takeover,
+    reapply,
+    reapply_private,
     revert,
     merge,
     merge_formats,

@@ -28,7 +28,7 @@ use crate::text::Span;
 use crate::text::name;
 
 /// The least number of rows for a file that is opened, if its column has room.
-const ROWS_MIN: u16 = 5;
+pub(super) const ROWS_MIN: u16 = 5;
 
 /// How to show a file.
 #[derive(Debug, Default)]

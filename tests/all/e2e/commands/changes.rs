@@ -1,7 +1,8 @@
-//! `Changes`, `Revert` and `Merge`.
+//! `Changes`, `Revert`, `Reapply` and `Merge`.
 
 use std::fs;
 
+use apex_tests::harness::Peer;
 use apex_tests::harness::agent::Agent;
 
 use super::Session;
@@ -140,4 +141,39 @@ fn a_merge_finds_its_base_after_a_restart() {
     s.home.ok(&["daemon", "start"]);
     s.exec("Merge");
     assert_eq!(s.body(), "mine\ntwo\ntheirs\n");
+}
+
+/// Switches to a window with a conflict about the line `two` of a file.
+fn show_conflict(s: &mut Session, window: &str, file: &str, yours: &str) {
+    let path = s.home.files().join(file);
+    let path = path.display();
+    let block = format!("{path}:2\n<<<<<<< current\ntwo\n=======\n{yours}>>>>>>> yours\n");
+    let window_path = s.home.file(window, block.as_bytes());
+    s.home.ok(&["open", window_path.to_str().unwrap()]);
+    s.switch(window);
+}
+
+pub(super) fn reapply(s: &mut Session) {
+    s.fails("Reapply", "no conflict here");
+    s.home.file("closed file", b"one\ntwo\n");
+    let yours = format!("{}\n", "x".repeat(999)).repeat(5000);
+    show_conflict(s, "+Recovered", "closed file", &yours);
+    assert!(s.exec("Reapply").ends_with("/closed file:2\n"));
+    assert_eq!(s.body(), "");
+    assert!(s.home.ok(&["cat", "closed file"]) == format!("one\n{yours}"));
+    s.exec("Undo");
+    assert_eq!(s.home.ok(&["cat", "closed file"]), "one\ntwo\n");
+}
+
+pub(super) fn reapply_private(s: &mut Session) {
+    show_conflict(s, "+Private+Recovered", "a", "secret\n");
+    s.fails("Reapply", "the text is private");
+    s.switch("/a");
+    assert_eq!(s.body(), super::TEXT);
+    s.exec("Del");
+    s.switch("+Private+Recovered");
+    s.exec("Reapply");
+    let peer = Peer::follow(&s.home);
+    let mut private = peer.state().private_buffers();
+    assert!(private.any(|(_, it)| it.text().to_string() == "one\nsecret\nthree\n"));
 }

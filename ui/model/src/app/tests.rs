@@ -34,6 +34,7 @@ mod presence;
 mod private;
 mod random;
 mod reading;
+mod reapply;
 mod reflow;
 mod reloads;
 mod rows;

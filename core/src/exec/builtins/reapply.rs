@@ -1,0 +1,150 @@
+//! `Reapply`: resolves a conflict in `+Recovered` in favour of the user's text.
+
+use alloc::string::ToString;
+use alloc::vec::Vec;
+use alloc::{format, vec};
+
+use super::open::{self, Target};
+use crate::exec::call::Call;
+use crate::exec::context::Context;
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::ids::{Shard, Version, ViewId};
+use crate::model::buffer::is_recovered_name;
+use crate::replica::node::rewriting::Rewrite;
+use crate::text::conflict::block::{Block, Mismatch};
+use crate::text::edit::Splice;
+use crate::text::{Span, name};
+
+/// The chosen block, while the command waits for its file and the leases.
+struct Choice {
+    block: Block,
+    /// The body of `+Recovered`.
+    source: ViewId,
+    version: Version,
+    removal: Vec<Splice>,
+}
+
+pub(crate) fn reapply(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let choice = Choice::at_cursor(&cx.env, call)?;
+    let path = choice.block.conflict.name.clone();
+    if choice.target(&cx.env).is_some() || !path.starts_with('/') {
+        return choice.take_leases(cx);
+    }
+    cx.probe(vec![path], |cx, found| {
+        let path = found.first().ok_or_else(|| choice.missing())?;
+        let target = Target {
+            is_private: cx.has_private_body(),
+            awaits_load: true,
+            ..Target::default()
+        };
+        open::open(cx, "/", path, target)?;
+        cx.join(|cx| match cx.task().report.error {
+            Some(_) => Ok(()),
+            None => choice.take_leases(cx),
+        });
+        Ok(())
+    })
+}
+
+impl Choice {
+    fn at_cursor(env: &Env<'_>, call: &Call) -> Result<Self> {
+        let source = env.body(call.view)?;
+        let (_, buffer) = env.buffer(source)?;
+        let none = || Error::alert("no conflict here; put the cursor on one in +Recovered");
+        if !is_recovered_name(buffer.name()) {
+            return Err(none());
+        }
+        let at = if source == call.view {
+            call.at
+        } else {
+            env.dot(source)
+        };
+        let mut blocks = Block::find_all(buffer.text());
+        let is_chosen = |block: &Block| blocks.len() == 1 || block.contains(at.q0);
+        let index = blocks.iter().position(is_chosen).ok_or_else(none)?;
+        let block = blocks.remove(index);
+        Ok(Self {
+            removal: block.removal(&blocks),
+            block,
+            source,
+            version: buffer.version(),
+        })
+    }
+
+    /// Returns the body that shows the file. Unnamed buffers are told apart by their text.
+    fn target(&self, env: &Env<'_>) -> Option<ViewId> {
+        let name = &self.block.conflict.name;
+        let buffers = env.state().buffers();
+        let mut windows = buffers
+            .filter(|(_, buffer)| buffer.name() == name)
+            .filter(|(_, buffer)| !name.is_empty() || self.block.locate(buffer.text()).is_ok())
+            .filter_map(|(id, _)| env.node().window_of_buffer(id));
+        let first = windows.next()?;
+        windows.next().is_none().then_some(ViewId::Body(first))
+    }
+
+    fn missing(&self) -> Error {
+        let name = name::list(&[&self.block.conflict.name]);
+        Error::alert(format!(
+            "cannot find {name}; correct the conflict's file name"
+        ))
+    }
+
+    fn take_leases(self, cx: &mut Context<'_>) -> Result {
+        let target = self.target(&cx.env).ok_or_else(|| self.missing())?;
+        let buffers = [cx.env.buffer(self.source)?.0, cx.env.buffer(target)?.0];
+        cx.task().moves_focus = true;
+        cx.with_lead(buffers.map(Shard::Buffer).into(), move |cx| {
+            cx.with_lease(target, move |cx| self.apply(cx, target))
+        })
+    }
+
+    /// Changes both buffers in one undo group, so that the user's text is always in one of them.
+    fn apply(self, cx: &mut Context<'_>, target: ViewId) -> Result {
+        let (source_id, source) = cx.env.buffer(self.source)?;
+        let (file_id, file) = cx.env.buffer(target)?;
+        let refuse = |reason: &str| Error::alert(format!("cannot reapply: {reason}"));
+        if source.version() != self.version {
+            return Err(refuse("+Recovered was edited meanwhile; try again"));
+        }
+        if source_id == file_id {
+            return Err(refuse("the conflict is about this window; edit it by hand"));
+        }
+        if source.is_private() && !file.is_private() {
+            return Err(refuse("the text is private; run Private in its file first"));
+        }
+        let at = self.block.locate(file.text()).map_err(|mismatch| {
+            refuse(match mismatch {
+                Mismatch::Changed => "the lines have changed again; copy your text by hand",
+                Mismatch::Ambiguous => "the place is ambiguous; correct the line number",
+            })
+        })?;
+        let part = |buffer, base, splices| Rewrite {
+            buffer,
+            base,
+            splices,
+            dot: None,
+        };
+        let parts = vec![
+            part(
+                file_id,
+                file.version(),
+                self.block.replacement(file.text(), at),
+            ),
+            part(source_id, self.version, self.removal),
+        ];
+        let line = file.text().line_of(at.q0) + 1;
+        let message = format!("reapplied at {}:{line}", name::list(&[file.name()]));
+        let node = cx.env.node_mut();
+        let group = node.new_group();
+        node.rewrite(parts, group)
+            .map_err(|refusal| refuse(&refusal.to_string()))?;
+        cx.focus(target, open::ROWS_MIN)?;
+        let cursor = cx.env.buffer(target)?.1.text().align(at.q0);
+        open::reveal(cx, target, Span::at(cursor))?;
+        cx.say(&message);
+        Ok(())
+    }
+}
