@@ -145,15 +145,20 @@ async fn attach(
     if takeover == Takeover::Watch || request.is_read_only {
         left.clear();
     }
-    if !left.is_empty()
-        && let Err(error) = sift(&mut left, &mut asker, context).await
-    {
-        left.clear();
-        // What was asked on the old one may still be answered there.
-        asker = Asker::connect(context, Missing::Start).await?;
-        words.push(format!(
-            "cannot recover the edits of an earlier UI: {error}"
-        ));
+    let mut session = context.session_name();
+    if !left.is_empty() {
+        match sift(&mut left, &mut asker, context).await {
+            // The label could pass to another session before the UI attaches.
+            Ok(id) => session = id.map_or(session, SessionName::Id),
+            Err(error) => {
+                left.clear();
+                // What was asked on the old one may still be answered there.
+                asker = Asker::connect(context, Missing::Start).await?;
+                words.push(format!(
+                    "cannot recover the edits of an earlier UI: {error}"
+                ));
+            }
+        }
     }
     let keys = config::read(client::keys::NAME, &mut words);
     let snippets = config::snippet_files(&mut words);
@@ -170,6 +175,7 @@ async fn attach(
     opening.vim_keys = request.vim_keys;
     opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {
+        session,
         kind: AttachmentKind::Ui,
         name: name(),
         takeover,
@@ -198,12 +204,12 @@ async fn attach(
 
 /// Leaves of what earlier screens left behind that of the context's session which the daemon does
 /// not have, and that of sessions which are no more: a daemon that ends in its first moment takes
-/// its new session with it.
+/// its new session with it. Returns the id of the context's session, if that exists.
 async fn sift(
     left: &mut Vec<Orphan>,
     asker: &mut Asker,
     context: &Context,
-) -> Result<(), CliError> {
+) -> Result<Option<SessionId>, CliError> {
     let sessions = asker.sessions().await?;
     // Of other machines' sessions nobody can say which machine has them.
     let is_gone = |id| !context.route.is_remote() && !sessions.iter().any(|info| info.id == id);
@@ -224,7 +230,7 @@ async fn sift(
             None => orphan.remove().map_err(CliError::System)?,
         }
     }
-    Ok(())
+    Ok(session)
 }
 
 /// Removes the entries that the daemon has from a recording.
