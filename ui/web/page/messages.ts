@@ -52,7 +52,8 @@ export interface Start {
 }
 
 export type Input =
-  | "orphan"
+  | { orphan: string }
+  | { claimed: string[] }
   | { start: Start }
   | "connected"
   | "received"
@@ -184,6 +185,7 @@ type Forwarded =
   | { type: "askClipboard" }
   | { type: "pasteEventOver"; serial: number }
   | { type: "openUrl"; url: string }
+  | { type: "foreignSpool"; path: string; bytes: Bytes }
   | { type: "rescue"; name: string; bytes: Bytes };
 
 export interface Wait {
@@ -198,6 +200,7 @@ export type Output =
   | Wait
   | { type: "appendSpool"; bytes: Bytes }
   | { type: "clearSpool" }
+  | { type: "claimOrphans"; paths: string[] }
   | { type: "removeOrphans" }
   | { type: "jobStarts" };
 

@@ -4,7 +4,7 @@ import { Connection } from "./connection";
 import { Jobs } from "./jobs";
 import type { Link } from "./login";
 import type { Ended, FromWorker, Input, Report, Reporter, ToWorker } from "./messages";
-import { hasDownloads, offerDownload, showBanner, showEnding } from "./notice";
+import { hasDownloads, offerDownload, offerForeignSpool, showBanner, showEnding } from "./notice";
 import { chooseSession, spoolNames, startOf } from "./tab";
 
 /** The delay between attempts at the first connection. The model times the later ones. */
@@ -128,6 +128,9 @@ export class Session {
         break;
       case "rescue":
         offerDownload(message.name, message.bytes);
+        break;
+      case "foreignSpool":
+        offerForeignSpool(message.path, message.bytes);
         break;
       case "ended":
         this.onEnded(message);

@@ -45,7 +45,11 @@ impl Driver {
     /// Handles an input. Returns whether more may follow before the outputs are taken.
     pub(crate) fn handle(&mut self, input: Input, bytes: &[u8]) -> bool {
         match input {
-            Input::Orphan => self.startup.orphans.push(Recording::decode(bytes)),
+            Input::Orphan(path) => _ = self.startup.found.insert(path, Recording::decode(bytes)),
+            Input::Claimed(paths) => {
+                self.startup.adopt(&paths);
+                self.join();
+            }
             Input::Start(start) => {
                 self.snapshot_len_max = start.snapshot_len_max;
                 self.startup.start = *start;
@@ -146,7 +150,7 @@ impl Driver {
                 }
                 message if self.model.is_some() => self.report(Event::Message(message)),
                 message => {
-                    if self.startup.receive(message)? {
+                    if self.startup.receive(message, &mut self.outputs)? {
                         self.join();
                     }
                 }

@@ -14,8 +14,10 @@ use serde::Deserialize;
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum Input {
-    /// The attached bytes are the spool of an earlier page. These precede `Start`.
-    Orphan,
+    /// The attached bytes are the spool of an earlier page, at this path. These precede `Start`.
+    Orphan(String),
+    /// The answer to `ClaimOrphans`: the spools that no other page took first.
+    Claimed(Vec<String>),
     Start(Box<Start>),
     /// There is a new connection.
     Connected,

@@ -40,7 +40,17 @@ pub(crate) enum Output {
         bytes: Vec<u8>,
     },
     ClearSpool,
+    /// Lock these spools, and answer with `Claimed`.
+    ClaimOrphans {
+        paths: Vec<String>,
+    },
     RemoveOrphans,
+    /// Offer the attached text of a spool as a download, because this server lacks its session.
+    ForeignSpool {
+        path: String,
+        #[serde(skip)]
+        bytes: Vec<u8>,
+    },
     Copy {
         text: String,
     },
@@ -85,9 +95,10 @@ impl Output {
     /// Returns the bytes that follow the JSON.
     pub(crate) fn bytes(&self) -> &[u8] {
         match self {
-            Self::Send { bytes } | Self::AppendSpool { bytes } | Self::Rescue { bytes, .. } => {
-                bytes
-            }
+            Self::Send { bytes }
+            | Self::AppendSpool { bytes }
+            | Self::ForeignSpool { bytes, .. }
+            | Self::Rescue { bytes, .. } => bytes,
             Self::Media(media) => &media.bytes,
             _ => &[],
         }

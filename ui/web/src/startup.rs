@@ -1,9 +1,16 @@
 //! The time before the model exists, in which the spools of earlier pages are compared with the
 //! daemon's logs.
+//!
+//! One address can lead to different servers, and one label to different sessions. A spool is
+//! therefore used only if it has the id of the session to which the page attaches.
+
+use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::ids::RequestId;
 use apex_core::model::entry::AttachmentKind;
-use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage, SessionName, Takeover};
+use apex_core::protocol::v2::{
+    Answer, ClientMessage, Hello, Query, ServerMessage, SessionInfo, SessionName, Takeover,
+};
 use apex_core::protocol::wire::WireError;
 use apex_ui_model::layout::Size;
 use apex_ui_model::spool::Recording;
@@ -11,11 +18,15 @@ use apex_ui_model::{Event, Model, Opening};
 
 use crate::imports::now;
 use crate::input::Start;
+use crate::output::Output;
 
 #[derive(Debug, Default)]
 pub(crate) struct Startup {
     pub(crate) start: Start,
-    pub(crate) orphans: Vec<Recording>,
+    /// The spools that no page owns, by path, until this page has claimed its share.
+    pub(crate) found: BTreeMap<String, Recording>,
+    /// The spools that this page has claimed.
+    orphans: Vec<Recording>,
     /// Input and settings for the model.
     pub(crate) events: Vec<Event>,
 }
@@ -23,22 +34,37 @@ pub(crate) struct Startup {
 impl Startup {
     /// Returns the next query, or `None` once the model can be created.
     pub(crate) fn next_query(&self) -> Option<ClientMessage> {
-        self.orphans.iter().find_map(|orphan| {
-            Some(ClientMessage::Query {
-                // The daemon does not answer request 0.
-                request: RequestId::new(1),
-                session: orphan.session().map(SessionName::Id),
-                query: orphan.next_query()?,
-            })
+        let (session, query) = if self.found.is_empty() {
+            let mut orphans = self.orphans.iter();
+            orphans.find_map(|orphan| Some((orphan.session(), orphan.next_query()?)))?
+        } else {
+            (None, Query::Sessions)
+        };
+        Some(ClientMessage::Query {
+            // The daemon does not answer request 0.
+            request: RequestId::new(1),
+            session: session.map(SessionName::Id),
+            query,
         })
     }
 
-    /// Returns whether the message answers the last query. After an error, the text is recovered
+    /// Returns whether the next query is due. After an error, a claimed spool's text is recovered
     /// although the daemon may have it.
-    pub(crate) fn receive(&mut self, message: ServerMessage) -> Result<bool, WireError> {
+    pub(crate) fn receive(
+        &mut self,
+        message: ServerMessage,
+        outputs: &mut VecDeque<Output>,
+    ) -> Result<bool, WireError> {
         let ServerMessage::Reply { answer, .. } = message else {
             return Ok(false);
         };
+        if !self.found.is_empty() {
+            match answer {
+                Ok(Answer::Sessions(sessions)) => self.sift(&sessions, outputs),
+                _ => self.sift(&[], outputs),
+            }
+            return Ok(false);
+        }
         let entries = match answer {
             Ok(Answer::Entries { entries, .. }) => entries,
             _ => Vec::new(),
@@ -48,6 +74,33 @@ impl Startup {
             orphan.forget_arrived(&entries)?;
         }
         Ok(true)
+    }
+
+    /// Asks the page to claim the spools of its session, and tells the user about the others.
+    fn sift(&mut self, sessions: &[SessionInfo], outputs: &mut VecDeque<Output>) {
+        let mut paths = Vec::new();
+        for (path, spool) in &self.found {
+            let session = sessions.iter().find(|it| Some(it.id) == spool.session());
+            match session.map(|it| &it.label) {
+                Some(label) if *label == self.start.session => paths.push(path.clone()),
+                Some(label) => {
+                    let hint =
+                        format!("this browser has edits of another session; run Sessions {label}");
+                    self.start.complaint.get_or_insert(hint);
+                }
+                // Nothing in it can be read, so it is claimed only to be removed.
+                None if spool.session().is_none() => paths.push(path.clone()),
+                None => outputs.extend(offer(path, spool)),
+            }
+        }
+        outputs.push_back(Output::ClaimOrphans { paths });
+    }
+
+    /// Keeps the spools that the page has locked, and forgets the others.
+    pub(crate) fn adopt(&mut self, paths: &[String]) {
+        let mut found = std::mem::take(&mut self.found);
+        self.orphans
+            .extend(paths.iter().filter_map(|path| found.remove(path)));
     }
 
     /// Returns the text of earlier pages that the daemon lacks.
@@ -69,8 +122,9 @@ impl Startup {
         (opening.keys, opening.keys_path) = (start.keys, start.keys_path);
         (opening.key_note, opening.snippets) = (start.key_note, start.snippets);
         opening.shows_media = true;
+        let owner = self.orphans.iter().find_map(Recording::session);
         let hello = Hello {
-            session: SessionName::Label(start.session),
+            session: owner.map_or(SessionName::Label(start.session), SessionName::Id),
             kind: AttachmentKind::Ui,
             name: start.name,
             takeover: Takeover::Transfer,
@@ -86,4 +140,14 @@ impl Startup {
         }
         model
     }
+}
+
+/// Returns the download of a spool's text, if it has any.
+fn offer(path: &str, spool: &Recording) -> Option<Output> {
+    let entry = |(name, text)| format!("typed in {name}:\n{text}\n");
+    let entries: Vec<_> = spool.typed().into_iter().map(entry).collect();
+    (!entries.is_empty()).then(|| Output::ForeignSpool {
+        path: path.into(),
+        bytes: apex_core::text::encode(&entries.concat()),
+    })
 }

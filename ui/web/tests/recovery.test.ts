@@ -95,6 +95,54 @@ scenario("unconfirmed edits survive a reload and a panic, unless private", async
   assert.equal((await recovered()).split("reloaded¶").length, 2);
 });
 
+/** Leaves the page with an edit that is only in its spool. Returns the page's address. */
+async function abandon(user: User, tab: Tab, text: string): Promise<string> {
+  const url = tab.page.url();
+  await typeOffline(user, tab, text);
+  await until("the spool", async () => (await stored(tab)).includes(text));
+  await tab.page.goto("about:blank");
+  user.network.restore();
+  return url;
+}
+
+scenario("a spool follows its session, and not the session's name", async (user) => {
+  user.write("notes", "text\n");
+  const tab = await user.open("notes");
+  tab.page.on("dialog", (dialog) => void dialog.accept());
+  await tab.waitFor("text");
+  const url = await abandon(user, tab, "¶");
+  await user.apex("rename", "main", "work");
+  await tab.page.goto(url);
+  await tab.waitFor("run Sessions work");
+  assert.doesNotMatch(await user.apex("ls", "--buffers"), /Recovered/);
+
+  const second = await user.visit(url, tab.page.context());
+  await second.waitFor("run Sessions work");
+  const switched = second.page.waitForEvent("load");
+  await command(second, "Sessions work");
+  await switched;
+  await second.waitFor("¶");
+  await until("the spool's removal", async () => !(await stored(tab)).includes("¶"));
+});
+
+scenario("the spool of a deleted session stays until it is discarded", async (user) => {
+  user.write("notes", "text\n");
+  const tab = await user.open("notes");
+  tab.page.on("dialog", (dialog) => void dialog.accept());
+  await tab.waitFor("text");
+  const url = await abandon(user, tab, "¶");
+  await user.apex("kill", "main");
+  await tab.page.goto(url);
+  await tab.page.getByRole("button", { name: "Keep for later" }).click();
+  await settle(tab);
+  assert.doesNotMatch(await user.apex("ls", "--buffers"), /Recovered|notes/);
+  await tab.page.reload();
+  const discard = tab.page.getByRole("button", { name: "Discard" });
+  await discard.click();
+  await discard.waitFor({ state: "detached" });
+  assert.doesNotMatch(await stored(tab), /¶/);
+});
+
 scenario("two tabs and a terminal edit one file, and their replicas agree", async (user) => {
   user.write("notes", "text\n");
   const first = await user.open("notes");

@@ -26,5 +26,7 @@ scenario("a spool of 0.3.0 is recovered, and a login keeps its place", async (us
     await stream.close();
   }, spool);
   await tab.page.reload();
-  await tab.waitFor("typed offline");
+  const download = tab.page.waitForEvent("download");
+  await tab.page.getByRole("link", { name: "Download" }).click();
+  assert.match(readFileSync(await (await download).path(), "utf8"), /typed offline/);
 });

@@ -84,6 +84,9 @@ export class Runner {
         case "clearSpool":
           this.store(null);
           break;
+        case "claimOrphans":
+          void this.claimOrphans(output.paths);
+          break;
         case "removeOrphans":
           this.removeOrphans();
           break;
@@ -120,6 +123,11 @@ export class Runner {
       const isFull = error instanceof DOMException && error.name === "QuotaExceededError";
       this.module.handle({ report: { spoolFailed: [`this browser: ${describe(error)}`, isFull] } });
     }
+  }
+
+  private async claimOrphans(paths: string[]): Promise<void> {
+    const claimed = typeof this.spool === "string" ? [] : await this.spool.claimOrphans(paths);
+    this.run([{ claimed }]);
   }
 
   private removeOrphans(): void {

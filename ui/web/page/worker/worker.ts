@@ -4,7 +4,7 @@ import { describe } from "../errors";
 import { JOB, type ToWorker } from "../messages";
 import { Module } from "./module";
 import { post, Runner } from "./runner";
-import { Spool } from "./spool";
+import { readOrphans, Spool } from "./spool";
 
 let job: Int32Array = new Int32Array(JOB.count);
 let runner: Runner | undefined;
@@ -38,10 +38,10 @@ function dispatch(message: ToWorker): void {
 async function start(message: ToWorker & { type: "start" }): Promise<void> {
   const { start, spool: names } = message;
   const module = await loading;
-  const spool = await Spool.open(start.session, names.own).catch(describe);
+  const spool = await Spool.open(names.own).catch(describe);
   if (typeof spool !== "string" && names.recovers) {
     try {
-      for (const orphan of await spool.adoptOrphans(names)) module.handle("orphan", orphan);
+      for (const [orphan, bytes] of await readOrphans(names)) module.handle({ orphan }, bytes);
     } catch (error) {
       start.complaint = `cannot look for the edits of earlier pages: ${describe(error)}`;
     }
