@@ -45,7 +45,7 @@ impl Driver {
     /// Handles an input. Returns whether more may follow before the outputs are taken.
     pub(crate) fn handle(&mut self, input: Input, bytes: &[u8]) -> bool {
         match input {
-            Input::Orphan(path) => _ = self.startup.found.insert(path, Recording::decode(bytes)),
+            Input::Orphan(path) => drop(self.startup.found.insert(path, Recording::decode(bytes))),
             Input::Claimed(paths) => {
                 self.startup.adopt(&paths);
                 self.join();
