@@ -4,6 +4,7 @@ use std::process::Command;
 
 use super::merging::returns;
 use super::*;
+use crate::app::tests::random::Dice;
 
 const LINE_COUNT: usize = 30;
 const SEED_COUNT: u64 = 240;
@@ -67,7 +68,7 @@ fn wherever_git_merges_cleanly_the_text_is_the_same() {
     let base: String = (0..LINE_COUNT).map(line).collect();
     let mut clean_count = 0;
     for (seed, (away, way)) in (0..SEED_COUNT).zip(returns().cycle()) {
-        let mut random = Random::new(seed);
+        let mut random = Dice(seed);
         let mut change = || (random.below(LINE_COUNT), random.below(8));
         // Both make this one.
         let common = change();

@@ -105,7 +105,7 @@ fn a_conflict_costs_only_its_hunk_and_can_be_reapplied() {
         let id = ws.state().buffer_named("/t/+Recovered").unwrap();
         let window = ws.state().windows_of(id).next().unwrap();
         ws.set_focus(ViewId::Body(window));
-        room.world.act(ui, "run Reapply");
+        room.world.act(ui, "key F8\ntype Reapply\\n");
         assert_eq!(
             room.text(),
             "one 1a\ntwo c2\nthree 3\nfour \nfive 5\n",
