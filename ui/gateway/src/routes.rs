@@ -183,6 +183,9 @@ fn asset(request: &Request, gateway: &Gateway) -> Response {
         return response(StatusCode::NOT_MODIFIED, &headers, Bytes::new());
     }
     headers.push((header::CONTENT_TYPE, asset.content_type));
+    // A page counts decompressed bytes, so Content-Length cannot tell it its progress.
+    let plain_len = asset.plain.len().to_string();
+    headers.push((HeaderName::from_static("apex-plain-length"), &plain_len));
     let forms = [
         ("br", asset.brotli.as_ref()),
         ("gzip", Some(&asset.gzipped)),

@@ -61,10 +61,19 @@ export class LoginError extends Error {
 /** Stands in for browser storage where that is blocked or full. */
 const unstored = new Map<string, string>();
 let token = takeToken();
+/** Why the gateway refused the last token, until a connection succeeds. */
+let refusal: string | null = null;
 
 /** Connects. With `mayStart`, the gateway starts the daemon if it is not running. */
 export async function connect(handlers: Handlers, mayStart = true): Promise<Link> {
-  const refusal = await logIn();
+  const opened = await open(await requireKey(), handlers, mayStart);
+  refusal = null;
+  return opened;
+}
+
+/** Logs in if there is a link, and returns this tab's key. */
+export async function requireKey(): Promise<string> {
+  await logIn();
   const role = load("sessionStorage", TAB_ROLE);
   const key =
     role === null
@@ -77,7 +86,7 @@ export async function connect(handlers: Handlers, mayStart = true): Promise<Link
     );
   }
   // A used link still leads to the session in a browser that is logged in.
-  return open(key, handlers, mayStart, refusal);
+  return key;
 }
 
 /** Resolves when another tab logs in, or a link is pasted into this one. */
@@ -105,10 +114,10 @@ function takeToken(): string | null {
   return found;
 }
 
-/** Exchanges the link's token, if there is one. Returns the reason if the gateway refuses it. */
-async function logIn(): Promise<string | null> {
+/** Exchanges the link's token, if there is one. */
+async function logIn(): Promise<void> {
   token = takeToken() ?? token;
-  if (token === null) return null;
+  if (token === null) return;
   const request = {
     method: "POST",
     headers: { "Content-Type": "application/json" },
@@ -119,20 +128,15 @@ async function logIn(): Promise<string | null> {
     throw new LoginError("cannot reach the gateway", false);
   });
   token = null;
-  if (!response.ok) return response.text();
+  refusal = response.ok ? null : await response.text();
+  if (!response.ok) return;
   const { key, readOnly } = (await response.json()) as { key: string; readOnly: boolean };
   const role = readOnly ? VIEWER_KEY : EDITOR_KEY;
   store("localStorage", role, key);
   store("sessionStorage", TAB_ROLE, role);
-  return null;
 }
 
-function open(
-  key: string,
-  handlers: Handlers,
-  mayStart: boolean,
-  refusal: string | null,
-): Promise<Link> {
+function open(key: string, handlers: Handlers, mayStart: boolean): Promise<Link> {
   const socket = new WebSocket(
     `${location.origin.replace(/^http/, "ws")}/ws${mayStart ? "" : "?no-start"}`,
   );

@@ -206,6 +206,9 @@ export type Output =
 
 export type FromWorker =
   | Forwarded
+  | { type: "loading"; fraction: number }
+  | { type: "loaded" }
+  | { type: "loadFailed"; reason: string }
   | { type: "busy"; isBusy: boolean }
   | { type: "settled"; isSettled: boolean }
   | { type: "crashed"; reason: string };

@@ -1,13 +1,13 @@
 // The page's own messages, for the times when the model cannot show any.
 
-import { create, element } from "./dom";
+import { create, element, setText } from "./dom";
 import { describe } from "./errors";
 import type { Bytes } from "./messages";
 import { removeSpool } from "./spool-files";
 
 /** Shows a message over the editor, or removes it if the text is empty. */
 export function showBanner(text: string): void {
-  element("banner").textContent = text;
+  if (!element("notice").hasAttribute("open")) setText(element("banner"), text);
 }
 
 /** Offers text that exists nowhere else as a download in the final message. */

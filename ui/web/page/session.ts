@@ -2,6 +2,7 @@
 
 import { Connection } from "./connection";
 import { Jobs } from "./jobs";
+import { Loading } from "./loading";
 import type { Link } from "./login";
 import type { Ended, FromWorker, Input, Report, Reporter, ToWorker } from "./messages";
 import { hasDownloads, offerDownload, offerForeignSpool, showBanner, showEnding } from "./notice";
@@ -32,6 +33,7 @@ type State = "connecting" | "online" | "offline" | "ended";
 export class Session {
   private readonly worker = new Worker("worker.js");
   private readonly jobs = new Jobs();
+  private readonly loading = new Loading();
   private readonly connection: Connection;
   private state: State = "connecting";
   /** Whether the daemon has confirmed all of the user's work. */
@@ -49,7 +51,7 @@ export class Session {
       this.receive(data);
     };
     this.worker.onerror = () => {
-      this.end("apex cannot start", "The editor did not load. Check that `apex web` is running.");
+      this.failToLoad("its script failed");
     };
     this.connection = new Connection({
       onOpen: this.onOpen,
@@ -61,7 +63,6 @@ export class Session {
         this.send("ping");
       },
     });
-    this.connection.open(0);
   }
 
   readonly report: Reporter = (...reports) => {
@@ -111,6 +112,18 @@ export class Session {
 
   private receive(message: FromWorker): void {
     switch (message.type) {
+      case "loading":
+        this.loading.advance(message.fraction);
+        break;
+      case "loaded":
+        // The daemon would close a connection that had to wait for the download.
+        void this.loading.finish().then(() => {
+          this.connection.open(0);
+        });
+        break;
+      case "loadFailed":
+        this.failToLoad(message.reason);
+        break;
       case "send":
         this.connection.send(message.bytes);
         break;
@@ -165,6 +178,11 @@ export class Session {
       this.stop();
       location.reload();
     }
+  }
+
+  private failToLoad(reason: string): void {
+    const advice = "Check the connection, and that `apex web` is running.";
+    this.end("apex cannot start", `The editor did not load: ${reason}.\n${advice}`);
   }
 
   private end(heading: string, message: string): void {

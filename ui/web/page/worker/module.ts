@@ -18,7 +18,7 @@ export class Module {
   private constructor(private readonly exports: Exports) {}
 
   /** `pollJob` gets a running job's progress, and returns whether to cancel it. */
-  static async load(pollJob: (percent: number) => boolean): Promise<Module> {
+  static async load(code: Response, pollJob: (percent: number) => boolean): Promise<Module> {
     const page = {
       now_ms: () => BigInt(Math.floor(performance.now())),
       poll_job: pollJob,
@@ -26,7 +26,7 @@ export class Module {
         throw new Error(decoder.decode(module.view(address, len)));
       },
     };
-    const { instance } = await WebAssembly.instantiateStreaming(fetch("apex.wasm"), { page });
+    const { instance } = await WebAssembly.instantiateStreaming(code, { page });
     const module = new Module(instance.exports as unknown as Exports);
     module.exports.initialize();
     return module;

@@ -2,6 +2,7 @@
 
 import { describe } from "../errors";
 import { JOB, type ToWorker } from "../messages";
+import { download } from "./download";
 import { Module } from "./module";
 import { post, Runner } from "./runner";
 import { readOrphans, Spool } from "./spool";
@@ -11,10 +12,8 @@ let runner: Runner | undefined;
 /** The messages that arrived before the runner was ready. */
 const early: ToWorker[] = [];
 
-const loading = Module.load((percent) => {
-  Atomics.store(job, JOB.percent, percent);
-  return Atomics.load(job, JOB.isCancelled) !== 0;
-});
+const loading = load();
+loading.catch(fail);
 
 onmessage = ({ data }: MessageEvent<ToWorker>) => {
   dispatch(data);
@@ -22,10 +21,7 @@ onmessage = ({ data }: MessageEvent<ToWorker>) => {
 
 function dispatch(message: ToWorker): void {
   if (message.type === "start") {
-    start(message).catch((error: unknown) => {
-      const text = `cannot load the editor: ${describe(error)}`;
-      post({ type: "ended", message: text, isError: true, nextSession: null });
-    });
+    start(message).catch(fail);
   } else if (!runner) {
     early.push(message);
   } else if (message.type === "inputs") {
@@ -33,6 +29,22 @@ function dispatch(message: ToWorker): void {
   } else {
     runner.receive(message.bytes);
   }
+}
+
+async function load(): Promise<Module> {
+  const code = await download("apex.wasm", (fraction) => {
+    post({ type: "loading", fraction });
+  });
+  const module = await Module.load(code, (percent) => {
+    Atomics.store(job, JOB.percent, percent);
+    return Atomics.load(job, JOB.isCancelled) !== 0;
+  });
+  post({ type: "loaded" });
+  return module;
+}
+
+function fail(error: unknown): void {
+  post({ type: "loadFailed", reason: describe(error) });
 }
 
 async function start(message: ToWorker & { type: "start" }): Promise<void> {

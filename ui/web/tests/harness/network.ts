@@ -7,6 +7,8 @@ export class Network {
   delayMs = 0;
   /** The number of bytes that have reached the browser. */
   downloadedLen = 0;
+  /** A connection stalls for good when it has carried this many bytes to the browser. */
+  stallsAtLen = Infinity;
   #isCut = false;
   #port = 0;
   readonly #sockets = new Set<Socket>();
@@ -40,6 +42,9 @@ export class Network {
     if (this.#isCut) return void browser.destroy();
     const gateway = connect({ host: "127.0.0.1", port: this.#port, noDelay: true });
     gateway.on("data", (bytes) => (this.downloadedLen += bytes.length));
+    gateway.on("data", () => {
+      if (gateway.bytesRead >= this.stallsAtLen) gateway.pause();
+    });
     this.#copy(browser, gateway);
     this.#copy(gateway, browser);
   }
