@@ -23,6 +23,7 @@ mod output;
 pub mod path;
 mod question;
 mod remote;
+mod save;
 pub mod search;
 mod table;
 #[cfg(test)]

@@ -18,6 +18,7 @@ use super::job::{Job, Value};
 use super::kind::Kind;
 use super::output::Output;
 use super::question::Question;
+use super::save::Save;
 use crate::ids::{
     BufferId, GroupId, Millis, ProcessId, ProposalId, RequestId, Shard, Version, ViewId, WindowId,
 };
@@ -163,6 +164,8 @@ pub(crate) struct Runtime {
     pub(super) abandoned: BTreeSet<RequestId>,
     /// The version at which the user was warned about losing each buffer.
     pub(crate) warned: BTreeMap<BufferId, Version>,
+    /// The saves that wait for a connection.
+    pub(super) deferred_saves: Vec<Save>,
     pub(super) question: Option<Question>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,

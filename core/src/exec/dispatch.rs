@@ -16,6 +16,7 @@ use super::error::{Error, Result};
 use super::invocation::Invocation;
 use super::path::{directory_of, resolve};
 use super::question::Candidate;
+use super::save::Save;
 use super::search::{is_word, run_at, swept};
 use super::table::{self, Completion};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
@@ -155,7 +156,7 @@ pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
             if cx.env.state().buffer(*buffer).map(Buffer::version) != Some(*version) {
                 return Ok(());
             }
-            files::save(cx, *buffer, None, false, *cause)
+            files::write(cx, Save::new(cx.env.state(), *buffer, *cause))
         }
         FollowUp::Get(buffer) => files::reload(cx, *buffer),
         FollowUp::Open { path, address } => {

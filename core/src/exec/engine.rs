@@ -5,7 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::context::{Context, Key, Purpose, Runtime, ThenWith, Wait};
+use super::builtins::files;
+use super::context::{Context, Key, Purpose, Reply, Runtime, ThenWith, Wait};
 use super::dispatch;
 use super::effect::{Effect, Ticket};
 use super::env::Env;
@@ -14,7 +15,9 @@ use super::invocation::Invocation;
 use super::job::JobResult;
 use super::kind::Kind;
 use super::remote::{self, Subscription};
+use super::save::Save;
 use crate::ids::{BufferId, Millis, Version};
+use crate::protocol::v2::ErrorMessage;
 use crate::protocol::v2::extension::exec::Submission;
 use crate::replica::client::ClientEvent;
 use crate::text::Span;
@@ -107,7 +110,10 @@ impl Engine {
 
     /// Resumes commands that wait for the session to change or for [`Self::deadline`].
     pub fn poll(&mut self, env: Env<'_>) -> Vec<Effect> {
-        self.enter(env, show_new_output)
+        self.enter(env, |cx| {
+            show_new_output(cx);
+            files::resume_saves(cx);
+        })
     }
 
     /// Answers an [`Effect::Probe`] with the paths that exist.
@@ -157,14 +163,23 @@ impl Engine {
         self.enter(env, |cx| _ = cx.cancel("cancelled", |_, _| true))
     }
 
-    /// Fails the requests that a lost connection will never answer.
+    /// Fails the requests that a lost connection will never answer. The user's saves are repeated
+    /// by [`Self::poll`] after reconnecting.
     pub fn disconnected(&mut self, env: Env<'_>) -> Vec<Effect> {
         self.subscription = Subscription::default();
         self.runtime.abandoned.clear();
         let requests: Vec<_> = self.requests().collect();
         self.enter(env, |cx| {
             for (key, purpose) in requests {
-                cx.wake(key, move |cx, _| Err(unanswered(cx, purpose)));
+                cx.wake(key, move |cx, wait| {
+                    let error = unanswered(cx, purpose);
+                    let (Purpose::Put(..), Wait::Request(put)) = (purpose, wait) else {
+                        return Err(error);
+                    };
+                    let answer = Err(ErrorMessage::new(error.code, error.message));
+                    let text = String::new();
+                    (put.then)(cx, Reply { answer, text })
+                });
             }
             // The daemon has told the scripts, and a restarted one reuses their ids.
             for task in cx.runtime.tasks.values_mut() {
@@ -281,6 +296,12 @@ impl Engine {
             Purpose::Put(buffer, version) => Some((buffer, version)),
             _ => None,
         })
+    }
+
+    /// Internal: returns the files whose saves wait for a connection.
+    #[doc(hidden)]
+    pub fn deferred_saves(&self) -> impl Iterator<Item = &str> {
+        self.runtime.deferred_saves.iter().map(Save::target)
     }
 
     /// Records a warning about unsaved changes. Returns whether it is the first for this version.

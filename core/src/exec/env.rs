@@ -105,6 +105,13 @@ impl<'a> Env<'a> {
         matches!(&self.driver, Driver::Client(client) if client.is_disconnected())
     }
 
+    /// Returns whether some of the user's edits have yet to reach a buffer in the daemon's session.
+    pub(super) fn lacks_edits(&self, buffer: BufferId) -> bool {
+        self.is_offline()
+            || self.node().has_draft(buffer)
+            || matches!(&self.driver, Driver::Client(client) if client.is_recovering())
+    }
+
     /// Returns whether the UI was started only to watch.
     pub(super) fn is_watcher(&self) -> bool {
         let Driver::Client(client) = &self.driver else {

@@ -66,7 +66,10 @@ impl Kind {
         )
     }
 
-    pub(super) const fn saves(self) -> bool {
+    /// Internal: returns whether the command writes buffers to their files.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn saves(self) -> bool {
         matches!(self, Self::Save | Self::Overwrite | Self::SaveAll)
     }
 }

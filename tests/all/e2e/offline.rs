@@ -68,7 +68,7 @@ fn a_screen_whose_connection_is_cut_types_on_and_every_key_arrives_once() {
 }
 
 #[test]
-fn a_screen_whose_daemon_is_killed_says_what_it_cannot_do_and_goes_on_with_the_next_one() {
+fn a_screen_whose_daemon_is_killed_saves_and_goes_on_with_the_next_one() {
     let home = Home::new();
     let path = home.file("a.txt", b"");
     let mut daemon = home.daemon();
@@ -85,7 +85,7 @@ fn a_screen_whose_daemon_is_killed_says_what_it_cannot_do_and_goes_on_with_the_n
         drop(daemon);
         pty.wait_for("offline, trying again");
         pty.keys(PUT);
-        pty.wait_for("offline: this needs apexd");
+        pty.wait_for("offline; will save after reconnecting");
         pty.keys(&away);
         typed.push_str(&before);
         typed.push_str(&away);
@@ -94,11 +94,9 @@ fn a_screen_whose_daemon_is_killed_says_what_it_cannot_do_and_goes_on_with_the_n
         pty.wait_gone("offline");
         let mut peer = Peer::follow(&home);
         peer.wait_buffer(&path, |buffer| *buffer.text() == typed.as_str().into());
+        pty.wait_for("reconnected and saved");
+        assert_eq!(fs::read_to_string(&path).unwrap(), typed);
     }
-    let mut peer = Peer::follow(&home);
-    pty.keys(PUT);
-    wait_saved(&mut peer, &path, SaveCause::Put);
-    assert_eq!(fs::read_to_string(&path).unwrap(), typed);
 }
 
 #[test]

@@ -216,7 +216,7 @@ impl App {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
             Event::Connected(features) => self.connect(features),
-            Event::Quit => ws.leave(""),
+            Event::Quit => self.router.exit_guard.force(ws),
             Event::Fatal(why) => self.end(why),
             Event::Surroundings(surroundings) => self.router.themes.configure(surroundings),
             Event::Keys(file) => self.router.reload_keys(ws, &file),
@@ -628,6 +628,27 @@ impl App {
 
     pub(crate) fn is_settled(&self) -> bool {
         self.ws.session.is_attached() && !self.ws.session.is_offline() && !self.is_owing()
+    }
+
+    pub(crate) fn is_at_risk(&self) -> bool {
+        let router = &self.router;
+        self.ws.session.is_attached()
+            && exit::is_at_risk(
+                &self.ws,
+                &router.commands.engine,
+                &router.gate,
+                &router.recovery,
+            )
+    }
+
+    pub(crate) fn must_ask_before_leaving(&self) -> bool {
+        self.router.exit_guard.must_ask(&self.ws)
+    }
+
+    /// Takes back the request to leave, and tells the user why.
+    pub(crate) fn ask_before_leaving(&mut self) {
+        self.router.overlays.dialogs.next_session = None;
+        self.router.exit_guard.ask(&mut self.ws, Vec::new());
     }
 
     pub(crate) fn embeds(&self, grid: &Grid) -> Vec<Embed> {

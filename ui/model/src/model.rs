@@ -87,7 +87,8 @@ impl Model {
             }
             (Event::Connected(_), _) => self.backoff.on_connected(now),
             (Event::Message(message), _) => self.backoff.on_message(message),
-            (Event::Lost(_), Phase::Running) => retry = Some(self.backoff.on_lost(now)),
+            (Event::Lost(_), Phase::Ending { .. }) if !self.app.must_ask_before_leaving() => {}
+            (Event::Lost(_), _) => retry = Some(self.backoff.on_lost(now)),
             (Event::SpoolFailed(_), _) => self.recorder.suspend(),
             _ => {}
         }
@@ -165,6 +166,13 @@ impl Model {
     #[must_use]
     pub fn is_settled(&self) -> bool {
         self.app.is_settled()
+    }
+
+    /// Internal: returns whether closing the front end now could lose edits or a save.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_at_risk(&self) -> bool {
+        self.app.is_at_risk()
     }
 
     /// Returns the places of the windows' media in the frame that has just been painted.
@@ -260,6 +268,11 @@ impl Model {
         };
         let (problem, farewell, flush_until) = match exit {
             Exit::Leave(_) if self.app.is_owing() && self.now < *deadline => return Step::Wait,
+            Exit::Leave(_) if self.app.must_ask_before_leaving() => {
+                self.app.ask_before_leaving();
+                self.phase = Phase::Running;
+                return Step::Paint;
+            }
             Exit::Leave(farewell) => {
                 let problem = self.app.owed().or_else(|| self.app.complaint());
                 self.effects

@@ -193,6 +193,7 @@ export interface Wait {
   delayMs: number | null;
   hasIdleWork: boolean;
   isSettled: boolean;
+  isAtRisk: boolean;
 }
 
 export type Output =
@@ -211,4 +212,5 @@ export type FromWorker =
   | { type: "loadFailed"; reason: string }
   | { type: "busy"; isBusy: boolean }
   | { type: "settled"; isSettled: boolean }
+  | { type: "atRisk"; isAtRisk: boolean }
   | { type: "crashed"; reason: string };

@@ -41,8 +41,7 @@ export class Session {
   /** Whether the gateway serves another version of this page. */
   private isStale = false;
   private reloadTimer = 0;
-  /** Whether the user has done anything that the daemon may lack since it was last reached. */
-  private mayHaveWork = false;
+  private isModelAtRisk = false;
   /** Whether the first attempt to connect has failed. Keys then have no target. */
   private hasFailed = false;
 
@@ -68,7 +67,6 @@ export class Session {
   readonly report: Reporter = (...reports) => {
     if (reports.some(isUserInput)) {
       if (this.state === "connecting" && this.hasFailed) return;
-      this.mayHaveWork = true;
       this.planReload();
     }
     const left = reports.filter((report) => !this.jobs.intercept(report));
@@ -77,7 +75,7 @@ export class Session {
 
   /** Returns whether closing the page now could lose something, such as private text. */
   get isAtRisk(): boolean {
-    return this.state === "offline" ? this.mayHaveWork : hasDownloads();
+    return this.state === "ended" ? hasDownloads() : this.isModelAtRisk;
   }
 
   get isOpen(): boolean {
@@ -104,7 +102,6 @@ export class Session {
       showBanner(reason);
       this.connection.open(RETRY_MS);
     } else {
-      if (this.state === "online") this.mayHaveWork = !this.isSettled;
       this.enter("offline");
       this.send({ lost: reason });
     }
@@ -138,6 +135,9 @@ export class Session {
         this.isSettled = message.isSettled;
         document.body.toggleAttribute("data-settled", this.isSettled);
         this.planReload();
+        break;
+      case "atRisk":
+        this.isModelAtRisk = message.isAtRisk;
         break;
       case "rescue":
         offerDownload(message.name, message.bytes);

@@ -95,6 +95,7 @@ impl Driver {
                         delay_ms: deadline.map(|due| due.raw().saturating_sub(now().raw())),
                         has_idle_work,
                         is_settled: model.is_settled(),
+                        is_at_risk: model.is_at_risk(),
                     };
                 }
                 Effect::Paint(grid, scheme) => {

@@ -76,6 +76,8 @@ pub(crate) enum Output {
         has_idle_work: bool,
         /// Whether the UI is connected and the daemon has confirmed everything.
         is_settled: bool,
+        /// Whether closing the page could lose edits or a save.
+        is_at_risk: bool,
     },
     /// The UI has exited.
     Ended {
@@ -90,6 +92,7 @@ impl Output {
         delay_ms: None,
         has_idle_work: false,
         is_settled: false,
+        is_at_risk: false,
     };
 
     /// Returns the bytes that follow the JSON.

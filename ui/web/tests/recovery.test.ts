@@ -79,7 +79,13 @@ scenario("unconfirmed edits survive a reload and a panic, unless private", async
   await tab.type("reloaded¶");
   await until("the spool", async () => (await stored(tab)).includes("¶"));
   assert.doesNotMatch(await stored(tab), /§/);
+  const questions: string[] = [];
+  tab.page.on("dialog", (dialog) => {
+    questions.push(dialog.type());
+    void dialog.accept();
+  });
   await tab.page.reload();
+  assert.deepEqual(questions, ["beforeunload"]);
   await until("the recovered text", async () => (await recovered()).includes("reloaded¶"));
   assert.doesNotMatch(await recovered(), /confirmed|§/);
 

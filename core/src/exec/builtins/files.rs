@@ -9,8 +9,11 @@ use super::shell;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::error::{Error, Result};
+use crate::exec::kind::Kind;
 use crate::exec::path::resolve;
+use crate::exec::save::Save;
 use crate::ids::{BufferId, Shard, ViewId};
+use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, SaveCause};
 use crate::model::format::charset_of;
 use crate::protocol::v2::{ClientMessage, ErrorCode, PipeInput};
@@ -18,7 +21,7 @@ use crate::replica::node::NodeError;
 use crate::replica::rewriting;
 use crate::replica::windows::{self, Placement};
 use crate::text::Span;
-use crate::text::name::{quote, unquote};
+use crate::text::name::{list, quote, unquote};
 
 pub(crate) fn put(cx: &mut Context<'_>, call: &Call) -> Result {
     put_window(cx, call.view, &unquote(&call.argument), false)
@@ -47,41 +50,129 @@ pub(super) fn put_window(
             "no file name: press F4, type one before Del, then Put",
         ));
     }
-    let path = (!name.is_empty()).then(|| resolve(cx.env.state(), &cx.env.directory(body), name));
-    cx.with_lease(body, move |cx| {
-        save(cx, id, path, is_forced, SaveCause::Put)
-    })
+    let mut save = Save::new(cx.env.state(), id, SaveCause::Put);
+    save.path = (!name.is_empty()).then(|| resolve(cx.env.state(), &cx.env.directory(body), name));
+    save.is_forced = is_forced;
+    write_with_lease(cx, Some(body), save)
 }
 
 pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
-    cx.env.require_lead()?;
-    let modified = cx
-        .env
-        .state()
-        .buffers()
-        .filter(|(_, it)| it.is_modified() && !it.name().is_empty());
-    let files: Vec<BufferId> = modified.map(|(id, _)| id).collect();
+    if !must_defer(cx) {
+        cx.env.require_lead()?;
+    }
+    let is_wanted = |it: &Buffer| it.is_modified() && !it.name().is_empty();
+    let all = cx.env.state().buffers().map(|(id, _)| id);
+    let files: Vec<BufferId> = all
+        .filter(|id| cx.env.node().shown(*id).is_some_and(is_wanted))
+        .collect();
     cx.status(format!("saving {} files", files.len()));
     for id in files {
-        let save = move |cx: &mut Context<'_>| save(cx, id, None, false, SaveCause::PutAll);
-        cx.attempt(|cx| match windows::window_of_buffer(cx.env.node(), id) {
-            Some(window) => cx.with_lease(ViewId::Body(window), save),
-            None => save(cx),
-        });
+        let save = Save::new(cx.env.state(), id, SaveCause::PutAll);
+        let body = cx.env.node().window_of_buffer(id).map(ViewId::Body);
+        cx.attempt(|cx| write_with_lease(cx, body, save));
     }
     Ok(())
 }
 
-pub(crate) fn save(
-    cx: &mut Context<'_>,
-    buffer: BufferId,
-    path: Option<String>,
-    is_forced: bool,
-    cause: SaveCause,
-) -> Result {
+/// Returns whether a save waits for the connection. A script is told that its save has failed.
+fn must_defer(cx: &mut Context<'_>) -> bool {
+    cx.env.is_offline() && cx.env.can_lead() && cx.task().script.is_none()
+}
+
+fn defer(cx: &mut Context<'_>, mut save: Save) {
+    let saves = &mut cx.runtime.deferred_saves;
+    let is_same = |it: &mut Save| it.buffer == save.buffer && it.path == save.path;
+    if let Some(earlier) = saves.extract_if(.., is_same).next() {
+        save.is_forced |= earlier.is_forced;
+        save.unanswered = save.unanswered.max(earlier.unanswered);
+    }
+    save.is_deferred = true;
+    saves.push(save);
+    let names = targets(saves);
+    cx.status(format!("offline; will save after reconnecting: {names}"));
+}
+
+/// Carries out the deferred saves, once the edits before them have reached their buffers.
+pub(crate) fn resume_saves(cx: &mut Context<'_>) {
+    let saves = &cx.runtime.deferred_saves;
+    if saves.is_empty() || saves.iter().any(|it| cx.env.lacks_edits(it.buffer)) {
+        return;
+    }
+    let saves = core::mem::take(&mut cx.runtime.deferred_saves);
+    let names = targets(&saves);
+    cx.spawn(ViewId::Top, |cx| {
+        cx.task().kind = Kind::SaveAll;
+        cx.join(move |cx| {
+            report_resumed(cx, &names);
+            Ok(())
+        });
+        cx.with_lead(Vec::new(), |cx| {
+            for save in saves {
+                cx.attempt(|cx| resume(cx, save));
+            }
+            Ok(())
+        })
+    });
+}
+
+fn resume(cx: &mut Context<'_>, mut save: Save) -> Result {
+    let not_saved = |why| Error::logged(format!("not saved, because {why}: {}", save.target()));
+    if !cx.env.can_lead() {
+        return Err(not_saved("another UI took over (press F2 and save again)"));
+    }
+    let found = save.find(cx.env.state());
+    save.buffer = found.ok_or_else(|| not_saved("its window was closed"))?;
+    let window = cx.env.node().window_of_buffer(save.buffer);
+    write_with_lease(cx, window.map(ViewId::Body), save)
+}
+
+fn report_resumed(cx: &mut Context<'_>, names: &str) {
+    if cx.task().report.error.is_some() || !cx.runtime.deferred_saves.is_empty() {
+        return;
+    }
+    // This message replaces the one about conflicts.
+    let is_recovered = |it: &Buffer| it.is_unsaved() && it.kind() != BufferKind::File;
+    if cx.env.state().buffers().any(|(_, it)| is_recovered(it)) {
+        cx.status(format!("saved without the edits in +Recovered: {names}"));
+    } else {
+        cx.status(format!("reconnected and saved {names}"));
+    }
+}
+
+fn targets(saves: &[Save]) -> String {
+    list(&saves.iter().map(Save::target).collect::<Vec<_>>())
+}
+
+fn write_with_lease(cx: &mut Context<'_>, body: Option<ViewId>, save: Save) -> Result {
+    match body {
+        Some(body) if !must_defer(cx) => cx.with_lease(body, |cx| write(cx, save)),
+        _ => write(cx, save),
+    }
+}
+
+pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
+    if must_defer(cx) {
+        defer(cx, save);
+        return Ok(());
+    }
+    let Save {
+        buffer,
+        is_forced,
+        cause,
+        ..
+    } = save;
     let found = cx.env.state().buffer(buffer);
-    let version = found.ok_or(NodeError::Missing("the buffer"))?.version();
+    let found = found.ok_or(NodeError::Missing("the buffer"))?;
+    if save.is_outdated(found) {
+        report_beside(cx, buffer);
+        return Err(Error::logged(format!(
+            "not saved: {} changed on disk meanwhile; check the text and save again",
+            save.name
+        )));
+    }
+    let version = found.version();
     let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
+    let path = save.path.clone();
     let is_own = path.is_none();
     let message = |request| ClientMessage::FilePut {
         request,
@@ -96,6 +187,12 @@ pub(crate) fn save(
         let mut error = match reply.answer {
             Ok(_) if is_own => return close_diff(cx, buffer),
             Ok(_) => return Ok(()),
+            // A tool asks for one version only.
+            Err(_) if must_defer(cx) && cause != SaveCause::Tool => {
+                save.unanswered = Some(version);
+                defer(cx, save);
+                return Ok(());
+            }
             Err(error) => error,
         };
         report_beside(cx, buffer);

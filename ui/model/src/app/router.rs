@@ -108,7 +108,7 @@ pub(super) struct Router {
     recent_files: RecentFiles,
     resave: Resave,
     obstacles: Obstacles,
-    exit_guard: ExitGuard,
+    pub(super) exit_guard: ExitGuard,
 }
 
 impl Router {

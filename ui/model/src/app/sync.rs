@@ -12,6 +12,7 @@ pub(super) mod inheritance;
 pub(super) mod lead;
 pub(super) mod overdue;
 pub(super) mod pending;
+mod private_edits;
 pub(super) mod receive;
 pub(super) mod recovery;
 mod sole_copies;

@@ -24,6 +24,7 @@ mod media;
 mod mouse;
 mod notices;
 mod offline;
+mod offline_saves;
 mod overlays;
 mod panels;
 mod panes;

@@ -12,6 +12,7 @@ export function post(message: FromWorker): void {
 export class Runner {
   private timers: number[] = [];
   private isSettled = false;
+  private isAtRisk = false;
   private hasEnded = false;
   private hasWarned = false;
   /** Queues a task behind the messages that have already arrived, without a timer's delay. */
@@ -96,7 +97,7 @@ export class Runner {
     }
   }
 
-  private wait({ delayMs, hasIdleWork, isSettled }: Wait): void {
+  private wait({ delayMs, hasIdleWork, isSettled, isAtRisk }: Wait): void {
     const schedule = (report: Report, ms: number) =>
       setTimeout(() => {
         this.run([{ report }]);
@@ -108,6 +109,8 @@ export class Runner {
     if (hasIdleWork) this.timers.push(schedule("rest", 0));
     if (isSettled !== this.isSettled) post({ type: "settled", isSettled });
     this.isSettled = isSettled;
+    if (isAtRisk !== this.isAtRisk) post({ type: "atRisk", isAtRisk });
+    this.isAtRisk = isAtRisk;
   }
 
   /** Appends to the spool, or clears it. */

@@ -1,28 +1,56 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
-use apex_core::exec::Engine;
+use apex_core::exec::{Engine, Kind};
 use apex_core::ids::{Seq, Shard};
 use apex_core::model::buffer::Buffer;
+use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
 use super::awaited;
 use super::gate::Gate;
 use super::pending;
+use super::private_edits;
 use super::recovery::Recovery;
 use crate::app::workspace::Workspace;
 use crate::spool::Typed;
 
 #[derive(Debug, Default)]
 pub(crate) struct ExitGuard {
-    /// The last warnings about private text.
-    private_warnings: Vec<String>,
+    /// The last result of [`losses`] that the user saw.
+    warned_losses: Vec<String>,
+    /// The unconfirmed private edits that the user has been warned about.
+    warned_edits: Vec<Revision>,
+    /// Whether the front end is closing, so that nobody can be asked.
+    is_forced: bool,
 }
 
 impl ExitGuard {
+    /// Exits without a question.
+    pub(crate) fn force(&mut self, ws: &mut Workspace) {
+        self.is_forced = true;
+        ws.leave("");
+    }
+
+    /// Returns whether leaving now would lose private edits without a warning.
+    pub(crate) fn must_ask(&self, ws: &Workspace) -> bool {
+        let is_new = |edit: &Revision| !self.warned_edits.contains(edit);
+        !self.is_forced && private_edits::unconfirmed(ws).iter().any(is_new)
+    }
+
+    /// Shows warnings, after one about any unconfirmed private edits.
+    pub(crate) fn ask(&mut self, ws: &mut Workspace, warnings: Vec<String>) {
+        self.warned_edits = private_edits::unconfirmed(ws);
+        let all: Vec<_> = unconfirmed_warning(ws)
+            .into_iter()
+            .chain(warnings)
+            .collect();
+        ws.error(&format!("Exit again to quit; {}", all.join("; ")));
+    }
+
     /// Exits, unless there are unsaved changes that the user has not been warned about.
     pub(crate) fn exit(&mut self, ws: &mut Workspace, engine: &mut Engine, recovery: &Recovery) {
-        if !ws.awaited.is_empty() && private_warnings(ws, engine, recovery).is_empty() {
+        if !ws.awaited.is_empty() && losses(ws, engine, recovery).is_empty() {
             return exit_waiting(ws, engine);
         }
         let (mut names, mut count, mut is_new) = (Vec::new(), 0, false);
@@ -48,15 +76,15 @@ impl ExitGuard {
         } else {
             "unsaved changes stay in the session"
         };
-        let mut warnings = private_warnings(ws, engine, recovery);
-        if is_new || !warnings.is_empty() && warnings != self.private_warnings {
-            self.private_warnings.clone_from(&warnings);
-            if !warnings.is_empty() && !names.is_empty() {
+        let mut warnings = losses(ws, engine, recovery);
+        if is_new || !warnings.is_empty() && warnings != self.warned_losses {
+            self.warned_losses.clone_from(&warnings);
+            if count > names.len() && !names.is_empty() {
                 // The status line may have no room for the second list.
                 warnings.insert(0, format!("{count} files are unsaved"));
             }
             warnings.extend((!names.is_empty()).then(|| format!("{state}: {}", list(&names))));
-            return ws.error(&format!("Exit again to quit; {}", warnings.join("; ")));
+            return self.ask(ws, warnings);
         }
         let label = &ws.state().meta().label;
         let message = if ws.session.is_viewer() {
@@ -86,6 +114,23 @@ fn exit_waiting(ws: &mut Workspace, engine: &mut Engine) {
     ws.leave("");
 }
 
+/// Describes what the session may not keep after this UI has exited.
+fn losses(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec<String> {
+    let mut warnings = private_warnings(ws, engine, recovery);
+    let deferred: Vec<&str> = engine.deferred_saves().collect();
+    if !deferred.is_empty() {
+        warnings.push(format!("exiting cancels the save of {}", list(&deferred)));
+    }
+    warnings
+}
+
+fn unconfirmed_warning(ws: &Workspace) -> Option<String> {
+    let edits = private_edits::unconfirmed(ws).into_iter();
+    let names: Vec<&str> = edits.map(|it| ws.state().shown_name(it.buffer())).collect();
+    (!names.is_empty())
+        .then(|| format!("unconfirmed private text is lost on exit: {}", list(&names)))
+}
+
 /// Warns if exiting would lose unsaved private text or leave it only in the daemon's memory.
 fn private_warnings(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec<String> {
     let is_saving = |id, version| engine.saving().any(|saved| saved == (id, version));
@@ -112,7 +157,27 @@ pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, gate: &Gate) -> b
         || !gate.is_empty()
         || client.is_recovering()
         || client.unsynced_count() > 0
-        || engine.saving().next().is_some()
+        || is_saving(engine)
+}
+
+fn is_saving(engine: &Engine) -> bool {
+    engine.saving().next().is_some()
+        || engine.deferred_saves().next().is_some()
+        || engine.is_busy_with(Kind::SaveAll)
+}
+
+/// Returns whether a front end should ask before it is closed.
+pub(crate) fn is_at_risk(
+    ws: &Workspace,
+    engine: &Engine,
+    gate: &Gate,
+    recovery: &Recovery,
+) -> bool {
+    !private_edits::unconfirmed(ws).is_empty()
+        || recovery.warning().is_some()
+        || is_saving(engine)
+        || ws.session.is_offline()
+            && (has_unconfirmed(ws, engine, gate) || !losses(ws, engine, recovery).is_empty())
 }
 
 /// Describes everything unconfirmed, for printing after the UI has exited.
@@ -137,6 +202,7 @@ pub(crate) fn report(
     }
     lines.extend(held);
     lines.extend(unjournaled_text(ws));
+    lines.extend(unconfirmed_warning(ws));
     if ws.session.is_offline() {
         lines.extend(private_warnings(ws, engine, recovery));
     }
@@ -146,6 +212,9 @@ pub(crate) fn report(
     for (buffer, _) in engine.saving() {
         let name = ws.state().buffer(buffer).map_or("a file", Buffer::name);
         lines.push(format!("{name}: apexd has not confirmed the save"));
+    }
+    for name in engine.deferred_saves() {
+        lines.push(format!("{name}: not saved, because apexd was disconnected"));
     }
     (!lines.is_empty()).then(|| lines.join("\n"))
 }

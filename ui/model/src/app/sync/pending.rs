@@ -139,6 +139,10 @@ pub(crate) fn admit_command(ws: &mut Workspace, mut invocation: Invocation) -> O
     if is_command(ws, &invocation, Kind::Exit) {
         return admit_exit(ws, invocation);
     }
+    // The engine defers such a save until the edits before it have arrived.
+    if ws.session.is_offline() && kind(ws, &invocation).saves() {
+        return Some(invocation);
+    }
     let Some(source) = ordered_view(ws, &invocation) else {
         return Some(invocation);
     };

@@ -154,9 +154,6 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
     let (mut world, view) = on("b\na|\n");
     world.disk.insert("/t/g".into(), "other".into());
     world.cut(0);
-    world.act(0, "key Ctrl-S");
-    assert_eq!(world.status(0), OFFLINE);
-    assert!(!world.disk.contains_key("/t/f"));
     world.edit(0, ",|sort");
     assert_eq!(world.status(0), OFFLINE);
     world.uis[0].app.open("/t/", "g");
@@ -172,18 +169,20 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
 }
 
 #[test]
-fn a_put_that_was_under_way_is_never_said_to_be_done() {
+fn a_put_that_was_under_way_is_repeated_after_reconnecting() {
     let (mut world, view) = on("text|");
     world.press_unheard(0, "Ctrl-S");
     assert!(!world.sent(0).is_empty());
     world.cut(0);
-    let words = "Put again: disconnected before apexd confirmed that /t/f was written";
-    assert_eq!(world.status(0), words);
+    assert_eq!(
+        world.status(0),
+        "offline; will save after reconnecting: /t/f"
+    );
+    let is_dirty = |world: &World| view::is_dirty(world.uis[0].app.ws.text(view).unwrap().1);
+    assert!(is_dirty(&world));
     world.connect(0);
-    assert!(world.text_of("/t/+Errors").unwrap().contains(words));
-    assert!(!world.disk.contains_key("/t/f"));
-    let (_, buffer, _) = world.uis[0].app.ws.text(view).unwrap();
-    assert!(view::is_dirty(buffer));
+    assert_eq!(world.disk["/t/f"], "text");
+    assert!(!is_dirty(&world));
     world.check_hashes();
 }
 

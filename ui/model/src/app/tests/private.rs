@@ -1,4 +1,4 @@
-//! Output about private buffers, as viewers get it.
+//! Output about private buffers, as viewers get it, and leaving with private edits.
 
 use apex_core::replica::viewer::Redactor;
 
@@ -55,4 +55,51 @@ fn viewers_get_neither_a_private_files_preview_nor_the_list_of_notices() {
     world.act(0, "key F3");
     assert!(world.text_of("+Notices").unwrap().contains("secret"));
     assert!(!viewer_sees(&world, "secret"));
+}
+
+/// Returns two UIs on a saved private file, which the first one holds.
+fn shared_secret() -> World {
+    let mut world = World::new(80, 24);
+    world.open("/t/secret", "|text");
+    world.join_sharing(80, 24);
+    world.act(0, "key F8\ntype Private\\n\nkey Ctrl-S");
+    world
+}
+
+#[test]
+fn leaving_with_unconfirmed_private_edits_asks_first() {
+    for (ui, script) in [(0, "type §"), (1, "type §"), (0, "type §\nkey Ctrl-S")] {
+        for link in ["silent", "cut"] {
+            let case = format!("{script} in UI {ui}, {link}");
+            let mut world = shared_secret();
+            assert!(!world.uis[ui].is_at_risk(), "{case}");
+            world.uis[ui].is_frozen = true;
+            if link == "cut" {
+                world.cut(ui);
+            }
+            world.act(ui, script);
+            assert!(world.uis[ui].is_at_risk(), "{case}");
+            assert!(!String::from_utf8_lossy(&world.uis[ui].spool).contains('§'));
+            world.act(ui, "key Ctrl-Q\nwait 2000");
+            world.update(ui, Event::Due);
+            assert_eq!(world.uis[ui].left, None, "{case}");
+            let warning = "unconfirmed private text is lost on exit";
+            assert!(world.status(ui).contains(warning), "{case}");
+            world.act(ui, "key Ctrl-Q\nwait 2000");
+            world.update(ui, Event::Due);
+            let message = world.uis[ui].left.as_ref().expect(&case);
+            assert!(message.contains(warning) && !message.contains('§'));
+        }
+    }
+}
+
+#[test]
+fn saving_private_text_and_leaving_over_a_slow_link_asks_nothing() {
+    let mut world = shared_secret();
+    world.uis[0].is_frozen = true;
+    world.act(0, "type x\nkey Ctrl-S\nkey Ctrl-Q");
+    world.uis[0].is_frozen = false;
+    world.run();
+    assert_eq!(world.disk["/t/secret"], "xtext");
+    assert!(world.uis[0].left.is_some());
 }

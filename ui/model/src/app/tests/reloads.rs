@@ -8,7 +8,7 @@ const FILE: &str = "/t/f";
 
 impl World {
     /// Proposes what the daemon does when the file has this text.
-    fn reload(&mut self, text: &str) {
+    pub(super) fn reload(&mut self, text: &str) {
         let state = self.authority.node().state();
         let buffer = state.buffer_named(FILE).unwrap();
         let old = state.buffer(buffer).unwrap();
@@ -17,7 +17,7 @@ impl World {
         let saved = Saved {
             version: base.next(),
             content: base.next(),
-            digest: [0; 32],
+            digest: [1; 32],
             path: FILE.into(),
             cause: apex_core::model::entry::SaveCause::Load,
         };

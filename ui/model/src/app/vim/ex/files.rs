@@ -20,6 +20,7 @@ use crate::input::vim::command::{Act, Command, Verb};
 use crate::input::{Edit, Input};
 
 const UNSAVED: &str = "the file has unsaved changes; save with :w, or add ! to discard them";
+const UNSAVED_OFFLINE: &str = "offline, so not saved yet; a :w is carried out after reconnecting";
 
 fn buffer<'a>(scene: &'a Scene<'_>) -> Option<(BufferId, &'a Buffer)> {
     let (id, buffer, _) = scene.ws.text(ViewId::Body(scene.view.window()?))?;
@@ -250,7 +251,8 @@ pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let close = match (is_changed, call.is_forced) {
         (true, true) => Some(apex("Delete")),
         (true, false) if is_awaited || !is_one_of_several || !ws.has_panes() => {
-            return Err(UNSAVED.into());
+            let is_offline = ws.session.is_offline();
+            return Err(if is_offline { UNSAVED_OFFLINE } else { UNSAVED }.into());
         }
         _ if is_awaited || is_one_of_several && !ws.has_panes() => Some(apex("Del")),
         _ => is_one_of_several.then(|| Step::Input(Input::action("close-pane"))),

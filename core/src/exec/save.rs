@@ -1,0 +1,66 @@
+//! A request to write a buffer, which can outlast a lost connection.
+
+use alloc::string::String;
+
+use crate::ids::{BufferId, Version};
+use crate::model::buffer::Buffer;
+use crate::model::entry::SaveCause;
+use crate::model::state::State;
+
+pub(crate) struct Save {
+    pub(super) buffer: BufferId,
+    pub(super) name: String,
+    /// The file to write instead of the buffer's own.
+    pub(super) path: Option<String>,
+    pub(super) is_forced: bool,
+    pub(super) cause: SaveCause,
+    /// Whether it has had to wait for a connection.
+    pub(super) is_deferred: bool,
+    /// The latest version that was sent without an answer. It may have been written.
+    pub(super) unanswered: Option<Version>,
+    /// The file as the user knew it.
+    digest: Option<[u8; 32]>,
+}
+
+impl Save {
+    pub(super) fn new(state: &State, buffer: BufferId, cause: SaveCause) -> Self {
+        let found = state.buffer(buffer);
+        Self {
+            buffer,
+            name: found.map_or("", Buffer::name).into(),
+            path: None,
+            is_forced: false,
+            cause,
+            is_deferred: false,
+            unanswered: None,
+            digest: found.and_then(Buffer::saved).map(|saved| saved.digest),
+        }
+    }
+
+    /// Returns the name of the file that it writes.
+    pub(super) fn target(&self) -> &str {
+        self.path.as_deref().unwrap_or(&self.name)
+    }
+
+    /// Returns its buffer, if that is open. A private one has a new id after a restart.
+    pub(super) fn find(&self, state: &State) -> Option<BufferId> {
+        match state.buffer(self.buffer) {
+            Some(_) => Some(self.buffer),
+            None => state
+                .buffer_named(&self.name)
+                .filter(|id| state.is_private(*id)),
+        }
+    }
+
+    /// Returns whether it must not be carried out, because the file was reloaded or saved by
+    /// someone else while it waited. The daemon notices any other change to the file.
+    pub(super) fn is_outdated(&self, buffer: &Buffer) -> bool {
+        let is_guarded = self.is_deferred && !self.is_forced && self.path.is_none();
+        is_guarded
+            && buffer.saved().is_some_and(|saved| {
+                let is_own =
+                    saved.cause != SaveCause::Load && Some(saved.version) <= self.unanswered;
+                Some(saved.digest) != self.digest && !is_own
+            })
+    }
+}
