@@ -7,9 +7,9 @@ use core::fmt;
 use crate::model::buffer::Buffer;
 use crate::model::records;
 use crate::text::charset::{Charset, EncodeError, NonAscii};
-use crate::text::edit::{self, Splice};
+use crate::text::edit::Splice;
 use crate::text::lines::BOM;
-use crate::text::{Span, Text};
+use crate::text::{Span, Text, diff};
 
 /// The buffer setting that names the encoding. Absent for UTF-8.
 pub const ENCODING: &str = records::ENCODING.key();
@@ -157,14 +157,14 @@ impl Reformat {
             };
         let is_new_guess = from.is_legacy() && to.is_legacy() && !buffer.is_modified();
         let is_reread = from != to && (counts.raw_count > 0 || is_undecided || is_new_guess);
-        let splice = if is_reread {
+        let splices = if is_reread {
             decode_again(buffer, to, counts)?
         } else {
-            convert(text, from, to, wants_bom || to.is_utf16())?
+            Vec::from_iter(convert(text, from, to, wants_bom || to.is_utf16())?)
         };
         Ok(Self {
-            is_conversion: !is_reread && splice.is_some(),
-            splices: splice.into_iter().collect(),
+            is_conversion: !is_reread && !splices.is_empty(),
+            splices,
             key: ENCODING,
             value: to.setting(),
         })
@@ -181,7 +181,7 @@ fn decode_again(
     buffer: &Buffer,
     to: Charset,
     counts: NonAscii,
-) -> Result<Option<Splice>, FormatError> {
+) -> Result<Vec<Splice>, FormatError> {
     let from = charset_of(buffer);
     let source = if !buffer.is_modified() || counts.character_count == 0 {
         from
@@ -193,7 +193,7 @@ fn decode_again(
     };
     let bytes = source.encode(buffer.text()).map_err(FormatError::Encode)?;
     let decoded = to.decode(&bytes).ok_or(FormatError::Malformed(to))?;
-    Ok(edit::difference(buffer.text(), &decoded.as_str().into()))
+    Ok(diff::splices(buffer.text(), &decoded.as_str().into()))
 }
 
 /// Returns the edit of the BOM. Even an empty one marks the buffer modified and can be undone.

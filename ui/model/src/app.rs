@@ -30,6 +30,7 @@ mod jumps;
 mod key_help;
 mod macros;
 mod media;
+mod moved_lines;
 mod notices;
 mod obstacles;
 mod outlines;

@@ -16,6 +16,7 @@ use apex_core::editing::motion::to_matching_bracket;
 use apex_core::editing::typing::{self, Extent};
 use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
 use apex_core::ids::{GroupId, Version, ViewId};
+use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::undo;
 use apex_core::text::Span;
 
@@ -30,6 +31,8 @@ use crate::input::{Edit, Erase, Motion};
 #[derive(Debug, Default)]
 pub(super) struct Editor {
     history: History,
+    /// The selections when the last command began, for an Undo that has none to restore.
+    before_command: Option<(ViewId, Anchor<Selections>)>,
     /// The view and focus epoch for which the fields below are valid.
     scope: Option<(ViewId, u64)>,
     undo_step: Option<OpenStep>,
@@ -70,6 +73,13 @@ impl Run {
 impl Editor {
     pub(super) const fn end_undo_step(&mut self) {
         self.undo_step = None;
+    }
+
+    pub(super) fn on_command(&mut self, ws: &Workspace) {
+        self.end_undo_step();
+        let body = ws.window_for(ws.command_view()).map(ViewId::Body);
+        let anchor = body.and_then(|it| ws.anchor(it, ws.selections(it), Gravity::Left));
+        self.before_command = body.zip(anchor);
     }
 
     /// Begins an undo step that lasts until it is released, whatever is edited meanwhile.
@@ -156,7 +166,7 @@ impl Editor {
         let (dot, after) = (before.primary().span(), plan.selections.clone());
         let start = plan.splices.first().map(|splice| splice.at.q0);
         let group = self.undo_group(ws, view, dot);
-        if start.is_none() && after == before || !folding::apply(ws, view, plan, group) {
+        if start.is_none() && after == before || !self.apply_plan(ws, view, plan, group) {
             return;
         }
         self.typed_from = match edit {
@@ -226,7 +236,7 @@ impl Editor {
         let group = self
             .held_group(ws, view)
             .unwrap_or_else(|| ws.node_mut().new_group());
-        folding::apply(ws, view, plan, group).then_some(())?;
+        self.apply_plan(ws, view, plan, group).then_some(())?;
         if is_change {
             self.history.record(Step {
                 group,
@@ -236,6 +246,15 @@ impl Editor {
             });
         }
         Some(group)
+    }
+
+    fn apply_plan(&self, ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> bool {
+        let others = rewrites::watch_others(ws, view, &plan.splices);
+        let is_applied = folding::apply(ws, view, plan, group);
+        for other in others {
+            other.finish(ws, &self.history);
+        }
+        is_applied
     }
 
     /// Returns the held undo step. Another takes its place once any of it has been undone.
@@ -271,8 +290,10 @@ impl Editor {
 
     /// Notes what a message has done to the views that [`rewrites::watch`] returned.
     pub(super) fn after_message(&mut self, ws: &mut Workspace, watched: Vec<rewrites::Watched>) {
-        for step in watched.into_iter().filter_map(|view| view.finish(ws)) {
-            self.history.record(step);
+        for view in watched {
+            if let Some(step) = view.finish(ws, &self.history) {
+                self.history.record(step);
+            }
         }
     }
 
@@ -326,10 +347,31 @@ impl Editor {
         is_undo: bool,
     ) {
         self.reset();
+        if let Some(selections) = self.around_rewrite(ws, view, group, is_undo) {
+            ws.set_selections(view, selections);
+        }
         for (view, selections) in self.history.restored(group, is_undo) {
             ws.set_selections(view, selections);
         }
         reveal(ws, view, ws.dot(view).q0, Reveal::Undone);
+    }
+
+    /// Returns the selections after undoing or redoing a reload or a format, in case none were
+    /// recorded for this text: another UI has edited since, or this one did not see the step.
+    fn around_rewrite(
+        &self,
+        ws: &Workspace,
+        view: ViewId,
+        group: GroupId,
+        is_undo: bool,
+    ) -> Option<Selections> {
+        let (_, buffer, _) = ws.text(view)?;
+        let step = rewrites::stepped(ws, buffer, group)?;
+        if is_undo && let Some(before) = self.history.restored(step, true).get(&view) {
+            return rewrites::carry(buffer, step, before);
+        }
+        let (_, selections) = self.before_command.as_ref().filter(|it| it.0 == view)?;
+        Some(selections.get(ws.node()))
     }
 }
 

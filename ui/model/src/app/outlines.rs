@@ -13,6 +13,7 @@ use apex_core::replica::node::decorations::Store;
 use apex_core::text::edit::{self, Bias, Splice};
 use apex_core::text::{Span, Text, diff};
 
+use super::moved_lines::{self, MovedLines};
 use crate::layout::folds::{Closed, Fold, line_at};
 use crate::layout::wrap::{Decor, Top};
 
@@ -159,13 +160,32 @@ impl Outline {
         if now == self.revision {
             return;
         }
+        let before = self.closed.folds().to_vec();
         // An anchor would give the new positions, but not whether the text between them changed.
         match node.edits_since(self.revision) {
             Some(changes) => changes.iter().for_each(|change| self.apply(change)),
             None => self.apply(&diff::splices(&self.text, buffer.text())),
         }
+        if self.closed.folds().len() < before.len() {
+            self.close_moved(node, buffer.text(), &before);
+        }
         self.revision = now;
         self.text = buffer.text().clone();
+    }
+
+    /// Closes those folds of the old text again whose lines are in the new one unchanged.
+    fn close_moved(&mut self, node: &Node, new: &Text, folds: &[Fold]) {
+        let edit = moved_lines::edit_since(node, self.revision, &self.text, new);
+        let Some(moved) = MovedLines::new(&self.text, new, &edit) else {
+            return;
+        };
+        let follow = |fold: &Fold| {
+            let [start, end] = [fold.hidden.q0, fold.hidden.q1].map(|q| self.text.align(q));
+            let at = moved.follow(Span::new(start, end))?;
+            let lines = [at.q0, at.q1].map(|q| new.line_of(q));
+            (new.line_content(at.q1).q1 == at.q1).then(|| Fold::of_lines(new, lines))
+        };
+        self.closed.close(folds.iter().filter_map(follow));
     }
 
     fn apply(&mut self, change: &[Splice]) {

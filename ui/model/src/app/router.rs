@@ -672,7 +672,7 @@ impl Router {
             }
             Ready::Vim(view, command) => self.run_vim(ws, view, &command),
             Ready::Command(invocation) => {
-                self.editor.end_undo_step();
+                self.editor.on_command(ws);
                 self.resave.on_command(ws, &invocation);
                 self.panel.on_command();
                 let effects = self.commands.start(ws, invocation);

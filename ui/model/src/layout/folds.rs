@@ -3,8 +3,8 @@
 //! 1. A closed fold is a pair of positions, independent of the layer that it came from. It
 //!    therefore outlives the layer and its tool.
 //! 2. It is kept only through edits that leave its text and the line feeds at both ends alone. That
-//!    one rule covers every author and every kind of edit. A line command then closes the folds
-//!    that it has kept whole.
+//!    one rule covers every author and every kind of edit. The folds that were only moved, or that
+//!    a line command has kept whole, are then closed again.
 
 use std::cmp::Reverse;
 

@@ -1,38 +1,43 @@
-//! Watches for edits that no UI has made, such as a reload or a formatter's. Undo then restores the
-//! selections, and a cursor at the end of a growing file follows it.
+//! Keeps a view's place through edits that were not made in it. Cursors follow moved lines and the
+//! end of a growing file, and undoing a reload or a format restores the selections.
 
 use std::collections::BTreeSet;
 
 use apex_core::editing::Selections;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, SERVER, Shard, ViewId};
+use apex_core::limits::PIECE_LEN_MAX;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::buffer::history::Group;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::model::proposal::Change;
+use apex_core::model::records::{REDOES, UNDOES};
 use apex_core::protocol::v2::ServerMessage;
-use apex_core::replica::anchor::Revision;
-use apex_core::text::Span;
+use apex_core::replica::anchor::{Anchor, Gravity, Revision};
+use apex_core::text::edit::{self, Bias, Splice};
+use apex_core::text::{Span, Text, diff};
 
-use super::history::Step;
+use super::history::{History, Step};
+use crate::app::moved_lines::{self, MovedLines};
 use crate::app::scroll::{Reveal, reveal, visible_cursor};
 use crate::app::workspace::Workspace;
 
-/// A view of a file before a message that may change it.
+/// A view of a file before something that may change it.
 #[derive(Debug)]
 pub(crate) struct Watched {
     view: ViewId,
     revision: Revision,
+    text: Text,
     /// The group that Undo would take back.
     group: Option<GroupId>,
     selections: Selections,
-    /// The end of the last line, if the only cursor is visible and at the end of the file.
-    tail: Option<u64>,
+    is_cursor_visible: bool,
 }
 
 pub(crate) fn watch(ws: &Workspace, message: &ServerMessage) -> Vec<Watched> {
-    if !ws.session.is_attached() || ws.session.is_acme() {
+    if !ws.session.is_attached() {
         return Vec::new();
     }
-    let windows = edited(message)
+    let windows = edited(ws, message)
         .into_iter()
         .flat_map(|id| ws.state().windows_of(id));
     windows
@@ -40,7 +45,18 @@ pub(crate) fn watch(ws: &Workspace, message: &ServerMessage) -> Vec<Watched> {
         .collect()
 }
 
-fn edited(message: &ServerMessage) -> BTreeSet<BufferId> {
+/// Watches the other views of a buffer that is about to be edited in `view`.
+pub(super) fn watch_others(ws: &Workspace, view: ViewId, edit: &[Splice]) -> Vec<Watched> {
+    if !moved_lines::may_move(edit) {
+        return Vec::new();
+    }
+    let buffer = ws.state().buffer_of(view).into_iter();
+    let views = buffer.flat_map(|id| ws.state().windows_of(id).map(ViewId::Body));
+    let others = views.filter(|other| *other != view);
+    others.filter_map(|other| Watched::new(ws, other)).collect()
+}
+
+fn edited(ws: &Workspace, message: &ServerMessage) -> BTreeSet<BufferId> {
     let of_change = |change: &Change| match change {
         Change::Edit { buffer, .. } => Some(*buffer),
         _ => None,
@@ -52,52 +68,60 @@ fn edited(message: &ServerMessage) -> BTreeSet<BufferId> {
     match message {
         ServerMessage::Propose(proposal) => proposal.changes.iter().filter_map(of_change).collect(),
         ServerMessage::Entries(entries) => entries.iter().filter_map(|it| of_shard(it.0)).collect(),
+        ServerMessage::Snapshot(_) => {
+            let visible = ws.geometry.visible_windows().map(ViewId::Body);
+            visible.filter_map(|it| ws.state().buffer_of(it)).collect()
+        }
         _ => BTreeSet::new(),
     }
 }
 
 impl Watched {
     fn new(ws: &Workspace, view: ViewId) -> Option<Self> {
-        let (id, buffer, shown) = ws.text(view)?;
-        if buffer.kind() != BufferKind::File {
-            return None;
-        }
-        let selections = ws.selections(view);
-        let last_line = buffer
-            .text()
-            .line_content(buffer.text().len().saturating_sub(1));
-        let is_at_end = selections.len() == 1
-            && shown.dot.is_empty()
-            && shown.dot.q0 >= end(ws, view)?
-            && visible_cursor(ws, view).is_some();
-        Some(Self {
+        let (id, buffer, _) = ws.text(view)?;
+        (buffer.kind() == BufferKind::File).then(|| Self {
             view,
             revision: ws.node().revision(id),
+            text: buffer.text().clone(),
             group: buffer.undo_group(),
-            selections,
-            tail: is_at_end.then_some(last_line.q1),
+            selections: ws.selections(view),
+            is_cursor_visible: visible_cursor(ws, view).is_some(),
         })
     }
 
-    /// Call this after the message. Returns the step that the daemon or a tool has made, if any.
-    pub(super) fn finish(self, ws: &mut Workspace) -> Option<Step> {
+    /// Call this after the change. Returns the step that the daemon or a tool has made, if any.
+    pub(super) fn finish(self, ws: &mut Workspace, history: &History) -> Option<Step> {
         let view = self.view;
-        let (_, buffer, _) = ws.text(view)?;
-        let group = buffer.undo_group()?;
-        if buffer.undo_groups().nth(1).map(Group::id) != self.group || Some(group) == self.group {
+        let (id, buffer, _) = ws.text(view)?;
+        // Cursors in retracted text must keep waiting for it.
+        if ws.node().revision(id) == self.revision || ws.session.client.is_recovering() {
             return None;
         }
-        let author = AttachmentId::issuer_of(group.raw());
-        let attached = ws.state().meta().attachments.get(&author);
-        if author != SERVER && attached?.kind != AttachmentKind::Tool {
-            return None;
+        let text = buffer.text().clone();
+        let edit = moved_lines::edit_since(ws.node(), self.revision, &self.text, &text);
+        let undone = self
+            .group
+            .filter(|it| buffer.redo_group() == Some(*it) && is_rewrite(ws, *it));
+        let made = buffer
+            .undo_group()
+            .filter(|it| Some(*it) != self.group && is_rewrite(ws, *it));
+        let is_single = buffer.undo_groups().nth(1).map(Group::id) == self.group;
+        // A buffer is modified between the steps of a large reload.
+        let growth = text.len_bytes().saturating_sub(self.text.len_bytes());
+        let is_reload = !buffer.is_modified() || growth > PIECE_LEN_MAX as u64 / 2;
+        if let Some(moved) = MovedLines::new(&self.text, &text, &edit) {
+            self.follow_lines(ws, &moved);
         }
-        if !buffer.is_modified() && self.has_only_grown(ws) {
-            let end = end(ws, view)?;
-            ws.set_dot(view, Span::at(end));
-            reveal(ws, view, end, Reveal::Near);
+        if let Some(group) = undone
+            && history.restored(group, false).get(&view) == Some(&self.selections)
+        {
+            ws.set_selections(view, history.restored(group, true).remove(&view)?);
         }
-        Some(Step {
+        let group = made?;
+        if is_reload && self.is_at_growing_end(ws, &edit) {
+            show_end(ws, view, &text);
+        }
+        is_single.then(|| Step {
             group,
             view,
             before: self.selections,
@@ -105,22 +129,101 @@ impl Watched {
         })
     }
 
-    fn has_only_grown(&self, ws: &Workspace) -> bool {
-        let Some((tail, edits)) = self.tail.zip(ws.node().edits_since(self.revision)) else {
-            return false;
-        };
-        edits
-            .iter()
-            .flatten()
-            .all(|it| it.at.is_empty() && it.at.q0 >= tail)
+    fn follow_lines(&self, ws: &mut Workspace, moved: &MovedLines<'_>) {
+        let current = ws.selections(self.view);
+        let dot = self.selections.primary().span();
+        let anchored = [Gravity::Left, Gravity::Inward]
+            .map(|gravity| Anchor::new(self.revision, dot, gravity).get(ws.node()));
+        // Otherwise the change came with a selection of its own.
+        if !anchored.contains(&current.primary().span()) {
+            return;
+        }
+        let spans: Vec<Span> = self.selections.spans().collect();
+        let spans = Anchor::new(self.revision, spans, Gravity::Inward).get(ws.node());
+        let mut spans = spans.into_iter();
+        let mut has_moved = false;
+        let followed = self.selections.transform(|selection| {
+            let anchored = spans.next().unwrap_or_default();
+            let span = moved.follow(selection.span()).unwrap_or(anchored);
+            has_moved |= span != anchored;
+            selection.with_span(span)
+        });
+        if has_moved {
+            let head = followed.primary().head;
+            ws.set_selections(self.view, followed);
+            if self.is_cursor_visible {
+                reveal(ws, self.view, head, Reveal::Near);
+            }
+        }
+    }
+
+    /// Returns whether the only cursor was at the end of the file, and the edit only appends.
+    fn is_at_growing_end(&self, ws: &Workspace, edit: &[Splice]) -> bool {
+        let dot = self.selections.primary().span();
+        let tail = last_line(&self.text).q1;
+        self.selections.len() == 1
+            && dot.is_empty()
+            && dot.q0 >= end(ws, &self.text)
+            && (self.is_cursor_visible || is_hidden(ws, self.view))
+            && edit.iter().all(|it| it.at.is_empty() && it.at.q0 >= tail)
     }
 }
 
+/// Returns whether the daemon or a tool made an undo step. acme gives those no special treatment.
+fn is_rewrite(ws: &Workspace, group: GroupId) -> bool {
+    let author = AttachmentId::issuer_of(group.raw());
+    let attached = ws.state().meta().attachments.get(&author);
+    let is_tool = attached.is_some_and(|it| it.kind == AttachmentKind::Tool);
+    (author == SERVER || is_tool) && !ws.session.is_acme()
+}
+
+/// Returns the step of the daemon or a tool that Undo or Redo has just passed. `group` is that
+/// step, or its inverse if other UIs have edited since.
+pub(super) fn stepped(ws: &Workspace, buffer: &Buffer, group: GroupId) -> Option<GroupId> {
+    let mut links = [UNDOES, REDOES].into_iter();
+    let subject = links.find_map(|it| it.at(group).get(buffer));
+    Some(subject.unwrap_or(group)).filter(|it| is_rewrite(ws, *it))
+}
+
+/// Carries selections from the text before an earlier undo step into the current text.
+pub(super) fn carry(buffer: &Buffer, step: GroupId, selections: &Selections) -> Option<Selections> {
+    let depth = buffer.undo_groups().position(|it| it.id() == step)?;
+    let mut text = buffer.text().clone();
+    for group in buffer.undo_groups().take(depth + 1) {
+        edit::apply(&mut text, &group.reversal());
+    }
+    Some(selections.map(&diff::splices(&text, buffer.text()), Bias::Left))
+}
+
+fn show_end(ws: &mut Workspace, view: ViewId, text: &Text) {
+    let end = end(ws, text);
+    ws.set_dot(view, Span::at(end));
+    if is_hidden(ws, view) {
+        // Its height is not known until it is shown.
+        let above = u64::from(ws.geometry.size.height / 4);
+        ws.set_origin(
+            view,
+            text.line_start(text.line_of(end).saturating_sub(above)),
+        );
+    } else {
+        reveal(ws, view, end, Reveal::Near);
+    }
+}
+
+fn is_hidden(ws: &Workspace, view: ViewId) -> bool {
+    ws.geometry
+        .visible_windows()
+        .all(|it| ViewId::Body(it) != view)
+}
+
 /// Returns where the key for the end of the file puts the cursor.
-fn end(ws: &Workspace, view: ViewId) -> Option<u64> {
-    let text = ws.text(view)?.1.text();
-    Some(match ws.has_vim_keys() {
-        true => text.line_content(text.len().saturating_sub(1)).q0,
+fn end(ws: &Workspace, text: &Text) -> u64 {
+    match ws.has_vim_keys() {
+        true => last_line(text).q0,
         false => text.len(),
-    })
+    }
+}
+
+fn last_line(text: &Text) -> Span {
+    text.line_content(text.len().saturating_sub(1))
 }

@@ -15,7 +15,7 @@ use apex_core::replica::buffers;
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::windows::{self, Placement};
 use apex_core::text::edit::{self, Splice};
-use apex_core::text::{Span, Text};
+use apex_core::text::{Span, Text, diff};
 
 /// The most characters in one entry.
 const PIECE_COUNT_MAX: usize = limits::PIECE_LEN_MAX / 4;
@@ -140,9 +140,8 @@ fn put_back(
         }
         return Ok(None);
     }
-    if let Some(splice) = edit::difference(current.text(), copy.text()) {
-        replace(node, id, &splice)?;
-    }
+    let splices = diff::splices(current.text(), copy.text());
+    replace(node, id, splices)?;
     for record in [records::ENCODING, records::EOL] {
         node.append_buffer(id, record.replace(record.get(copy)).into())?;
     }
@@ -159,12 +158,11 @@ fn put_back(
     Ok(Some(shown))
 }
 
-/// Applies a splice of any size as one undo step.
-fn replace(node: &mut Node, id: BufferId, splice: &Splice) -> Result<(), NodeError> {
+/// Applies an edit of any size as one undo step.
+fn replace(node: &mut Node, id: BufferId, splices: Vec<Splice>) -> Result<(), NodeError> {
     let group = Some(node.new_group());
-    let mut at = splice.at;
-    for piece in pieces(&Text::from(splice.text.as_str())) {
-        let splices = vec![Splice::new(at, piece.as_str())].into();
+    for step in edit::steps(splices).into_iter().filter(|it| !it.is_empty()) {
+        let splices = step.into();
         let dot = None;
         node.append_buffer(
             id,
@@ -174,7 +172,6 @@ fn replace(node: &mut Node, id: BufferId, splice: &Splice) -> Result<(), NodeErr
                 dot,
             },
         )?;
-        at = Span::at(at.q0 + piece.chars().count() as u64);
     }
     Ok(())
 }

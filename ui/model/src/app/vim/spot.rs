@@ -9,6 +9,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::text::{Span, Text};
 
+use crate::app::moved_lines::{self, MovedLines};
 use crate::app::workspace::Workspace;
 
 #[derive(Clone, Debug)]
@@ -74,6 +75,9 @@ impl Spot {
         if self.character.revision() == revision {
             return;
         }
+        if let Some(q) = self.in_moved_line(ws, revision, old) {
+            return self.move_to(ws, q);
+        }
         let (character, successor) = (self.character.get(ws.node()), self.successor.get(ws.node()));
         let first = || lines::number(text, successor.q0);
         let (depth, column) = match &self.origin {
@@ -92,6 +96,24 @@ impl Spot {
             let line = lines::content(text, (first() + depth).min(last));
             self.move_to(ws, (line.q0 + column).min(line.q1));
         }
+    }
+
+    /// Follows a position in the text at a revision, if lines may have been moved since.
+    fn in_moved_line(&self, ws: &Workspace, revision: Revision, q: u64) -> Option<u64> {
+        let Origin::Present(old) = &self.origin else {
+            return None;
+        };
+        // As in vim, a mark keeps its line number in the single splice of :sort or a filter.
+        if let Some(edits) = ws.node().edits_since(revision)
+            && !edits
+                .iter()
+                .any(|it| it.len() > 1 && moved_lines::may_move(it))
+        {
+            return None;
+        }
+        let new = ws.node().shown(self.buffer())?.text();
+        let edit = moved_lines::edit_since(ws.node(), revision, old, new);
+        Some(MovedLines::new(old, new, &edit)?.follow(Span::at(q))?.q0)
     }
 
     fn move_to(&mut self, ws: &Workspace, q: u64) {

@@ -382,3 +382,16 @@ fn vim_keys_take_a_closed_fold_for_one_line() {
         assert_eq!(rig.text().to_string(), text, "{keys}");
     }
 }
+
+#[test]
+fn a_fold_stays_closed_when_any_ui_moves_its_lines() {
+    for ui in 0..2 {
+        let mut rig = Rig::folded();
+        let hidden = rig.hidden();
+        rig.world.set("keys", "vim");
+        rig.world.join_sharing(80, 24);
+        rig.world.vim(ui, ":2,6m$<CR>");
+        assert_eq!(rig.text().to_string(), format!("top\nlast\n{OUTER}\n"));
+        assert_eq!(rig.hidden(), hidden, "{ui}");
+    }
+}

@@ -3,7 +3,7 @@
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::{self, Put, Side};
-use apex_core::editing::{Plan, Selections};
+use apex_core::editing::{Context, Plan, Selections};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
@@ -78,6 +78,11 @@ pub(super) fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 /// Inserts lines after the line with a number from 1, and goes to the last of them.
 fn insert(scene: &mut Scene<'_>, after: u64, text: String) -> Result<Next> {
     let (cx, count) = (scene.cx()?, text.matches('\n').count() as u64);
+    scene.apply(cx.selections().clone(), insertion(&cx, after, text)?)?;
+    stay(scene, after + count - 1)
+}
+
+fn insertion(cx: &Context<'_>, after: u64, text: String) -> Result<Plan> {
     let at: Selections = Span::at(lines::content(cx.text(), after.saturating_sub(1)).q0).into();
     let how = Put::new(
         if after == 0 {
@@ -88,13 +93,8 @@ fn insert(scene: &mut Scene<'_>, after: u64, text: String) -> Result<Next> {
         1,
         false,
     );
-    let plan = operator::put(
-        &cx.clone().with_selections(at),
-        &Clip::new(text, Shape::Lines),
-        how,
-    )?;
-    scene.apply(cx.selections().clone(), plan)?;
-    stay(scene, after + count - 1)
+    let cx = cx.clone().with_selections(at);
+    Ok(operator::put(&cx, &Clip::new(text, Shape::Lines), how)?)
 }
 
 /// Returns the number, from 1, of the line that `:move` or `:copy` puts lines after.
@@ -124,19 +124,25 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     }
     let cx = scene.cx()?;
     let (regions, count) = (call.regions(&cx), last - first + 1);
-    let (text, plan) = (
-        operator::copy(&cx, &regions).text().to_owned(),
-        operator::delete(&cx, &regions),
-    );
+    let text = operator::copy(&cx, &regions).text().to_owned();
+    let top = if after > last { after - count } else { after };
+    // Only in a single edit can other UIs recognize the lines as moved.
+    let mut plan = operator::delete(&cx, &regions);
+    plan.splices
+        .extend(insertion(&cx.clone().with_folds(&[]), after, text)?.splices);
+    plan.splices.sort_by_key(|splice| splice.at);
+    plan.kept_lines.push((first..last + 1, top));
     let carried = marks_in(scene, call.content(&cx));
     scene.apply(cx.selections().clone(), plan)?;
-    let after = if after > last { after - count } else { after };
-    let next = insert(scene, after, text)?;
-    let start = lines::content(scene.cx()?.text(), after).q0;
+    let bottom = top + count - 1;
+    let cx = scene.cx()?;
+    let [start, end] = [top, bottom].map(|line| lines::content(cx.text(), line).q0);
+    scene.mark(marks::CHANGED, [start, end]);
+    scene.mark([marks::LAST_CHANGE], [start]);
     for (name, offset) in carried {
         scene.mark([name], [start + offset]);
     }
-    Ok(next)
+    stay(scene, bottom)
 }
 
 /// Returns the marks in a span or at its end, with their distances from its start.
