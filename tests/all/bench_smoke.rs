@@ -212,6 +212,12 @@ fn the_diff_bench_gets_patches_that_git_accepts() {
 }
 
 #[test]
+fn the_reload_bench_gets_the_text_of_the_file() {
+    let table = apex_tests::bench::reload::run(1, 200_000).unwrap();
+    assert!(table.to_string().contains("200000"));
+}
+
+#[test]
 fn the_tree_bench_opens_and_closes_the_tree() {
     let table = apex_tests::bench::tree::run(2, 150).unwrap().to_string();
     assert!(table.contains("150"), "{table}");

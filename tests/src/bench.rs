@@ -54,6 +54,8 @@ pub mod attach;
 
 pub mod open;
 
+pub mod reload;
+
 pub mod find;
 
 pub mod diff;
@@ -76,7 +78,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 27] = [
+pub const NAMES: [&str; 28] = [
     "edit",
     "scale",
     "snapshot",
@@ -97,6 +99,7 @@ pub const NAMES: [&str; 27] = [
     "followers",
     "attach",
     "open",
+    "reload",
     "find",
     "diff",
     "tree",
@@ -159,6 +162,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
+        "reload" => reload::run(5, 100_000_000)?,
         "find" => find::run(9, 100_000, 100_000_000)?,
         "diff" => diff::run(5, 10_000)?,
         "tree" => tree::run(21, 100_000)?,
