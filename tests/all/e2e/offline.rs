@@ -3,14 +3,14 @@
 use std::fs;
 use std::path::Path;
 
-use apex_core::model::entry::{AttachmentKind, SaveCause};
+use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::Takeover;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 
 use super::restart::open;
 use super::takeover::wait_said;
-use super::{EXIT, PUT, TO_END, TO_TAG, behind, screen, text, wait_end, wait_saved, wait_window};
+use super::{EXIT, PUT, TO_END, TO_TAG, behind, screen, text, wait_end, wait_window};
 
 /// A screen on a file is killed before the daemon hears of its last keys, which end with `lost`.
 fn lose_keys(home: &Home, path: &Path, keys: &[&str], lost: &str) {

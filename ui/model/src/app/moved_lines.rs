@@ -82,7 +82,14 @@ impl<'a> MovedLines<'a> {
         let len = line.trim().chars().count() as u64;
         let q = content(self.old, number).q0 + indent;
         let start = self.mapping.map(q, Bias::Right);
-        let is_whole = self.mapping.map(q + len, Bias::Left) == start + len;
+        let survives = |q, len| {
+            self.mapping.map(q, Bias::Right) + len == self.mapping.map(q + len, Bias::Left)
+        };
+        let is_whole = match len {
+            // A blank line needs the line ending on one of its sides.
+            0 => survives(q.saturating_sub(1), 1) || survives(q, 1),
+            _ => survives(q, len),
+        };
         (is_whole && self.new.slice(self.new.line_content(start)).trim() == line.trim())
             .then(|| self.new.line_of(start))
     }

@@ -137,12 +137,15 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     let bottom = top + count - 1;
     let cx = scene.cx()?;
     let [start, end] = [top, bottom].map(|line| lines::content(cx.text(), line).q0);
+    // A cursor inside a closed fold would open it.
+    let fold = scene.ws.decor(scene.view).fold_over(end);
+    let row = fold.map_or(bottom, |it| cx.text().line_of(it.q0));
     scene.mark(marks::CHANGED, [start, end]);
     scene.mark([marks::LAST_CHANGE], [start]);
     for (name, offset) in carried {
         scene.mark([name], [start + offset]);
     }
-    stay(scene, bottom)
+    stay(scene, row)
 }
 
 /// Returns the marks in a span or at its end, with their distances from its start.
