@@ -212,6 +212,10 @@ impl App {
             Event::Lost(why) if ws.session.is_attached() => {
                 self.connection.lose(ws, why);
                 self.router.call_engine(&mut self.ws, Engine::disconnected);
+                for save in pending::take_saves(&mut self.ws) {
+                    self.router
+                        .call_engine(&mut self.ws, |engine, env| engine.start(env, save));
+                }
             }
             Event::Lost(why) => {
                 self.end(format!("disconnected before the session was loaded: {why}"));

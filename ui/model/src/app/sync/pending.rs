@@ -204,6 +204,18 @@ pub(crate) fn cancel_focus_moves(ws: &mut Workspace) {
     ws.pending.retain(|_| is_kept.next().unwrap_or(true));
 }
 
+/// Takes the saves out of the queue, where they would hold back all typing while offline.
+pub(crate) fn take_saves(ws: &mut Workspace) -> Vec<Invocation> {
+    let save = |(_, task): (ViewId, &Task)| match task {
+        Task::Command(it, _) if kind(ws, it).saves() => Some(it.clone()),
+        _ => None,
+    };
+    let saves: Vec<_> = ws.pending.tasks().map(save).collect();
+    let mut is_kept = saves.iter().map(Option::is_none);
+    ws.pending.retain(|_| is_kept.next().unwrap_or(true));
+    saves.into_iter().flatten().collect()
+}
+
 fn moves_focus(ws: &Workspace, task: &Task) -> bool {
     match task {
         Task::Command(

@@ -1,7 +1,7 @@
 //! Finds the edits of private buffers that only this UI has. No spool holds them.
 
 use apex_core::ids::{BufferId, Seq, Shard};
-use apex_core::model::entry::{BufferOp, Op};
+use apex_core::model::entry::{BufferKind, BufferOp, Op};
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::pending::{Role, Task as _};
 
@@ -18,8 +18,10 @@ pub(super) fn unconfirmed(ws: &Workspace) -> Vec<Revision> {
             || has_queued_edit(ws, *id)
             || has_unsynced_edit(ws, *id)
     };
-    let private = node.state().private_buffers().map(|(id, _)| id);
+    let private = node.state().private_buffers();
     private
+        .filter(|(_, buffer)| buffer.kind() != BufferKind::Tag)
+        .map(|(id, _)| id)
         .filter(is_unconfirmed)
         .map(|id| node.revision(id))
         .collect()

@@ -79,9 +79,12 @@ fn a_save_on_a_silent_link_is_carried_out_too() {
         world.uis[ui].is_frozen = true;
         world.act(ui, "type x\nkey Ctrl-S");
         world.cut(ui);
+        assert!(world.status(ui).contains("will save after reconnecting"));
+        world.act(ui, "type y");
+        assert!(world.uis[ui].app.grid().to_text().contains("xya"));
         world.uis[ui].is_frozen = false;
         world.connect(ui);
-        assert_eq!(world.disk[FILE], "xa\r\nb\r\nc\r\n");
+        assert_eq!(world.disk[FILE], "xya\r\nb\r\nc\r\n");
     }
 }
 

@@ -83,7 +83,7 @@ fn leaving_with_unconfirmed_private_edits_asks_first() {
             world.act(ui, "key Ctrl-Q\nwait 2000");
             world.update(ui, Event::Due);
             assert_eq!(world.uis[ui].left, None, "{case}");
-            let warning = "unconfirmed private text is lost on exit";
+            let warning = "unconfirmed private text is lost on exit: /t/secret";
             assert!(world.status(ui).contains(warning), "{case}");
             world.act(ui, "key Ctrl-Q\nwait 2000");
             world.update(ui, Event::Due);
