@@ -70,7 +70,7 @@ use self::review::Review;
 use self::shards::ShardChanges;
 use self::sharing::Requests;
 use super::departures;
-use super::draft::history::Draft;
+use super::draft::history::{Draft, Stage};
 use super::draft::stored::{Stored, Update, Writer};
 use super::node::marks::{Checker, Verdict};
 use super::node::{Node, NodeError};
@@ -854,6 +854,24 @@ impl Client {
         let drafts = node.drafts.public(&node.state).into_iter();
         let drafts = drafts.map(|draft| (draft, node.shown(draft.target.id)));
         writer.follow(node.attachment, drafts.collect(), is_online)
+    }
+
+    /// Internal: returns the name and the inserted text of each draft, except private ones.
+    #[doc(hidden)]
+    pub fn drafted_texts(&self) -> impl Iterator<Item = (&str, String)> {
+        let drafts = self
+            .node
+            .iter()
+            .flat_map(|node| node.drafts.public(&node.state));
+        drafts.map(|draft| (draft.target.name.as_str(), draft.typed()))
+    }
+
+    /// Internal: returns whether the user has edits of a buffer that the daemon has not stored.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn owes(&self, id: BufferId) -> bool {
+        let draft = self.node().and_then(|node| node.drafts.all.get(&id));
+        draft.is_some_and(|it| it.has(Stage::is_owed))
     }
 
     /// Internal: takes over the draft that an earlier client of `session` has stored. That of

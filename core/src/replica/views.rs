@@ -16,6 +16,7 @@ use alloc::vec::Vec;
 use super::anchor::{Anchor, Gravity, Revision};
 use super::buffers;
 use super::client::{Client, ClientEvent};
+use super::draft::history::Stage;
 use super::node::refusals::refused;
 use super::node::{Node, NodeError};
 use super::rewriting::{self, Rewrite};
@@ -200,7 +201,12 @@ impl Views {
                 .unsynced_buffers()
                 .filter_map(|id| node.state().buffer(id));
             let files = unsynced.filter(|buffer| buffer.kind() == BufferKind::File);
-            let views = files.flat_map(Buffer::views).map(|(view, _)| view);
+            let drafts = node.drafts.all.values().filter(|it| it.has(Stage::is_owed));
+            let edited = drafts.filter_map(|it| node.state().buffer(it.target.id));
+            let views = files
+                .chain(edited)
+                .flat_map(Buffer::views)
+                .map(|(view, _)| view);
             let views = views.chain(self.lists.keys().copied()).chain(focus);
             let views = views.filter(|view| !self.is_local(node, *view));
             at_risk.extend(views.filter_map(|view| logged(node, view)));

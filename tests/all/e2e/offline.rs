@@ -156,7 +156,7 @@ fn typing_while_the_daemon_stops_neither_restarts_it_nor_loses_a_key() {
 }
 
 #[test]
-fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_once() {
+fn what_a_screen_typed_that_ended_without_its_daemon_is_restored_by_the_next_one_once() {
     for is_killed in [true, false] {
         let home = Home::new();
         let path = home.file("a.txt", b"");
@@ -184,15 +184,13 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
             assert_eq!(code, 1, "{last}");
             assert!(last.contains("the next time you start apex"), "{last}");
         }
-        let recovered = home.files().join("+Recovered");
-        let words = format!("typed in {} and overtaken:\nlost\n", text(&path));
         for is_first in [true, false] {
             let mut pty = Pty::apex(&home, &[]);
-            peer.wait_buffer(&recovered, |buffer| *buffer.text() == words.as_str().into());
-            pty.wait_for("+Recovered Del");
+            wait_end(&mut peer, &path, "kept lost");
+            pty.wait_for("kept lost");
             if is_first {
                 // This message would replace the warning.
-                pty.wait_for("are in +Recovered");
+                pty.wait_for("text typed in");
             }
             // Exit as the very first key would abandon start-up without a warning.
             pty.keys("\x0c");
@@ -208,7 +206,7 @@ fn what_a_screen_typed_that_ended_without_its_daemon_is_shown_by_the_next_one_on
             let left: Vec<_> = left.map(|path| (fs::read_to_string(&path), path)).collect();
             assert!(left.is_empty(), "{left:?}");
         }
-        assert_eq!(home.ok(&["cat", text(&path)]), "kept ");
+        assert_eq!(home.ok(&["cat", text(&path)]), "kept lost");
     }
 }
 
@@ -218,7 +216,8 @@ fn what_a_killed_screen_typed_in_a_tag_is_shown_by_the_next_one() {
     let path = home.file("a.txt", b"");
     let _daemon = home.daemon();
     lose_keys(&home, &path, &[TO_TAG, TO_END, " make lost"], "lost");
-    check_recovered(&home, &path, " make lost");
+    Pty::apex(&home, &[]).wait_for(" make lost");
+assert!(!home.ok(&["ls", "--buffers"]).contains("+Recovered"));
 }
 
 #[test]

@@ -316,9 +316,7 @@ fn what_was_typed_and_did_not_arrive_is_shown_on_its_own_machine_only() {
     assert_eq!(left(), 1, "the daemon here has no such session");
     assert!(!machines.here.ok(&["ls", "--buffers"]).contains("Recovered"));
     let _pty = machines.screen(&["--ssh", "there"]);
-    let recovered = machines.there.path().join("+Recovered");
-    let words = format!("typed in {} and overtaken:\nlost\n", text(&path));
-    peer.wait_buffer(&recovered, |buffer| *buffer.text() == words.as_str().into());
+    wait_end(&mut peer, &path, "kept lost");
 }
 
 /// Runs `apex --ssh there ls` and returns what it says against that.

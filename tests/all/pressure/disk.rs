@@ -149,12 +149,7 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
     assert_eq!(home.ok(&["cat", text(&path)]), typed);
     let next = Pty::apex(home, &[]);
     next.wait_for("last words");
-    let recovered = home.files().join("+Recovered");
-    wait_end(
-        &mut Peer::follow(home),
-        &recovered,
-        "overtaken:\nlast words\n",
-    );
+    wait_end(&mut Peer::follow(home), &path, ", stilllast words");
 }
 
 #[test]

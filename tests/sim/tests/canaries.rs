@@ -3,7 +3,7 @@
 
 use apex_sim::canaries::{Canary, InputCanary, find, find_input};
 use apex_sim::is_long_run;
-use apex_sim::run::SHARED_SEED;
+use apex_sim::run::{MERGING_SEED, SHARED_SEED};
 
 /// Most worlds that a short run has for one of them; a long run (`APEX_LONG`) looks for all.
 const SHORT_COUNT: u64 = 1500;
@@ -60,6 +60,9 @@ fn every_known_bug_is_found() {
     for canary in InputCanary::ALL {
         let seeds = match canary {
             InputCanary::NeverHidden => HIDDEN_SEED..HIDDEN_SEED + 1,
+            InputCanary::AllOrNothing
+            | InputCanary::DeletionsLost
+            | InputCanary::ArrivalIgnored => MERGING_SEED + 1..MERGING_SEED + SHORT_COUNT,
             _ => shared(),
         };
         let found = find_input(*canary, seeds);

@@ -22,7 +22,7 @@ use apex_core::text::Text;
 use apex_core::text::edit::difference;
 
 pub use self::frame::Frame;
-pub(crate) use self::typed::Typed;
+use self::typed::Typed;
 
 /// The sequence number of queued text, which is in no log yet.
 const HELD: Seq = Seq::new(u64::MAX);

@@ -166,7 +166,7 @@ impl Driver {
             if let Some(query) = self.startup.next_query() {
                 return self.send(&ClientFrame::Message(query));
             }
-            if self.startup.typed().is_empty() {
+            if !self.startup.has_edits() {
                 self.outputs.push_back(Output::RemoveOrphans);
             }
             self.model = Some(std::mem::take(&mut self.startup).into_model());

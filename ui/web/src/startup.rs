@@ -103,15 +103,17 @@ impl Startup {
             .extend(paths.iter().filter_map(|path| found.remove(path)));
     }
 
-    /// Returns the text of earlier pages that the daemon lacks.
-    pub(crate) fn typed(&self) -> Vec<(String, String)> {
-        self.orphans.iter().flat_map(Recording::typed).collect()
+    /// Returns whether the spools of earlier pages have edits that the daemon may lack.
+    pub(crate) fn has_edits(&self) -> bool {
+        !self.orphans.iter().all(Recording::is_empty)
     }
 
     pub(crate) fn into_model(self) -> Model {
         apex_ui_model::pages::provide(apex_manual::PAGES);
         let mut opening = Opening::default();
-        opening.typed = self.typed();
+        for orphan in &self.orphans {
+            opening.inherit(orphan);
+        }
         let is_damaged = self.orphans.iter().any(Recording::is_damaged);
         let damage = "browser storage is damaged: some unconfirmed edits cannot be recovered";
         let start = self.start;

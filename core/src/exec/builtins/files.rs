@@ -68,7 +68,7 @@ pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     cx.status(format!("saving {} files", files.len()));
     for id in files {
         let save = Save::new(cx.env.state(), id, SaveCause::PutAll);
-        let body = cx.env.node().window_of_buffer(id).map(ViewId::Body);
+        let body = windows::window_of_buffer(cx.env.node(), id).map(ViewId::Body);
         cx.attempt(|cx| write_with_lease(cx, body, save));
     }
     Ok(())
@@ -122,7 +122,7 @@ fn resume(cx: &mut Context<'_>, mut save: Save) -> Result {
     }
     let found = save.find(cx.env.state());
     save.buffer = found.ok_or_else(|| not_saved("its window was closed"))?;
-    let window = cx.env.node().window_of_buffer(save.buffer);
+    let window = windows::window_of_buffer(cx.env.node(), save.buffer);
     write_with_lease(cx, window.map(ViewId::Body), save)
 }
 

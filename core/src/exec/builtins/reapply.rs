@@ -11,7 +11,8 @@ use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{Shard, Version, ViewId};
 use crate::model::buffer::is_recovered_name;
-use crate::replica::node::rewriting::Rewrite;
+use crate::replica::rewriting::{self, Rewrite};
+use crate::replica::windows;
 use crate::text::conflict::block::{Block, Mismatch};
 use crate::text::edit::Splice;
 use crate::text::{Span, name};
@@ -80,7 +81,7 @@ impl Choice {
         let mut windows = buffers
             .filter(|(_, buffer)| buffer.name() == name)
             .filter(|(_, buffer)| !name.is_empty() || self.block.locate(buffer.text()).is_ok())
-            .filter_map(|(id, _)| env.node().window_of_buffer(id));
+            .filter_map(|(id, _)| windows::window_of_buffer(env.node(), id));
         let first = windows.next()?;
         windows.next().is_none().then_some(ViewId::Body(first))
     }
@@ -139,8 +140,7 @@ impl Choice {
         let message = format!("reapplied at {}:{line}", name::list(&[file.name()]));
         let node = cx.env.node_mut();
         let group = node.new_group();
-        node.rewrite(parts, group)
-            .map_err(|refusal| refuse(&refusal.to_string()))?;
+        rewriting::rewrite(node, parts, group).map_err(|refusal| refuse(&refusal.to_string()))?;
         cx.focus(target, open::ROWS_MIN)?;
         let cursor = cx.env.buffer(target)?.1.text().align(at.q0);
         open::reveal(cx, target, Span::at(cursor))?;

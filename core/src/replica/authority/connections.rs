@@ -224,6 +224,7 @@ impl Authority {
         };
         for id in self.attachments.ids_where(is_predecessor) {
             out.extend(self.attachments.connection_of(id).map(Output::Close));
+            self.proposals.revoke_author(id);
             self.detach(now, id);
         }
     }

@@ -191,8 +191,8 @@ impl Durability {
     }
 
     /// Acknowledges all that a client has ever appended, before it gets a snapshot or missed
-    /// entries. An acknowledgement may have been lost, and the client must know where its tail
-    /// begins even if another leader has appended since. With a journal, the metalog's first entry
+    /// entries. An acknowledgement may have been lost, and the client must know which entries
+    /// arrived even if another leader has appended since. With a journal, the metalog's first entry
     /// is included, which tells a new client to keep its entries until they are synced.
     pub(super) fn acknowledge_all(&self, log: &Log, id: AttachmentId) -> Option<ServerMessage> {
         let own = log.lasts().filter(|(_, leader, _)| *leader == id);

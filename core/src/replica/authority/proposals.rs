@@ -272,6 +272,12 @@ impl Proposals {
         }
     }
 
+    /// Ends the assignments of an author's proposals, so that their entries are rejected.
+    pub(super) fn revoke_author(&mut self, author: AttachmentId) {
+        self.assigned
+            .retain(|(origin, _), _| origin.author != author);
+    }
+
     /// Drops the proposals of a detached author. Assignments stay, because their leaders may
     /// already have applied them locally.
     pub(super) fn forget_author(&mut self, author: AttachmentId) {

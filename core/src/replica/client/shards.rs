@@ -111,7 +111,7 @@ fn deleted_in(notices: &[MirrorNotice]) -> impl Iterator<Item = Shard> {
 }
 
 /// Creates the old node's shards that the daemon has not heard of. The text of any other missing
-/// shard becomes a tail.
+/// shard is left to its draft.
 fn create_again(
     old: &Node,
     fresh: &mut Node,

@@ -11,7 +11,7 @@ use core::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
-use super::history::{Draft, Stage};
+use super::history::Draft;
 use super::patch::Patch;
 use super::stroke::{self, NO_GROUP, Stroke};
 use crate::canary::{self, InputCanary};
@@ -51,7 +51,7 @@ pub(in crate::replica) struct Evidence {
 impl Tally {
     /// Returns `None` if the history of the shown buffer does not account for every step.
     pub(in crate::replica) fn of(draft: &Draft, shown: &Buffer) -> Option<Self> {
-        let own = draft.steps.iter().filter(|it| it.stage != Stage::Settled);
+        let own = draft.steps.iter().filter(|it| it.stage.is_owed());
         let mut firsts: Vec<GroupId> = own.map(|it| it.joining.group).collect();
         firsts.dedup();
         if firsts.contains(&NO_GROUP) || shown.undo_standing(*firsts.first()?) == Standing::Apart {
@@ -125,7 +125,7 @@ fn growth_since(firsts: &[GroupId], buffer: &Buffer) -> i64 {
                     .steps()
                     .iter()
                     .map(|it| growth(it.splices()))
-                    .sum::<i64>()
+                    .sum::<i64>();
             }
             None if open.is_empty() => break,
             None => {}

@@ -263,6 +263,15 @@ impl Draft {
         self.edition.rewrite_count += 1;
     }
 
+    /// Returns the text that the user's unconfirmed steps insert, with a line for each place.
+    pub(in crate::replica) fn typed(&self) -> String {
+        let mut copy = self.clone();
+        for step in copy.steps.iter_mut().filter(|it| it.stage.is_owed()) {
+            step.stage = Stage::Unsent;
+        }
+        copy.separate().patch.typed()
+    }
+
     /// Moves the unlogged steps after all the others.
     pub(in crate::replica) fn separate(&self) -> Separated {
         let mut others = Vec::new();

@@ -101,7 +101,10 @@ impl Drafts {
                 return draft.has(Stage::is_unlogged);
             };
             target.is_private |= draft.target.is_private;
-            draft.target = target;
+            // A tag loses its name just before it is closed.
+            if !target.name.is_empty() || target.is_private {
+                draft.target = target;
+            }
             draft.trim(log.floor(Shard::Buffer(*id)).unwrap_or(Seq::new(0)));
             !draft.steps.is_empty()
                 || self

@@ -259,10 +259,19 @@ fn moves_of_merge(withdrawn: Vec<Splice>, incoming: Vec<Splice>) -> Vec<Move> {
         });
     } else {
         // Backwards, so that no gap shifts the next.
-        moves.extend(incoming.iter().rev().map(|splice| Move::Gap {
-            at: splice.at,
-            count: splice.count(),
-        }));
+        for splice in incoming.into_iter().rev() {
+            moves.push(if splice.at.is_empty() {
+                Move::Apply {
+                    splices: splice.into(),
+                    is_own: false,
+                }
+            } else {
+                Move::Gap {
+                    at: splice.at,
+                    count: splice.count(),
+                }
+            });
+        }
     }
     moves
 }

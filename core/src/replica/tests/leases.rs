@@ -1,4 +1,4 @@
-//! Takeovers, and the tails that they leave.
+//! Takeovers, and the unaccepted entries that they leave.
 
 use super::*;
 use crate::text::edit::{Bias, map, map_back};

@@ -85,7 +85,7 @@ fn typing_between_a_reclaim_and_its_snapshot_is_kept() {
 }
 
 #[test]
-fn typing_inside_a_rejected_proposal_goes_to_recovered() {
+fn typing_inside_a_rejected_proposal_is_merged_once_that_is_back() {
     let (mut world, first, tool, buffer, view) = with_tool();
     world.peer(first).is_held = true;
     world.type_at(first, view, Span::at(0), "1");
@@ -93,9 +93,8 @@ fn typing_inside_a_rejected_proposal_goes_to_recovered() {
     world.type_at(first, view, Span::at(5), "2");
     takeover(&mut world, true);
     world.wake(first);
-    assert_eq!(world.text(buffer), "abc##def");
-    let want = "typed in /tmp/x and overtaken:\n12\n";
-    assert_eq!(world.recovered().unwrap(), want, "only the typing");
+    assert_eq!(world.text(buffer), "1abc#2#def");
+    assert_eq!(world.recovered(), None);
     assert!(!world.client(first).is_recovering());
     world.check();
 }

@@ -141,10 +141,10 @@ fn a_restarted_daemon_publishes_only_new_entries() {
 }
 
 #[test]
-fn only_the_typing_in_a_lost_buffer_is_recovered() {
+fn only_the_edited_lines_of_a_lost_buffer_are_recovered() {
     let (mut world, ..) = paused();
     let buffer = world.new_file("/tmp/z");
-    world.load(buffer, "of the file");
+    world.load(buffer, "first\nof the file");
     world.authority.grant_to_leading_ui(Shard::Buffer(buffer));
     world.pass(0);
     let node = world.node(UI);
@@ -182,7 +182,8 @@ fn losses_are_reported_again_after_an_interrupted_reconnection() {
     }
     world.cut(UI);
     let count = count_after(&mut world, &[UI], "XY");
-    assert_eq!(count, 1, "{}", world.text(buffer));
+    assert_eq!(world.text(buffer), "abXY");
+    assert_eq!(count, 2, "the deletion's conflict has the line too");
 }
 
 #[test]

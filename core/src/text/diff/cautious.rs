@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::matcher::{Matcher, Pair, Unit, is_in_word};
 use super::{Hunk, Hunks, SPLICE_COUNT_MAX, hunks};
-use crate::text::edit::Splice;
+use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
 
 /// The most code points of a hunk that is compared again.
@@ -37,9 +37,16 @@ pub(crate) fn splices(old: &Text, new: &Text) -> Vec<Splice> {
 
 /// Returns how many code points must be removed and inserted to turn `old` into `new`.
 pub(crate) fn distance(old: &Text, new: &Text) -> u64 {
-    let found = certain_hunks(old, new).into_iter();
-    let fine = found.flat_map(|hunk| hunk.refine(Unit::Character, old, new));
-    fine.map(|hunk| hunk.old.len() + hunk.new.len()).sum()
+    // Matching lines first is faster, but can miss the shortest way by a few characters.
+    let whole = edit::differing(old, new).map(|(old, new)| Hunk { old, new });
+    let found = match whole {
+        Some(hunk) if hunk.size() <= REFINED_COUNT_MAX => vec![hunk],
+        _ => certain_hunks(old, new),
+    };
+    let fine = found
+        .into_iter()
+        .flat_map(|hunk| hunk.refine(Unit::Character, old, new));
+    fine.map(Hunk::size).sum()
 }
 
 fn certain_hunks(old: &Text, new: &Text) -> Vec<Hunk> {
@@ -85,8 +92,12 @@ fn is_featureless(text: &str) -> bool {
 }
 
 impl Hunk {
+    const fn size(self) -> u64 {
+        self.old.len() + self.new.len()
+    }
+
     fn refine(self, unit: Unit, old: &Text, new: &Text) -> Vec<Self> {
-        if self.old.len() + self.new.len() > REFINED_COUNT_MAX {
+        if self.size() > REFINED_COUNT_MAX {
             return vec![self];
         }
         let mut hunks = Hunks::at(self.old.q0);

@@ -17,6 +17,8 @@ use crate::trace::words_of;
 
 /// Bytes of a snapshot in one message; small, so that snapshots break in the middle.
 const PIECE_LEN: usize = 700;
+/// Bounds the events for each part of a large snapshot.
+const PIECE_COUNT_MAX: usize = 100;
 
 impl World {
     /// Passes a replication message to the authority.
@@ -280,7 +282,10 @@ impl World {
             link.is_welcomed = true;
         }
         self.send(id, &ServerMessage::Welcome(welcome), false, written);
-        for piece in snapshot.iter().flat_map(|piece| piece.chunks(PIECE_LEN)) {
+        for piece in snapshot
+            .iter()
+            .flat_map(|piece| piece.chunks(PIECE_LEN.max(piece.len() / PIECE_COUNT_MAX)))
+        {
             let piece = ServerMessage::Snapshot(Bytes::from(piece));
             self.send(id, &piece, false, written);
         }

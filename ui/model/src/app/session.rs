@@ -2,10 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use apex_core::ids::{
-    AttachmentId, BufferId, Millis, ProposalId, RequestId, SERVER, Shard, TermId,
-};
-use apex_core::model::proposal::Change;
+use apex_core::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, TermId};
 use apex_core::model::records::{RETURNED_AS, SUCCESSOR};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
@@ -131,13 +128,6 @@ impl Session {
         let id = self.client.next_request();
         self.send(message(id));
         id
-    }
-
-    /// Proposes a change. The client sends it again after a reconnect.
-    pub(super) fn propose(&mut self, change: Change) -> Option<ProposalId> {
-        let (id, message) = self.client.propose(vec![change])?;
-        self.outbox.push(message);
-        Some(id)
     }
 
     /// Sends input to a terminal, now or after the next reconnect.

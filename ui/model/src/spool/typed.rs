@@ -1,4 +1,4 @@
-//! Extracts the text that a user typed from log entries.
+//! Extracts the text that a user typed from the log entries in a spool.
 
 use apex_core::ids::GroupId;
 use apex_core::model::entry::{BufferOp, Op};

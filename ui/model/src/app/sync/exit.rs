@@ -1,7 +1,6 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
 use apex_core::exec::{Engine, Kind};
-use apex_core::ids::{Seq, Shard};
 use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
@@ -13,7 +12,6 @@ use super::pending;
 use super::private_edits;
 use super::recovery::Recovery;
 use crate::app::workspace::Workspace;
-use crate::spool::Typed;
 
 #[derive(Debug, Default)]
 pub(crate) struct ExitGuard {
@@ -219,28 +217,15 @@ pub(crate) fn report(
     (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
-fn unjournaled_text(ws: &Workspace) -> Vec<String> {
-    let Some(node) = ws.session.client.node() else {
-        return Vec::new();
-    };
-    let mut lines = Vec::new();
-    for (id, _) in node
-        .state()
-        .buffers()
-        .filter(|(_, buffer)| !buffer.is_private())
-    {
-        let own = node.log().after(Shard::Buffer(id), Seq::default());
-        let own = own.filter(|record| record.entry.attachment == node.attachment());
-        let mut typed = Typed::default();
-        own.for_each(|record| typed.take(&record.entry.op));
-        let typed = typed.finish();
-        if !typed.is_empty() {
-            let name = match node.state().shown_name(id) {
+fn unjournaled_text(ws: &Workspace) -> impl Iterator<Item = String> {
+    let drafts = ws.session.client.drafted_texts();
+    drafts
+        .filter(|(_, typed)| !typed.is_empty())
+        .map(|(name, typed)| {
+            let name = match name {
                 "" => "a tag or an unnamed buffer",
                 name => name,
             };
-            lines.push(format!("typed in {name}, but not yet journaled:\n{typed}"));
-        }
-    }
-    lines
+            format!("typed in {name}, but not yet journaled:\n{typed}")
+        })
 }

@@ -282,15 +282,12 @@ fn show_notices(ws: &mut Workspace) {
     }
 }
 
-/// Returns the drafted and the queued text, except private text.
+/// Returns the text that no draft has, and so no window shows, except private text.
 pub(crate) fn text(ws: &Workspace) -> String {
-    let node = ws.session.client.node().into_iter();
-    node.flat_map(|node| ws.pending.texts(node))
-        .map(|(_, text)| text)
-        .collect()
+    texts(ws).into_values().collect()
 }
 
-/// Returns the text that no draft has, by buffer.
+/// Returns the same text by buffer.
 pub(crate) fn texts(ws: &Workspace) -> HeldTexts {
     let mut texts = HeldTexts::new();
     for (buffer, text) in ws.pending.unplaced_texts(&ws.session.client) {

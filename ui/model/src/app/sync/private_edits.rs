@@ -1,7 +1,7 @@
 //! Finds the edits of private buffers that only this UI has. No spool holds them.
 
-use apex_core::ids::{BufferId, Seq, Shard};
-use apex_core::model::entry::{BufferKind, BufferOp, Op};
+use apex_core::ids::BufferId;
+use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::pending::{Role, Task as _};
 
@@ -13,10 +13,7 @@ pub(super) fn unconfirmed(ws: &Workspace) -> Vec<Revision> {
         return Vec::new();
     };
     let is_unconfirmed = |id: &BufferId| {
-        ws.session.client.is_recovering()
-            || node.has_draft(*id)
-            || has_queued_edit(ws, *id)
-            || has_unsynced_edit(ws, *id)
+        ws.session.client.is_recovering() || ws.session.client.owes(*id) || has_queued_edit(ws, *id)
     };
     let private = node.state().private_buffers();
     private
@@ -30,15 +27,4 @@ pub(super) fn unconfirmed(ws: &Workspace) -> Vec<Revision> {
 fn has_queued_edit(ws: &Workspace, id: BufferId) -> bool {
     let mut tasks = ws.pending.tasks();
     tasks.any(|(view, task)| task.role() == Role::Edit && ws.state().buffer_of(view) == Some(id))
-}
-
-fn has_unsynced_edit(ws: &Workspace, id: BufferId) -> bool {
-    let retained = ws.node().log().after(Shard::Buffer(id), Seq::default());
-    retained.map(|record| &record.entry).any(|entry| {
-        let is_edit = matches!(
-            entry.op,
-            Op::Buffer(BufferOp::Edit { .. } | BufferOp::Undo { .. } | BufferOp::Redo { .. })
-        );
-        is_edit && entry.attachment == ws.node().attachment() && entry.origin.is_none()
-    })
 }

@@ -151,7 +151,10 @@ fn typing_that_meets_a_change_is_in_recovered_before_a_ui_leaves() {
     assert!(!world.uis[0].app.is_owing());
     assert_eq!(world.shown(1, view), "theirs|");
     let recovered = world.text_of("/t/+Recovered").unwrap();
-    assert_eq!(recovered, "typed in /t/f and overtaken:\nmine\n");
+    assert!(
+        recovered.contains("\ntheirs\n=======\ntemine\n"),
+        "{recovered}"
+    );
 }
 
 #[test]

@@ -326,8 +326,14 @@ fn what_a_watcher_types_offline_is_seen_kept_and_not_lost() {
     ] {
         world.act(0, script);
         assert_eq!(spooled(&world), [("/t/f".to_owned(), expect.to_owned())]);
-        let words = format!("offline; you typed {expect:?}, which is queued");
-        assert_eq!(world.status(0), words);
+        assert!(
+            world.uis[0]
+                .app
+                .grid()
+                .to_text()
+                .contains(&format!("text{expect}"))
+        );
+        assert!(world.status(0).starts_with("offline"));
     }
     world.connect(0);
     assert_eq!(world.text_of("/t/f").unwrap(), "textabcd");

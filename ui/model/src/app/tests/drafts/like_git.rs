@@ -44,6 +44,7 @@ impl Room {
 }
 
 /// Returns git's result, unless it has conflicts.
+#[expect(clippy::disallowed_methods, reason = "git is the reference")]
 fn merge_file(texts: [&str; 3]) -> Option<String> {
     let directory = std::env::temp_dir().join(format!("apex-merge-{}", uuid::Uuid::new_v4()));
     std::fs::create_dir(&directory).unwrap();

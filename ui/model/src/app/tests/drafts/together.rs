@@ -59,7 +59,7 @@ fn a_character_that_both_erase_is_erased_once() {
     room.press(0, "Backspace x");
     room.press(1, "Backspace");
     assert_eq!(room.finish(), "on");
-    assert!(room.recovered().unwrap().ends_with("\nx\n"));
+    assert!(room.recovered().unwrap().contains("\non\n=======\nonx\n"));
 }
 
 #[test]
