@@ -963,7 +963,8 @@ impl Client {
         let Some(node) = self.node.as_mut().filter(|_| self.connection.is_ready()) else {
             return;
         };
-        self.inheritance.restore(node, &mut self.delivery, out);
+        self.inheritance
+            .restore(node, &self.outbox, &mut self.delivery, out);
         let has_appended = self.delivery.advance(node, &mut self.proposals, out);
         node.drafts.trim(&node.state, &node.log);
         self.events

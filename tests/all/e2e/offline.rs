@@ -217,7 +217,7 @@ fn what_a_killed_screen_typed_in_a_tag_is_shown_by_the_next_one() {
     let _daemon = home.daemon();
     lose_keys(&home, &path, &[TO_TAG, TO_END, " make lost"], "lost");
     Pty::apex(&home, &[]).wait_for(" make lost");
-assert!(!home.ok(&["ls", "--buffers"]).contains("+Recovered"));
+    assert!(!home.ok(&["ls", "--buffers"]).contains("+Recovered"));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::delivery::Delivery;
+use super::outbox::{Outbox, own_after};
 use crate::ids::{AttachmentId, RequestId, SERVER, Shard};
 use crate::model::records::RETURNED_AS;
 use crate::protocol::v2::ClientMessage;
@@ -25,10 +26,11 @@ impl Inheritance {
         self.claimed.clear();
     }
 
-    /// Restores the drafts whose authors are gone and whose files are loaded.
+    /// Restores the drafts whose authors are gone and whose buffers are ready.
     pub(super) fn restore(
         &mut self,
         node: &mut Node,
+        outbox: &Outbox,
         delivery: &mut Delivery,
         out: &mut Vec<ClientMessage>,
     ) {
@@ -44,13 +46,20 @@ impl Inheritance {
                 });
             }
             let buffer = stored.target().find(&node.state);
-            let is_loading =
-                buffer.is_some_and(|id| node.log.is_held_by(Shard::Buffer(id), SERVER));
-            if is_gone && !is_loading {
+            if is_gone && buffer.is_none_or(|id| is_ready(node, outbox, Shard::Buffer(id), author))
+            {
                 delivery.restore(node, &stored, buffer);
             } else {
                 self.waiting.push(stored);
             }
         }
     }
+}
+
+/// Returns whether a buffer is loaded, and has no proposal of `author` that this client has applied
+/// as the leader and the daemon may yet reject.
+fn is_ready(node: &Node, outbox: &Outbox, shard: Shard, author: AttachmentId) -> bool {
+    let mut unacked = own_after(node, shard, outbox.acked(node, shard));
+    !node.log.is_held_by(shard, SERVER)
+        && !unacked.any(|record| record.entry.origin.is_some_and(|it| it.author == author))
 }

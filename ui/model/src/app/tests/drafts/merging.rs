@@ -183,7 +183,7 @@ fn a_spool_that_is_restored_twice_changes_the_file_once() {
 #[test]
 fn a_spool_of_version_3_is_merged() {
     let mut room = Room::new(&LINES.replace("five", "FIVE"), &[0, 0]);
-room.inherit(include_bytes!("../../../../../../tests/data/spool-3.bin"));
+    room.inherit(include_bytes!("../../../../../../tests/data/spool-3.bin"));
     assert_eq!(room.text(), "éone 1\ntwo \nthree 3\nnew\nfour 4\nFIVE 5\n");
 }
 
