@@ -752,7 +752,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with agent files", read("with agent files")),
         ("with sharing", read("with sharing")),
         ("with presence", read("with presence")),
-        ("with the heartbeat", Features::ALL),
+        ("with the heartbeat", read("with the heartbeat")),
+        ("with compression", Features::ALL),
     ];
     check_lines(
         file,

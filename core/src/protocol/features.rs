@@ -72,10 +72,13 @@ pub enum Feature {
     /// Later pings may be stuck behind that data.
     #[doc(hidden)]
     Heartbeat,
+    /// Internal: the daemon reads compressed frames, and sends them once it has read one.
+    #[doc(hidden)]
+    Compression,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 23] = [
+const NAMES: [(Feature, &str); 24] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -99,6 +102,7 @@ const NAMES: [(Feature, &str); 23] = [
     (Feature::Presence, "presence"),
     (Feature::RequireTrust, "require-trust"),
     (Feature::Heartbeat, "heartbeat"),
+    (Feature::Compression, "compression"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -8,6 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
+use miniz_oxide::{deflate, inflate};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -38,6 +39,13 @@ const KIND_SERVER: u16 = MUST_UNDERSTAND | 2;
 const KIND_EXTENSION: u16 = 3;
 /// Kind of a frame with the names of the sender's [`Features`]. Older peers skip it.
 const KIND_FEATURES: u16 = 4;
+/// Kind of a frame whose payload is whole frames of other kinds, compressed with DEFLATE.
+const KIND_COMPRESSED: u16 = MUST_UNDERSTAND | 5;
+/// The fastest level, which keeps up with a local network.
+const COMPRESSION_LEVEL: u8 = 1;
+/// Internal: the fewest bytes that are worth compressing. Keys and their echoes are shorter.
+#[doc(hidden)]
+pub const COMPRESSED_LEN_MIN: usize = 1 << 10;
 /// Number of the variant [`ServerMessage::Snapshot`].
 const SNAPSHOT_VARIANT: u32 = 1;
 /// Bytes of a frame's length and kind.
@@ -265,6 +273,35 @@ pub fn encode_piece(len: usize, out: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u
     assert_eq!(out.len(), end, "a piece of another length");
 }
 
+/// Internal: returns the frame that asks the daemon to compress what it sends.
+#[doc(hidden)]
+#[must_use]
+pub fn request_compression() -> Vec<u8> {
+    compressed_frame(&[])
+}
+
+/// Internal: returns whole frames as one compressed frame, or unchanged if that gains nothing.
+#[doc(hidden)]
+#[must_use]
+pub fn compress(frames: Vec<u8>) -> Vec<u8> {
+    if !(COMPRESSED_LEN_MIN..=limits::FRAME_LEN_MAX).contains(&frames.len()) {
+        return frames;
+    }
+    let compressed = compressed_frame(&frames);
+    core::cmp::min_by_key(frames, compressed, Vec::len)
+}
+
+fn compressed_frame(frames: &[u8]) -> Vec<u8> {
+    let payload = deflate::compress_to_vec(frames, COMPRESSION_LEVEL);
+    let len = u32::try_from(2 + payload.len()).expect("frames are bounded");
+    [
+        &len.to_le_bytes()[..],
+        &KIND_COMPRESSED.to_le_bytes(),
+        &payload,
+    ]
+    .concat()
+}
+
 fn frame<T: Serialize>(kind: u16, message: &T) -> Vec<u8> {
     let mut bytes = alloc::vec![0; HEADER_LEN];
     bytes[4..].copy_from_slice(&kind.to_le_bytes());
@@ -286,6 +323,10 @@ fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
 pub struct Frames {
     bytes: Vec<u8>,
     start: usize,
+    /// The contents of the last compressed frame, which precede the rest of `bytes`.
+    inflated: Vec<u8>,
+    inflated_start: usize,
+    inflated_len: Option<u64>,
     announced: Option<Features>,
 }
 
@@ -296,6 +337,9 @@ impl Frames {
         Self {
             bytes,
             start: 0,
+            inflated: Vec::new(),
+            inflated_start: 0,
+            inflated_len: None,
             announced: None,
         }
     }
@@ -351,6 +395,13 @@ impl Frames {
         self.announced
     }
 
+    /// Internal: returns the total length of the contents of compressed frames, once there is one.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn inflated_len(&self) -> Option<u64> {
+        self.inflated_len
+    }
+
     /// Returns the daemon's features, if their frame has arrived.
     ///
     /// # Errors
@@ -369,21 +420,21 @@ impl Frames {
         decode: impl Fn(u16, &[u8]) -> Result<Option<T>, WireError>,
     ) -> Result<Option<T>, WireError> {
         loop {
-            let rest = &self.bytes[self.start..];
-            let Some((len, _)) = rest.split_first_chunk::<4>() else {
+            let is_inflated = self.inflated_start < self.inflated.len();
+            let (kind, payload) = if is_inflated {
+                take_frame(&self.inflated, &mut self.inflated_start)?.ok_or(WireError::Payload)?
+            } else if let Some(frame) = take_frame(&self.bytes, &mut self.start)? {
+                frame
+            } else {
                 return Ok(None);
             };
-            let len = u32::from_le_bytes(*len);
-            let whole = len as usize + 4;
-            if !(HEADER_LEN..=limits::FRAME_LEN_MAX).contains(&whole) {
-                return Err(WireError::Length(u64::from(len) + 4));
+            if kind == KIND_COMPRESSED && !is_inflated {
+                let frames = inflate::decompress_to_vec_with_limit(payload, limits::FRAME_LEN_MAX);
+                self.inflated = frames.map_err(|_| WireError::Payload)?;
+                self.inflated_start = 0;
+                *self.inflated_len.get_or_insert(0) += self.inflated.len() as u64;
+                continue;
             }
-            if rest.len() < whole {
-                return Ok(None);
-            }
-            let kind = u16::from_le_bytes([rest[4], rest[5]]);
-            self.start += whole;
-            let payload = &rest[HEADER_LEN..whole];
             if kind == KIND_FEATURES {
                 let names = postcard::from_bytes(payload).unwrap_or_default();
                 self.announced = Some(Features::decode(names));
@@ -393,6 +444,28 @@ impl Frames {
             }
         }
     }
+}
+
+/// Returns the kind and payload of the frame at `start` and moves past it, if it is complete.
+fn take_frame<'a>(
+    bytes: &'a [u8],
+    start: &mut usize,
+) -> Result<Option<(u16, &'a [u8])>, WireError> {
+    let rest = &bytes[*start..];
+    let Some((len, _)) = rest.split_first_chunk::<4>() else {
+        return Ok(None);
+    };
+    let len = u32::from_le_bytes(*len);
+    let whole = len as usize + 4;
+    if !(HEADER_LEN..=limits::FRAME_LEN_MAX).contains(&whole) {
+        return Err(WireError::Length(u64::from(len) + 4));
+    }
+    if rest.len() < whole {
+        return Ok(None);
+    }
+    *start += whole;
+    let kind = u16::from_le_bytes([rest[4], rest[5]]);
+    Ok(Some((kind, &rest[HEADER_LEN..whole])))
 }
 
 /// Decodes a frame of the `wanted` kind. Returns `None` for a frame that may be skipped.
@@ -418,6 +491,43 @@ mod tests {
 
     use crate::ids::{RequestId, Shard, TermId};
     use alloc::vec;
+
+    #[test]
+    fn compressed_frames_are_read_in_order_however_the_bytes_arrive() {
+        let long = ServerMessage::Snapshot("naïve\r\n".repeat(1000).into_bytes().into());
+        let sent = [long, ServerMessage::Pong(1), ServerMessage::Pong(2)];
+        let [first, second, third] = sent.each_ref().map(encode_server);
+        assert_eq!(compress(third.clone()), third);
+        let bytes = [
+            request_compression(),
+            compress([first, second].concat()),
+            third,
+        ]
+        .concat();
+        assert!(bytes.len() < 500);
+        for len in [1, 7, bytes.len()] {
+            let mut frames = Frames::default();
+            let mut received = Vec::new();
+            for chunk in bytes.chunks(len) {
+                frames.push(chunk);
+                received.extend(core::iter::from_fn(|| frames.next_server().unwrap()));
+            }
+            assert_eq!(received, sent);
+        }
+    }
+
+    #[test]
+    fn a_compressed_frame_must_hold_whole_plain_frames_within_the_limit() {
+        let read = |contents: &[u8]| Frames::new(compressed_frame(contents)).next_server();
+        let pong = encode_server(&ServerMessage::Pong(1));
+        assert_eq!(read(&pong[..5]), Err(WireError::Payload));
+        assert_eq!(
+            read(&compressed_frame(&pong)),
+            Err(WireError::Kind(KIND_COMPRESSED))
+        );
+        let too_long = pong.repeat(limits::FRAME_LEN_MAX / pong.len() + 1);
+        assert_eq!(read(&too_long), Err(WireError::Payload));
+    }
 
     #[test]
     fn a_future_extension_keeps_its_id_and_a_released_reader_skips_it() {

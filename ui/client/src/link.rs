@@ -75,6 +75,7 @@ pub struct Link {
     unsupported: VecDeque<RequestId>,
     write_error: Option<io::Error>,
     heartbeat: Option<Heartbeat>,
+    is_compressed: bool,
 }
 
 impl Link {
@@ -128,6 +129,7 @@ impl Link {
             unsupported: VecDeque::new(),
             write_error: None,
             heartbeat: None,
+            is_compressed: false,
         };
         let mut handshake = Handshake::default();
         let agreed = loop {
@@ -159,6 +161,23 @@ impl Link {
         }
         self.heartbeat = Some(Heartbeat::start());
         self.send(&ClientMessage::Ping(HEARTBEAT))
+    }
+
+    /// Compresses long frames in both directions from now on, if the daemon can.
+    fn start_compressing(&mut self) {
+        if !self.is_compressed && self.features.has(Feature::Compression) {
+            self.is_compressed = true;
+            self.out.extend(wire::request_compression());
+            self.write_queued();
+        }
+    }
+
+    fn pack(&self, frame: Vec<u8>) -> Vec<u8> {
+        if self.is_compressed {
+            wire::compress(frame)
+        } else {
+            frame
+        }
     }
 
     /// Returns what the daemon said of itself.
@@ -221,7 +240,7 @@ impl Link {
         if !self.waiting.is_empty() || self.out.len() > OUT_LEN_MAX {
             return self.enqueue(ClientFrame::Message(message.clone()));
         }
-        let bytes = wire::encode_client(message);
+        let bytes = self.pack(wire::encode_client(message));
         let mut rest = bytes.as_slice();
         while self.out.is_empty() && !rest.is_empty() {
             match self.stream.try_write(rest) {
@@ -261,7 +280,8 @@ impl Link {
             return Err(LinkError::Stalled { count });
         }
         if self.out.is_empty() {
-            self.out.extend(wire::encode_client_frame(&frame));
+            self.out
+                .extend(self.pack(wire::encode_client_frame(&frame)));
         } else {
             self.waiting.push_back(frame);
         }
@@ -316,7 +336,8 @@ impl Link {
             if self.out.is_empty()
                 && let Some(message) = self.waiting.pop_front()
             {
-                self.out.extend(wire::encode_client_frame(&message));
+                self.out
+                    .extend(self.pack(wire::encode_client_frame(&message)));
             }
         }
     }

@@ -6,7 +6,7 @@ use apex_core::exec::Job;
 use apex_core::ids::RequestId;
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
-use apex_core::protocol::wire::{self, WireError};
+use apex_core::protocol::wire::WireError;
 use apex_ui_model::handshake::Handshake;
 use apex_ui_model::input::Buttons;
 use apex_ui_model::shutdown::{Cleanup, Shutdown};
@@ -197,8 +197,7 @@ impl Driver {
     }
 
     fn send(&mut self, frame: &ClientFrame) {
-        if self.link.features().is_some() {
-            let bytes = wire::encode_client_frame(frame);
+        if let Some(bytes) = self.link.encode(frame) {
             self.outputs.push_back(Output::Send { bytes });
         }
     }

@@ -1,8 +1,9 @@
 //! The protocol's state of the connection. The page owns the socket.
 
-use apex_core::protocol::features::Features;
+use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::wire::{Frames, WireError};
+use apex_core::protocol::v2::extension::ClientFrame;
+use apex_core::protocol::wire::{self, Frames, WireError};
 use apex_ui_model::handshake::Handshake;
 
 #[derive(Debug, Default)]
@@ -19,7 +20,10 @@ impl Link {
         match self {
             Self::Down => {}
             Self::Opening(handshake) => {
-                if let Some(agreed) = handshake.push(bytes)? {
+                if let Some(mut agreed) = handshake.push(bytes)? {
+                    if agreed.features.has(Feature::Compression) {
+                        agreed.answer.extend(wire::request_compression());
+                    }
                     *self = Self::Up(agreed.features, agreed.frames);
                     return Ok(Some(agreed.answer));
                 }
@@ -27,6 +31,17 @@ impl Link {
             Self::Up(_, frames) => frames.push(bytes),
         }
         Ok(None)
+    }
+
+    /// Returns a frame's bytes, unless nothing can be sent now.
+    pub(crate) fn encode(&self, frame: &ClientFrame) -> Option<Vec<u8>> {
+        let is_compressed = self.features()?.has(Feature::Compression);
+        let bytes = wire::encode_client_frame(frame);
+        Some(if is_compressed {
+            wire::compress(bytes)
+        } else {
+            bytes
+        })
     }
 
     pub(crate) fn next_message(&mut self) -> Result<Option<ServerMessage>, WireError> {

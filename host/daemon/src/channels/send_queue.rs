@@ -44,6 +44,7 @@ struct Queue {
     entries_len: usize,
     entries: Entries,
     phase: Phase,
+    is_compressed: bool,
 }
 
 #[derive(Debug)]
@@ -154,6 +155,15 @@ impl SendQueue {
     pub(crate) fn drop_entries(&self) {
         self.queue().drop_entries();
         self.0.filled.notify_one();
+    }
+
+    /// Has the writer compress its batches from now on.
+    pub(crate) fn start_compressing(&self) {
+        self.queue().is_compressed = true;
+    }
+
+    pub(crate) fn is_compressed(&self) -> bool {
+        self.queue().is_compressed
     }
 
     /// Accepts entries again, because a new snapshot follows.

@@ -19,6 +19,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
 
 use super::viewer::Viewer;
@@ -126,6 +127,13 @@ async fn write(mut writer: OwnedWriteHalf, queue: SendQueue, drained: &Notify) {
     loop {
         match queue.next(&mut batch).await {
             Next::Write => {
+                if batch.len() >= wire::COMPRESSED_LEN_MIN && queue.is_compressed() {
+                    // A long batch would delay the other tasks of this thread.
+                    match spawn_blocking(move || wire::compress(batch)).await {
+                        Ok(compressed) => batch = compressed,
+                        Err(_) => return queue.abort(),
+                    }
+                }
                 if writer.write_all(&batch).await.is_err() {
                     return queue.abort();
                 }
@@ -228,6 +236,9 @@ impl Connection {
         let mut batch = Vec::new();
         loop {
             let frame = self.frames.next_client_frame();
+            if self.frames.inflated_len().is_some() {
+                self.queue.start_compressing();
+            }
             self.has_frame |= matches!(frame, Ok(Some(_)));
             let is_extension = matches!(frame, Ok(Some(ClientFrame::Extension(..))));
             self.has_sent_extension |= is_extension;

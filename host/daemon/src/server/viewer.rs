@@ -62,7 +62,14 @@ impl Viewer {
         let mut buffer = vec![0; READ_LEN];
         let late = Millis::new(Deadline::Handshake.scale(HANDSHAKE_TIMEOUT_MS));
         loop {
+            let paid_len = frames.inflated_len().unwrap_or(0);
             let frame = frames.next_client_frame();
+            if let Some(len) = frames.inflated_len() {
+                self.queue.start_compressing();
+                // Compressed bytes cost as much as if they had been read.
+                self.pay((len - paid_len) / READ_LEN as u64 * FRAME_MS)
+                    .await;
+            }
             let invalid = |error| ErrorMessage::new(ErrorCode::Protocol, format!("{error}"));
             if let Some(frame) = frame.map_err(invalid)? {
                 if !self.handle(frame).await? {

@@ -130,7 +130,10 @@ impl Connection {
         {
             // The heartbeat starts before the first message, which a long upload may follow.
             let started = match self.route {
-                Route::Ssh(_) => link.start_heartbeat(),
+                Route::Ssh(_) => {
+                    link.start_compressing();
+                    link.start_heartbeat()
+                }
                 Route::Socket(..) => Ok(()),
             };
             self.failed = started.and_then(|()| link.send(message)).err();
