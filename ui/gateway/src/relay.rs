@@ -25,8 +25,9 @@ use crate::limits::{
     CLOSE_TIME, MESSAGE_LEN_MAX, PING_INTERVAL, REQUEST_TIME, SILENCE_TIME, SOCKET_COUNT_MAX,
 };
 
-/// The number of bytes read at once, which is the size of a pipe.
-const READ_LEN: usize = 64 << 10;
+/// The number of bytes read at once. A page sees only whole messages, so a long one would be
+/// silence on a slow link.
+const READ_LEN: usize = 16 << 10;
 /// The longest reason that fits in a close frame.
 const REASON_LEN_MAX: usize = 123;
 

@@ -12,6 +12,9 @@ pub mod spool;
 
 pub mod handshake;
 
+#[doc(hidden)]
+pub mod heartbeat;
+
 pub mod backoff;
 
 pub mod shutdown;

@@ -1,20 +1,19 @@
-// The connection to the gateway. The model decides when to reconnect; this notices dead links, and
-// tries sooner when the network or the user returns.
+// The connection to the gateway. The model decides when to reconnect; this tries sooner when
+// the network or the user returns.
 
 import { describe } from "./errors";
 import { connect, type Handlers as LinkHandlers, type Link, LoginError, nextLogin } from "./login";
 import type { Bytes } from "./messages";
 import { showBanner } from "./notice";
 
-/** How often a silent daemon is asked for a sign of life, and how many silences end the link. */
-const PING_MS = 5000;
-const SILENCE_COUNT_MAX = 4;
+/** The interval of the heartbeat, as in `ui/model/src/heartbeat.rs`. */
+const PING_MS = 2000;
 
 export interface Handlers {
   onOpen(link: Link): void;
   onBytes(bytes: Bytes): void;
   onLost(reason: string): void;
-  /** Must make the daemon send something. */
+  /** Called at each beat while a link is open. */
   ping(): void;
 }
 
@@ -23,13 +22,14 @@ export class Connection {
   /** Identifies the current attempt, so that the events of earlier ones are ignored. */
   private attempt = 0;
   private timer: number | undefined;
-  private silenceCount = 0;
   private needsLogin = false;
   /** Whether the gateway may start a daemon that is not running. */
   private mayStart = true;
 
   constructor(private readonly handlers: Handlers) {
-    setInterval(this.checkSilence, PING_MS);
+    setInterval(() => {
+      if (this.link) handlers.ping();
+    }, PING_MS);
     for (const type of ["online", "focus"]) addEventListener(type, this.hurry);
   }
 
@@ -64,7 +64,6 @@ export class Connection {
       this.needsLogin = false;
       const handlers: LinkHandlers = {
         onBytes: (bytes) => {
-          this.silenceCount = 0;
           if (isCurrent()) this.handlers.onBytes(bytes);
         },
         onClose: (reason) => {
@@ -76,7 +75,7 @@ export class Connection {
         link.close();
         return;
       }
-      [this.link, this.silenceCount] = [link, 0];
+      this.link = link;
       showBanner("");
       this.handlers.onOpen(link);
     } catch (error) {
@@ -90,11 +89,4 @@ export class Connection {
     this.close();
     this.handlers.onLost(reason);
   }
-
-  /** Counts ticks instead of time, because a browser slows the timers of a hidden tab. */
-  private readonly checkSilence = () => {
-    if (!this.link || this.silenceCount++ === 0) return;
-    if (this.silenceCount > SILENCE_COUNT_MAX) this.lose("the connection is silent");
-    else this.handlers.ping();
-  };
 }

@@ -4,8 +4,8 @@
 // this origin's storage. The gateway requires both. A browser can hold one login for editing and
 // one for viewing, so trying a viewer's link does not log the user out.
 
-/** The gateway's limit on one message. */
-const MESSAGE_LEN_MAX = 1 << 20;
+/** The gateway passes on only whole messages, so a long one would be silence on a slow link. */
+const MESSAGE_LEN_MAX = 8 << 10;
 /** The time to wait for the gateway's answer. */
 const CONNECT_MS = 15_000;
 const CLOSE_UNAUTHORIZED = 4401;

@@ -4,10 +4,12 @@ use std::collections::VecDeque;
 
 use apex_core::exec::Job;
 use apex_core::ids::RequestId;
+use apex_core::protocol::features::{Feature, HEARTBEAT};
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::WireError;
 use apex_ui_model::handshake::Handshake;
+use apex_ui_model::heartbeat::Heartbeat;
 use apex_ui_model::input::Buttons;
 use apex_ui_model::shutdown::{Cleanup, Shutdown};
 use apex_ui_model::spool::{Change, Recording};
@@ -27,6 +29,7 @@ pub(crate) struct Driver {
     /// `None` during start-up.
     model: Option<Model>,
     link: Link,
+    heartbeat: Heartbeat,
     buttons: Buttons,
     encoder: Encoder,
     previews: Previews,
@@ -54,9 +57,15 @@ impl Driver {
                 self.snapshot_len_max = start.snapshot_len_max;
                 self.startup.start = *start;
             }
-            Input::Connected => self.link = Link::Opening(Handshake::default()),
-            Input::Received => self.receive(bytes),
-            Input::Ping => self.send(&ClientFrame::Message(ClientMessage::Ping(0))),
+            Input::Connected => {
+                self.link = Link::Opening(Handshake::default());
+                self.heartbeat = Heartbeat::default();
+            }
+            Input::Received => {
+                self.heartbeat = Heartbeat::default();
+                self.receive(bytes);
+            }
+            Input::Ping => self.beat(),
             Input::Lost(reason) => self.lose(reason),
             Input::Report(Report::PasteEvent(serial)) => self.paste_event = Some(serial),
             Input::Report(report) => {
@@ -139,6 +148,8 @@ impl Driver {
     fn decode(&mut self, bytes: &[u8]) -> Result<(), WireError> {
         if let Some(bytes) = self.link.push(bytes)? {
             self.outputs.push_back(Output::Send { bytes });
+            // The first ping must precede any long upload.
+            self.ping();
             self.join();
         }
         while !self.is_paused
@@ -174,6 +185,23 @@ impl Driver {
         if let Some(features) = self.link.features() {
             self.report(Event::Connected(features));
         }
+    }
+
+    fn beat(&mut self) {
+        // An ssh login behind the gateway is silent, and so is an older daemon during an upload.
+        self.heartbeat.is_patient = match &self.link {
+            Link::Down => return,
+            Link::Opening(_) => true,
+            Link::Up(features, _) => !features.has(Feature::Heartbeat),
+        };
+        match self.heartbeat.beat(now()) {
+            Ok(()) => self.ping(),
+            Err(reason) => self.lose(reason),
+        }
+    }
+
+    fn ping(&mut self) {
+        self.send(&ClientFrame::Message(ClientMessage::Ping(HEARTBEAT)));
     }
 
     fn refuse(&mut self, snapshot_len: u64) {

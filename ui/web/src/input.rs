@@ -23,7 +23,7 @@ pub(crate) enum Input {
     Connected,
     /// The attached bytes came from the daemon.
     Received,
-    /// Asks the daemon for a sign of life.
+    /// A beat of the heartbeat is due.
     Ping,
     Lost(String),
     Report(Report),

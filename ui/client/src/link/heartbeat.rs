@@ -1,29 +1,29 @@
-//! Notices a remote link that has died without closing.
-//!
-//! Any byte from the daemon is a sign of life, so a long download is not silence. Silence is
-//! counted in beats, which leaves out the time in which this process was suspended.
+//! Drives the model's heartbeat with a timer.
 
 use std::io;
 use std::time::Duration;
 
-use apex_core::timeouts::Deadline;
+use apex_core::ids::Millis;
+use apex_ui_model::heartbeat::{self, INTERVAL_MS};
 use tokio::time::{Instant, sleep_until};
 
-const INTERVAL: Duration = Duration::from_secs(2);
-const SILENT_COUNT_MAX: u64 = 6;
+const INTERVAL: Duration = Duration::from_millis(INTERVAL_MS);
 
 #[derive(Debug)]
 pub(super) struct Heartbeat {
+    started: Instant,
     due: Instant,
-    silent_count: u64,
+    silence: heartbeat::Heartbeat,
 }
 
 impl Heartbeat {
     /// Starts counting from now. Call it again for each sign of life.
     pub(super) fn start() -> Self {
+        let started = Instant::now();
         Self {
-            due: Instant::now() + INTERVAL,
-            silent_count: 0,
+            started,
+            due: started + INTERVAL,
+            silence: heartbeat::Heartbeat::default(),
         }
     }
 
@@ -31,12 +31,8 @@ impl Heartbeat {
     pub(super) async fn beat(&mut self) -> io::Result<()> {
         sleep_until(self.due).await;
         self.due = Instant::now() + INTERVAL;
-        self.silent_count += 1;
-        if self.silent_count < Deadline::Answer.scale(SILENT_COUNT_MAX) {
-            return Ok(());
-        }
-        let seconds = self.silent_count * INTERVAL.as_secs();
-        let message = format!("no answer for {seconds} s");
-        Err(io::Error::new(io::ErrorKind::TimedOut, message))
+        let now = Millis::new(self.started.elapsed().as_secs() * 1000);
+        let counted = self.silence.beat(now);
+        counted.map_err(|message| io::Error::new(io::ErrorKind::TimedOut, message))
     }
 }
