@@ -611,6 +611,17 @@ impl Log {
         }
     }
 
+    /// Continues a mirror's log at a mark, or removes it if there is none.
+    pub(crate) fn restart(&mut self, shard: Shard, mark: Option<Mark>, meta: &Meta) {
+        self.occupied.remove(&shard);
+        self.shards.remove(&shard);
+        if let Some(mark) = mark {
+            let lease = meta.lease(shard).unwrap_or_default();
+            self.shards
+                .insert(shard, ShardLog::new(lease, mark.seq, mark.chain));
+        }
+    }
+
     fn set_lease(&mut self, shard: Shard, change: impl FnOnce(&mut Lease)) {
         if let Some(log) = self.shards.get_mut(&shard) {
             change(&mut log.lease);

@@ -48,6 +48,9 @@ pub mod presence;
 
 pub mod authority;
 
+#[doc(hidden)]
+pub mod feed;
+
 pub mod client;
 
 pub mod anchor;

@@ -28,6 +28,7 @@ use crate::model::proposal::{Change, Outcome};
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::exec::Report;
 use crate::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use crate::replica::feed::NOT_ARRIVED;
 use crate::replica::undo::{self, Direction};
 use crate::replica::{buffers, private, windows};
 use crate::sam::command::Memory;
@@ -98,6 +99,8 @@ pub(super) enum Wait {
     Condition(Predicate, Option<Millis>, Continuation<()>),
     /// Waits for the lead, and for other UIs to release these shards.
     Lead(Vec<Shard>, Continuation<()>),
+    /// Waits for these placeholders to be replaced.
+    Arrival(Vec<Shard>, Continuation<()>),
     /// Queued until no job is computing on the task's buffer.
     Turn(Continuation<()>),
 }
@@ -185,10 +188,11 @@ impl Runtime {
         self.warned.insert(buffer, version) != Some(version)
     }
 
-    /// Returns the tasks that wait for a job or for a command's output.
+    /// Returns the tasks that wait for a job, for a file to arrive or for a command's output.
     pub(crate) fn cancellable(&self) -> impl Iterator<Item = (u64, &Task)> {
         self.waits.values().filter_map(|(id, wait)| match wait {
             Wait::Job(_)
+            | Wait::Arrival(..)
             | Wait::Request(PendingRequest {
                 purpose: Purpose::Capture,
                 ..
@@ -420,7 +424,29 @@ impl Context<'_> {
 
     /// Continues when a buffer's whole file has been read.
     pub(crate) fn after_load(&mut self, buffer: BufferId, then: impl Then) -> Result {
-        self.until(None, move |env| !env.is_loading(buffer), then)
+        self.after_arrival(vec![Shard::Buffer(buffer)], move |cx| {
+            cx.until(None, move |env| !env.is_loading(buffer), then)
+        })
+    }
+
+    /// Continues when none of these shards is a placeholder. Fails if the connection is lost first.
+    pub(crate) fn after_arrival(&mut self, mut shards: Vec<Shard>, then: impl Then) -> Result {
+        shards.retain(|shard| self.env.state().is_placeholder(*shard));
+        if shards.is_empty() {
+            return then(self);
+        }
+        if self.task().title.is_empty() {
+            self.task().title = "Open".into();
+        }
+        let then = boxed(|cx: &mut Context<'_>| {
+            if cx.env.is_offline() {
+                return Err(Error::alert(NOT_ARRIVED));
+            }
+            then(cx)
+        });
+        let key = Key::Condition(self.runtime.next_id());
+        self.wait(key, Wait::Arrival(shards, then));
+        Ok(())
     }
 
     /// Continues when a sharing UI has the lead, and no other holds one of `shards`.
@@ -435,6 +461,11 @@ impl Context<'_> {
 
     /// Continues when the driver may change a view's buffer.
     pub(crate) fn with_lease(&mut self, view: ViewId, then: impl Then) -> Result {
+        let shard = Shard::Buffer(self.env.buffer(view)?.0);
+        self.after_arrival(vec![shard], move |cx| cx.await_lease(view, then))
+    }
+
+    fn await_lease(&mut self, view: ViewId, then: impl Then) -> Result {
         let (buffer, _) = self.env.buffer(view)?;
         if self.env.leads(buffer) {
             return then(self);
@@ -506,6 +537,7 @@ impl Context<'_> {
         work: impl FnOnce(&Buffer) -> T + Send + 'static,
         then: impl ThenWith<T>,
     ) -> Result {
+        self.env.require_text(view)?;
         let (_, buffer) = self.env.buffer(view)?;
         if buffer.text().len() <= INLINE_COUNT_MAX {
             let value = work(buffer);

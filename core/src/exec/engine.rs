@@ -16,7 +16,7 @@ use super::job::JobResult;
 use super::kind::Kind;
 use super::remote::{self, Subscription};
 use super::save::Save;
-use crate::ids::{BufferId, Millis, Version};
+use crate::ids::{BufferId, Millis, Shard, Version};
 use crate::protocol::v2::ErrorMessage;
 use crate::protocol::v2::extension::exec::Submission;
 use crate::replica::client::ClientEvent;
@@ -230,6 +230,7 @@ impl Engine {
         let task = tasks.find(|task| task.started.after(PROGRESS_MS) <= now)?;
         let seconds = (now.raw() - task.started.raw()) / 1000;
         let stage = match task.monitor.percent() {
+            0 if self.awaited_shards().next().is_some() => "waiting for text to arrive".into(),
             0 => "running".into(),
             percent => format!("{percent}%"),
         };
@@ -276,6 +277,20 @@ impl Engine {
             let is_wanted = matches!(wait, Wait::Job(_)) && task.script.is_none();
             task.buffer.filter(|_| is_wanted)
         })
+    }
+
+    /// Internal: returns the placeholders that commands wait for.
+    #[doc(hidden)]
+    pub fn awaited_shards(&self) -> impl Iterator<Item = Shard> {
+        let lists = self
+            .runtime
+            .waits
+            .values()
+            .filter_map(|(_, wait)| match wait {
+                Wait::Arrival(shards, _) => Some(shards),
+                _ => None,
+            });
+        lists.flatten().copied()
     }
 
     /// Returns whether a command of this kind is in progress.
@@ -339,11 +354,17 @@ fn wake_ready(cx: &mut Context<'_>) {
                 deadline.is_some_and(|at| at <= cx.env.now) || is_ready(&cx.env)
             }
             Wait::Lead(shards, _) => !cx.env.awaits_lead(shards),
+            Wait::Arrival(shards, _) => {
+                cx.env.is_offline() || shards.iter().all(|it| cx.env.has_arrived(*it))
+            }
             _ => !cx.runtime.is_blocked(*task),
         });
         let Some((&key, _)) = ready else { return };
         cx.wake(key, |cx, wait| match wait {
-            Wait::Condition(_, _, then) | Wait::Lead(_, then) | Wait::Turn(then) => then(cx, ()),
+            Wait::Condition(_, _, then)
+            | Wait::Lead(_, then)
+            | Wait::Arrival(_, then)
+            | Wait::Turn(then) => then(cx, ()),
             _ => Ok(()),
         });
     }

@@ -13,6 +13,7 @@ use crate::model::term::Term;
 use crate::protocol::v2::{ClientMessage, Takeover};
 use crate::replica::authority::{Authority, Output};
 use crate::replica::client::Client;
+use crate::replica::feed::NOT_ARRIVED;
 use crate::replica::node::Node;
 use crate::replica::windows;
 use crate::sam::regexp::Dialect;
@@ -166,6 +167,7 @@ impl<'a> Env<'a> {
         let shard = Shard::Buffer(buffer);
         match &self.driver {
             Driver::Daemon(authority, _) => authority.is_loading(shard),
+            Driver::Client(_) if self.state().awaits_text(buffer) => true,
             // The lease is usable only once all entries before its grant have arrived.
             Driver::Client(client) => {
                 client.can_lead()
@@ -174,6 +176,14 @@ impl<'a> Env<'a> {
                         [SERVER, self.node().attachment()].contains(&lease.holder)
                     })
             }
+        }
+    }
+
+    /// Returns whether a placeholder has been replaced, and a file's lease has followed its text.
+    pub(super) fn has_arrived(&self, shard: Shard) -> bool {
+        match shard {
+            Shard::Buffer(id) => !self.is_loading(id),
+            _ => !self.state().is_placeholder(shard),
         }
     }
 
@@ -199,6 +209,15 @@ impl<'a> Env<'a> {
         let id = self.state().buffer_of(view);
         id.and_then(|id| Some((id, self.state().buffer(id)?)))
             .ok_or_else(|| Error::alert("the window has been closed"))
+    }
+
+    /// Fails if a view's file has yet to arrive.
+    pub(super) fn require_text(&self, view: ViewId) -> Result {
+        let (id, buffer) = self.buffer(view)?;
+        if self.state().awaits_text(id) {
+            return Err(Error::alert(format!("{}: {NOT_ARRIVED}", buffer.name())));
+        }
+        Ok(())
     }
 
     pub(super) fn name(&self, buffer: BufferId) -> &str {

@@ -753,7 +753,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with sharing", read("with sharing")),
         ("with presence", read("with presence")),
         ("with the heartbeat", read("with the heartbeat")),
-        ("with compression", Features::ALL),
+        ("with compression", read("with compression")),
+        ("with the feed", Features::ALL),
     ];
     check_lines(
         file,

@@ -16,6 +16,7 @@ mod excerpt;
 mod hash;
 mod names;
 mod panels;
+mod placeholders;
 mod private;
 pub mod snapshot;
 
@@ -51,6 +52,9 @@ pub struct State {
     shown: RedBlackTreeSetSync<(BufferId, WindowId)>,
     #[serde(skip)]
     names: Names,
+    /// The shards that a remote UI has yet to receive.
+    #[serde(skip)]
+    placeholders: RedBlackTreeSetSync<Shard>,
 }
 
 impl State {
@@ -244,6 +248,7 @@ impl State {
             Shard::Term(id) => drop_key(&mut self.terms, &id),
         }
         self.applied.remove(&shard);
+        self.placeholders.remove_mut(&shard);
     }
 
     /// Returns how many shards are known.

@@ -218,10 +218,19 @@ impl Term {
 
     /// Returns a copy that is fit only for encoding, which omits the derived text.
     pub(crate) fn without_scrollback(&self) -> Self {
+        let first_line = self.first_line + self.scrollback.len() as u64;
+        let prompts = self.prompts.iter().copied();
         Self {
             scrollback: VecDeque::new(),
+            first_line,
+            prompts: prompts.filter(|line| *line >= first_line).collect(),
             ..self.clone()
         }
+    }
+
+    /// Continues the versions of the terminal that this one replaces, since caches rely on them.
+    pub(crate) const fn succeed(&mut self, old: &Self) {
+        self.shown.buffer.renumber(old.text().version().next());
     }
 
     /// Returns its lines as a text, whose name is that of its directory and its command.

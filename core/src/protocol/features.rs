@@ -75,10 +75,13 @@ pub enum Feature {
     /// Internal: the daemon reads compressed frames, and sends them once it has read one.
     #[doc(hidden)]
     Compression,
+    /// Internal: the daemon defers bulk data for a UI that asks for it.
+    #[doc(hidden)]
+    Feed,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 24] = [
+const NAMES: [(Feature, &str); 25] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -103,6 +106,7 @@ const NAMES: [(Feature, &str); 24] = [
     (Feature::RequireTrust, "require-trust"),
     (Feature::Heartbeat, "heartbeat"),
     (Feature::Compression, "compression"),
+    (Feature::Feed, "feed"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

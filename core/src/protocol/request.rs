@@ -10,6 +10,7 @@ use super::event::Topic;
 use super::v2::extension::agent::{AgentRequest, Root};
 use super::v2::extension::channel::ToTool;
 use super::v2::extension::exec::{Report, Submission};
+use super::v2::extension::feed::FeedRequest;
 use super::v2::extension::history::HistoryRequest;
 use super::v2::extension::presence::PresenceRequest;
 use super::v2::extension::shell::{Login, Mention, Origin};
@@ -56,6 +57,9 @@ pub enum Request {
     Presence(PresenceRequest),
     /// A request from a newer client. It is always refused.
     Unknown,
+    /// Internal: for the connection's feed. There is no reply.
+    #[doc(hidden)]
+    Feed(FeedRequest),
 }
 
 /// A request about the daemon or its machine.

@@ -17,11 +17,12 @@
 //! | `marks` | Do the replicas agree? |
 //!
 //! The coordination of entries, proposals and leases is in this file. The rest is in `connections`,
-//! `handover`, `recovery`, `successors`, `tool_leases`, `requests` and `queries`.
+//! `deferred`, `handover`, `recovery`, `successors`, `tool_leases`, `requests` and `queries`.
 
 mod attachments;
 mod catch_up;
 mod connections;
+mod deferred;
 mod durability;
 mod handover;
 mod leases;
@@ -512,7 +513,7 @@ impl Authority {
     fn route(&mut self, now: Millis, queue: Vec<Part>, out: &mut Vec<Output>) {
         let mut blocked = Blocked::default();
         for part in queue {
-            if self.gather(&part) {
+            if self.gather(&part) || self.awaits_deferred(&part) {
                 blocked.add(&self.node, &part);
                 self.proposals.keep_queued(part);
                 continue;
@@ -533,7 +534,7 @@ impl Authority {
                             self.finish(&part, Err(refusal), out);
                             continue;
                         }
-                        let message = ServerMessage::Propose(part.proposal().clone());
+                        let message = ServerMessage::Propose(self.adapt_to_deferred(leader, &part));
                         out.push(Output::Send(connection, message));
                         self.mirrors.note_sent(leader, part.origin());
                         self.proposals.assign(now, &self.node, part, leader);

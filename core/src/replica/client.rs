@@ -27,6 +27,7 @@
 //! 4. It never recovers a proposal's rejected entries, because the next leader decides on that
 //!    proposal again (`reconcile`).
 
+mod arrivals;
 mod connection;
 mod continuity;
 mod decisions;
@@ -46,8 +47,8 @@ mod sharing;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
-use alloc::vec;
 use alloc::vec::Vec;
+use alloc::{format, vec};
 use core::mem;
 
 use self::connection::{Connection, Progress};
@@ -85,6 +86,7 @@ use crate::model::entry::{AttachmentKind, MetaOp, Op, Origin};
 use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
 use crate::protocol::features::Features;
+use crate::protocol::v2::extension::feed::{self, DELIVERY, Inventory};
 use crate::protocol::v2::{
     ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, SessionName, ShardHash,
     Takeover, Welcome,
@@ -368,6 +370,21 @@ impl Client {
         ClientMessage::Hello(self.connection.reconnect(self.node.as_ref()))
     }
 
+    /// Internal: returns what the next snapshot need not include, and keeps it until then.
+    #[doc(hidden)]
+    pub fn take_inventory(&mut self) -> Inventory {
+        let node = self.node.as_ref();
+        node.map(|node| self.connection.arrivals.inventory(node))
+            .unwrap_or_default()
+    }
+
+    /// Internal: returns how much has arrived of a file that [awaits its text](State::awaits_text).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn arrived_percent(&self, id: BufferId) -> u64 {
+        self.connection.arrivals.percent(Shard::Buffer(id))
+    }
+
     /// Returns whether a long buffer has to be hashed. If so, call [`Self::do_idle_work`] whenever
     /// there is nothing else to do.
     #[must_use]
@@ -429,6 +446,9 @@ impl Client {
                 self.decide_queued(out);
             }
             ServerMessage::ProposeResult { id, outcome } => self.on_outcome(id, outcome, out),
+            ServerMessage::Reply {
+                request: DELIVERY, ..
+            } => self.on_feed(&message, out),
             ServerMessage::Reply { request, answer } => {
                 self.events.push(ClientEvent::Reply { request, answer });
             }
@@ -567,6 +587,18 @@ impl Client {
             self.release_requested(out);
         }
         self.events.push(ClientEvent::Resumed);
+    }
+
+    fn on_feed(&mut self, message: &ServerMessage, out: &mut Vec<ClientMessage>) {
+        let Some(delivery) = feed::Delivery::of(message) else {
+            return;
+        };
+        let node = self.node.as_mut().filter(|_| self.connection.is_ready());
+        match self.connection.arrivals.receive(node, delivery) {
+            Ok(None) => {}
+            Ok(Some(entry)) => self.on_entries(&[entry], out),
+            Err(_) => self.connection.request_resync(out),
+        }
     }
 
     fn on_entries(&mut self, entries: &[(Shard, Bytes)], out: &mut Vec<ClientMessage>) {
@@ -731,8 +763,7 @@ impl Client {
                     is_news: true,
                     ..
                 })) => {
-                    let news =
-                        alloc::format!("text typed in {place} arrived late and is in +Recovered");
+                    let news = format!("text typed in {place} arrived late and is in +Recovered");
                     self.events.push(ClientEvent::Recovered(news));
                     self.recovered = Some(Ok(()));
                 }

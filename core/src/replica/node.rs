@@ -473,7 +473,7 @@ impl Node {
     }
 
     /// Drops the local data of a deleted shard.
-    fn forget_shard(&mut self, shard: Shard) {
+    pub(super) fn forget_shard(&mut self, shard: Shard) {
         self.unshipped.remove(&shard);
         self.hashes.forget(shard);
         if let Shard::Buffer(id) = shard {

@@ -22,6 +22,7 @@ use self::step::Step;
 pub use self::step::{Role, Task};
 use super::anchor::Anchor;
 use super::client::{Client, Recovery, needs_lease};
+use super::feed::NOT_ARRIVED;
 use super::node::Node;
 use super::node::refusals::refused;
 use super::views::{Local, Run, Views, leads};
@@ -315,6 +316,12 @@ impl<T: Task> Pending<T> {
         let Some(node) = client.node_mut() else {
             return Ok(());
         };
+        if node
+            .buffer_of(view)
+            .is_ok_and(|id| node.state().awaits_text(id))
+        {
+            return Err(Refusal::Refused(NOT_ARRIVED.into()));
+        }
         if plan.splices.is_empty() {
             return self
                 .views

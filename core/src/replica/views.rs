@@ -190,6 +190,7 @@ impl Views {
         let (mut at_risk, mut held) = (Vec::new(), Vec::new());
         if let Some(node) = client.node() {
             self.update(node);
+            self.forget_placeholders(node);
             self.wake(node, &message);
             let has_company = || client.is_sharing() && sharing::uis(node.state()).nth(1).is_some();
             if may_move_leases(&message) && has_company() {
@@ -269,6 +270,18 @@ impl Views {
     pub fn pin(&mut self, node: &Node, view: ViewId) {
         if let Some(local) = self.take_local(node, view) {
             self.put_local(node, view, local);
+        }
+    }
+
+    /// Drops the local views of files that have yet to arrive, which would replace the logged ones.
+    fn forget_placeholders(&mut self, node: &Node) {
+        for shard in node.state().placeholders() {
+            let Shard::Buffer(id) = shard else { continue };
+            for view in node.state().windows_of(id).map(ViewId::Body) {
+                if self.local.contains_key(&view) {
+                    self.take_local(node, view);
+                }
+            }
         }
     }
 

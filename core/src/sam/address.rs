@@ -36,6 +36,10 @@ enum Part {
 pub(crate) struct Chain(Vec<Part>);
 
 impl Chain {
+    pub(crate) fn names_file(&self) -> bool {
+        self.0.iter().any(|part| matches!(part, Part::File(_)))
+    }
+
     /// Returns whether it names a file and nothing in it.
     fn is_only_file(&self) -> bool {
         matches!(self.0[..], [Part::File(_)])
@@ -59,6 +63,11 @@ pub(crate) struct Address {
 }
 
 impl Address {
+    pub(crate) fn names_file(&self) -> bool {
+        let lefts = self.lefts.iter().filter_map(|(chain, _)| chain.as_ref());
+        lefts.chain(&self.last).any(Chain::names_file)
+    }
+
     pub(crate) fn is_only_file(&self) -> bool {
         self.lefts.is_empty() && self.last.as_ref().is_some_and(Chain::is_only_file)
     }

@@ -334,6 +334,18 @@ impl Command {
         Self::new(address, verb)
     }
 
+    /// Returns whether it can read another file than the current one, or make one current.
+    pub(crate) fn reads_other_files(&self) -> bool {
+        self.address.as_ref().is_some_and(Address::names_file)
+            || match &self.verb {
+                Verb::Files { .. } | Verb::Switch(_) | Verb::Open(_) | Verb::Close(_) => true,
+                Verb::Move(to) | Verb::Copy(to) => to.names_file(),
+                Verb::Loop { body, .. } | Verb::If { body, .. } => body.reads_other_files(),
+                Verb::Group(commands) => commands.iter().any(Self::reads_other_files),
+                _ => false,
+            }
+    }
+
     /// Computes what the command does to files, of which `current` is the current one, by index.
     ///
     /// # Errors

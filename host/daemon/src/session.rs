@@ -365,6 +365,11 @@ impl Session {
                     ctx.authority.share(connection);
                 }
             }
+            Input::Request(reply, Request::Feed(request)) => {
+                if let Some(connection) = reply.connection() {
+                    ctx.clients.request_feed(now, connection, request);
+                }
+            }
             Input::Request(reply, request) => self.admit(reply, request),
             Input::Viewer(reply, request) => {
                 let services = (&mut self.tools, &mut self.presence);
@@ -620,6 +625,11 @@ impl Session {
         self.projects.advance(&mut self.ctx);
         self.tools.advance(&mut self.ctx);
         self.deliver();
+        let ctx = &mut self.ctx;
+        self.has_sent |=
+            ctx.clients
+                .advance_feeds(ctx.clock.now(), &mut ctx.authority, &mut ctx.out);
+        self.deliver();
         self.has_sent |= self.presence.send(&self.ctx);
     }
 
@@ -685,7 +695,9 @@ impl Session {
     }
 
     fn publish(&mut self, except: Option<ConnectionId>, records: Vec<SharedRecord>) {
-        self.has_sent |= self.ctx.clients.publish(except, &records) || self.tools.is_followed();
+        let state = self.ctx.authority.node().state();
+        self.has_sent |=
+            self.ctx.clients.publish(state, except, &records) || self.tools.is_followed();
         self.has_sent |= self.viewers.publish(&self.ctx, &self.tools, &records);
         self.presence.published(&self.ctx, &records);
         self.settings.published(&records);
@@ -766,7 +778,8 @@ fn urgency(event: &Event) -> Urgency {
         Event::Input(queued) => match &queued.input {
             Input::Request(
                 _,
-                Request::Terminal(TerminalRequest::Input(_) | TerminalRequest::Type(..)),
+                Request::Terminal(TerminalRequest::Input(_) | TerminalRequest::Type(..))
+                | Request::Feed(_),
             ) => Urgency::None,
             Input::Messages(_, all) if all.iter().all(|it| matches!(it, ClientMessage::Ack(_))) => {
                 Urgency::None

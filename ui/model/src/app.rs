@@ -95,11 +95,13 @@ use self::sync::awaited::{self, Awaited};
 use self::sync::connection::{self, Connection};
 use self::sync::excerpt::Excerpt;
 use self::sync::exit;
+use self::sync::feed::Feed;
 use self::sync::focused::Focused;
 use self::sync::gate::Wait;
 use self::sync::lead::Lead;
 use self::sync::overdue::Overdue;
 use self::sync::pending::{self, Turn};
+use self::sync::placeholders;
 use self::sync::receive::receive;
 use self::sync::recovery;
 use self::sync::startup::Startup;
@@ -145,6 +147,7 @@ pub struct App {
     awaited: Option<Awaited>,
     earlier_edits: EarlierEdits,
     connection: Connection,
+    feed: Feed,
     lead: Lead,
     overdue: Overdue,
     deferred: Deferred,
@@ -175,6 +178,7 @@ impl App {
             excerpt: Excerpt::default(),
             startup: Startup::new(opening),
             connection: Connection::Up,
+            feed: Feed::default(),
             lead: Lead::default(),
             overdue: Overdue::default(),
             deferred: Deferred::Nothing,
@@ -270,8 +274,11 @@ impl App {
             let share = Effect::Request(RequestId::default(), Request::Share);
             ws.effects.push(share);
         }
+        self.feed.connect(features, &self.startup.opening);
         if ws.session.is_attached() {
             let hello = self.rejoin();
+            let inventory = self.inventory();
+            self.ws.effects.extend(inventory);
             return self.ws.effects.push(Effect::Send(hello));
         }
         // Files would change the screen that an excerpt shows.
@@ -280,7 +287,14 @@ impl App {
         {
             ws.effects.push(Effect::Request(id, request));
         }
+        let inventory = self.feed.inventory(ws, &self.startup.opening);
+        ws.effects.extend(inventory);
         ws.effects.push(Effect::Send(ws.session.client.hello()));
+    }
+
+    /// Returns the request that precedes one for a snapshot.
+    pub(crate) fn inventory(&mut self) -> Option<Effect> {
+        self.feed.inventory(&mut self.ws, &self.startup.opening)
     }
 
     fn finish_job(&mut self, result: JobResult) {
@@ -440,6 +454,7 @@ impl App {
         if let ServerMessage::Reply { request, answer } = &message {
             ws.session.delivery.on_reply(*request, answer);
         }
+        self.feed.observe(&message);
         let was_attached = ws.session.is_attached();
         if was_attached && let ServerMessage::Copied { term, text } = message {
             return self.router.clipboard.offer(ws, term, text);
@@ -540,7 +555,10 @@ impl App {
             } => ws.error(refusal),
             ClientEvent::LeadershipChanged => ws.clear_lease_request(),
             ClientEvent::Recovered(text) => ws.info(text),
-            ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
+            ClientEvent::Diverged(divergence) => {
+                self.feed.has_diverged = true;
+                recovery::dump_divergence(ws, divergence);
+            }
             ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
             ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
             ClientEvent::FollowUp(follow_up) => self.router.expect_follow_up(ws, follow_up),
@@ -603,6 +621,7 @@ impl App {
     pub fn grid(&self) -> Grid {
         let mut grid = self.paint(false).grid;
         self.router.media.paint(&self.ws, &mut grid);
+        placeholders::paint(&self.ws, &mut grid);
         self.router.overlays.paint(&self.ws, &mut grid);
         Rc::unwrap_or_clone(grid)
     }
@@ -615,6 +634,7 @@ impl App {
         let frame = self.paint(true);
         let mut grid = self.renderer.present(&mut self.ws, frame);
         self.router.media.paint(&self.ws, &mut grid);
+        placeholders::paint(&self.ws, &mut grid);
         self.router.overlays.paint(&self.ws, &mut grid);
         grid
     }
@@ -746,6 +766,7 @@ impl App {
             presence::report(&mut self.ws, frame);
         }
         self.lead.report(&mut self.ws);
+        self.feed.report(&mut self.ws, &self.router.commands.engine);
         self.connection.flush(&mut self.ws.session)
     }
 

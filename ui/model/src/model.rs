@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use apex_core::ids::Millis;
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{Hello, ServerMessage};
+use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::timeouts::Deadline;
 
 use crate::app::{App, Effect, Embed, Event, Exit, Opening, Region};
@@ -239,6 +239,9 @@ impl Model {
         }
         let messages = self.app.flush();
         self.spool();
+        if messages.contains(&ClientMessage::Resync) {
+            self.effects.extend(self.app.inventory());
+        }
         self.effects.extend(messages.into_iter().map(Effect::Send));
         let requests = self.app.take_extensions().into_iter();
         self.effects

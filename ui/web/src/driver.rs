@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use apex_core::exec::Job;
 use apex_core::ids::RequestId;
 use apex_core::protocol::features::{Feature, HEARTBEAT};
+use apex_core::protocol::v2::extension::feed::Delivery;
 use apex_core::protocol::v2::extension::{self, ClientFrame, Request};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::protocol::wire::WireError;
@@ -155,11 +156,14 @@ impl Driver {
         while !self.is_paused
             && let Some(message) = self.link.next_message()?
         {
+            let session_len = match (&message, Delivery::of(&message)) {
+                (ServerMessage::Welcome(welcome), _) => welcome.snapshot_len,
+                (_, Some(Delivery::Omitted(omitted))) => omitted.whole_len,
+                _ => 0,
+            };
             match message {
                 ServerMessage::Pong(_) => {}
-                ServerMessage::Welcome(welcome) if welcome.snapshot_len > self.snapshot_len_max => {
-                    self.refuse(welcome.snapshot_len);
-                }
+                _ if session_len > self.snapshot_len_max => self.refuse(session_len),
                 message if self.model.is_some() => self.report(Event::Message(message)),
                 message => {
                     if self.startup.receive(message, &mut self.outputs)? {

@@ -23,7 +23,7 @@ use crate::exec::context::{Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
-use crate::ids::ViewId;
+use crate::ids::{Shard, ViewId};
 use crate::limits::EDIT_LEN_MAX;
 use crate::protocol::v2::{Answer, ClientMessage};
 use crate::replica::private::is_private_name;
@@ -105,6 +105,16 @@ fn start(
         cx.env.require_lead()?;
     }
     let body = cx.env.body(view).ok();
+    let own = cx.task().buffer;
+    let state = cx.env.state();
+    let mut needed = Vec::from_iter(own.map(|id| state.shard_of(id)));
+    if commands.iter().any(Command::reads_other_files) {
+        needed.extend(
+            state
+                .placeholders()
+                .filter(|it| matches!(it, Shard::Buffer(_))),
+        );
+    }
     let begin = move |cx: &mut Context<'_>| {
         let mut script = Script::new(cx, body, commands);
         script.variables = variables;
@@ -112,10 +122,10 @@ fn start(
         compute(cx, script);
         Ok(())
     };
-    match body.zip(cx.task().buffer) {
+    cx.after_arrival(needed, move |cx| match body.zip(own) {
         Some((body, buffer)) if cx.env.is_loading(buffer) => cx.with_lease(body, begin),
         _ => begin(cx),
-    }
+    })
 }
 
 /// The event that a script needs before it can continue.

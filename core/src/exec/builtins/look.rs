@@ -20,7 +20,7 @@ use crate::exec::location::{self, Location};
 use crate::exec::origin;
 use crate::exec::path::join;
 use crate::exec::search::{find_next, find_previous, is_word, run_at, swept, word_at};
-use crate::ids::ViewId;
+use crate::ids::{Shard, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::rule::Action;
@@ -198,7 +198,9 @@ fn open_text(cx: &mut Context<'_>, view: ViewId, text: &str, needle: Option<Stri
 
 /// Shows a file, without asking the daemon if it already has a window.
 pub(super) fn show(cx: &mut Context<'_>, path: &str, target: Target) -> Result {
-    if let Some((body, _)) = find_open(&cx.env, &[(path.into(), String::new())]) {
+    if let Some((body, _)) = find_open(&cx.env, &[(path.into(), String::new())])
+        && cx.env.require_text(body).is_ok()
+    {
         return go_to(cx, body, &target.address);
     }
     cx.env.require_lead()?;
@@ -272,7 +274,12 @@ fn go_to(cx: &mut Context<'_>, body: ViewId, address: &str) -> Result {
     if address.is_empty() {
         return Ok(());
     }
-    open::select_address(cx, body, address.into(), cx.env.dialect())
+    let shard = Shard::Buffer(cx.env.buffer(body)?.0);
+    let address = address.into();
+    cx.task().moves_focus |= cx.env.state().is_placeholder(shard);
+    cx.after_arrival([shard].into(), move |cx| {
+        open::select_address(cx, body, address, cx.env.dialect())
+    })
 }
 
 fn find_open<'a>(env: &Env<'_>, files: &'a [Candidate]) -> Option<(ViewId, &'a str)> {

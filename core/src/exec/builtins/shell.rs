@@ -70,6 +70,9 @@ pub(super) fn run_on_selection(
     command: String,
     environment: Variables,
 ) -> Result {
+    if let Ok(body) = cx.env.body(view) {
+        cx.env.require_text(body)?;
+    }
     let input = cx.env.body(view).ok().and_then(|body| {
         let (buffer, text) = cx.env.buffer(body).ok()?;
         Some(PipeInput {

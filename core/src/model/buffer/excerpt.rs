@@ -5,8 +5,10 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::history::Step;
 use super::{Buffer, View};
-use crate::ids::ViewId;
+use crate::ids::{Version, ViewId};
+use crate::model::entry::ApplyLimits;
 use crate::text::Span;
 
 /// The most characters that are included for one row of the screen.
@@ -30,6 +32,27 @@ impl Buffer {
             settings: self.settings.clone(),
             ..Self::new(self.kind, self.name.clone())
         }
+    }
+
+    /// Returns an emptied copy at the first version, so that nothing computed from it passes for
+    /// current once the text has arrived.
+    pub(crate) fn placeholder(&self) -> Self {
+        let version = Version::default();
+        let views = self.views.keys().map(|view| (*view, View::default()));
+        let mut placeholder = Self {
+            version,
+            views: views.collect(),
+            ..self.emptied()
+        };
+        // Undoing a change to several files must find this one, and ask its leader.
+        if let Some(group) = self.undo_group() {
+            let step = Step::Splices(Vec::new());
+            let limits = ApplyLimits::default();
+            placeholder
+                .history
+                .push(group, step, (version, version), &limits);
+        }
+        placeholder
     }
 
     /// Returns what the buffer's views can show in this many rows.

@@ -28,16 +28,12 @@ impl State {
             .map(|(_, buffer)| buffer.text().len_bytes())
             .sum();
         let layout = self.layout().filter(|_| len >= TEXT_LEN_MIN)?;
-        let focus = layout.focus.and_then(ViewId::window);
         let mut slots: Vec<_> = layout
             .columns
             .iter()
             .flat_map(|column| &column.windows)
             .collect();
-        let panes = self.buffer(layout.top).and_then(|top| PANES.get(top));
-        let words = panes.unwrap_or_default().split(' ');
-        let in_panes = words.filter_map(|word| word.parse().ok().map(WindowId::new));
-        let visible: Vec<_> = in_panes.chain(focus).collect();
+        let visible = self.visible_windows();
         slots.sort_by_key(|slot| Reverse((visible.contains(&slot.window), slot.weight)));
         slots.truncate(WINDOW_COUNT_MAX);
         let bodies = slots
@@ -61,6 +57,19 @@ impl State {
         }
         let bytes = postcard::to_allocvec(&(Bytes::from(outline.to_snapshot()), excerpts)).ok()?;
         (bytes.len() <= limits::APPEND_LEN_MAX).then_some(bytes)
+    }
+
+    /// Returns the focused window and those in panes.
+    pub(crate) fn visible_windows(&self) -> Vec<WindowId> {
+        let Some(layout) = self.layout() else {
+            return Vec::new();
+        };
+        let panes = self.buffer(layout.top).and_then(|top| PANES.get(top));
+        let words = panes.unwrap_or_default().split(' ');
+        let in_panes = words.filter_map(|word| word.parse().ok().map(WindowId::new));
+        in_panes
+            .chain(layout.focus.and_then(ViewId::window))
+            .collect()
     }
 
     /// Decodes [`Self::to_excerpt`]. The result is for painting only: its positions differ from

@@ -72,6 +72,10 @@ impl Snapshot {
         }
     }
 
+    pub(crate) const fn state(&self) -> &State {
+        &self.state
+    }
+
     /// Returns how many bytes were not taken yet.
     #[must_use]
     pub const fn left(&self) -> u64 {

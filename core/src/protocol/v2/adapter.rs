@@ -159,6 +159,7 @@ fn from_extension(request: extension::Request) -> Request {
         E::CommandFinished(id, report) => Request::Command(CommandRequest::Finished(id, report)),
         E::ToTool(message) => Request::Tool(ToolRequest::Message(message)),
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
+        E::Feed(request) => Request::Feed(request),
         E::Share => Request::Share,
         E::Active(buffer) => Request::Active(buffer),
         E::Restrict(session) => Request::Restrict(session),

@@ -8,6 +8,8 @@ pub mod agent;
 pub mod call;
 pub mod channel;
 pub mod exec;
+#[doc(hidden)]
+pub mod feed;
 pub mod highlight;
 pub mod history;
 pub mod overlay;
@@ -142,6 +144,9 @@ pub enum Request {
     /// Internal: replies `Answer::Done` only if this absolute directory is in a trusted project.
     #[doc(hidden)]
     RequireTrust(String),
+    /// Internal: controls the order in which a remote UI gets bulk data.
+    #[doc(hidden)]
+    Feed(feed::FeedRequest),
 }
 
 impl Request {
@@ -187,6 +192,7 @@ impl Request {
             Self::Restrict(_) => Feature::ReadOnly,
             Self::Presence(_) => Feature::Presence,
             Self::RequireTrust(_) => Feature::RequireTrust,
+            Self::Feed(_) => Feature::Feed,
             _ => Feature::Extensions,
         }
     }

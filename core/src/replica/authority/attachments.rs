@@ -7,7 +7,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::ids::{AttachmentId, ConnectionId, Millis, Place, Secret, SecretHash};
+use crate::ids::{AttachmentId, ConnectionId, Millis, Place, Secret, SecretHash, Shard};
 use crate::journal::KeptParty;
 use crate::limits;
 use crate::model::entry::AttachmentKind;
@@ -57,6 +57,8 @@ pub(super) struct Attachment {
     pub settings: BTreeMap<String, String>,
     /// The journal item that last recorded it.
     pub journaled_at: Place,
+    /// The buffers that a remote UI has yet to receive, and so cannot lead.
+    pub deferred: BTreeSet<Shard>,
 }
 
 impl Attachment {
@@ -118,11 +120,16 @@ impl Attachments {
             counter_floor: record.counter_floor,
             settings: BTreeMap::new(),
             journaled_at: Place::default(),
+            deferred: BTreeSet::new(),
         };
         self.all.insert(record.attachment, attachment);
         for (key, value) in record.settings {
             self.set_owner(key, Some((record.attachment, value)));
         }
+    }
+
+    pub(super) fn is_deferred(&self, id: AttachmentId, shard: Shard) -> bool {
+        self.get(id).is_some_and(|it| it.deferred.contains(&shard))
     }
 
     /// Returns whether a client has proved that an attachment is its own, and can still use it.

@@ -408,7 +408,7 @@ impl LeaseChange<'_> {
     }
 
     /// Reclaims a shard, and gives it to its waiter, or else to the leading UI.
-    fn pass_on(&mut self, now: Millis, shard: Shard) {
+    pub(super) fn pass_on(&mut self, now: Millis, shard: Shard) {
         let waiter = self.waiter(shard);
         self.reclaim(shard);
         match waiter {
@@ -439,6 +439,16 @@ impl LeaseChange<'_> {
     }
 
     pub(super) fn grant(&mut self, shard: Shard, to: AttachmentId) {
+        if self.attachments.is_deferred(to, shard) {
+            // The daemon leads in the UI's place, as it does while it loads a file.
+            if self.lease(shard).holder != SERVER {
+                self.reclaim(shard);
+            }
+            if !self.leases.is_loading(shard) {
+                self.refuse_waiter(shard);
+            }
+            return;
+        }
         self.leases.forget(shard);
         if let Some((mark, epoch)) = self.fence(shard) {
             self.append(MetaOp::LeaseGrant {

@@ -7,6 +7,7 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::mem;
 
+use super::arrivals::{Arrivals, resume_marks};
 use super::continuity::{Continuity, Link};
 use super::missed::Missed;
 use crate::bytes::Bytes;
@@ -63,6 +64,7 @@ pub(super) struct Connection {
     /// Collected for the next snapshot.
     missed: Missed,
     continuity: Continuity,
+    pub(super) arrivals: Arrivals,
 }
 
 impl Connection {
@@ -74,6 +76,7 @@ impl Connection {
             phase: Phase::Greeting,
             missed: Missed::default(),
             continuity: Continuity::default(),
+            arrivals: Arrivals::default(),
         }
     }
 
@@ -110,6 +113,7 @@ impl Connection {
     pub(super) fn reconnect(&mut self, node: Option<&Node>) -> Hello {
         self.link = Link::Resuming;
         self.take_download();
+        self.arrivals = Arrivals::default();
         self.continuity = node.map(Continuity::at_reconnection).unwrap_or_default();
         let mut hello = self.hello();
         hello.resume = None;
@@ -120,7 +124,7 @@ impl Connection {
                 attachment: welcome.attachment,
                 secret: welcome.secret,
                 incarnation: welcome.incarnation,
-                marks: node.log.bases(),
+                marks: resume_marks(node),
             });
         }
         hello
@@ -135,6 +139,7 @@ impl Connection {
     pub(super) fn resume(&mut self, do_logs_match: bool, out: &mut Vec<ClientMessage>) {
         // The daemon has not restarted, so it has lost nothing.
         self.continuity = Continuity::default();
+        self.arrivals = Arrivals::default();
         if do_logs_match && !self.is_resyncing() {
             self.link = Link::Connected;
             out.push(ClientMessage::Ack(Vec::new()));
@@ -194,12 +199,15 @@ impl Connection {
 
     fn finish_snapshot(&mut self) -> Progress {
         let Download {
-            welcome, reader, ..
+            mut welcome,
+            reader,
+            ..
         } = self.take_download()?;
         let state = match welcome.snapshot_len {
             0 => Ok(State::new()),
             _ => reader.finish(),
         };
+        let state = state.and_then(|state| self.arrivals.complete(state, &mut welcome.marks));
         let state =
             state.map_err(|error| ErrorMessage::new(ErrorCode::Protocol, error.to_string()));
         Some(state.map(|state| Snapshot {

@@ -244,7 +244,7 @@ impl Delivery {
     fn adopt(&mut self, node: &mut Node, target: &Target, mut patch: Patch) {
         let id = target
             .find(&node.state)
-            .filter(|id| node.check_writable(*id).is_ok());
+            .filter(|id| node.check_writable(*id).is_ok() && !node.state.awaits_text(*id));
         let Some((id, shown)) = id.and_then(|id| Some((id, node.shown(id)?))) else {
             return self.recoveries.add_patch(&node.state, target, &patch);
         };

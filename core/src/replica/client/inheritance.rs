@@ -60,6 +60,7 @@ impl Inheritance {
 /// as the leader and the daemon may yet reject.
 fn is_ready(node: &Node, outbox: &Outbox, shard: Shard, author: AttachmentId) -> bool {
     let mut unacked = own_after(node, shard, outbox.acked(node, shard));
-    !node.log.is_held_by(shard, SERVER)
+    !node.state.is_placeholder(shard)
+        && !node.log.is_held_by(shard, SERVER)
         && !unacked.any(|record| record.entry.origin.is_some_and(|it| it.author == author))
 }

@@ -100,6 +100,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         has_sent_extension: false,
         last_heartbeat: None,
         sharing: None,
+        feed: None,
         session: None,
         origin: Origin::default(),
     };
@@ -162,6 +163,8 @@ struct Connection {
     build: String,
     /// The request by which a UI has offered to share the session that it will attach to.
     sharing: Option<Reply>,
+    /// The request by which a remote UI has asked for a feed.
+    feed: Option<(Reply, Request)>,
     /// Set by `Hello`.
     session: Option<SessionHandle>,
     origin: Origin,
@@ -330,6 +333,9 @@ impl Connection {
         if let Some(reply) = self.sharing.take() {
             session.send(Input::Request(reply, Request::Share)).await?;
         }
+        if let Some((reply, request)) = self.feed.take() {
+            session.send(Input::Request(reply, request)).await?;
+        }
         self.session = Some(session);
         self.forward(vec![ClientMessage::Hello(hello)]).await
     }
@@ -344,6 +350,7 @@ impl Connection {
                 self.origin.directory = Some(project::resolve(&path_of(&directory)));
             }
             Request::Share => self.sharing = Some(reply),
+            Request::Feed(_) if self.session.is_none() => self.feed = Some((reply, request)),
             Request::Daemon(request) => self.daemon.request(reply, request).await,
             Request::Subscribe(Topic::Sessions) => {
                 self.daemon.send(daemon::Input::Subscribe(reply)).await;

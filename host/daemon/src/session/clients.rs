@@ -7,12 +7,15 @@ use apex_core::bytes::Bytes;
 use apex_core::ids::{ConnectionId, Millis, RequestId, Shard};
 use apex_core::limits;
 use apex_core::log::SharedRecord;
+use apex_core::model::state::State;
 use apex_core::model::state::snapshot::Snapshot;
+use apex_core::protocol::v2::extension::feed::FeedRequest;
 use apex_core::protocol::v2::{
     AttachmentFigures, ErrorCode, ErrorMessage, ServerMessage, SessionInfo, Welcome,
 };
 use apex_core::protocol::wire;
-use apex_core::replica::authority::Authority;
+use apex_core::replica::authority::{Authority, Output};
+use apex_core::replica::feed::Feed;
 use apex_core::timeouts::Deadline;
 
 use crate::channels::reply::{Peer, Reply};
@@ -26,6 +29,14 @@ struct Client {
     is_follower: bool,
     /// Whether it has a state to which entries apply.
     is_welcomed: bool,
+    /// Set for a remote UI.
+    feed: Option<Feed>,
+}
+
+impl Client {
+    const fn is_following(&self) -> bool {
+        self.is_follower && self.is_welcomed
+    }
 }
 
 #[derive(Debug, Default)]
@@ -42,6 +53,7 @@ impl Clients {
             peer,
             is_follower: false,
             is_welcomed: false,
+            feed: None,
         };
         self.connected.insert(connection, client);
     }
@@ -92,19 +104,31 @@ impl Clients {
         }
         if let Some(client) = self.connected.get_mut(&connection) {
             // A client that resumes where it left off needs no snapshot.
-            client.is_welcomed |=
-                matches!(&message, ServerMessage::Resumed(resumed) if resumed.apart.is_empty());
+            if matches!(&message, ServerMessage::Resumed(resumed) if resumed.apart.is_empty()) {
+                client.is_welcomed = true;
+                if let Some(feed) = &mut client.feed {
+                    feed.note_resumed();
+                }
+            }
             client.peer.send(message);
         }
     }
 
-    pub(super) fn welcome(&mut self, to: ConnectionId, welcome: Welcome, state: Option<Snapshot>) {
+    pub(super) fn welcome(
+        &mut self,
+        to: ConnectionId,
+        mut welcome: Welcome,
+        mut state: Option<Snapshot>,
+    ) {
         let Some(client) = self.connected.get_mut(&to) else {
             return;
         };
         client.is_welcomed = true;
         let (session, attachment) = (&welcome.label, welcome.attachment.raw());
         tracing::info!(session, attachment, "client attached");
+        if let Some((feed, snapshot)) = client.feed.as_mut().zip(state.as_mut()) {
+            client.peer.send(feed.reduce(&mut welcome, snapshot));
+        }
         client.peer.send(ServerMessage::Welcome(welcome));
         if let Some(queue) = client.peer.socket() {
             queue.resume_entries();
@@ -116,31 +140,71 @@ impl Clients {
     }
 
     /// Sends entries to the followers. Returns whether there are any.
-    pub(super) fn publish(&self, except: Option<ConnectionId>, records: &[SharedRecord]) -> bool {
-        let has_followers = self.followers(except).next().is_some();
-        if has_followers {
-            for entries in frames(records.iter().map(|it| (it.shard, it.bytes.clone()))) {
-                self.broadcast(except, &ServerMessage::Entries(entries));
+    pub(super) fn publish(
+        &mut self,
+        state: &State,
+        except: Option<ConnectionId>,
+        records: &[SharedRecord],
+    ) -> bool {
+        let mut unfiltered = Vec::new();
+        for (id, client) in &mut self.connected {
+            if !client.is_following() || Some(*id) == except {
+                continue;
+            }
+            let Some((feed, queue)) = client.feed.as_mut().zip(client.peer.socket()) else {
+                unfiltered.push(&client.peer);
+                continue;
+            };
+            match feed.filter(state, records) {
+                Some(entries) => send_entries(&[&client.peer], entries),
+                None => queue.drop_entries(),
             }
         }
-        has_followers
+        if !unfiltered.is_empty() {
+            send_entries(
+                &unfiltered,
+                records.iter().map(|it| (it.shard, it.bytes.clone())),
+            );
+        }
+        self.followers(except).next().is_some()
     }
 
-    /// Sends the followers a message that a snapshot would replace, so a full queue may drop it.
+    /// Sends the followers a message that a full queue may drop.
     pub(super) fn broadcast(&self, except: Option<ConnectionId>, message: &ServerMessage) {
-        let frame: Arc<[u8]> = wire::encode_server(message).into();
-        for follower in self.followers(except) {
-            match follower.socket() {
-                Some(queue) => queue.send_entries(&frame),
-                None => follower.send(message.clone()),
+        send_droppable(&Vec::from_iter(self.followers(except)), message);
+    }
+
+    pub(super) fn request_feed(&mut self, now: Millis, from: ConnectionId, request: FeedRequest) {
+        if let Some(client) = self.connected.get_mut(&from) {
+            client.feed.get_or_insert_default().request(now, request);
+        }
+    }
+
+    /// Sends remote UIs the bulk data that their links have room for. Returns whether it did.
+    pub(super) fn advance_feeds(
+        &mut self,
+        now: Millis,
+        authority: &mut Authority,
+        out: &mut Vec<Output>,
+    ) -> bool {
+        let mut has_sent = false;
+        for (id, client) in &mut self.connected {
+            if client.is_following()
+                && let Some(feed) = &mut client.feed
+            {
+                for message in feed.advance(now, authority.node()) {
+                    send_droppable(&[&client.peer], &message);
+                    has_sent = true;
+                }
+                authority.set_deferred(now, *id, &feed.deferred(), out);
             }
         }
+        has_sent
     }
 
     pub(super) fn followers(&self, except: Option<ConnectionId>) -> impl Iterator<Item = &Peer> {
         self.connected.iter().filter_map(move |(id, client)| {
-            (client.is_follower && client.is_welcomed && Some(*id) != except)
-                .then_some(&client.peer)
+            (client.is_following() && Some(*id) != except).then_some(&client.peer)
         })
     }
 
@@ -152,7 +216,12 @@ impl Clients {
     }
 
     pub(super) fn next_deadline(&self) -> Option<Millis> {
-        self.relayed.values().map(|(_, deadline)| *deadline).min()
+        let feeds = self
+            .connected
+            .values()
+            .filter_map(|it| it.feed.as_ref()?.next_deadline());
+        let relayed = self.relayed.values().map(|(_, deadline)| *deadline);
+        relayed.chain(feeds).min()
     }
 
     pub(super) fn tick(&mut self, now: Millis) {
@@ -178,6 +247,23 @@ impl Clients {
             }
         };
         info.attachments.iter().cloned().map(describe).collect()
+    }
+}
+
+/// Sends a message that a snapshot would replace, so a full queue may drop it.
+fn send_droppable(peers: &[&Peer], message: &ServerMessage) {
+    let frame: Arc<[u8]> = wire::encode_server(message).into();
+    for peer in peers {
+        match peer.socket() {
+            Some(queue) => queue.send_entries(&frame),
+            None => peer.send(message.clone()),
+        }
+    }
+}
+
+fn send_entries(peers: &[&Peer], entries: impl IntoIterator<Item = (Shard, Bytes)>) {
+    for entries in frames(entries) {
+        send_droppable(peers, &ServerMessage::Entries(entries));
     }
 }
 

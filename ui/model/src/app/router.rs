@@ -76,6 +76,8 @@ pub(super) struct Router {
     typed_ahead: VecDeque<Input>,
     /// Whether a control key in `win` must wait for the text that was typed before it.
     is_behind_edits: bool,
+    /// The view whose file the held input waits for.
+    awaited_view: Option<ViewId>,
     /// Whether the last step that was played may have changed more than a text and its selections.
     must_settle: bool,
     /// The message of the last failure that playing has gone on after.

@@ -11,6 +11,7 @@ mod drafts;
 mod each;
 mod editing;
 mod failures;
+mod feed;
 mod files;
 mod frontend;
 mod help;
@@ -139,6 +140,8 @@ pub(super) struct Ui {
     pub(super) asked_count: u32,
     title: Option<String>,
     tracks_motion: bool,
+    /// The daemon's side of a remote UI's link.
+    link: feed::Link,
 }
 
 pub(super) struct World {
@@ -211,11 +214,15 @@ impl World {
     }
 
     fn add_ui(&mut self, size: Size, takeover: Takeover, shares: bool) {
+        self.add_ui_with(Opening::default(), size, takeover, shares);
+    }
+
+    fn add_ui_with(&mut self, opening: Opening, size: Size, takeover: Takeover, shares: bool) {
         let name = format!("ui{}", self.uis.len() + 1);
         let hello = ui_hello(SessionName::Label("main".into()), name, takeover);
         let connection = ConnectionId::new(self.uis.len() as u64 + 1);
         let seed = connection.raw() << 32;
-        let mut model = Model::new(hello, Opening::default(), size, seed);
+        let mut model = Model::new(hello, opening, size, seed);
         model.app.router.commands.has_workers = false;
         let (from_daemon, copied) = (VecDeque::new(), String::new());
         self.uis.push(Ui {
@@ -239,6 +246,7 @@ impl World {
             asked_count: 0,
             title: None,
             tracks_motion: false,
+            link: feed::Link::default(),
         });
         let ui = self.uis.len() - 1;
         let hello = self.hello(ui);
@@ -284,15 +292,14 @@ impl World {
             match output {
                 Output::Send(to, message) => self.send(to, message),
                 Output::Publish { except, records } => {
-                    let entries: Vec<_> =
-                        records.iter().map(|r| (r.shard, r.bytes.clone())).collect();
                     for to in self.authority.followers().collect::<Vec<_>>() {
                         if Some(to) != except {
-                            self.send(to, ServerMessage::Entries(entries.clone()));
+                            self.send_entries(to, &records);
                         }
                     }
                 }
-                Output::Welcome(to, welcome, snapshot) => {
+                Output::Welcome(to, mut welcome, mut snapshot) => {
+                    self.reduce(to, &mut welcome, snapshot.as_mut());
                     self.send(to, ServerMessage::Welcome(welcome));
                     for piece in snapshot.into_iter().flatten() {
                         self.send(to, ServerMessage::Snapshot(piece));
@@ -328,6 +335,7 @@ impl World {
             if is_early && !ui.is_told {
                 return;
             }
+            ui.link.note(&message);
             ui.from_daemon.push_back(message);
         }
     }
@@ -560,6 +568,7 @@ impl World {
                     self.tell_daemon(ui, message);
                 }
                 is_quiet &= !self.report_activities(ui);
+                is_quiet &= !self.advance_feed(ui);
             }
             if let Some((place, _)) = self.authority.take_items().pop() {
                 self.sync_journal_to(place);

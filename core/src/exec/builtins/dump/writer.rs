@@ -55,6 +55,7 @@ struct Writer {
 impl Writer {
     fn window(&mut self, env: &Env<'_>, window: WindowId, column: usize, top: f64) -> Result {
         let view = ViewId::Body(window);
+        env.require_text(view)?;
         let (id, buffer) = env.buffer(view)?;
         // Load would open either as an ordinary file.
         if buffer.is_private() || env.state().dock(id).is_some() {

@@ -79,7 +79,7 @@ fn edited(ws: &Workspace, message: &ServerMessage) -> BTreeSet<BufferId> {
 impl Watched {
     fn new(ws: &Workspace, view: ViewId) -> Option<Self> {
         let (id, buffer, _) = ws.text(view)?;
-        (buffer.kind() == BufferKind::File).then(|| Self {
+        (buffer.kind() == BufferKind::File && !ws.state().awaits_text(id)).then(|| Self {
             view,
             revision: ws.node().revision(id),
             text: buffer.text().clone(),

@@ -1,17 +1,18 @@
 //! Decides whether input is routed now or held, and in which order held input follows.
 
 use apex_core::exec::Engine;
+use apex_core::ids::Shard;
 
 use super::Router;
 use crate::app::bindings::Keyboard;
 use crate::app::editor::mouse::Pointer;
 use crate::app::intent::Intent;
 use crate::app::sync::gate::{Target, Verdict, Wait};
-use crate::app::sync::pending;
 use crate::app::sync::startup::Startup;
+use crate::app::sync::{pending, placeholders};
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
-use crate::input::Input;
+use crate::input::{Action, Edit, Input};
 use crate::view::Status;
 
 impl Router {
@@ -29,8 +30,44 @@ impl Router {
             .or(self.clipboard.is_awaited().then_some(Wait::Clipboard))
             .or(self.gate.wait())
             .or(pending::has_vim_command(ws).then_some(Wait::Command))
+            .or(self.awaits_text(ws).then_some(Wait::Command))
             .or(self.calls.wait().filter(|_| !has_dialog))
             .or(is_busy.then_some(Wait::Brief))
+    }
+
+    /// Returns whether the next held input is for a file that has yet to arrive.
+    fn awaits_text(&self, ws: &Workspace) -> bool {
+        self.gate.first().is_some_and(|it| self.lacks_text(ws, it))
+    }
+
+    /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
+    /// leaves the file does not wait.
+    fn lacks_text(&self, ws: &Workspace, input: &Input) -> bool {
+        let is_awaited = |view| {
+            // A command that waits for the file precedes the keys.
+            let is_shown = |it| ws.state().buffer_of(view).map(Shard::Buffer) == Some(it);
+            placeholders::awaited_in(ws, view).is_some()
+                || self.commands.engine.awaited_shards().any(is_shown)
+        };
+        if !ws.focus.is_some_and(is_awaited) || self.overlays.has_keyboard() {
+            return false;
+        }
+        if self.bindings.keymap.resolve(input.clone()) == Some(Input::Edit(Edit::Escape)) {
+            return false;
+        }
+        let is_colon = matches!(input, Input::Key(key) if key.text() == Some(':'));
+        if is_colon && ws.has_vim_keys() && self.vim.is_idle() {
+            // A command line that was typed ahead is probably meant for the text.
+            return !self.gate.is_empty();
+        }
+        match self.peek(ws, input.clone()) {
+            Some(Input::Action(action)) => matches!(
+                action,
+                Action::FIND | Action::REPLACE | Action::NEXT_MATCH | Action::PREVIOUS_MATCH
+            ),
+            Some(Input::Edit(_) | Input::Vim(_) | Input::Tool { .. }) => true,
+            Some(Input::Key(_) | Input::Mouse(_) | Input::Command(_)) | None => false,
+        }
     }
 
     /// Returns the receiver of an input.
@@ -50,6 +87,7 @@ impl Router {
 
     /// Gives up on what the held input waits for, so that it cannot take the focus later.
     fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
+        self.awaited_view = None;
         self.clipboard.cancel();
         self.resume_paste(ws);
         self.follow_ups.clear();
@@ -81,8 +119,10 @@ impl Router {
         let is_direct = ws.session.has_company()
             && matches!(input, Input::Key(key) if win::control_key(ws, key).is_some());
         self.is_behind_edits = is_direct || self.is_behind_edits && !self.gate.is_empty();
-        let is_behind =
-            !self.follow_ups.is_empty() || !self.typed_ahead.is_empty() || self.macros.is_playing();
+        let is_behind = !self.follow_ups.is_empty()
+            || !self.typed_ahead.is_empty()
+            || self.macros.is_playing()
+            || self.lacks_text(ws, &input);
         let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
         if wait == Some(Wait::Clipboard) && self.gate.is_announced(ws.now) {
             // The gate may now drop the release that ends a paste chord.
@@ -113,6 +153,19 @@ impl Router {
     /// Routes the next step of a tool's command or of a macro, or else the next held input. Returns
     /// whether there was one.
     pub(crate) fn route_held(&mut self, ws: &mut Workspace, startup: &Startup) -> bool {
+        if self.awaited_view.is_some_and(|view| ws.focus != Some(view)) {
+            self.gate.refuse(
+                ws,
+                &self.bindings.keymap,
+                Some(Target::File { is_private: false }),
+            );
+        }
+        let is_aimed = self.gate.wait().is_none() && startup.is_finished();
+        self.awaited_view = if is_aimed && self.awaits_text(ws) {
+            ws.focus
+        } else {
+            None
+        };
         if self.take_step(ws) {
             return true;
         }

@@ -101,6 +101,10 @@ impl Gate {
         self.inputs.is_empty()
     }
 
+    pub(crate) fn first(&self) -> Option<&Input> {
+        self.inputs.front()
+    }
+
     /// Returns the wait that the user's last command causes.
     pub(crate) const fn wait(&self) -> Option<Wait> {
         match self.outcome {

@@ -6,6 +6,7 @@ use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::replica::client::ClientEvent;
 use apex_core::replica::windows::{focus_view, window_of_buffer};
 
+use super::placeholders::BareTerminals;
 use crate::app::windows;
 use crate::app::workspace::Workspace;
 
@@ -17,9 +18,11 @@ pub(crate) fn receive(ws: &mut Workspace, message: ServerMessage) -> Vec<ClientE
     let leaders_focus = |ws: &Workspace| focus_view(ws.session.client.node()?);
     let is_following =
         ws.session.is_watcher && ws.focus == leaders_focus(ws) && ws.peers.following.is_none();
+    let bare = BareTerminals::before(ws, &message);
     let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
     let events = ws.pending.views.receive(client, ws.focus, message, outbox);
     ws.pending.update(client, ws.now);
+    bare.after(ws);
     if events.iter().any(|it| matches!(it, ClientEvent::Welcome)) {
         ws.geometry.invalidate();
         ws.session.is_watcher |= ws.session.is_viewer();

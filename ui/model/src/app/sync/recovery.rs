@@ -74,14 +74,15 @@ impl Recovery {
             .rejection(message)
             .is_some_and(|error| error.code == ErrorCode::NotFound)
         {
-            self.sole_copies.keep_all(ws.state());
+            self.sole_copies
+                .keep_all(&ws.state().without_placeholders());
         }
         let client = &ws.session.client;
         self.previous = client
             .welcome()
             .zip(client.node())
             .filter(|_| is_snapshot(message))
-            .map(|(welcome, node)| (welcome.incarnation, node.state().clone()));
+            .map(|(welcome, node)| (welcome.incarnation, node.state().without_placeholders()));
     }
 
     /// Keeps what a snapshot from a restarted daemon lacks.

@@ -49,6 +49,7 @@ impl World {
     /// Gives a UI a new connection, and returns the first message on it.
     pub(super) fn hello(&mut self, ui: usize) -> ClientMessage {
         self.uis[ui].to_daemon.clear();
+        self.uis[ui].link.reset();
         self.update(ui, Event::Connected(Features::ALL));
         let own = &mut self.uis[ui];
         own.requests
@@ -68,6 +69,7 @@ impl World {
                 Effect::Request(_, extension::Request::Active(buffer)) => {
                     ui.activities.push(buffer);
                 }
+                Effect::Request(_, extension::Request::Feed(it)) => ui.link.request(self.now, it),
                 Effect::Request(id, request) => ui.requests.push((id, request)),
                 Effect::Job(job) => ui.jobs.push(job),
                 Effect::Spool(spool::Change::Append(frames)) => ui.spool.extend(frames),

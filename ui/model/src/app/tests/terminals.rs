@@ -112,7 +112,7 @@ impl Rig {
     }
 }
 
-fn start(world: &mut World, command: &str) -> TermId {
+pub(super) fn start(world: &mut World, command: &str) -> TermId {
     let node = world.authority.node_mut();
     let (term, _) = node.new_term((40, 5), command.into(), "/t".into()).unwrap();
     publish(world);

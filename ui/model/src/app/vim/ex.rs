@@ -9,6 +9,7 @@ mod options;
 mod substitute;
 
 use apex_core::editing::vi::lines::{last, number};
+use apex_core::replica::feed::NOT_ARRIVED;
 
 use self::call::{Call, apex, play};
 pub(super) use self::global::next as next_marked_line;
@@ -19,6 +20,7 @@ use super::scene::{Next, Scene};
 use super::window;
 use crate::app::macros::Step;
 use crate::app::search::vim::split;
+use crate::app::sync::placeholders;
 use crate::input::Input;
 use crate::input::vim::command::Way;
 
@@ -131,6 +133,10 @@ pub(super) fn source(text: &str) -> Option<char> {
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
+    let needs_text = !line.range.is_empty() || matches!(find(&line), Some(Edit(_)));
+    if needs_text && placeholders::awaited_in(scene.ws, scene.view).is_some() {
+        return Err(NOT_ARRIVED.into());
+    }
     let mut range = call::resolve(scene, &line.range)?;
     let (cx, work) = (scene.cx()?, find(&line));
     let (current, end) = (

@@ -1,0 +1,78 @@
+//! Tells the daemon what a remote UI has, wants and has received, so that bulk data comes last.
+
+use std::collections::BTreeSet;
+
+use apex_core::exec::Engine;
+use apex_core::ids::{RequestId, Shard, ViewId};
+use apex_core::protocol::features::{Feature, Features};
+use apex_core::protocol::v2::ServerMessage;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::feed::{Delivery, FeedRequest};
+
+use crate::app::events::{Effect, Opening};
+use crate::app::workspace::Workspace;
+
+#[derive(Debug, Default)]
+pub(crate) struct Feed {
+    is_on: bool,
+    /// Whether the replica has ever differed from the daemon's, so that no buffer may be reused.
+    pub(crate) has_diverged: bool,
+    /// The shards of the last report.
+    wanted: BTreeSet<Shard>,
+    /// The latest probe, until it is answered.
+    probe: Option<u64>,
+}
+
+impl Feed {
+    pub(crate) fn connect(&mut self, features: Features, opening: &Opening) {
+        self.is_on = opening.is_remote && features.has(Feature::Feed);
+        self.wanted.clear();
+        self.probe = None;
+    }
+
+    /// Returns the request that precedes `Hello` or `Resync`.
+    pub(crate) fn inventory(&self, ws: &mut Workspace, opening: &Opening) -> Option<Effect> {
+        if !self.is_on {
+            return None;
+        }
+        let mut inventory = ws.session.client.take_inventory();
+        // Only a first screen without files of its own shows the session's.
+        inventory.defers_visible = !opening.files.is_empty() || ws.session.is_attached();
+        if self.has_diverged {
+            inventory.copies.clear();
+        }
+        let request = Request::Feed(FeedRequest::Inventory(inventory));
+        Some(Effect::Request(RequestId::default(), request))
+    }
+
+    pub(crate) fn observe(&mut self, message: &ServerMessage) {
+        if let Some(Delivery::Probe(number)) = Delivery::of(message) {
+            self.probe = Some(number);
+        }
+    }
+
+    pub(crate) fn report(&mut self, ws: &mut Workspace, engine: &Engine) {
+        if !self.is_on || !ws.session.is_attached() {
+            return;
+        }
+        let state = ws.state();
+        let bodies = ws.geometry.visible_windows().map(ViewId::Body);
+        let wanted: BTreeSet<Shard> = bodies
+            .filter(|view| ws.geometry.text_area(*view).is_some_and(|it| it.height > 0))
+            .filter_map(|view| Some(state.shard_of(state.buffer_of(view)?)))
+            .chain(engine.awaited_shards())
+            .collect();
+        let mut send = |it| {
+            ws.session
+                .extensions
+                .push((RequestId::default(), Request::Feed(it)));
+        };
+        if wanted != self.wanted {
+            self.wanted.clone_from(&wanted);
+            send(FeedRequest::Want(wanted));
+        }
+        if let Some(number) = self.probe.take() {
+            send(FeedRequest::Received(number));
+        }
+    }
+}
