@@ -56,6 +56,8 @@ pub mod open;
 
 pub mod reload;
 
+pub mod link;
+
 pub mod find;
 
 pub mod diff;
@@ -78,7 +80,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 28] = [
+pub const NAMES: [&str; 29] = [
     "edit",
     "scale",
     "snapshot",
@@ -100,6 +102,7 @@ pub const NAMES: [&str; 28] = [
     "attach",
     "open",
     "reload",
+    "link",
     "find",
     "diff",
     "tree",
@@ -163,6 +166,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
         "reload" => reload::run(5, 100_000_000)?,
+        "link" => link::run(5, 100_000_000)?,
         "find" => find::run(9, 100_000, 100_000_000)?,
         "diff" => diff::run(5, 10_000)?,
         "tree" => tree::run(21, 100_000)?,

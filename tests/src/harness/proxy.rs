@@ -48,6 +48,13 @@ impl Passed {
     }
 }
 
+/// The time that bytes take in one direction.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Delay {
+    latency: Duration,
+    per_byte: Duration,
+}
+
 /// Bytes under way, and whether no more come.
 type Queue = Arc<(Mutex<(VecDeque<u8>, bool)>, Condvar)>;
 type Shared = Arc<(Mutex<Passed>, Condvar)>;
@@ -67,22 +74,30 @@ impl Proxy {
     /// Starts one in front of the user's daemon, which runs already.
     #[must_use]
     pub fn new(home: &Home) -> Self {
-        Self::start(home, None, Duration::ZERO)
+        Self::start(home, None, Delay::default())
     }
 
     /// Like [`Self::new`], but delays everything by half of a round trip in each direction.
     #[must_use]
     pub fn slow(home: &Home, round_trip: Duration) -> Self {
-        Self::start(home, None, round_trip / 2)
+        Self::narrow(home, round_trip, Duration::ZERO)
+    }
+
+    /// Like [`Self::slow`], but each byte also occupies the link for some time. The queue in front
+    /// of it has no limit.
+    #[must_use]
+    pub fn narrow(home: &Home, round_trip: Duration, per_byte: Duration) -> Self {
+        let latency = round_trip / 2;
+        Self::start(home, None, Delay { latency, per_byte })
     }
 
     /// Like [`Self::new`], but presents the daemon as one that lacks extensions.
     #[must_use]
     pub fn old_daemon(home: &Home) -> Self {
-        Self::start(home, Some(Preamble::new("apexd 0.1.0")), Duration::ZERO)
+        Self::start(home, Some(Preamble::new("apexd 0.1.0")), Delay::default())
     }
 
-    fn start(home: &Home, preamble: Option<Preamble>, delay: Duration) -> Self {
+    fn start(home: &Home, preamble: Option<Preamble>, delay: Delay) -> Self {
         let runtime = home.path().join("proxy");
         DirBuilder::new().mode(0o700).create(&runtime).unwrap();
         let listener = UnixListener::bind(runtime.join("apexd.sock")).unwrap();
@@ -171,22 +186,26 @@ impl Proxy {
 
 /// Returns a stream that repeats what another one reads, after a delay.
 #[expect(clippy::disallowed_methods, reason = "the delay is the link's latency")]
-fn delayed(from: &UnixStream, delay: Duration) -> UnixStream {
+fn delayed(from: &UnixStream, delay: Delay) -> UnixStream {
     let mut from = from.try_clone().unwrap();
-    if delay.is_zero() {
+    if delay == Delay::default() {
         return from;
     }
     let (mut input, output) = UnixStream::pair().unwrap();
     let (sender, receiver) = mpsc::channel();
     std::thread::spawn(move || {
         let mut bytes = vec![0; 64 << 10];
+        let mut free_at = Instant::now();
         while let Ok(len @ 1..) = from.read(&mut bytes) {
-            sender.send((Instant::now(), bytes[..len].to_vec())).ok();
+            free_at = free_at.max(Instant::now()) + delay.per_byte * u32::try_from(len).unwrap();
+            sender
+                .send((free_at + delay.latency, bytes[..len].to_vec()))
+                .ok();
         }
     });
     std::thread::spawn(move || {
-        receiver.into_iter().try_for_each(|(sent, bytes)| {
-            std::thread::sleep(delay.saturating_sub(sent.elapsed()));
+        receiver.into_iter().try_for_each(|(due, bytes)| {
+            std::thread::sleep(due.saturating_duration_since(Instant::now()));
             input.write_all(&bytes)
         })
     });
