@@ -143,7 +143,11 @@ impl MediaWindows {
             };
             let revision = Revision::new(id, buffer);
             if old.remove(&window).as_ref() != Some(&revision) {
-                let media = media_of(buffer);
+                let media = if ws.state().awaits_text(id) {
+                    Media::Message("Loading…".into())
+                } else {
+                    media_of(buffer)
+                };
                 self.linked.follow(window, buffer.name(), &media);
                 changes.push(Effect::Media(window, media));
             }
