@@ -47,8 +47,8 @@ mod sharing;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
+use alloc::vec;
 use alloc::vec::Vec;
-use alloc::{format, vec};
 use core::mem;
 
 use self::connection::{Connection, Progress};
@@ -63,10 +63,8 @@ use self::missed::Missed;
 use self::outbox::{Outbox, has_own, own_after, retain_unsynced};
 use self::proposals::Proposals;
 use self::reconcile::Reconciler;
-use self::recoveries::Attempt;
 pub(super) use self::recoveries::Recovery;
 pub use self::recoveries::{private_recovery, recovery};
-use self::renames::Renames;
 use self::review::Review;
 use self::shards::ShardChanges;
 use self::sharing::Requests;
@@ -106,9 +104,6 @@ pub struct Client {
     decisions: Decisions,
     delivery: Delivery,
     inheritance: Inheritance,
-    renames: Renames,
-    /// The last news of `+Recovered`: that text is there, or which text is not and why.
-    pub(super) recovered: Option<Result<(), (String, Refusal)>>,
     checker: Checker,
     /// The events that the current call will return.
     events: Vec<ClientEvent>,
@@ -131,8 +126,6 @@ impl Client {
             decisions: Decisions::default(),
             delivery: Delivery::default(),
             inheritance: Inheritance::default(),
-            renames: Renames::default(),
-            recovered: None,
             checker: Checker::default(),
             events: Vec::new(),
             last_request: RequestId::new(0),
@@ -323,24 +316,15 @@ impl Client {
     pub(super) fn is_outdated(&self) -> bool {
         let has_names = |node: &Node| node.trackers.renaming.has_queued();
         self.connection.is_resyncing()
-            || !self.renames.is_empty()
+            || !self.delivery.renames.is_empty()
             || self.node().is_some_and(has_names)
     }
 
     /// Returns whether a proposal restores text that was typed here before a takeover.
     #[must_use]
     pub fn is_recovery(&self, origin: Origin) -> bool {
-        let Some(node) = self.node().filter(|it| it.attachment == origin.author) else {
-            return false;
-        };
-        let buffer = self
-            .delivery
-            .undecided
-            .get(&origin.id)
-            .and_then(Option::as_ref);
-        buffer.is_some_and(|id| delivery::is_late(node, *id))
-            || self.delivery.recoveries.is_proposed(origin.id)
-            || self.renames.is_proposed(origin.id)
+        let node = self.node().filter(|it| it.attachment == origin.author);
+        node.is_some_and(|node| self.delivery.is_recovery(node, origin.id))
     }
 
     /// Records that the connection is lost. The node keeps leading, but nothing is sent.
@@ -414,7 +398,9 @@ impl Client {
             out.push(ClientMessage::DeleteShard(shard));
         }
         if node.trackers.renaming.has_queued() {
-            self.propose_renames(out);
+            self.delivery
+                .renames
+                .propose(node, &mut self.proposals, out);
         }
     }
 
@@ -532,7 +518,7 @@ impl Client {
             continuity,
             outbox: &self.outbox,
             leases: &self.leases,
-            renames: &mut self.renames,
+            renames: &mut self.delivery.renames,
             reaches: &mut reaches,
         };
         let forks = reconciler.run();
@@ -751,39 +737,8 @@ impl Client {
     }
 
     fn report_outcome(&mut self, id: ProposalId, outcome: Outcome) {
-        let recoveries = &mut self.delivery.recoveries;
-        match &mut self.node {
-            Some(node) if self.renames.is_proposed(id) => {
-                let news = self.renames.resolve(&node.state, id, &outcome, recoveries);
-                self.events.extend(news.map(ClientEvent::Recovered));
-            }
-            Some(_) if recoveries.is_proposed(id) => match recoveries.resolve(outcome) {
-                Some(Attempt::Stored(Recovery {
-                    place,
-                    is_news: true,
-                    ..
-                })) => {
-                    let news = format!("text typed in {place} arrived late and is in +Recovered");
-                    self.events.push(ClientEvent::Recovered(news));
-                    self.recovered = Some(Ok(()));
-                }
-                Some(Attempt::Refused(text, refusal)) => {
-                    self.recovered = Some(Err((text, refusal)));
-                }
-                Some(Attempt::Stored(_)) | None => {}
-            },
-            Some(node) if self.delivery.undecided.contains_key(&id) => {
-                self.delivery.resolve(node, id, &outcome);
-            }
-            _ => self.events.push(ClientEvent::Decided { id, outcome }),
-        }
-    }
-
-    fn propose_renames(&mut self, out: &mut Vec<ClientMessage>) {
         if let Some(node) = &mut self.node {
-            self.renames
-                .add(&node.state, node.trackers.renaming.take_queued());
-            self.renames.propose(node, &mut self.proposals, out);
+            self.events.extend(self.delivery.resolve(node, id, outcome));
         }
     }
 
@@ -922,14 +877,9 @@ impl Client {
     #[doc(hidden)]
     pub fn inherit_text(&mut self, name: &str, text: String, out: &mut Vec<ClientMessage>) {
         let Some(node) = &self.node else { return };
-        self.recover(Recovery {
-            buffer: node.state.buffer_named(name).unwrap_or_default(),
-            place: name.into(),
-            directory: node.state.directory_for(name).into(),
-            text,
-            is_private: false,
-            is_news: false,
-        });
+        self.delivery
+            .recoveries
+            .add_inherited(&node.state, name, text);
         self.deliver(out);
     }
 
@@ -989,6 +939,11 @@ impl Client {
         self.delivery.recoveries.all()
     }
 
+    /// Returns the last news of `+Recovered`: that text is there, or which text is not and why.
+    pub(super) const fn take_recovered(&mut self) -> Option<Result<(), (String, Refusal)>> {
+        self.delivery.recoveries.news.take()
+    }
+
     /// Takes the drafts, renames and recovered text as far as they can go now.
     pub(super) fn deliver(&mut self, out: &mut Vec<ClientMessage>) {
         let Some(node) = self.node.as_mut().filter(|_| self.connection.is_ready()) else {
@@ -1003,7 +958,6 @@ impl Client {
         if has_appended {
             self.flush(out);
         }
-        self.propose_renames(out);
     }
 
     pub(crate) fn retry_delivery(&mut self, out: &mut Vec<ClientMessage>) {

@@ -462,7 +462,7 @@ impl<T: Task> Pending<T> {
     /// Catches up with the client's drafts.
     fn observe(&mut self, client: &mut Client) {
         self.notices
-            .extend(client.recovered.take().map(|news| match news {
+            .extend(client.take_recovered().map(|news| match news {
                 Ok(()) => Notice::Recovered,
                 Err((text, refusal)) => Notice::Unrecovered(text, refusal),
             }));

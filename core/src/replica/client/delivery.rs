@@ -9,9 +9,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::event::ClientEvent;
 use super::outbox::own_after;
 use super::proposals::Proposals;
 use super::recoveries::Recoveries;
+use super::renames::Renames;
 use crate::ids::{AttachmentId, BufferId, ProposalId, Seq, Shard};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{AttachmentKind, BufferKind};
@@ -58,6 +60,7 @@ pub(super) struct Delivery {
     /// The names of the buffers whose late edits are announced once they are stored.
     late: BTreeMap<BufferId, String>,
     pub(super) recoveries: Recoveries,
+    pub(super) renames: Renames,
 }
 
 impl Delivery {
@@ -83,7 +86,7 @@ impl Delivery {
         let mut has_appended = false;
         for id in Vec::from_iter(node.drafts.projections().map(|(id, _)| id)) {
             self.follow(node, id);
-            if self.flights.contains_key(&id) || !node.has_draft(id) {
+            if self.flights.contains_key(&id) || !node.has_draft(id) || awaits_text(node, id) {
                 continue;
             }
             if may_append(node, id) {
@@ -103,7 +106,16 @@ impl Delivery {
             out.push(message);
         }
         self.recoveries.propose(node, proposals, out);
+        self.renames.propose(node, proposals, out);
         has_appended
+    }
+
+    /// Returns whether one of this client's proposals has late edits, a rename or recovered text.
+    pub(super) fn is_recovery(&self, node: &Node, id: ProposalId) -> bool {
+        let buffer = self.undecided.get(&id).copied().flatten();
+        buffer.is_some_and(|buffer| is_late(node, buffer))
+            || self.recoveries.is_proposed(id)
+            || self.renames.is_proposed(id)
     }
 
     /// Notes that steps have been found in the log.
@@ -156,8 +168,28 @@ impl Delivery {
         out.push(message);
     }
 
-    /// Handles the outcome of a proposal of strokes.
-    pub(super) fn resolve(&mut self, node: &mut Node, id: ProposalId, outcome: &Outcome) {
+    /// Handles the outcome of any proposal. Returns what the client's owner should hear of it.
+    pub(super) fn resolve(
+        &mut self,
+        node: &mut Node,
+        id: ProposalId,
+        outcome: Outcome,
+    ) -> Option<ClientEvent> {
+        if self.renames.is_proposed(id) {
+            let recoveries = &mut self.recoveries;
+            let news = self.renames.resolve(&node.state, id, &outcome, recoveries);
+            news.map(ClientEvent::Recovered)
+        } else if self.recoveries.is_proposed(id) {
+            self.recoveries.resolve(outcome).map(ClientEvent::Recovered)
+        } else if self.undecided.contains_key(&id) {
+            self.resolve_strokes(node, id, &outcome);
+            None
+        } else {
+            Some(ClientEvent::Decided { id, outcome })
+        }
+    }
+
+    fn resolve_strokes(&mut self, node: &mut Node, id: ProposalId, outcome: &Outcome) {
         if self.barrier == Barrier::Proposed(id) {
             self.barrier = Barrier::Unneeded;
             for draft in node.drafts.all.values_mut() {
@@ -199,7 +231,9 @@ impl Delivery {
 
     /// Moves the unlogged steps of a draft whose buffer was closed to where its file is open now.
     pub(super) fn rehome(&mut self, node: &mut Node, id: BufferId) {
-        if let Some((target, patch)) = self.take(node, id) {
+        if !awaits_text(node, id)
+            && let Some((target, patch)) = self.take(node, id)
+        {
             self.adopt(node, &target, patch);
         }
     }
@@ -244,7 +278,7 @@ impl Delivery {
     fn adopt(&mut self, node: &mut Node, target: &Target, mut patch: Patch) {
         let id = target
             .find(&node.state)
-            .filter(|id| node.check_writable(*id).is_ok() && !node.state.awaits_text(*id));
+            .filter(|id| node.check_writable(*id).is_ok());
         let Some((id, shown)) = id.and_then(|id| Some((id, node.shown(id)?))) else {
             return self.recoveries.add_patch(&node.state, target, &patch);
         };
@@ -303,8 +337,15 @@ impl Flight {
     }
 }
 
-pub(super) fn is_late(node: &Node, id: BufferId) -> bool {
+fn is_late(node: &Node, id: BufferId) -> bool {
     node.drafts.all.get(&id).is_some_and(Draft::is_late)
+}
+
+/// Returns whether a draft's file was opened again, and has yet to reach this client.
+fn awaits_text(node: &Node, id: BufferId) -> bool {
+    let draft = node.drafts.all.get(&id);
+    let home = draft.and_then(|it| it.target.find(&node.state));
+    home.is_some_and(|home| node.state.awaits_text(home))
 }
 
 fn may_append(node: &Node, id: BufferId) -> bool {

@@ -51,12 +51,8 @@ pub(super) struct Recoveries {
     stage: Stage,
     /// The bytes of the first entry that are stored.
     stored_len: usize,
-}
-
-/// The end of an attempt to store an entry.
-pub(super) enum Attempt {
-    Stored(Recovery),
-    Refused(String, Refusal),
+    /// The result of the last attempt that the user should hear of, with the text if it failed.
+    pub(super) news: Option<Result<(), (String, Refusal)>>,
 }
 
 impl Recoveries {
@@ -78,6 +74,18 @@ impl Recoveries {
             text,
             is_private: target.is_private,
             is_news: true,
+        });
+    }
+
+    /// Adds text that an earlier client could not place in the buffer `name`.
+    pub(super) fn add_inherited(&mut self, state: &State, name: &str, text: String) {
+        self.push(Recovery {
+            buffer: state.buffer_named(name).unwrap_or_default(),
+            place: name.into(),
+            directory: state.directory_for(name).into(),
+            text,
+            is_private: false,
+            is_news: false,
         });
     }
 
@@ -119,20 +127,26 @@ impl Recoveries {
         self.stage == Stage::Proposed(id)
     }
 
-    /// Handles the outcome of the piece that was proposed.
-    pub(super) fn resolve(&mut self, outcome: Outcome) -> Option<Attempt> {
+    /// Handles the outcome of the piece that was proposed. Returns a message for the user.
+    pub(super) fn resolve(&mut self, outcome: Outcome) -> Option<String> {
         self.stage = Stage::Ready;
         match outcome {
-            Ok(_) => self.advance().map(Attempt::Stored),
+            Ok(_) => {
+                let Recovery { place, .. } = self.advance().filter(|it| it.is_news)?;
+                self.news = Some(Ok(()));
+                Some(format!(
+                    "text typed in {place} arrived late and is in +Recovered"
+                ))
+            }
             Err(Refusal::Retry(_)) => None,
             Err(refusal) => {
                 // The other entries may be for windows that can take them.
                 let refused = self.queue.pop_front()?;
-                let text = refused.text.clone();
+                self.news = Some(Err((refused.text.clone(), refusal)));
                 self.queue.push_back(refused);
                 self.stored_len = 0;
                 self.stage = Stage::Refused;
-                Some(Attempt::Refused(text, refusal))
+                None
             }
         }
     }

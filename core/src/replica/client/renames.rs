@@ -51,6 +51,7 @@ impl Renames {
         proposals: &mut Proposals,
         out: &mut Vec<ClientMessage>,
     ) {
+        self.add(&node.state, node.trackers.renaming.take_queued());
         for rename in self.0.iter_mut().filter(|it| it.proposal.is_none()) {
             let change = Change::Name {
                 buffer: rename.target.id,

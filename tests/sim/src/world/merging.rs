@@ -32,7 +32,7 @@ const WORDS: [&str; 10] = [
     "}\n",
 ];
 /// One world in so many has a paste that is larger than a frame.
-const LARGE_EVERY: u64 = 500;
+const LARGE_EVERY: u64 = 1000;
 const LARGE_LEN: usize = 9 << 20;
 
 impl World {

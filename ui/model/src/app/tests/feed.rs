@@ -104,10 +104,11 @@ impl World {
 
     /// Attaches a remote UI whose link is full.
     fn join_remote(&mut self) {
-        let opening = Opening {
-            is_remote: true,
-            ..Opening::default()
-        };
+        self.join_remote_with(Opening::default());
+    }
+
+    fn join_remote_with(&mut self, mut opening: Opening) {
+        opening.is_remote = true;
         let size = Size {
             width: 120,
             height: 24,
@@ -353,6 +354,42 @@ fn a_snapshot_reuses_an_unchanged_file_and_includes_one_that_was_edited() {
     world.pass(GRACE_UI_MS);
     world.connect(REMOTE);
     world.check_long("one\ntw-o\n");
+}
+
+#[test]
+fn a_spool_waits_for_its_file() {
+    let mut world = session();
+    world.cut(0);
+    world.act(0, "key Ctrl-PageUp\ntype -");
+    world.pass(GRACE_UI_MS);
+    let mut opening = Opening::default();
+    opening.inherit(&crate::spool::Recording::decode(&world.uis[0].spool));
+    world.join_remote_with(opening);
+    assert!(!world.uis[REMOTE].is_recovered);
+    world.free_link();
+    world.check_long("one\ntw-o\n");
+    assert_eq!(world.text_of("/t/+Recovered"), None);
+}
+
+#[test]
+fn offline_edits_wait_for_a_file_that_was_closed_and_opened_again() {
+    let mut world = session();
+    world.join_remote();
+    world.free_link();
+    world.run_remote("New /t/long");
+    world.cut(REMOTE);
+    world.act(REMOTE, "key Ctrl-Home\ntype -");
+    world.pass(GRACE_UI_MS);
+    world.input(0, Input::command("New /t/long"));
+    world.input(0, Input::command("Delete"));
+    assert_eq!(world.text_of("/t/long"), None);
+    world.open("/t/long", &format!("one\nthree|\n{}", filler()));
+    world.input(0, Input::command("New /t/short"));
+    world.uis[REMOTE].link.is_full = true;
+    world.connect(REMOTE);
+    assert!(!world.uis[REMOTE].spool.is_empty());
+    world.free_link();
+    world.check_long("-one\nthree\n");
 }
 
 #[test]
