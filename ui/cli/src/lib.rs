@@ -405,7 +405,7 @@ async fn run_command(
         Command::Proxy(arguments) => proxy::run(context, &arguments).await,
         Command::Window(arguments) => window::run(context, &arguments, output).await,
         Command::Term(arguments) => Box::pin(term::run(context, &arguments, output)).await,
-        Command::Win(arguments) => win::run(context, &arguments, output).await,
+        Command::Win(arguments) => Box::pin(win::run(context, &arguments, output)).await,
         Command::Mcp(arguments) => Box::pin(mcp::run(context, &arguments)).await,
         Command::Web(arguments) => Box::pin(web::run(context, arguments, output)).await,
         Command::Tutor(_) => tutor::run(context, output).await,

@@ -96,7 +96,7 @@ async fn answer(context: &Context, root: &str, slot: &mut Option<Session>, queue
         return;
     }
     let joined = match slot.take() {
-        Some(session) => session.rename(context, &queued.client).await,
+        Some(session) => Box::pin(session.rename(context, &queued.client)).await,
         None => Session::join(context, Root::Exactly(root.into()), &queued.client).await,
     };
     let result = match joined {

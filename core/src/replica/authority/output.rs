@@ -24,6 +24,7 @@ use crate::text::Span;
 
 /// What the host is to do.
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "the fields are public API")]
 pub enum Output {
     /// Send a message to one connection.
     Send(ConnectionId, ServerMessage),
