@@ -10,6 +10,7 @@ mod matcher;
 mod tests;
 
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use self::matcher::{Matcher, Pair, Unit};
 use super::edit::{self, Splice};
@@ -26,6 +27,30 @@ const SPLICE_COUNT_MAX: usize = limits::STEP_LEN_MAX / edit::weight("") / 2;
 pub(crate) struct Hunk {
     pub(crate) old: Span,
     pub(crate) new: Span,
+}
+
+/// The byte ranges of whole lines in which two texts differ.
+#[derive(Clone, Debug, Default)]
+pub struct ChangedLines {
+    /// The lines that were removed.
+    pub old: Range<usize>,
+    /// The lines in their place.
+    pub new: Range<usize>,
+}
+
+/// Returns the lines that differ, without comparing their words.
+#[must_use]
+pub fn changed_lines(old: &str, new: &str) -> Vec<ChangedLines> {
+    let mut changes = Vec::new();
+    let mut at = ChangedLines::default();
+    for lines in Matcher::new(Unit::Line).align(Pair { old, new }) {
+        at.old = at.old.end..at.old.end + lines.old.len();
+        at.new = at.new.end..at.new.end + lines.new.len();
+        if lines.old != lines.new {
+            changes.push(at.clone());
+        }
+    }
+    changes
 }
 
 /// Returns the edit that turns `old` into `new`. Its splices never touch.

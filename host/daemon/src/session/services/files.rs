@@ -7,6 +7,7 @@
 mod agent;
 mod errors;
 mod history;
+mod line_merge;
 mod loading;
 mod lookup;
 mod merge_mark;

@@ -8,9 +8,8 @@ use apex_core::protocol::v2::extension::history::{ChangeId, Reversal};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::edit::Splice;
 use apex_core::text::{Text, diff};
-use similar::TextMerge;
 
-use crate::session::services::files::steps;
+use crate::session::services::files::{line_merge, steps};
 
 pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Reversal>, ErrorMessage> {
     let fail = |code, why: &str| ErrorMessage::new(code, format!("cannot revert {id}: {why}"));
@@ -68,8 +67,10 @@ fn merge_lines(buffer: &Buffer, group: GroupId, text: String) -> Result<String, 
     let steps = steps::of(buffer).filter(|step| step.group == group);
     steps.take(count).try_fold(text, |text, step| {
         let [after, before] = [&step.after, &step.before].map(Text::to_string);
-        let merge = TextMerge::from_lines(after.as_str(), text.as_str(), before.as_str());
-        let conflict = merge.conflicts().next().map(|it| it.ours_range().start + 1);
-        conflict.map_or_else(|| Ok(merge.to_string()), Err)
+        let merged = line_merge::three_way(&after, &text, &before);
+        match merged.conflicts.first() {
+            Some(offset) => Err(text[..*offset].split('\n').count()),
+            None => Ok(merged.text),
+        }
     })
 }

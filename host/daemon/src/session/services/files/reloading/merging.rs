@@ -3,9 +3,8 @@
 use apex_core::model::buffer::Buffer;
 use apex_core::text::Text;
 use apex_core::text::lines::{BOM, LineEnding};
-use similar::{DiffOp, TextMerge};
 
-use crate::diff;
+use crate::session::services::files::line_merge::{Merged, three_way, two_way};
 use crate::session::services::files::{merge_mark, steps};
 
 /// Returns the merged text and its number of conflicts.
@@ -22,7 +21,10 @@ pub(super) fn merge(buffer: &Buffer, base: Option<Text>, disk: &Text) -> (String
     // A conflict marker must not come before the byte order mark.
     let content = |text: &Text| text.chars_from(text.content_start()).collect::<String>();
     let (ours, theirs) = (content(buffer.text()), content(disk));
-    let (mut merged, conflicts) = match &base {
+    let Merged {
+        text: mut merged,
+        conflicts,
+    } = match &base {
         Some(base) => three_way(&content(base), &ours, &theirs),
         None => two_way(&ours, &theirs),
     };
@@ -36,34 +38,5 @@ pub(super) fn merge(buffer: &Buffer, base: Option<Text>, disk: &Text) -> (String
     if bom_source.content_start() > 0 {
         merged.insert(0, BOM);
     }
-    (merged, conflicts)
-}
-
-fn three_way(base: &str, ours: &str, theirs: &str) -> (String, usize) {
-    let mut merge = TextMerge::from_lines(base, ours, theirs);
-    merge.labels("saved", "buffer", "disk");
-    (merge.to_string(), merge.conflict_count())
-}
-
-/// Without a base, every difference is a conflict.
-fn two_way(ours: &str, theirs: &str) -> (String, usize) {
-    let diff = diff::config().diff_lines(ours, theirs);
-    let old: Vec<&str> = diff.iter_old_slices().collect();
-    let new: Vec<&str> = diff.iter_new_slices().collect();
-    let (mut merged, mut conflicts) = (String::new(), 0);
-    for op in diff.ops() {
-        let (ours, theirs) = (old[op.old_range()].concat(), new[op.new_range()].concat());
-        if matches!(op, DiffOp::Equal { .. }) {
-            merged.push_str(&ours);
-            continue;
-        }
-        conflicts += 1;
-        for part in ["<<<<<<< buffer", &ours, "=======", &theirs, ">>>>>>> disk"] {
-            merged.push_str(part);
-            if !merged.ends_with('\n') {
-                merged.push('\n');
-            }
-        }
-    }
-    (merged, conflicts)
+    (merged, conflicts.len())
 }
