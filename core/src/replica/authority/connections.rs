@@ -208,8 +208,8 @@ impl Authority {
         }
     }
 
-    /// Detaches the UIs whose spools another UI has taken over, so that no message of theirs that is
-    /// still on its way takes effect.
+    /// Detaches the UIs whose spools another UI has taken over, so that no message of theirs that
+    /// is still on its way takes effect.
     pub(super) fn detach_predecessors(
         &mut self,
         now: Millis,

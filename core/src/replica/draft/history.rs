@@ -193,14 +193,15 @@ impl Draft {
     /// Makes the steps unsent that this client appended after an entry, except the daemon's.
     pub(in crate::replica) fn retract_after(&mut self, accepted: Seq) {
         for step in &mut self.steps {
-            if matches!(step.stage, Stage::Appended(seq, Source::User | Source::Editor) if seq > accepted)
+            if let Stage::Appended(seq, Source::User | Source::Editor) = step.stage
+                && seq > accepted
             {
                 step.stage = Stage::Unsent;
             }
         }
     }
 
-    /// Makes the settled steps at the front part of the base. The entries before `floor` are synced.
+    /// Makes the settled steps at the front part of the base. Entries before `floor` are synced.
     pub(in crate::replica) fn trim(&mut self, floor: Seq) {
         let is_settled = |step: &&Step| match step.stage {
             Stage::Appended(seq, _) => seq < floor,
