@@ -166,7 +166,9 @@ impl Sides<'_> {
         // The same line can be inserted or deleted on either side of a line ending.
         let around = Span::new(hunk.at.q0.saturating_sub(2), hunk.at.q1 + 2);
         let near = &self.theirs[touching(&self.theirs, around)];
-        let collides = |it: &Splice| edit::overlaps(it.at, hunk.at) || self.removes_line(it, hunk);
+        let collides = |it: &Splice| {
+            edit::overlaps(it.at, hunk.at) || self.removes_line(it, hunk) || strands_cr(it, hunk)
+        };
         let is_conflict = near.iter().any(collides);
         if near.iter().any(|it| self.fulfils(it, hunk)) {
             Verdict::Needless
@@ -257,6 +259,11 @@ fn touching(splices: &[Splice], at: Span) -> Range<usize> {
 /// Returns the lines of a span, without the last newline.
 fn lines_of(text: &Text, at: Span) -> Span {
     Span::new(text.line_start(text.line_of(at.q0)), text.line_end(at.q1))
+}
+
+/// Returns whether a hunk removes the LF before which a change has put a CR.
+fn strands_cr(change: &Splice, hunk: &Splice) -> bool {
+    change.text.ends_with('\r') && change.at.q1 == hunk.at.q0 && !hunk.at.is_empty()
 }
 
 fn starts_line(text: &str) -> bool {

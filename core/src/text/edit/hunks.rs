@@ -123,8 +123,11 @@ impl Hunks {
         let (mut rest, mut after) = (other.iter().peekable(), Vec::with_capacity(other.len()));
         for hunk in &mut self.0 {
             let at = hunk.at;
-            let stays = |other: Span| hunk.is_sticky && other.is_empty() && other == at;
-            while let Some(splice) = rest.next_if(|it| is_before(it.at, at) && !stays(it.at)) {
+            let stays = |other: &Splice| {
+                // A CR that is added to a line ending must stay next to its LF.
+                (hunk.is_sticky || other.text.ends_with('\r')) && at.is_empty() && other.at == at
+            };
+            while let Some(splice) = rest.next_if(|it| is_before(it.at, at) && !stays(it)) {
                 after.push(moved(splice, ours));
                 theirs.pass(splice.at.len(), splice.count());
             }

@@ -168,6 +168,31 @@ fn keys_that_arrived_before_the_link_died_are_not_applied_again() {
 }
 
 #[test]
+fn a_change_to_crlf_is_not_split() {
+    for (away, way) in returns() {
+        let mut room = Room::new(LINES, &[0, 0]);
+        room.world.cut(away);
+        room.press(away, "End a Down Down End Delete");
+        let state = room.world.authority.node().state();
+        let buffer = state.buffer_named(FILE).unwrap();
+        let base = state.buffer(buffer).unwrap().version();
+        let splices = [5, 11, 19, 26, 33]
+            .map(|q| Splice::new(Span::at(q), "\r"))
+            .into();
+        room.world.propose(vec![Change::Edit {
+            buffer,
+            base,
+            splices,
+        }]);
+        room.world.pass(GRACE_UI_MS / 2);
+        room.return_after(away, "x", way);
+        let expected = "xone 1a\r\ntwo 2\r\nthree 3\r\nfour 4\r\nfive 5\r\n";
+        assert_eq!(room.text(), expected, "{away} {way:?}");
+        assert!(room.recovered().unwrap().contains("three 3four 4"));
+    }
+}
+
+#[test]
 fn a_spool_that_is_restored_twice_changes_the_file_once() {
     let mut room = Room::new(LINES, &[0, 0]);
     room.world.cut(1);
