@@ -94,6 +94,12 @@ impl Views {
         if let Some(local) = self.local.get(&view) {
             return Some(local.selections.get(node));
         }
+        if node.buffer_of(view).is_ok_and(|id| node.has_draft(id))
+            && !self.lists.contains_key(&view)
+        {
+            let (_, revision, _) = logged(node, view)?;
+            return Some(Anchor::new(revision, dot, Gravity::Inward).get(node).into());
+        }
         let list = self.lists.get(&view).filter(|it| it.dot.get(node) == dot);
         Some(list.map_or_else(|| dot.into(), |it| with_dot(it.selections.get(node), dot)))
     }

@@ -132,7 +132,7 @@ impl Outbox {
     /// Returns whether the node has applied an own proposal in entries that are not acknowledged.
     pub(super) fn has_unacked(&self, node: &Node, id: ProposalId) -> bool {
         let author = node.attachment;
-        node.log.held_by(author).any(|(shard, _)| {
+        node.log.occupied_shards().any(|shard| {
             let mut unacked = node.log.after(shard, self.acked(node, shard));
             unacked.any(|record| record.entry.origin == Some(Origin { author, id }))
         })

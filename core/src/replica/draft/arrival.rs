@@ -15,12 +15,12 @@ use super::history::Draft;
 use super::patch::Patch;
 use super::stroke::{self, NO_GROUP, Stroke};
 use crate::canary::{self, InputCanary};
-use crate::ids::{AttachmentId, GroupId};
+use crate::ids::{AttachmentId, GroupId, SERVER};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Standing;
 use crate::model::entry::BufferKind;
 use crate::text::diff::{self, cautious};
-use crate::text::edit::{self, Bias, Splice};
+use crate::text::edit::{self, Bias, Mapping, Splice};
 use crate::text::{Span, Text};
 
 /// The code points that are compared on each side of the strokes.
@@ -162,13 +162,34 @@ fn closest(base: &Text, sent: &[Stroke], counts: &BTreeSet<usize>, now: &Text) -
     });
     candidates.sort_by_key(|(_, text)| bound(text));
     let allowance = CANDIDATE_COUNT_MIN + WORK_MAX / (now.len() + 1);
-    let mut best = (u64::MAX, 0);
+    let least = counts.first().copied().unwrap_or(0);
+    let mut best = (u64::MAX, least);
     for ((count, text), _) in candidates.into_iter().zip(0..allowance) {
         if bound(&text) <= best.0 {
-            best = best.min((cautious::distance(&trimmed(&text, head, tail), &now), count));
+            let text = trimmed(&text, head, tail);
+            let candidate = (cautious::distance(&text, &now), count);
+            if candidate < best && !lacks_insertion(&sent[least..count], head, &text, &now) {
+                best = candidate;
+            }
         }
     }
     best.1
+}
+
+/// Returns whether `now` has nothing of some text that strokes have inserted into `text`. Taking
+/// them for arrived would drop it. Both texts start at the position `head`.
+fn lacks_insertion(strokes: &[Stroke], head: u64, text: &Text, now: &Text) -> bool {
+    let edit = stroke::composed(strokes);
+    let mapping = Mapping::new(&edit);
+    let changes = cautious::finest(text, now);
+    let is_replaced = |at: Span| {
+        let index = changes.partition_point(|it| head + it.old.q1 < at.q1);
+        changes
+            .get(index)
+            .is_some_and(|it| head + it.old.q0 <= at.q0)
+    };
+    let mut inserted = (0..edit.len()).map(|index| mapping.inserted(index));
+    inserted.any(|at| !at.is_empty() && is_replaced(at))
 }
 
 /// Returns the counts that agree with the buffer's undo history. Only a file keeps it reliably.
@@ -179,10 +200,12 @@ fn plausible_counts(sent: &[Stroke], buffer: &Buffer) -> RangeInclusive<usize> {
     for run in sent.chunk_by(|a, b| a.joining.group == b.joining.group) {
         let group = run[0].joining.group;
         let standings = [buffer.undo_standing(group), buffer.redo_standing(group)];
-        if standings != [Standing::Apart; 2] {
+        // Undo has no group, and another leader may have applied the daemon's edit.
+        let is_traceable = author_of(group) != SERVER;
+        if is_traceable && standings != [Standing::Apart; 2] {
             first = start;
             last = start + run.len();
-        } else if group == NO_GROUP || buffer.kind() != BufferKind::File {
+        } else if !is_traceable && last == start || buffer.kind() != BufferKind::File {
             last = start + run.len();
         }
         start += run.len();

@@ -37,6 +37,11 @@ pub(crate) fn splices(old: &Text, new: &Text) -> Vec<Splice> {
 
 /// Returns how many code points must be removed and inserted to turn `old` into `new`.
 pub(crate) fn distance(old: &Text, new: &Text) -> u64 {
+    finest(old, new).into_iter().map(Hunk::size).sum()
+}
+
+/// Returns where two texts differ, character by character.
+pub(crate) fn finest(old: &Text, new: &Text) -> Vec<Hunk> {
     // Matching lines first is faster, but can miss the shortest way by a few characters.
     let whole = edit::differing(old, new).map(|(old, new)| Hunk { old, new });
     let found = match whole {
@@ -46,7 +51,7 @@ pub(crate) fn distance(old: &Text, new: &Text) -> u64 {
     let fine = found
         .into_iter()
         .flat_map(|hunk| hunk.refine(Unit::Character, old, new));
-    fine.map(Hunk::size).sum()
+    fine.collect()
 }
 
 fn certain_hunks(old: &Text, new: &Text) -> Vec<Hunk> {

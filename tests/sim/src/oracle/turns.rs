@@ -51,7 +51,10 @@ impl Turns {
     /// daemon may take the logged focus for the other's place, and simulated users rarely log it.
     pub(crate) fn greet(&mut self, ui: AttachmentId, shares: bool, joins: bool) {
         self.uis.insert(ui, shares);
-        self.activities.retain(|it| it.0 != ui && !joins);
+        self.doubt_activity(ui);
+        if joins {
+            self.activities.clear();
+        }
     }
 
     pub(crate) fn forget_activity(&mut self, ui: AttachmentId) {

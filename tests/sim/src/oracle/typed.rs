@@ -339,7 +339,9 @@ impl Typed {
                 let between = || texts[here.0].1.chars().take(before.1).skip(here.1);
                 let is_shown = || {
                     let between: String = between().collect();
-                    between.contains("typed in") || between.contains("overtaken:")
+                    ["typed in", " and ", "overtaken:"]
+                        .iter()
+                        .any(|it| between.contains(it))
                 };
                 let is_apart = before.0 != here.0 || (before.1 > here.1 && is_shown());
                 let is_replaced = c.put_count > 1 || self.chars[index - 1].put_count > 1;

@@ -174,6 +174,10 @@ impl World {
         let mut models = Vec::new();
         let mut is_newest = true;
         for Part { rewrite, added } in &parts {
+            // The next key does not follow the last, because the command moves the cursor.
+            if let Some(dot) = &rewrite.dot {
+                process.last_typed.remove(&dot.view);
+            }
             let id = rewrite.buffer;
             let is_same = node.state().buffer(id).map(Buffer::version) == Some(rewrite.base);
             is_newest &= is_same;
