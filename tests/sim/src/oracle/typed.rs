@@ -339,7 +339,7 @@ impl Typed {
                 let between = || texts[here.0].1.chars().take(before.1).skip(here.1);
                 let is_shown = || {
                     let between: String = between().collect();
-                    ["typed in", " and ", "overtaken:"]
+                    ["typed in", "overtaken", ":\n"]
                         .iter()
                         .any(|it| between.contains(it))
                 };
