@@ -49,19 +49,20 @@ fn search(stretch: &str, now: &Text) -> Option<Span> {
             ends.extend(found.map(|it| it.q0 + len - offset));
         }
     }
-    let mut sorted = ends.clone();
-    sorted.sort_unstable();
-    let median = *sorted.get(sorted.len() / 2)?;
-    if 4 * ends
-        .iter()
-        .filter(|end| end.abs_diff(median) <= len)
-        .count()
-        < voter_count
-    {
+    ends.sort_unstable();
+    let median = *ends.get(ends.len() / 2)?;
+    let support = |end: u64| ends.iter().filter(|it| it.abs_diff(end) <= len).count();
+    if 4 * support(median) < voter_count {
         return None;
     }
+    // A single distant line is a twin of one that has changed.
+    let mut trusted = ends
+        .iter()
+        .filter(|end| **end == median || support(**end) > 1);
+    let first = trusted.next()?;
+    let last = trusted.next_back().unwrap_or(first);
     // If text was inserted, both ends move outwards. If it was deleted, the diff sorts that out.
-    Some(Span::new(sorted.first()?.saturating_sub(len), *sorted.last()?).clamped(now.len()))
+    Some(Span::new(first.saturating_sub(len), *last).clamped(now.len()))
 }
 
 /// Cuts a text into lines without their indentation, or parts of long ones, each with its offset.
