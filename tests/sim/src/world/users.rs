@@ -265,6 +265,7 @@ impl World {
             return kind == Kind::Select && self.click(process, view, random);
         }
         process.focus = Some(view);
+        process.last_typed.remove(&view);
         if matches!(kind, Kind::Undo | Kind::Redo) {
             let is_undo = kind == Kind::Undo;
             return self.undo(process, view, is_undo);
