@@ -9,7 +9,7 @@ use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::ids::{Shard, Version, ViewId};
+use crate::ids::{BufferId, Shard, Version, ViewId, WindowId};
 use crate::model::buffer::is_recovered_name;
 use crate::replica::rewriting::{self, Rewrite};
 use crate::replica::windows;
@@ -28,6 +28,10 @@ struct Choice {
 
 pub(crate) fn reapply(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
+    let (_, buffer) = cx.env.buffer(cx.env.body(call.view)?)?;
+    if !is_recovered_name(buffer.name()) {
+        return show_first(cx);
+    }
     let choice = Choice::at_cursor(&cx.env, call)?;
     let path = choice.block.conflict.name.clone();
     if choice.target(&cx.env).is_some() || !path.starts_with('/') {
@@ -49,14 +53,35 @@ pub(crate) fn reapply(cx: &mut Context<'_>, call: &Call) -> Result {
     })
 }
 
+/// Returns the buffer, the window and the position of the session's first conflict.
+fn find_first(env: &Env<'_>) -> Option<(BufferId, WindowId, u64)> {
+    let buffers = env.state().buffers();
+    let mut recovered = buffers.filter(|(_, buffer)| is_recovered_name(buffer.name()));
+    recovered.find_map(|(id, buffer)| {
+        let start = Block::find_all(buffer.text()).first()?.at.q0;
+        Some((id, windows::window_of_buffer(env.node(), id)?, start))
+    })
+}
+
+/// Goes to the first conflict, so that the user sees it before it is applied.
+fn show_first(cx: &mut Context<'_>) -> Result {
+    let none = || Error::alert("no conflict here or in +Recovered");
+    let (id, window, start) = find_first(&cx.env).ok_or_else(none)?;
+    cx.task().moves_focus = true;
+    cx.with_lead([Shard::Buffer(id)].into(), move |cx| {
+        let view = ViewId::Body(window);
+        cx.focus(view, open::ROWS_MIN)?;
+        open::reveal(cx, view, Span::at(start))?;
+        cx.say("run Reapply again to take your side of this conflict");
+        Ok(())
+    })
+}
+
 impl Choice {
     fn at_cursor(env: &Env<'_>, call: &Call) -> Result<Self> {
         let source = env.body(call.view)?;
         let (_, buffer) = env.buffer(source)?;
         let none = || Error::alert("no conflict here; put the cursor on one in +Recovered");
-        if !is_recovered_name(buffer.name()) {
-            return Err(none());
-        }
         let at = if source == call.view {
             call.at
         } else {

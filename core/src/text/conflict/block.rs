@@ -14,7 +14,7 @@ pub(crate) struct Block {
     /// Whether the user has deleted every line of `yours`, which differs from one empty line.
     is_deletion: bool,
     /// From the location to the line after the last marker.
-    at: Span,
+    pub(crate) at: Span,
     /// The start of the heading directly above it, or else its own start.
     heading: u64,
     /// The line number in the location.

@@ -101,10 +101,12 @@ fn a_conflict_costs_only_its_hunk_and_can_be_reapplied() {
         room.select(ui, Span::at(0));
         room.press(ui, "Ctrl-Z");
         room.world.run();
-        let ws = &mut room.world.uis[ui].app.ws;
-        let id = ws.state().buffer_named("/t/+Recovered").unwrap();
-        let window = ws.state().windows_of(id).next().unwrap();
-        ws.set_focus(ViewId::Body(window));
+        room.world.act(ui, "key F8\ntype Reapply\\n");
+        assert!(
+            room.world.status(ui).contains("Reapply again"),
+            "{}",
+            room.world.status(ui)
+        );
         room.world.act(ui, "key F8\ntype Reapply\\n");
         assert_eq!(
             room.text(),
