@@ -164,16 +164,25 @@ fn closest(base: &Text, sent: &[Stroke], counts: &BTreeSet<usize>, now: &Text) -
     let allowance = CANDIDATE_COUNT_MIN + WORK_MAX / (now.len() + 1);
     let least = counts.first().copied().unwrap_or(0);
     let mut best = (u64::MAX, least);
-    for ((count, text), _) in candidates.into_iter().zip(0..allowance) {
-        if bound(&text) <= best.0 {
-            let text = trimmed(&text, head, tail);
-            let candidate = (cautious::distance(&text, &now), count);
-            if candidate < best && !lacks_insertion(&sent[least..count], head, &text, &now) {
+    let mut best_text = None;
+    for ((count, text), _) in candidates.iter().zip(0..allowance) {
+        if bound(text) <= best.0 {
+            let text = trimmed(text, head, tail);
+            let candidate = (cautious::distance(&text, &now), *count);
+            if candidate < best && !lacks_insertion(&sent[least..*count], head, &text, &now) {
                 best = candidate;
+                best_text = Some(text);
             }
         }
     }
-    best.1
+    // Strokes that cancel out count as arrived, because a crash can still remove half of them.
+    let is_same = |(count, text): &&(usize, Text)| {
+        *count > best.1 && counts.contains(count) && Some(trimmed(text, head, tail)) == best_text
+    };
+    candidates
+        .iter()
+        .rfind(is_same)
+        .map_or(best.1, |(count, _)| *count)
 }
 
 /// Returns whether `now` has nothing of some text that strokes have inserted into `text`. Taking
