@@ -66,7 +66,7 @@ pub(crate) fn run_long(names: &[OsString]) -> Result<(), ChoreError> {
 
 /// Builds the tools, the programs and the tests.
 fn build() -> Result<Vec<Suite>, ChoreError> {
-    let cargo = daily::cargo("build --tests").words(daily::PROGRAMS);
+    let cargo = daily::cargo("build --tests --features apex-sim/canaries").words(daily::PROGRAMS);
     let (built, ()) = both(|| daily::compile(cargo), || Ok(guests::build()?))?;
     built.deny_warnings()?;
     Ok(built.suites)

@@ -54,15 +54,18 @@ fn every_position_returns_to_its_character_after_a_takeover() {
     replace(node, view, Span::new(4, 5), "XY");
     replace(node, view, Span::at(2), "123");
     let each: Vec<Span> = (0..10).map(|q| Span::new(q, q + 1)).collect();
-    let anchor = Anchor::new(node.revision(buffer), each, Gravity::Inward);
+    let shown = node.revision(buffer);
+    let anchors = [shown, shown.logged()].map(|it| Anchor::new(it, each.clone(), Gravity::Inward));
     let second = world.steal();
     replace(world.node(second), view, Span::at(0), "--");
     world.peer(second).flush();
     world.run();
     world.wake(first);
     assert_eq!(world.text(buffer), "--ab123cdXYf");
-    let moved = (2..12).map(|q| Span::new(q, q + 1)).collect();
-    assert_eq!(anchor.exact(world.node(first)), Some(moved));
+    for anchor in anchors {
+        let moved = (2..12).map(|q| Span::new(q, q + 1)).collect();
+        assert_eq!(anchor.exact(world.node(first)), Some(moved));
+    }
 }
 
 #[test]
