@@ -471,6 +471,14 @@ pub fn carry(splices: Vec<Splice>, later: &[Splice]) -> Result<Vec<Splice>, Over
     carry_with(splices, later, Tie::Move)
 }
 
+/// Carries a proposed edit as [`carry`] does, but keeps a CR that `later` adds next to its LF.
+pub(crate) fn carry_proposed(
+    splices: Vec<Splice>,
+    later: &[Splice],
+) -> Result<Vec<Splice>, Overlap> {
+    carry_with(splices, later, Tie::MoveWithinLine)
+}
+
 /// Where an insert goes that meets another one at the same point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tie {
@@ -478,6 +486,20 @@ enum Tie {
     Stay,
     /// Behind the other.
     Move,
+    /// Behind the other, unless that ends in a CR.
+    MoveWithinLine,
+}
+
+impl Tie {
+    /// Returns whether an edit of `at` is an insert that stays before `other`, at the same point.
+    fn stays_before(self, other: &Splice, at: Span) -> bool {
+        let stays = match self {
+            Self::Stay => true,
+            Self::Move => false,
+            Self::MoveWithinLine => other.text.ends_with('\r'),
+        };
+        stays && at.is_empty() && other.at == at
+    }
 }
 
 fn carry_with(
@@ -489,8 +511,7 @@ fn carry_with(
     let mut rest = later.iter().peekable();
     for splice in &mut splices {
         let at = splice.at;
-        let stays = |other: Span| tie == Tie::Stay && other.is_empty() && other == at;
-        while let Some(other) = rest.next_if(|o| is_before(o.at, at) && !stays(o.at)) {
+        while let Some(other) = rest.next_if(|o| is_before(o.at, at) && !tie.stays_before(o, at)) {
             moved.pass(other.at.len(), other.count());
         }
         if rest.peek().is_some_and(|other| overlaps(other.at, at)) {

@@ -205,7 +205,7 @@ impl Node {
         edit::check_spans(&splices, len).map_err(CarryError::Unfit)?;
         let mut changes = changes.into_iter();
         changes
-            .try_fold(splices, edit::carry)
+            .try_fold(splices, edit::carry_proposed)
             .map_err(CarryError::Conflict)
     }
 

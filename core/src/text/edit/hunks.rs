@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Overlap, Shift, Splice, is_before, overlaps};
+use super::{Overlap, Shift, Splice, Tie, is_before, overlaps};
 use crate::text::{Span, Text};
 
 /// The hunks of a series of edits, in order.
@@ -117,17 +117,20 @@ impl Hunks {
     }
 
     /// Carries the hunks over `other`, which came first in the log, by the rules of
-    /// [`super::carry`]. Returns `other` as an edit of the text after the series.
+    /// [`super::carry_proposed`]. Returns `other` as an edit of the text after the series.
     pub(crate) fn carry(&mut self, other: &[Splice]) -> Result<Vec<Splice>, Overlap> {
         let (mut ours, mut theirs) = (Shift::default(), Shift::default());
         let (mut rest, mut after) = (other.iter().peekable(), Vec::with_capacity(other.len()));
         for hunk in &mut self.0 {
             let at = hunk.at;
-            let stays = |other: &Splice| {
-                // A CR that is added to a line ending must stay next to its LF.
-                (hunk.is_sticky || other.text.ends_with('\r')) && at.is_empty() && other.at == at
+            let tie = if hunk.is_sticky {
+                Tie::Stay
+            } else {
+                Tie::MoveWithinLine
             };
-            while let Some(splice) = rest.next_if(|it| is_before(it.at, at) && !stays(it)) {
+            while let Some(splice) =
+                rest.next_if(|it| is_before(it.at, at) && !tie.stays_before(it, at))
+            {
                 after.push(moved(splice, ours));
                 theirs.pass(splice.at.len(), splice.count());
             }
