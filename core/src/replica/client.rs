@@ -828,7 +828,7 @@ impl Client {
     }
 }
 
-/// Drafts.
+/// The delivery and recovery of edits that are not in the log yet.
 impl Client {
     /// Internal: returns the updates that bring a spool up to date. `is_online` says whether the
     /// newest edits can reach the daemon.

@@ -58,7 +58,7 @@ pub enum FollowUp {
     },
 }
 
-/// What the buffers remember of a proposal.
+/// The buffers' record of a proposal.
 #[derive(Clone, Copy, Debug)]
 enum Precedent {
     Unseen,

@@ -19,7 +19,7 @@ use crate::ids::{AttachmentId, GroupId, SERVER};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Standing;
 use crate::model::entry::BufferKind;
-use crate::text::diff::{self, cautious};
+use crate::text::diff::{self, Hunk, cautious};
 use crate::text::edit::{self, Bias, Mapping, Splice};
 use crate::text::{Span, Text};
 
@@ -38,7 +38,7 @@ pub(in crate::replica) struct Tally {
     growth: i64,
 }
 
-/// What is known about the unlogged steps of a draft.
+/// The known facts about the unlogged steps of a draft.
 #[derive(Default)]
 pub(in crate::replica) struct Evidence {
     /// How many of them may have been sent.
@@ -168,8 +168,10 @@ fn closest(base: &Text, sent: &[Stroke], counts: &BTreeSet<usize>, now: &Text) -
     for ((count, text), _) in candidates.iter().zip(0..allowance) {
         if bound(text) <= best.0 {
             let text = trimmed(text, head, tail);
-            let candidate = (cautious::distance(&text, &now), *count);
-            if candidate < best && !lacks_insertion(&sent[least..*count], head, &text, &now) {
+            let changes = cautious::finest(&text, &now);
+            let distance = changes.iter().map(|it| it.old.len() + it.new.len()).sum();
+            let candidate = (distance, *count);
+            if candidate < best && !lacks_insertion(&sent[least..*count], head, &changes) {
                 best = candidate;
                 best_text = Some(text);
             }
@@ -185,12 +187,11 @@ fn closest(base: &Text, sent: &[Stroke], counts: &BTreeSet<usize>, now: &Text) -
         .map_or(best.1, |(count, _)| *count)
 }
 
-/// Returns whether `now` has nothing of some text that strokes have inserted into `text`. Taking
-/// them for arrived would drop it. Both texts start at the position `head`.
-fn lacks_insertion(strokes: &[Stroke], head: u64, text: &Text, now: &Text) -> bool {
+/// Returns whether `changes` replace all of some text that strokes have inserted. Taking them for
+/// arrived would drop it. The positions of the changes count from `head`.
+fn lacks_insertion(strokes: &[Stroke], head: u64, changes: &[Hunk]) -> bool {
     let edit = stroke::composed(strokes);
     let mapping = Mapping::new(&edit);
-    let changes = cautious::finest(text, now);
     let is_replaced = |at: Span| {
         let index = changes.partition_point(|it| head + it.old.q1 < at.q1);
         changes

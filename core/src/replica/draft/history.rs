@@ -51,7 +51,7 @@ pub(in crate::replica) struct Step {
     pub(in crate::replica) stage: Stage,
 }
 
-/// What a draft remembers of its buffer, which it can outlive.
+/// Identifies a draft's buffer, which the draft can outlive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::replica) struct Target {
     pub(in crate::replica) id: BufferId,

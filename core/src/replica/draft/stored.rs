@@ -70,7 +70,7 @@ struct Progress {
 #[derive(Clone, Debug, Default)]
 pub struct Writer(BTreeMap<BufferId, Written>);
 
-/// What the spool has of one draft.
+/// A draft as the spool stores it.
 #[derive(Clone, Debug)]
 struct Written {
     author: AttachmentId,

@@ -35,11 +35,6 @@ pub(crate) fn splices(old: &Text, new: &Text) -> Vec<Splice> {
     found.into_iter().map(splice).collect()
 }
 
-/// Returns how many code points must be removed and inserted to turn `old` into `new`.
-pub(crate) fn distance(old: &Text, new: &Text) -> u64 {
-    finest(old, new).into_iter().map(Hunk::size).sum()
-}
-
 /// Returns where two texts differ, character by character.
 pub(crate) fn finest(old: &Text, new: &Text) -> Vec<Hunk> {
     // Matching lines first is faster, but can miss the shortest way by a few characters.
