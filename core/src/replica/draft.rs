@@ -20,6 +20,7 @@ pub(super) mod history;
 mod locate;
 pub(super) mod merge;
 pub(super) mod patch;
+pub(super) mod retrace;
 pub mod stored;
 pub(super) mod stroke;
 #[cfg(test)]

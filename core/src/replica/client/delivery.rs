@@ -22,6 +22,7 @@ use crate::protocol::v2::ClientMessage;
 use crate::replica::draft::history::{Draft, Stage, Target};
 use crate::replica::draft::merge::merge;
 use crate::replica::draft::patch::Patch;
+use crate::replica::draft::retrace;
 use crate::replica::draft::stored::Stored;
 use crate::replica::node::Node;
 use crate::replica::projection;
@@ -283,7 +284,8 @@ impl Delivery {
             return self.recoveries.add_patch(&node.state, target, &patch);
         };
         patch.repack();
-        let mut merged = merge(&patch, shown.text(), None, node.state.shown_name(id));
+        let known = retrace::changes_since(&patch.base, shown);
+        let mut merged = merge(&patch, shown.text(), known, node.state.shown_name(id));
         projection::renew_groups(node, &mut merged.strokes);
         for stroke in merged.strokes {
             let group = stroke.joining.group;

@@ -13,6 +13,7 @@ use crate::ids::{BufferId, Shard};
 use crate::replica::draft::history::{Stage, Step};
 use crate::replica::draft::merge::{Merged, merge};
 use crate::replica::draft::patch::Patch;
+use crate::replica::draft::retrace;
 use crate::replica::draft::stroke::{self, Stroke};
 use crate::replica::node::Node;
 use crate::replica::node::bridge::{Move, without_detours};
@@ -218,7 +219,8 @@ fn catch_up(
     patch: &Patch,
     changes: Option<Vec<Change>>,
 ) -> Option<Vec<Conflict>> {
-    let logged: Text = node.state.buffer(id)?.text().clone();
+    let buffer = node.state.buffer(id)?;
+    let logged: Text = buffer.text().clone();
     let known = changes.filter(|it| !may_be_loading(it)).map(|changes| {
         let mut whole = Composition::default();
         changes
@@ -226,6 +228,7 @@ fn catch_up(
             .for_each(|it| whole.push(it.splices.to_vec()));
         whole.finish()
     });
+    let known = known.or_else(|| retrace::changes_since(&patch.base, buffer));
     let Merged {
         mut strokes,
         withdrawn,
