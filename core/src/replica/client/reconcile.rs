@@ -62,7 +62,8 @@ impl Reconciler<'_> {
             return None;
         }
         let shared_mark = mark.filter(|mark| has_mark(old, mark));
-        let mut kept = shared_mark.map_or_else(|| self.last_accepted(shard), |mark| mark.seq);
+        let accepted = shared_mark.map_or_else(|| self.last_accepted(shard), |mark| mark.seq);
+        let mut kept = accepted;
         if has_own(old, shard, kept) {
             if shared_mark.is_some() && self.fresh.leads(shard) {
                 kept = self.append_again(shard, kept);
@@ -76,6 +77,7 @@ impl Reconciler<'_> {
         let is_exact = shared_mark.is_some() || old.attachment == self.fresh.attachment;
         let sent = self.outbox.last_sent(shard).unwrap_or_default();
         let reach = Reach {
+            accepted,
             certain: kept,
             possible: if is_exact { kept } else { sent },
         };

@@ -14,7 +14,7 @@ use crate::ids::{BufferId, ProposalId, Seq, Shard};
 use crate::model::entry::{BufferKind, BufferOp, Op};
 use crate::model::proposal::NO_VERSION;
 use crate::model::records;
-use crate::replica::draft::arrival::{Evidence, Tally};
+use crate::replica::draft::arrival::{self, Evidence, Tally};
 use crate::replica::draft::history::{Draft, Source, Stage, Step, Target};
 use crate::replica::draft::patch::Patch;
 use crate::replica::draft::stroke;
@@ -24,7 +24,9 @@ use crate::replica::projection;
 /// How many of a client's entries in one buffer a snapshot has.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Reach {
-    /// It has those up to this one.
+    /// It came with those up to this one.
+    pub(super) accepted: Seq,
+    /// It has those up to this one, now that the client has appended some again.
     pub(super) certain: Seq,
     /// It lacks those after this one.
     pub(super) possible: Seq,
@@ -105,7 +107,7 @@ impl Review<'_> {
     /// Gives the steps of a draft their new stages.
     fn judge(&mut self, id: BufferId) -> Option<Setback> {
         let steps = &self.old.drafts.all.get(&id)?.steps;
-        let mut fates: Vec<Fate> = steps.iter().map(|it| self.fate(id, it.stage)).collect();
+        let mut fates: Vec<Fate> = steps.iter().map(|it| self.fate(id, it)).collect();
         // A log that has a step has those before it.
         let is_present = |(step, fate): (&Step, &Fate)| {
             !matches!(step.stage, Stage::Unsent | Stage::Settled)
@@ -165,25 +167,27 @@ impl Review<'_> {
         (is_set_back || is_stranded).then_some(setback)
     }
 
-    fn fate(&self, id: BufferId, stage: Stage) -> Fate {
+    fn fate(&self, id: BufferId, step: &Step) -> Fate {
         let has_restarted = self.continuity.has_restarted;
         let present = if self.has_expired() {
             Fate::Found
         } else {
             Fate::Unchanged
         };
-        match stage {
+        match step.stage {
             Stage::Found if has_restarted => Fate::Doubtful,
             Stage::Found => Fate::Found,
             Stage::Unsent | Stage::Settled => Fate::Unchanged,
             Stage::Appended(seq, source) => match self.reaches.get(&id) {
-                Some(reach) if seq <= reach.certain => match source {
-                    Source::User => present,
-                    Source::Editor | Source::Daemon => Fate::Unchanged,
-                },
+                Some(reach) if seq <= reach.accepted && source == Source::User => present,
+                Some(reach) if seq <= reach.certain => Fate::Unchanged,
                 _ if source == Source::Daemon && !has_restarted => Fate::Settled,
                 _ if canary::is_on(Canary::TailDropped) => Fate::Settled,
-                Some(reach) if seq <= reach.possible => Fate::Doubtful,
+                Some(reach) if seq <= reach.possible => match source {
+                    // Another leader may have applied it, without the steps before it.
+                    Source::Daemon if self.has_group(id, step) => Fate::Settled,
+                    _ => Fate::Doubtful,
+                },
                 Some(_) => Fate::Missing,
                 None => Fate::Settled,
             },
@@ -210,6 +214,11 @@ impl Review<'_> {
         } else {
             Fate::Unchanged
         }
+    }
+
+    fn has_group(&self, id: BufferId, step: &Step) -> bool {
+        let buffer = self.fresh.state.buffer(id);
+        buffer.is_some_and(|it| arrival::has_group(it, step.joining.group))
     }
 
     fn has_expired(&self) -> bool {

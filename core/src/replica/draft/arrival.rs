@@ -98,6 +98,11 @@ impl Evidence {
     }
 }
 
+/// Returns whether a buffer's history has a group, even if it was undone.
+pub(in crate::replica) fn has_group(buffer: &Buffer, group: GroupId) -> bool {
+    [buffer.undo_standing(group), buffer.redo_standing(group)] != [Standing::Apart; 2]
+}
+
 const fn author_of(group: GroupId) -> AttachmentId {
     AttachmentId::issuer_of(group.raw())
 }
@@ -207,13 +212,16 @@ fn plausible_counts(sent: &[Stroke], buffer: &Buffer) -> RangeInclusive<usize> {
     let mut first = 0;
     let mut last = 0;
     let mut start = 0;
+    let mut seen = BTreeSet::new();
     for run in sent.chunk_by(|a, b| a.joining.group == b.joining.group) {
         let group = run[0].joining.group;
-        let standings = [buffer.undo_standing(group), buffer.redo_standing(group)];
         // Undo has no group, and another leader may have applied the daemon's edit.
         let is_traceable = author_of(group) != SERVER;
-        if is_traceable && standings != [Standing::Apart; 2] {
-            first = start;
+        if is_traceable && has_group(buffer, group) {
+            // If a group was interrupted, the history may have only its first run.
+            if seen.insert(group) {
+                first = start;
+            }
             last = start + run.len();
         } else if !is_traceable && last == start || buffer.kind() != BufferKind::File {
             last = start + run.len();
