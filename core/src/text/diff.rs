@@ -65,6 +65,10 @@ pub fn splices(old: &Text, new: &Text) -> Vec<Splice> {
 
 /// Returns where two texts differ. The closest hunks are joined until `count_max` are left.
 pub(crate) fn hunks(old: &Text, new: &Text, count_max: usize) -> Vec<Hunk> {
+    hunks_by(Matcher::new(Unit::Line), old, new, count_max)
+}
+
+fn hunks_by(line_matcher: Matcher, old: &Text, new: &Text, count_max: usize) -> Vec<Hunk> {
     let Some((from, to)) = edit::differing(old, new) else {
         return Vec::new();
     };
@@ -73,10 +77,11 @@ pub(crate) fn hunks(old: &Text, new: &Text, count_max: usize) -> Vec<Hunk> {
     let old_lines = old.slice(Span::new(start, from.q1 + rest_of_line));
     let new_lines = new.slice(Span::new(start, to.q1 + rest_of_line));
     let mut hunks = Hunks::at(start);
-    hunks.compare(Pair {
+    let texts = Pair {
         old: &old_lines,
         new: &new_lines,
-    });
+    };
+    hunks.compare(line_matcher, texts);
     let mut hunks = hunks.found;
     attach_new_lines(&mut hunks, old, new);
     join_closest(&mut hunks, count_max);
@@ -99,10 +104,10 @@ impl Hunks {
         }
     }
 
-    fn compare(&mut self, texts: Pair<'_>) {
+    fn compare(&mut self, mut line_matcher: Matcher, texts: Pair<'_>) {
         let mut word_matcher = Matcher::new(Unit::Word);
         let mut room = REFINED_LEN_MAX;
-        for lines in Matcher::new(Unit::Line).align(texts) {
+        for lines in line_matcher.align(texts) {
             let len = lines.old.len() + lines.new.len();
             if lines.old == lines.new || lines.is_one_sided() || len > room {
                 self.pass(lines);

@@ -8,7 +8,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::matcher::{Matcher, Pair, Unit, is_in_word};
-use super::{Hunk, Hunks, SPLICE_COUNT_MAX, hunks};
+use super::{Hunk, Hunks, SPLICE_COUNT_MAX, hunks_by};
 use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text};
 
@@ -18,6 +18,8 @@ const REFINED_COUNT_MAX: u64 = 2048;
 const CHANCE_COUNT_MAX: u64 = 32;
 /// The fewest characters of a word that are recognized between two changes.
 const RECOGNIZED_COUNT_MIN: u64 = 3;
+/// The code points on each side of the changes in which a unique line must not occur again.
+const CONTEXT_COUNT: u64 = 4096;
 
 /// Returns an edit that turns `old` into `new`.
 pub(crate) fn splices(old: &Text, new: &Text) -> Vec<Splice> {
@@ -51,7 +53,7 @@ pub(crate) fn finest(old: &Text, new: &Text) -> Vec<Hunk> {
 
 fn certain_hunks(old: &Text, new: &Text) -> Vec<Hunk> {
     // A blank line that was matched with the wrong one hides the words on both sides of it.
-    let coarse = join_chance_matches(hunks(old, new, SPLICE_COUNT_MAX), old).into_iter();
+    let coarse = join_chance_matches(anchored_hunks(old, new), old).into_iter();
     let words = coarse.flat_map(|hunk| hunk.refine(Unit::Word, old, new));
     let fine = words.flat_map(|hunk| {
         let parts = hunk.refine(Unit::Character, old, new);
@@ -64,6 +66,22 @@ fn certain_hunks(old: &Text, new: &Text) -> Vec<Hunk> {
         }
     });
     join_chance_matches(fine.collect(), old)
+}
+
+/// Matches unique lines first. The shortest edit may give them up for a longer run of repeated
+/// lines, and so take one block for a similar one.
+fn anchored_hunks(old: &Text, new: &Text) -> Vec<Hunk> {
+    let Some((at, _)) = edit::differing(old, new) else {
+        return Vec::new();
+    };
+    let before = old.slice(Span::new(at.q0.saturating_sub(CONTEXT_COUNT), at.q0));
+    let after = old.slice(Span::new(at.q1, at.q1 + CONTEXT_COUNT));
+    hunks_by(
+        Matcher::patient(before + &after),
+        old,
+        new,
+        SPLICE_COUNT_MAX,
+    )
 }
 
 /// Joins the hunks that have only a chance match between them, unless both only insert.

@@ -4,6 +4,7 @@
 //! insertion, so long texts are first cut at *anchors*: tokens that occur once in each.
 
 use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::iter;
 
@@ -42,6 +43,7 @@ struct Point {
 
 pub(super) struct Matcher {
     unit: Unit,
+    context: Option<String>,
     work: usize,
     /// The start and the end of each common run so far.
     runs: Vec<[Point; 2]>,
@@ -51,8 +53,18 @@ impl Matcher {
     pub(super) const fn new(unit: Unit) -> Self {
         Self {
             unit,
+            context: None,
             work: 0,
             runs: Vec::new(),
+        }
+    }
+
+    /// Returns a matcher of lines that cuts even short texts at anchors, as a patience diff does.
+    /// The lines of `context`, which surrounds both texts, are not anchors.
+    pub(super) fn patient(context: String) -> Self {
+        Self {
+            context: Some(context),
+            ..Self::new(Unit::Line)
         }
     }
 
@@ -63,7 +75,8 @@ impl Matcher {
             new: texts.new.len(),
         };
         let mut start = Point::default();
-        for next in anchors(self.unit, texts).into_iter().chain([end]) {
+        let anchors = anchors(self.unit, texts, self.context.as_deref());
+        for next in anchors.into_iter().chain([end]) {
             self.match_between(texts, start, next);
             start = next;
         }
@@ -161,16 +174,19 @@ pub(super) fn is_in_word(c: char) -> bool {
 }
 
 /// Returns the starts of anchors that are in the same order in both texts.
-fn anchors(unit: Unit, texts: Pair<'_>) -> Vec<Point> {
+fn anchors(unit: Unit, texts: Pair<'_>, context: Option<&str>) -> Vec<Point> {
     let count = unit
         .split(texts.old)
         .count()
         .max(unit.split(texts.new).count());
-    if count <= WINDOW {
+    if count <= WINDOW && context.is_none() {
         return Vec::new();
     }
-    let old = unique_tokens(unit, texts.old, count.div_ceil(SAMPLE));
+    let mut old = unique_tokens(unit, texts.old, count.div_ceil(SAMPLE));
     let new = unique_tokens(unit, texts.new, count.div_ceil(SAMPLE));
+    for token in unit.split(context.unwrap_or_default()) {
+        old.remove(token);
+    }
     let in_both = old.into_iter().filter_map(|(token, offset)| {
         Some(Point {
             old: offset?,
