@@ -15,7 +15,6 @@ use super::proposals::Proposals;
 use super::recoveries::Recoveries;
 use super::renames::Renames;
 use crate::ids::{AttachmentId, BufferId, ProposalId, Seq, Shard};
-use crate::model::buffer::Buffer;
 use crate::model::entry::{AttachmentKind, BufferKind};
 use crate::model::proposal::{Atomicity, Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
@@ -256,7 +255,7 @@ impl Delivery {
     pub(super) fn restore(&mut self, node: &mut Node, stored: &Stored, id: Option<BufferId>) {
         let target = stored.target();
         let buffer = id.and_then(|id| node.shown(id));
-        let mut unpacked = stored.unpack(buffer.map(Buffer::text));
+        let mut unpacked = stored.unpack(buffer);
         if let Some((id, buffer)) = id.zip(buffer) {
             let found_count = unpacked.evidence.count(&unpacked.found, buffer);
             unpacked.missing.advance(found_count);

@@ -17,27 +17,36 @@ const STEP_COUNT_MAX: usize = 1 << 16;
 
 /// Returns the edit that has turned `base` into the text of a buffer, if its history has `base`.
 pub(in crate::replica) fn changes_since(base: &Text, buffer: &Buffer) -> Option<Vec<Splice>> {
+    find(buffer, base.len(), |text| text == base).map(|(_, changes)| changes)
+}
+
+/// Returns a buffer's latest text of `len` code points that is wanted, and the edit since then.
+pub(super) fn find(
+    buffer: &Buffer,
+    len: u64,
+    is_wanted: impl Fn(&Text) -> bool,
+) -> Option<(Text, Vec<Splice>)> {
     let mut text = buffer.text().clone();
-    if text == *base {
-        return Some(Vec::new());
+    if text.len() == len && is_wanted(&text) {
+        return Some((text, Vec::new()));
     }
     // The steps of a reload come from a diff, which includes chance matches.
     let is_exact = |it: &&Group| AttachmentId::issuer_of(it.id().raw()) != SERVER;
     let groups = buffer.undo_groups().take_while(is_exact);
     let steps = groups.flat_map(|it| it.steps().iter().rev());
-    let mut allowance = 1 + WORK_MAX / (base.len() + 1);
+    let mut allowance = 1 + WORK_MAX / (len + 1);
     let mut newest_first = Vec::new();
     for step in steps.take(STEP_COUNT_MAX) {
         edit::check_spans(step.splices(), text.len()).ok()?;
-        if let Some(part) = part_leaving(step.splices(), text.len(), base.len()) {
+        if let Some(part) = part_leaving(step.splices(), text.len(), len) {
             allowance = allowance.checked_sub(1)?;
             let mut earlier = text.clone();
             let first = edit::apply(&mut earlier, &part);
-            if earlier == *base {
+            if is_wanted(&earlier) {
                 let mut whole = Composition::default();
                 whole.push(first);
                 newest_first.into_iter().rev().for_each(|it| whole.push(it));
-                return Some(whole.finish());
+                return Some((earlier, whole.finish()));
             }
         }
         newest_first.push(edit::apply(&mut text, step.splices()));

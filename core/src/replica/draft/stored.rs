@@ -1,7 +1,8 @@
 //! Drafts as the spool stores them: a series of updates, each of which adds to the one before.
 //!
 //! A key must not cost the size of its file, so only the blocks of the base around the steps are
-//! stored. When the draft is restored, those are looked up in the buffer, which supplies the rest.
+//! stored. When the draft is restored, those are looked up in the buffer's history or in its text,
+//! which supplies the rest.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -13,7 +14,7 @@ use super::arrival::{Evidence, Tally};
 use super::history::{Draft, Edition, Separated, Stage, Step, Target};
 use super::locate::locate;
 use super::patch::Patch;
-use super::stroke;
+use super::{retrace, stroke};
 use crate::ids::{AttachmentId, BufferId, GroupId};
 use crate::model::buffer::Buffer;
 use crate::protocol::v2::change::Joining;
@@ -312,9 +313,9 @@ impl Stored {
         unsettled.filter(|(_, step)| step.group.is_some())
     }
 
-    /// Finds the draft's places in the buffer's text, if there is one.
-    pub(in crate::replica) fn unpack(&self, now: Option<&Text>) -> Unpacked {
-        self.try_unpack(now).unwrap_or_else(|| {
+    /// Finds the draft's places in its buffer, if there is one.
+    pub(in crate::replica) fn unpack(&self, buffer: Option<&Buffer>) -> Unpacked {
+        self.try_unpack(buffer).unwrap_or_else(|| {
             let typed: String = self.owed().flat_map(|(_, step)| step.texts()).collect();
             Unpacked {
                 found: Patch::default(),
@@ -326,8 +327,11 @@ impl Stored {
     }
 
     /// Returns `None` if the updates contradict each other.
-    fn try_unpack(&self, now: Option<&Text>) -> Option<Unpacked> {
-        let (base, mut holes) = self.base()?;
+    fn try_unpack(&self, buffer: Option<&Buffer>) -> Option<Unpacked> {
+        let (base, mut holes) = match buffer.and_then(|it| self.retraced_base(it)) {
+            Some(base) => (base, Vec::new()),
+            None => self.base()?,
+        };
         let draft = self.draft(base)?;
         let Separated {
             patch,
@@ -341,8 +345,8 @@ impl Stored {
                 mapping.map(at.q1, Bias::Left),
             );
         }
-        let (located, filling) = now
-            .map(|now| fill(&patch.base, &holes, now))
+        let (located, filling) = buffer
+            .map(|it| fill(&patch.base, &holes, it.text()))
             .unwrap_or_default();
         let is_located = |at: Span| located.iter().any(|it| it.q0 <= at.q0 && at.q1 <= it.q1);
         let is_found: Vec<bool> = stroke::hunks(&patch.strokes)
@@ -361,6 +365,12 @@ impl Stored {
             missing: patch.with_hunks(&is_missing).rebased(&blank_lines)?,
             unplaced: erased + &self.unplaced,
         })
+    }
+
+    /// Returns the whole base, if a buffer's history has it.
+    fn retraced_base(&self, buffer: &Buffer) -> Option<Text> {
+        let has_blocks = |text: &Text| self.whole.blocks.iter().all(|it| it.is_in(text));
+        retrace::find(buffer, self.whole.base_len, has_blocks).map(|(base, _)| base)
     }
 
     /// Returns the base with newlines in its holes, which take no memory.
@@ -409,6 +419,13 @@ impl Stored {
             };
         }
         Some(draft)
+    }
+}
+
+impl Block {
+    fn is_in(&self, text: &Text) -> bool {
+        self.start <= text.len()
+            && text.slice(Span::new(self.start, self.start + BLOCK)) == self.text
     }
 }
 

@@ -1,6 +1,7 @@
 //! Across a takeover, each proposal is applied at most once and no typing is lost.
 
 use super::*;
+use crate::replica::draft::stored::{Stored, Writer};
 
 /// Adds a UI that replaces the one whose messages are held.
 fn takeover(world: &mut World, is_steal: bool) -> usize {
@@ -461,4 +462,31 @@ fn undoing_and_redoing_a_proposal_does_not_make_it_typing() {
     assert_eq!(world.text(buffer), "abcdef1");
     assert_eq!(world.recovered(), None);
     world.check();
+}
+
+#[test]
+fn a_spool_finds_its_places_among_identical_lines_after_a_part_has_arrived() {
+    let lines = |count| "same\n".repeat(count);
+    let (mut world, first, buffer, view) = with_text(&(lines(2000) + "end"));
+    world.peer(first).is_held = true;
+    world.type_at(first, view, Span::at(5 * 2000), &lines(10));
+    let is_append = |it: &ClientMessage| matches!(it, ClientMessage::Append(_));
+    assert_eq!(let_through(&mut world, first, 1, is_append), 1);
+    for line in [1990, 500] {
+        world.type_at(first, view, Span::at(5 * line), "#");
+    }
+    let spool = world.client(first).store_drafts(&mut Writer::new(), true);
+    let stored = Stored::collect(spool).pop().unwrap();
+    world.disconnect(first);
+    assert_eq!(world.text(buffer), lines(2010) + "end");
+
+    let second = world.steal();
+    let session = world.authority.session();
+    let peer = world.peer(second);
+    let mut out = Vec::new();
+    peer.client.inherit(session, stored, &mut out);
+    peer.to_daemon.extend(out);
+    world.flush(second);
+    world.check_text(buffer, &([500, 1490, 20].map(lines).join("#") + "end"));
+    assert_eq!(world.recovered(), None);
 }
