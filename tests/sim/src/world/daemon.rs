@@ -17,7 +17,7 @@ use crate::trace::words_of;
 
 /// Bytes of a snapshot in one message; small, so that snapshots break in the middle.
 const PIECE_LEN: usize = 700;
-/// Bounds the events for each part of a large snapshot.
+/// Bounds the events for a large snapshot.
 const PIECE_COUNT_MAX: usize = 100;
 
 impl World {
@@ -282,10 +282,9 @@ impl World {
             link.is_welcomed = true;
         }
         self.send(id, &ServerMessage::Welcome(welcome), false, written);
-        for piece in snapshot
-            .iter()
-            .flat_map(|piece| piece.chunks(PIECE_LEN.max(piece.len() / PIECE_COUNT_MAX)))
-        {
+        let len: usize = snapshot.iter().map(|part| part.len()).sum();
+        let piece_len = PIECE_LEN.max(len / PIECE_COUNT_MAX);
+        for piece in snapshot.iter().flat_map(|part| part.chunks(piece_len)) {
             let piece = ServerMessage::Snapshot(Bytes::from(piece));
             self.send(id, &piece, false, written);
         }
