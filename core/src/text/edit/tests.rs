@@ -214,7 +214,7 @@ fn two_inserts_at_one_point_keep_log_order() {
 #[test]
 fn a_proposed_insert_does_not_split_a_new_line_ending() {
     let insert = |text: &str| alloc::vec![Splice::new(Span::new(1, 1), text)];
-    let carried = super::carry_proposed(insert(";"), &insert("\r")).unwrap();
+    let carried = carry_proposed(insert(";"), &insert("\r")).unwrap();
     assert_eq!(applied("a\r\n", &carried), "a;\r\n");
 }
 
