@@ -348,7 +348,7 @@ impl Client {
         self.outbox.reconnect();
         self.inheritance.reconnect();
         self.requests.forget();
-        self.leases.forget_reclaims();
+        self.leases.reconnect();
         self.proposals.interrupt();
         self.decisions.reconnect();
         ClientMessage::Hello(self.connection.reconnect(self.node.as_ref()))
@@ -684,7 +684,7 @@ impl Client {
             }
             // The new leader may close a buffer before the snapshot is taken.
             MetaOp::ShardDel(shard @ Shard::Buffer(id)) => {
-                let accepted = self.leases.last_accepted(shard)?;
+                let accepted = self.leases.rejected_after(shard)?;
                 node.drafts.all.get_mut(&id)?.retract_after(accepted);
                 None
             }

@@ -37,6 +37,8 @@ pub(super) struct Leases {
     pub(super) reserved: Option<BufferId>,
     /// The last accepted entry of each overtaken shard, until the next snapshot or reconnection.
     overtaken: BTreeMap<Shard, Seq>,
+    /// The same from earlier connections. A restarted daemon may have fewer entries.
+    overtaken_earlier: BTreeMap<Shard, Seq>,
 }
 
 impl Leases {
@@ -88,7 +90,20 @@ impl Leases {
         self.overtaken.get(&shard).copied()
     }
 
+    /// Returns an entry after which the daemon has accepted none of this client's.
+    pub(super) fn rejected_after(&self, shard: Shard) -> Option<Seq> {
+        let earlier = self.overtaken_earlier.get(&shard).copied();
+        earlier.or_else(|| self.last_accepted(shard))
+    }
+
+    pub(super) fn reconnect(&mut self) {
+        for (shard, seq) in core::mem::take(&mut self.overtaken) {
+            self.overtaken_earlier.entry(shard).or_insert(seq);
+        }
+    }
+
     pub(super) fn forget_reclaims(&mut self) {
         self.overtaken.clear();
+        self.overtaken_earlier.clear();
     }
 }
