@@ -117,13 +117,22 @@ fn growth(splices: &[Splice]) -> i64 {
 /// Returns how much some groups, and the later ones of their authors, have lengthened a buffer.
 fn growth_since(firsts: &[GroupId], buffer: &Buffer) -> i64 {
     let mut open = firsts.to_vec();
+    let mut reached = BTreeSet::new();
     let mut total = 0;
     for group in buffer.undo_groups() {
+        if firsts.contains(&group.id()) {
+            reached.insert(group.id());
+        }
         match open
             .iter()
             .position(|it| author_of(*it) == author_of(group.id()))
         {
-            Some(index) if group.id() < open[index] => _ = open.remove(index),
+            Some(index) if group.id() < open[index] => {
+                // An author's proposal can be applied after groups with higher ids.
+                if reached.contains(&open[index]) {
+                    open.remove(index);
+                }
+            }
             // The history has the steps that would undo the group.
             Some(_) => {
                 total -= group
@@ -203,8 +212,16 @@ fn lacks_insertion(strokes: &[Stroke], head: u64, changes: &[Hunk]) -> bool {
             .get(index)
             .is_some_and(|it| head + it.old.q0 <= at.q0)
     };
-    let mut inserted = (0..edit.len()).map(|index| mapping.inserted(index));
-    inserted.any(|at| !at.is_empty() && is_replaced(at))
+    edit.iter().enumerate().any(|(index, splice)| {
+        let at = mapping.inserted(index);
+        if splice.text.trim().is_empty() {
+            return !at.is_empty() && is_replaced(at);
+        }
+        // White space matches by chance.
+        (at.q0..)
+            .zip(splice.text.chars())
+            .all(|(q, c)| c.is_whitespace() || is_replaced(Span::new(q, q + 1)))
+    })
 }
 
 /// Returns the counts that agree with the buffer's undo history. Only a file keeps it reliably.
