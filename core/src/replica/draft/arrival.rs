@@ -92,7 +92,11 @@ impl Evidence {
             }
         }
         if counts.is_empty() {
-            counts.extend(plausible);
+            // Only a file keeps its history reliably.
+            match buffer.kind() {
+                BufferKind::File => counts.extend(plausible),
+                _ => counts.extend(*plausible.start()..=sent.len()),
+            }
         }
         closest(&patch.base, sent, &counts, buffer.text())
     }
@@ -224,7 +228,7 @@ fn lacks_insertion(strokes: &[Stroke], head: u64, changes: &[Hunk]) -> bool {
     })
 }
 
-/// Returns the counts that agree with the buffer's undo history. Only a file keeps it reliably.
+/// Returns the counts that agree with the buffer's undo history.
 fn plausible_counts(sent: &[Stroke], buffer: &Buffer) -> RangeInclusive<usize> {
     let mut first = 0;
     let mut last = 0;
@@ -240,7 +244,7 @@ fn plausible_counts(sent: &[Stroke], buffer: &Buffer) -> RangeInclusive<usize> {
                 first = start;
             }
             last = start + run.len();
-        } else if !is_traceable && last == start || buffer.kind() != BufferKind::File {
+        } else if !is_traceable && last == start {
             last = start + run.len();
         }
         start += run.len();
