@@ -44,6 +44,7 @@ mod renames;
 mod review;
 mod shards;
 mod sharing;
+mod unrecorded;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
@@ -680,12 +681,15 @@ impl Client {
                 if self.leases.reclaim(node, shard, head, chain) != Reclaim::Clean {
                     self.connection.request_resync(out);
                 }
+                if let (Shard::Buffer(id), Some(seq)) = (shard, self.leases.rejected_after(shard)) {
+                    self.delivery.unrecorded.collect(node, id, seq);
+                }
                 Some(shard)
             }
             // The new leader may close a buffer before the snapshot is taken.
             MetaOp::ShardDel(shard @ Shard::Buffer(id)) => {
                 let accepted = self.leases.rejected_after(shard)?;
-                node.drafts.all.get_mut(&id)?.retract_after(accepted);
+                self.delivery.retract_after(node, id, accepted);
                 None
             }
             MetaOp::Detach(id) => {

@@ -14,6 +14,7 @@ use super::outbox::own_after;
 use super::proposals::Proposals;
 use super::recoveries::Recoveries;
 use super::renames::Renames;
+use super::unrecorded::Unrecorded;
 use crate::ids::{AttachmentId, BufferId, ProposalId, Seq, Shard};
 use crate::model::entry::{AttachmentKind, BufferKind};
 use crate::model::proposal::{Atomicity, Outcome, Refusal};
@@ -61,6 +62,7 @@ pub(super) struct Delivery {
     late: BTreeMap<BufferId, String>,
     pub(super) recoveries: Recoveries,
     pub(super) renames: Renames,
+    pub(super) unrecorded: Unrecorded,
 }
 
 impl Delivery {
@@ -226,6 +228,21 @@ impl Delivery {
     pub(super) fn give_up(&mut self, node: &mut Node, id: BufferId) {
         if let Some((target, patch)) = self.take(node, id) {
             self.recoveries.add_patch(&node.state, &target, &patch);
+        }
+    }
+
+    /// Takes back what was appended to a closed buffer after its last accepted entry.
+    pub(super) fn retract_after(&mut self, node: &mut Node, id: BufferId, accepted: Seq) {
+        self.recover_unrecorded(node, id);
+        if let Some(draft) = node.drafts.all.get_mut(&id) {
+            draft.retract_after(accepted);
+        }
+    }
+
+    /// Sends the rejected text that a buffer's draft lacks to `+Recovered`.
+    pub(super) fn recover_unrecorded(&mut self, node: &Node, id: BufferId) {
+        if let Some((target, text)) = self.unrecorded.take(id) {
+            self.recoveries.add_text(&node.state, &target, text);
         }
     }
 

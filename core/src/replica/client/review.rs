@@ -1,21 +1,19 @@
 //! Compares each draft with a new snapshot, and makes the steps that it lacks unsent again.
 
 use alloc::collections::BTreeMap;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::continuity::Continuity;
 use super::delivery::Delivery;
 use super::event::ClientEvent;
-use super::outbox::own_after;
 use super::proposals::{Forks, Proposals};
+use super::unrecorded::Unrecorded;
 use crate::canary::{self, Canary};
-use crate::ids::{BufferId, ProposalId, Seq, Shard};
-use crate::model::entry::{BufferKind, BufferOp, Op};
+use crate::ids::{BufferId, ProposalId, Seq};
 use crate::model::proposal::NO_VERSION;
 use crate::model::records;
 use crate::replica::draft::arrival::{self, Evidence, Tally};
-use crate::replica::draft::history::{Draft, Source, Stage, Step, Target};
+use crate::replica::draft::history::{Source, Stage, Step};
 use crate::replica::draft::patch::Patch;
 use crate::replica::draft::stroke;
 use crate::replica::node::Node;
@@ -68,8 +66,12 @@ impl Review<'_> {
     /// Moves the drafts to the fresh node.
     pub(super) fn run(mut self) {
         self.old.drafts.trim(&self.old.state, &self.old.log);
+        self.delivery.unrecorded = Unrecorded::default();
         for (id, reach) in self.reaches {
-            self.recover_unrecorded(*id, reach.certain);
+            self.delivery
+                .unrecorded
+                .collect(self.old, *id, reach.certain);
+            self.delivery.recover_unrecorded(self.fresh, *id);
         }
         let ids: Vec<BufferId> = self.old.drafts.all.keys().copied().collect();
         let setbacks: Vec<Setback> = ids.iter().filter_map(|id| self.judge(*id)).collect();
@@ -225,38 +227,6 @@ impl Review<'_> {
         self.old.attachment != self.fresh.attachment
     }
 
-    /// Rescues the missing text that the client's owner appended underneath a projection. The draft
-    /// has such an edit as someone else's.
-    fn recover_unrecorded(&mut self, id: BufferId, accepted: Seq) {
-        let recorded = self
-            .old
-            .drafts
-            .all
-            .get(&id)
-            .map(appended)
-            .unwrap_or_default();
-        let mut text = String::new();
-        for entry in own_after(self.old, Shard::Buffer(id), accepted).map(|it| &it.entry) {
-            if let Op::Buffer(BufferOp::Edit {
-                splices,
-                group: Some(_),
-                ..
-            }) = &entry.op
-                && entry.origin.is_none()
-                && recorded.binary_search(&entry.seq).is_err()
-            {
-                text.extend(splices.iter().map(|it| it.text.as_str()));
-            }
-        }
-        if let Some(target) =
-            Target::of(&self.old.state, id).filter(|it| it.kind != BufferKind::Tag)
-        {
-            self.delivery
-                .recoveries
-                .add_text(&self.fresh.state, &target, text);
-        }
-    }
-
     /// Makes the unsent steps of a draft its projection, which is merged when it next follows.
     fn transplant(&mut self, setback: &Setback) -> Option<()> {
         let id = setback.id;
@@ -297,17 +267,4 @@ impl Review<'_> {
         }
         Some(())
     }
-}
-
-/// Returns the entries of a draft's steps, in order.
-fn appended(draft: &Draft) -> Vec<Seq> {
-    let seq = |stage| match stage {
-        Stage::Appended(seq, _) => Some(seq),
-        _ => None,
-    };
-    draft
-        .steps
-        .iter()
-        .filter_map(|step| seq(step.stage))
-        .collect()
 }

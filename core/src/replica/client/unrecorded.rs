@@ -1,0 +1,55 @@
+//! Rejected text that the client's owner appended underneath a projection.
+//!
+//! The draft has such an edit as someone else's, so it must be read from the log. That cannot wait
+//! for the next snapshot, because the log is gone if the new leader closes the buffer.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+
+use super::outbox::own_after;
+use crate::ids::{BufferId, Seq, Shard};
+use crate::model::entry::{BufferKind, BufferOp, Op};
+use crate::replica::draft::history::{Stage, Target};
+use crate::replica::node::Node;
+
+#[derive(Debug, Default)]
+pub(super) struct Unrecorded(BTreeMap<BufferId, (Target, String)>);
+
+impl Unrecorded {
+    /// Keeps such text from a buffer's entries after `accepted`.
+    pub(super) fn collect(&mut self, node: &Node, id: BufferId, accepted: Seq) {
+        let recorded = recorded(node, id);
+        let mut text = String::new();
+        for entry in own_after(node, Shard::Buffer(id), accepted).map(|it| &it.entry) {
+            if let Op::Buffer(BufferOp::Edit {
+                splices,
+                group: Some(_),
+                ..
+            }) = &entry.op
+                && entry.origin.is_none()
+                && !recorded.contains(&entry.seq)
+            {
+                text.extend(splices.iter().map(|it| it.text.as_str()));
+            }
+        }
+        if let Some(target) = Target::of(&node.state, id).filter(|it| it.kind != BufferKind::Tag) {
+            self.0.insert(id, (target, text));
+        }
+    }
+
+    pub(super) fn take(&mut self, id: BufferId) -> Option<(Target, String)> {
+        self.0.remove(&id)
+    }
+}
+
+/// Returns the entries of the steps in a buffer's draft.
+fn recorded(node: &Node, id: BufferId) -> BTreeSet<Seq> {
+    let draft = node.drafts.all.get(&id);
+    let steps = draft.into_iter().flat_map(|it| &it.steps);
+    steps
+        .filter_map(|step| match step.stage {
+            Stage::Appended(seq, _) => Some(seq),
+            _ => None,
+        })
+        .collect()
+}
