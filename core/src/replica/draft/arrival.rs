@@ -131,12 +131,9 @@ fn growth_since(firsts: &[GroupId], buffer: &Buffer) -> i64 {
             .iter()
             .position(|it| author_of(*it) == author_of(group.id()))
         {
-            Some(index) if group.id() < open[index] => {
-                // An author's proposal can be applied after groups with higher ids.
-                if reached.contains(&open[index]) {
-                    open.remove(index);
-                }
-            }
+            // An author's proposal can be applied after groups with higher ids.
+            Some(index) if group.id() < open[index] && !reached.contains(&open[index]) => {}
+            Some(index) if group.id() < open[index] => _ = open.remove(index),
             // The history has the steps that would undo the group.
             Some(_) => {
                 total -= group
