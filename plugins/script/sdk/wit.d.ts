@@ -554,9 +554,10 @@ declare module "apex:tool/desk@1.2.0" {
   export function removeRule(rule: bigint): void;
   /**
    * Intercepts the commands executed (B2) in a window and its tag: apex passes each one to
-   * `plumber.plumb` with `port` first. If that returns false, or does not return within 200 ms,
-   * the command runs as usual. If several tools intercept a window, the last one wins. An empty
-   * `port` stops intercepting. Requires the `shard.propose` permission for the window's buffer.
+   * `plumber.plumb` with `port` first. If that returns false, the command runs as usual. If it
+   * does not return, the command fails. If several tools intercept a window, the last one wins.
+   * An empty `port` stops intercepting. Requires the `shard.propose` permission for the window's
+   * buffer.
    */
   export function takeCommands(window: WindowId, port: string): void;
   /** Reports the result of a command for which `commands.run` returned false. */
