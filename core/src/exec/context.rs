@@ -124,6 +124,7 @@ pub(crate) enum Reading {
 }
 
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Task {
     /// The name in progress messages and for `Kill`.
     pub(crate) title: String,
@@ -143,6 +144,11 @@ pub(crate) struct Task {
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.
     pub(crate) moves_focus: bool,
+    /// Whether it runs an `Edit` script or a pipe.
+    pub(crate) is_editing: bool,
+    /// Set if the driver waits for [`Effect::Ended`].
+    ticket: Option<Ticket>,
+    focused: Option<ViewId>,
     pub(crate) monitor: Monitor,
     pub(super) started: Millis,
     pub(super) wait_count: usize,
@@ -174,11 +180,13 @@ pub(crate) struct Runtime {
     pub(crate) output: Output,
     /// The clipboard when there is no UI.
     pub(crate) snarf: String,
+    /// The id of the next task, if the driver watches it.
+    pub(super) watched: Option<Ticket>,
     last_id: u64,
 }
 
 impl Runtime {
-    const fn next_id(&mut self) -> u64 {
+    pub(super) const fn next_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
     }
@@ -246,9 +254,11 @@ impl<'a> Context<'a> {
 
     /// Starts a task for a command executed in `view`.
     pub(super) fn spawn(&mut self, view: ViewId, run: impl FnOnce(&mut Self) -> Result) {
-        let (id, directory) = (self.runtime.next_id(), self.env.directory(view));
+        let ticket = self.runtime.watched.take();
+        let id = ticket.map_or_else(|| self.runtime.next_id(), |it| it.0);
         let task = self.runtime.tasks.entry(id).or_default();
-        task.directory = directory;
+        task.ticket = ticket;
+        task.directory = self.env.directory(view);
         task.started = self.env.now;
         let body = self.env.body(view).ok();
         task.buffer = body.and_then(|body| self.env.state().buffer_of(body));
@@ -273,6 +283,16 @@ impl<'a> Context<'a> {
     }
 
     fn finish(&mut self) {
+        if let Some(ticket) = self.task().ticket {
+            let focused = self.task().focused;
+            let error = self.task().report.error.take();
+            let result = error.map_or(Ok(()), |it| Err(it.message));
+            self.emit(Effect::Ended {
+                ticket,
+                focused,
+                result,
+            });
+        }
         if let Some(id) = self.task().script {
             let report = mem::take(&mut self.task().report);
             self.emit(if self.env.has_ui() {
@@ -788,6 +808,7 @@ impl Context<'_> {
         if self.env.is_leading() {
             windows::focus(self.env.node_mut(), Some(view))?;
         }
+        self.task().focused = Some(view);
         self.env.focus = Some(view);
         self.env.last_window = view.window().or(self.env.last_window);
         self.emit(Effect::Focus { view, rows });

@@ -166,4 +166,12 @@ pub enum Effect {
         danger: String,
         invocation: Invocation,
     },
+    /// Internal: a command that the driver watches has ended. Its error has been shown.
+    #[doc(hidden)]
+    Ended {
+        ticket: Ticket,
+        /// The view that it focused last.
+        focused: Option<ViewId>,
+        result: Result<(), String>,
+    },
 }

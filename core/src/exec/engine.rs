@@ -56,6 +56,41 @@ impl Engine {
         self.enter(env, |cx| dispatch::start(cx, invocation))
     }
 
+    /// Internal: makes the next command or follow-up end with an [`Effect::Ended`].
+    #[doc(hidden)]
+    pub const fn watch_next(&mut self) -> Ticket {
+        let ticket = Ticket(self.runtime.next_id());
+        self.runtime.watched = Some(ticket);
+        ticket
+    }
+
+    /// Internal: returns whether a watched command may yet move the focus or the cursor.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn holds_keys(&self, ticket: Ticket) -> bool {
+        let Some(task) = self.runtime.tasks.get(&ticket.0) else {
+            return false;
+        };
+        let mut waits = self
+            .runtime
+            .waits
+            .values()
+            .filter(|(id, _)| *id == ticket.0);
+        task.moves_focus
+            || task.is_editing
+            || waits.any(|(_, wait)| match wait {
+                Wait::Request(request) => request.purpose == Purpose::Open,
+                Wait::Job(_) | Wait::Lead(..) => !task.kind.saves(),
+                _ => false,
+            })
+    }
+
+    /// Internal: cancels a watched command.
+    #[doc(hidden)]
+    pub fn cancel_watched(&mut self, env: Env<'_>, ticket: Ticket) -> Vec<Effect> {
+        self.enter(env, |cx| cx.cancel_task(ticket.0, "cancelled"))
+    }
+
     /// Internal: answers the latest [`Effect::Confirm`] with yes.
     #[doc(hidden)]
     pub const fn approve(&mut self) {

@@ -105,6 +105,7 @@ fn start(
         cx.env.require_lead()?;
     }
     let body = cx.env.body(view).ok();
+    cx.task().is_editing = true;
     let own = cx.task().buffer;
     let state = cx.env.state();
     let mut needed = Vec::from_iter(own.map(|id| state.shard_of(id)));

@@ -114,4 +114,7 @@ pub enum Step {
     Action(String),
     /// Enters one of the tool's modes, or leaves it if the name is empty.
     Mode(String),
+    /// Internal: the command has failed. `Finish` follows, because older UIs skip this.
+    #[doc(hidden)]
+    Fail,
 }

@@ -71,6 +71,9 @@ impl RunningCommands {
         result: CommandResult,
         pending: &mut PendingRequests,
     ) {
+        if result.error.is_some() {
+            self.step(call, Step::Fail, pending);
+        }
         self.step(call, Step::Finish, pending);
         let Some(command) = self.0.remove(&call) else {
             return;
