@@ -1,5 +1,13 @@
 //! Drives the command engine, and implements `Keys`.
 
+pub(super) mod causes;
+pub(super) mod command_list;
+pub(super) mod help;
+pub(super) mod key_help;
+pub(super) mod obstacles;
+pub(super) mod resave;
+pub(super) mod settings;
+
 use apex_core::exec::Kind;
 use apex_core::exec::{Effect, Engine, Env, Invocation, JobResult};
 use apex_core::ids::{Millis, ViewId, WindowId};
@@ -8,8 +16,8 @@ use apex_core::text::Span;
 use apex_core::timeouts::Deadline;
 
 use super::events;
-use super::geometry::catalog::KEYS_WINDOW;
-use super::scroll::{Reveal, reveal};
+use super::windows::geometry::catalog::KEYS_WINDOW;
+use super::windows::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
 

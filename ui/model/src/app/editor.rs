@@ -2,13 +2,18 @@
 //!
 //! Every change ends in [`Workspace::apply`], which drafts it if another attachment leads.
 
+pub(super) mod clipboard;
 pub(super) mod complete;
 pub(super) mod find;
+pub(super) mod folding;
 mod history;
+pub(super) mod jumps;
 pub(super) mod motion;
 pub(super) mod mouse;
+pub(super) mod moved_lines;
 mod paging;
 pub(super) mod rewrites;
+pub(super) mod search;
 pub(super) mod splices;
 
 use apex_core::editing::clip::Clip;
@@ -20,11 +25,10 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::undo;
 use apex_core::text::Span;
 
+use self::clipboard::Clipboard;
 use self::history::{History, Step};
-use super::clipboard::Clipboard;
-use super::folding;
-use super::intent::Intent;
-use super::scroll::{Reveal, reveal};
+use super::input::intent::Intent;
+use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::{Edit, Erase, Motion};
 

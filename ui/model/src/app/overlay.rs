@@ -1,18 +1,22 @@
 //! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
+pub(super) mod assist;
+pub(super) mod dialog;
+pub(super) mod fuzzy;
 pub(super) mod line;
 pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
 pub(super) mod stack;
+pub(super) mod trust;
 
 use std::fmt::Debug;
 
 use apex_core::ids::Millis;
 
-use super::clipboard::Clipboard;
 use super::editor::Editor;
-use super::intent::Intent;
+use super::editor::clipboard::Clipboard;
+use super::input::intent::Intent;
 use super::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;

@@ -3,6 +3,7 @@
 pub(super) mod activity;
 pub(super) mod attention;
 pub(super) mod copy;
+pub(super) mod delivery;
 mod echo;
 pub(super) mod mouse;
 pub(super) mod outer;
@@ -16,7 +17,7 @@ use apex_core::model::term::{Term, mode};
 use apex_core::text::Span;
 
 use self::echo::Echo;
-use super::intent::Intent;
+use super::input::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::key::{Code, Key};
 use crate::input::{Button, Edit, Mouse, MouseKind, MouseReport, encode};

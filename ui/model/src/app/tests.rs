@@ -74,7 +74,7 @@ use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::intent::Intent;
+use super::input::intent::Intent;
 use super::*;
 use crate::input::key::Key;
 use crate::input::{Button, MouseKind};

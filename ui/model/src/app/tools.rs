@@ -1,6 +1,12 @@
 //! What the session's settings say about tools' overlays, and how to reach them.
 
 pub(super) mod bundled;
+pub(super) mod channel;
+pub(super) mod gutter;
+pub(super) mod highlighting;
+pub(super) mod questions;
+pub(super) mod rows;
+pub(super) mod viewports;
 
 use apex_core::editing::claims;
 use apex_core::exec::search::{is_word, run_at};
@@ -13,8 +19,7 @@ use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::overlay::Event;
 
-use super::channel;
-use super::intent::Intent;
+use super::input::intent::Intent;
 use super::terminal::win;
 use super::workspace::Workspace;
 use crate::input::Input;

@@ -1,11 +1,22 @@
 //! Focusing, showing and resizing windows. What depends on the layout is passed on to it.
 
+pub(super) mod columns;
+pub(super) mod geometry;
+pub(super) mod home;
+pub(super) mod media;
+pub(super) mod panel;
+pub(super) mod panes;
+pub(super) mod placement;
+pub(super) mod recent_files;
+pub(super) mod scroll;
+pub(super) mod weights;
+
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::text::Span;
 
-use super::scroll::{Reveal, reveal};
+use self::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
-use super::{columns, panes};
+
 use crate::input::{Button, Direction};
 use crate::layout::tree::Axis;
 

@@ -12,7 +12,7 @@ use apex_core::replica::tag_text::tag_name;
 use apex_core::text::Span;
 use apex_core::text::name;
 
-use crate::app::intent::Intent;
+use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::input::Edit;
 

@@ -9,12 +9,13 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::panel::Side;
 use apex_core::text::Span;
 
-use crate::app::intent::Intent;
-use crate::app::scroll::{scroll_rows, scroll_to_part, sideways};
+use super::clipboard;
+use crate::app::input::intent::Intent;
 use crate::app::tools::bundled::DEFINITION;
 use crate::app::tools::starting_tool;
+use crate::app::windows::scroll::{scroll_rows, scroll_to_part, sideways};
+use crate::app::windows::{self, columns, panes};
 use crate::app::workspace::Workspace;
-use crate::app::{clipboard, columns, panes, windows};
 use crate::input::{Button, Edit, Mouse, MouseKind};
 use crate::layout::Target;
 use crate::layout::wrap::Wrap;

@@ -6,7 +6,7 @@
 use apex_core::editing::{Selections, motion};
 use apex_core::ids::ViewId;
 
-use crate::app::scroll::{scroll_page, sideways};
+use crate::app::windows::scroll::{scroll_page, sideways};
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::Top;
 

@@ -17,8 +17,8 @@ use apex_core::text::edit::{self, Bias, Splice};
 use apex_core::text::{Span, Text, diff};
 
 use super::history::{History, Step};
-use crate::app::moved_lines::{self, MovedLines};
-use crate::app::scroll::{Reveal, reveal, visible_cursor};
+use super::moved_lines::{self, MovedLines};
+use crate::app::windows::scroll::{Reveal, reveal, visible_cursor};
 use crate::app::workspace::Workspace;
 
 /// A view of a file before something that may change it.

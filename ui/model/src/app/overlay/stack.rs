@@ -4,13 +4,13 @@ use std::rc::Rc;
 
 use apex_core::ids::Millis;
 
+use super::assist::Assist;
+use super::dialog::Dialogs;
+use super::trust::TrustPrompt;
 use super::{Context, Overlay, Presence, Response};
-use crate::app::assist::Assist;
-use crate::app::dialog::Dialogs;
-use crate::app::intent::Intent;
-use crate::app::search::Search;
+use crate::app::editor::search::Search;
+use crate::app::input::intent::Intent;
 use crate::app::terminal::copy::CopyMode;
-use crate::app::trust::TrustPrompt;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;

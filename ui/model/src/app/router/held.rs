@@ -4,9 +4,9 @@ use apex_core::exec::Engine;
 use apex_core::ids::Shard;
 
 use super::Router;
-use crate::app::bindings::Keyboard;
 use crate::app::editor::mouse::Pointer;
-use crate::app::intent::Intent;
+use crate::app::input::bindings::Keyboard;
+use crate::app::input::intent::Intent;
 use crate::app::sync::gate::{Target, Verdict, Wait};
 use crate::app::sync::startup::Startup;
 use crate::app::sync::{pending, placeholders};

@@ -6,12 +6,13 @@ use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::Update;
 
 use super::Router;
-use crate::app::channel::Received;
-use crate::app::intent::Intent;
-use crate::app::obstacles::{Failure, Remedy};
+use crate::app::commands::obstacles::{Failure, Remedy};
+use crate::app::input::intent::Intent;
 use crate::app::sync::pending;
+use crate::app::tools::channel::Received;
+use crate::app::tools::{self, questions};
+use crate::app::windows::scroll;
 use crate::app::workspace::Workspace;
-use crate::app::{questions, scroll, tools};
 
 impl Router {
     /// Follows up on the end of a tool's command.

@@ -3,10 +3,10 @@
 use apex_core::exec::Kind;
 
 use super::Router;
-use crate::app::intent::Intent;
-use crate::app::macros::Step;
-use crate::app::scroll::{Reveal, reveal};
+use crate::app::input::intent::Intent;
+use crate::app::input::macros::Step;
 use crate::app::sync::startup::Startup;
+use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
 use crate::view::Status;

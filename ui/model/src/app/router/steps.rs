@@ -9,9 +9,9 @@ use apex_core::replica::judge::FollowUp;
 use apex_core::text::edit::Bias;
 
 use super::Router;
-use crate::app::intent::Intent;
-use crate::app::scroll::{Reveal, reveal};
+use crate::app::input::intent::Intent;
 use crate::app::tools;
+use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 

@@ -7,11 +7,11 @@ use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 
 use super::Router;
-use crate::app::assist::Used;
-use crate::app::bindings::Keyboard;
-use crate::app::clipboard::Paste;
-use crate::app::intent::Intent;
-use crate::app::macros::Step;
+use crate::app::editor::clipboard::Paste;
+use crate::app::input::bindings::Keyboard;
+use crate::app::input::intent::Intent;
+use crate::app::input::macros::Step;
+use crate::app::overlay::assist::Used;
 use crate::app::overlay::prompt::Prompt;
 use crate::app::sync::pending;
 use crate::app::terminal::{self, copy};

@@ -6,8 +6,8 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::records::{AWAITED, Setting, UNSAVED_BEFORE_WAIT};
 use apex_core::protocol::v2::ClientMessage;
 
-use crate::app::bindings::{Bindings, keys_for};
 use crate::app::events::Exit;
+use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 

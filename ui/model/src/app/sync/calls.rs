@@ -21,9 +21,9 @@ use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::timeouts::Deadline;
 
 use super::gate::Wait;
-use crate::app::bindings::Bindings;
+use crate::app::input::bindings::Bindings;
+use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
-use crate::app::{channel, tools};
 
 /// How long the user's typing waits for a command.
 const TYPING_WAIT_MS: u64 = 1000;

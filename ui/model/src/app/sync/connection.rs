@@ -5,8 +5,8 @@ use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMess
 use apex_core::replica::client::Client;
 use apex_core::replica::viewer::READ_ONLY;
 
+use super::session::Session;
 use crate::app::events::Effect;
-use crate::app::session::Session;
 use crate::app::workspace::Workspace;
 use crate::view::Status;
 

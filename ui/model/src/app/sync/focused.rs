@@ -5,8 +5,8 @@ use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::protocol::v2::ServerMessage;
 
 use super::gate::{Gate, Target};
-use crate::app::geometry::catalog::last_component;
 use crate::app::terminal::attention;
+use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug)]

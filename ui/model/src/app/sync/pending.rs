@@ -8,7 +8,7 @@ use apex_core::replica::pending::{Due, Notice, Role, Task as _};
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 
-use crate::app::task::Task;
+use crate::app::input::task::Task;
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
 use crate::input::Edit;

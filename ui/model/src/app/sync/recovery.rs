@@ -15,7 +15,7 @@ use super::closed::Closed;
 use super::connection::{Connection, is_snapshot};
 use super::sole_copies::SoleCopies;
 use crate::app::events::Effect;
-use crate::app::notices::WARNING_LEVEL;
+use crate::app::screen::notices::WARNING_LEVEL;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]

@@ -251,7 +251,7 @@ impl Startup {
             && let Ok(Answer::Lines(lines)) = answer
             && let Some(root) = lines.first()
         {
-            crate::app::home::set(ws, &directory, root);
+            crate::app::windows::home::set(ws, &directory, root);
         }
         match (self.home.take_if(|home| home.request == request), answer) {
             (Some(home), Ok(Answer::Opened { buffer, .. })) => {

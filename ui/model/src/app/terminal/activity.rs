@@ -8,7 +8,7 @@ use apex_core::protocol::v2::extension::terminal::Activity;
 use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::replica::client::ClientEvent;
 
-use crate::app::session::Session;
+use crate::app::sync::session::Session;
 
 #[derive(Debug, Default)]
 pub(crate) struct Activities {

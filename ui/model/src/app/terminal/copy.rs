@@ -3,7 +3,7 @@
 use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
-use crate::app::clipboard::Clipboard;
+use crate::app::editor::clipboard::Clipboard;
 use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::workspace::Workspace;
 use crate::input::vim::table;

@@ -6,7 +6,7 @@ use apex_core::ids::ViewId;
 
 use super::{attention, mouse};
 use crate::app::events::Effect;
-use crate::app::geometry::catalog::last_component;
+use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
 
 /// The most characters of a name in the title.

@@ -8,7 +8,7 @@ use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::text::Text;
 
 use super::*;
-use crate::app::channel::Received;
+use crate::app::tools::channel::Received;
 use crate::layout::Rect;
 
 /// A session that shows one file in 20 columns and 10 rows, and a tool that decorates it.

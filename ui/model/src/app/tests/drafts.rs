@@ -10,7 +10,7 @@ use apex_core::model::decoration::{Item, Kind, Layer, LayerId};
 use apex_core::protocol::v2::extension::channel::ToUi;
 
 use super::*;
-use crate::app::channel::Received;
+use crate::app::tools::channel::Received;
 
 const FILE: &str = "/t/f.rs";
 const TICK_MS: u64 = 50;

@@ -9,7 +9,7 @@ use apex_core::protocol::v2::extension::overlay::{
 };
 
 use super::*;
-use crate::app::channel::Received;
+use crate::app::tools::channel::Received;
 
 /// A UI on one file. The tool borrows the UI's own attachment and name.
 struct Rig {

@@ -1,15 +1,15 @@
 //! Each part on its own, with a workspace but without the dispatcher or a daemon.
 
 use super::*;
-use crate::app::clipboard::Clipboard;
 use crate::app::editor::Editor;
+use crate::app::editor::clipboard::Clipboard;
 use crate::app::editor::complete::Completer;
 use crate::app::editor::find::Find;
 use crate::app::editor::mouse::Pointer;
-use crate::app::notices::Notices;
 use crate::app::overlay::Context;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::stack::{Outcome, Overlays};
+use crate::app::screen::notices::Notices;
 use crate::app::sync::exit::ExitGuard;
 use crate::app::sync::pending;
 use crate::app::sync::recovery::Recovery;

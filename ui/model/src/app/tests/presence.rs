@@ -216,7 +216,7 @@ fn follow_tracks_a_ui_across_files_and_scrolling_until_the_user_moves() {
 fn follow_completes_names_and_offers_a_list() {
     let mut room = Room::new("one |two\n", 2);
     assert_eq!(room.world.status(0), "[ui2, ui3 in f]");
-    let completed = super::super::presence::follow::complete(&room.world.uis[1].app.ws, "Follow u");
+    let completed = sync::presence::follow::complete(&room.world.uis[1].app.ws, "Follow u");
     let (typed, candidates) = ("u".into(), vec!["ui1".into(), "ui3".into()]);
     assert_eq!(completed, Some(Intent::Suggest { typed, candidates }));
     room.run(1, "Follow bob");

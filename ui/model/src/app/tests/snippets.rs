@@ -1,7 +1,7 @@
 //! The user's snippets, and completion at several cursors.
 
 use super::*;
-use crate::app::assist::library::Library;
+use crate::app::overlay::assist::library::Library;
 
 const RUST: &str = include_str!("rust.json");
 

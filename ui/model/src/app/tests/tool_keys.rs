@@ -12,7 +12,7 @@ use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::extension::overlay::{Completion, Event as Overlay, Update};
 
 use super::*;
-use crate::app::channel::Received;
+use crate::app::tools::channel::Received;
 use crate::input::ToolUse;
 use crate::input::key::Sequence;
 

@@ -7,7 +7,7 @@ use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::protocol::v2::{Query, ToolInfo};
 
 use super::*;
-use crate::app::channel::Received;
+use crate::app::tools::channel::Received;
 
 const TITLE: &str = "Do you trust this project?";
 const YES: &str = "key Alt-Shift-Y";

@@ -17,7 +17,7 @@ use super::mode::{Afterwards, Insertion, State};
 use super::scene::{Next, Scene};
 use super::{marks, window};
 use crate::app::editor::splices;
-use crate::app::macros::Step;
+use crate::app::input::macros::Step;
 use crate::input::vim::command::{Act, Command, Entrance, Typing, Way};
 use crate::input::{Edit, Erase, Input};
 

@@ -13,7 +13,7 @@ use super::marks;
 use super::scene::{Next, Scene, context};
 use super::window;
 use crate::app::editor;
-use crate::app::macros::Step;
+use crate::app::input::macros::Step;
 use crate::input;
 use crate::input::vim::command::{Command, Move, Textual, Way};
 

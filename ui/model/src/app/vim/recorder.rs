@@ -10,7 +10,7 @@ use apex_core::editing::clip::{Clip, Shape};
 
 use super::failure::Result;
 use super::registers::Registers;
-use crate::app::macros::{STEP_COUNT_MAX, Step};
+use crate::app::input::macros::{STEP_COUNT_MAX, Step};
 use crate::input::vim::notation;
 use crate::input::{Edit, Input};
 

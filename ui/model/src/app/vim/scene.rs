@@ -16,12 +16,12 @@ use super::marks::{self, Marks};
 use super::mode::{State, Visual};
 use super::registers::{self, Cause, Registers, UNNAMED};
 use super::undo::EmptySteps;
-use crate::app::bindings::tool_keymaps::ToolKeymaps;
-use crate::app::clipboard::Clipboard;
 use crate::app::editor::Editor;
-use crate::app::geometry::catalog::is_help;
-use crate::app::macros::Step;
-use crate::app::search::Search;
+use crate::app::editor::clipboard::Clipboard;
+use crate::app::editor::search::Search;
+use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
+use crate::app::input::macros::Step;
+use crate::app::windows::geometry::catalog::is_help;
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::Command;
 

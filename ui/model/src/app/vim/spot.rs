@@ -9,7 +9,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::text::{Span, Text};
 
-use crate::app::moved_lines::{self, MovedLines};
+use crate::app::editor::moved_lines::{self, MovedLines};
 use crate::app::workspace::Workspace;
 
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@ use apex_core::editing::vi::region::Region;
 use apex_core::editing::{Context, Selection};
 use apex_core::ids::ViewId;
 
-use crate::app::scroll::{self, Reveal};
+use crate::app::windows::scroll::{self, Reveal};
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::{Distance, Edge, Way};
 

@@ -100,7 +100,7 @@ fn edits_above_the_screen_do_not_scroll_it() {
 fn the_arrival_of_an_edit_does_not_scroll_back_to_it() {
     let mut room = Room::new(&format!("|{}", "line\n".repeat(40)), &[100, 100]);
     room.press(0, "ab");
-    scroll::scroll_rows(&mut room.world.uis[0].app.ws, room.view, 20);
+    crate::app::windows::scroll::scroll_rows(&mut room.world.uis[0].app.ws, room.view, 20);
     room.finish();
     assert_eq!(room.ws(0).text(room.view).unwrap().2.origin, 102);
 }

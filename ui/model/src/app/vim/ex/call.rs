@@ -9,7 +9,7 @@ use apex_core::editing::vi::region::Region;
 use apex_core::text::Span;
 
 use super::line::{self, Address, Base};
-use crate::app::macros::Step;
+use crate::app::input::macros::Step;
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Next, Scene, context};
 use crate::app::vim::window;

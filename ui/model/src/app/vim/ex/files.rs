@@ -11,7 +11,7 @@ use apex_core::replica::windows::window_of_buffer;
 use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, play};
-use crate::app::macros::Step;
+use crate::app::input::macros::Step;
 use crate::app::sync::awaited;
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Next, Scene, is_panel};

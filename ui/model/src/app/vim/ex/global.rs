@@ -8,8 +8,8 @@ use apex_core::replica::anchor::Gravity;
 use apex_core::text::Span;
 
 use super::call::{Call, play};
-use crate::app::macros::Step;
-use crate::app::search::vim::split;
+use crate::app::editor::search::vim::split;
+use crate::app::input::macros::Step;
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Marked, Next, Scene};
 use crate::input::vim::command::{Act, Command};

@@ -1,6 +1,6 @@
 //! The syntax of a command line: `[range] name[!] [argument]`.
 
-use crate::app::search::vim::split;
+use crate::app::editor::search::vim::split;
 use crate::app::vim::failure::Result;
 use crate::input::vim::command::Way;
 

@@ -10,8 +10,8 @@ use apex_core::exec::Invocation;
 use apex_core::text::name::one_line;
 
 use super::call::{Call, apex, play};
-use crate::app::macros::Step;
-use crate::app::settings;
+use crate::app::commands::settings;
+use crate::app::input::macros::Step;
 use crate::app::vim::failure::Result;
 use crate::app::vim::scene::{Next, Scene};
 

@@ -7,9 +7,9 @@ use apex_core::text::{Span, Text};
 
 use super::call::Call;
 use super::lines::stay;
+use crate::app::editor::search::vim::{Case, split};
+use crate::app::editor::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::editor::splices;
-use crate::app::search::vim::{Case, split};
-use crate::app::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::marks;
 use crate::app::vim::scene::{Next, Scene, Substitution};

@@ -1,0 +1,313 @@
+//! The two pages that follow from the bindings in effect: the main keys, and all keys by group.
+
+use apex_core::exec;
+use apex_core::ids::ViewId;
+use apex_core::model::records;
+
+use super::markdown::{anchor, code, escape};
+use crate::app::input::bindings::tool_keymaps::ToolKeymap;
+use crate::app::input::bindings::{Bindings, keys_for, tool_layer};
+use crate::app::windows::geometry::catalog::is_help;
+use crate::app::workspace::Workspace;
+use crate::input::keymap::{Binding, Layer, Scope};
+use crate::input::vim::table::{Row, TABLE};
+use crate::input::{Definition, Input};
+
+/// From this width on, the two lists of main keys are side by side.
+const SIDE_BY_SIDE_WIDTH: usize = 76;
+const TOOLS: &str = "Tools";
+const TERMINAL: &str = "In a terminal";
+const MOUSE: &str = "Mouse";
+const COMMANDS: &str = "Commands";
+const OWN: &str = "Your bindings";
+const MISTAKES: &str = "Ignored in your configuration";
+
+/// A title, and rows with the name of an action or of a tool's command and a short description.
+type List = (&'static str, &'static [(&'static str, &'static str)]);
+
+const MAIN_KEYS: [List; 2] = [
+    (
+        "Files and windows",
+        &[
+            ("palette", "find any action or setting"),
+            ("Files", "open a file by name"),
+            ("Grep", "search all files"),
+            ("windows", "switch to an open file"),
+            ("previous-file", "go to the previous file"),
+            ("save", "save"),
+            ("close-window", "close the file"),
+            ("split-right", "split the screen"),
+            ("toggle-panel", "show or hide output"),
+            ("quit", "quit; the session stays"),
+        ],
+    ),
+    (
+        "Editing and running",
+        &[
+            ("undo", "undo"),
+            ("find", "find"),
+            ("replace", "replace"),
+            ("select-next", "select the next occurrence"),
+            ("toggle-comment", "comment or uncomment"),
+            ("Def", "go to the definition"),
+            ("jump-back", "jump back"),
+            ("build", "build the project"),
+            ("command-line", "type a command"),
+            ("execute", "run the word or selection"),
+        ],
+    ),
+];
+
+/// The main vim keys, for someone who knows vim's own.
+const MAIN_VIM_KEYS: [List; 2] = [
+    (
+        "Vim keys: files",
+        &[
+            ("<Space>", "open the menu"),
+            ("<Space><Space>", "find any action"),
+            ("<Space>f", "open a file by name"),
+            ("<Space>/", "search all files"),
+            ("<Space>b", "switch to an open file"),
+            ("<Space>e", "show the file tree"),
+            ("<Space>t", "open a terminal"),
+            ("<C-w>v", "split the screen"),
+            (":w", "save"),
+            (":q", "quit; the session stays"),
+        ],
+    ),
+    (
+        "Code",
+        &[
+            ("gd", "go to the definition"),
+            ("gr", "list the references"),
+            ("K", "show documentation"),
+            ("<Space>r", "rename"),
+            ("]d ]c", "next problem, change"),
+            ("gcc", "comment the line"),
+            ("<C-n>", "select the next use"),
+            ("<C-o>", "jump back"),
+            ("<Space>m", "build the project"),
+            ("<Space>g", "open the git menu"),
+        ],
+    ),
+];
+
+const MOUSE_TEXT: &str = "\
+| Button | Action |
+|---|---|
+| `B1`, left | select |
+| `B2`, middle or Ctrl-left | run the text as a command |
+| `B3`, right or Alt-left | open the file, or search for the text |
+| `B2` while `B1` is held | cut |
+| `B3` while `B1` is held | paste |
+";
+
+/// The user's configuration, which the help describes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Configuration<'a> {
+    pub(super) bindings: &'a Bindings,
+    /// The entries of the snippet files that were ignored.
+    snippet_problems: &'a [String],
+    /// Markdown about the front end's own keys.
+    key_note: &'a str,
+}
+
+impl<'a> Configuration<'a> {
+    pub(crate) const fn new(bindings: &'a Bindings, snippet_problems: &'a [String]) -> Self {
+        Self {
+            bindings,
+            snippet_problems,
+            key_note: "",
+        }
+    }
+
+    pub(crate) const fn with_key_note(self, key_note: &'a str) -> Self {
+        Self { key_note, ..self }
+    }
+
+    /// Returns the lines and entries of the user's files that were ignored.
+    pub(crate) fn problems(self) -> Vec<&'a str> {
+        let all = self.bindings.problems.iter().chain(self.snippet_problems);
+        all.map(String::as_str).collect()
+    }
+}
+
+/// Returns the page that F1 shows. It fits 22 rows of 78 columns, below any keys of tools.
+pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) -> String {
+    let active = config.bindings.in_editor(ws);
+    let actions = config.bindings.keymap.actions();
+    let cells = |(name, help): &(&str, &str)| {
+        if ws.has_vim_keys() {
+            return Some(format!("| {} | {help} ", code(name)));
+        }
+        let action = actions.iter().find(|action| action.name == *name);
+        let input =
+            action.map_or_else(|| Input::command((*name).to_owned()), |it| it.input.clone());
+        // Without a key, the palette finds it by name.
+        let exists = action.is_some() || exec::is_tool_command(ws.state(), name);
+        let key = keys_for(&active, &input).into_iter().next();
+        let key = key.or_else(|| exists.then(|| (*name).into()))?;
+        Some(format!("| {} | {help} ", code(&key)))
+    };
+    let lists = if ws.has_vim_keys() {
+        MAIN_VIM_KEYS
+    } else {
+        MAIN_KEYS
+    };
+    let [left, right] = lists.map(|(title, rows)| {
+        let mut lines = vec![format!("| Key | {title} "), "|-|-".into()];
+        lines.extend(rows.iter().filter_map(cells));
+        lines
+    });
+    let mut page = local_keys(ws, config);
+    if width >= SIDE_BY_SIDE_WIDTH {
+        for index in 0..left.len().max(right.len()) {
+            let [left, right] = [&left, &right].map(|it| it.get(index).map_or("| | ", |it| it));
+            page += &format!("{left}{right}|\n");
+        }
+    } else {
+        page += &format!("{}|\n\n{}|\n", left.join("|\n"), right.join("|\n"));
+    }
+    if !config.key_note.is_empty() {
+        page += &format!("\n{}\n", config.key_note);
+    }
+    let link = |(title, _): &(&str, String)| format!("[{title}](keys.md#{})", anchor(title));
+    let mut sections = sections(ws, config);
+    // The links to the vim keys would not fit beside those to all other keys.
+    sections.retain(|(title, _)| {
+        !ws.has_vim_keys()
+            || [MISTAKES, OWN].contains(title)
+            || TABLE.iter().any(|it| it.0 == *title)
+    });
+    let links: Vec<_> = sections.iter().map(link).collect();
+    page + &format!(
+        "\n**All keys:** {}\\\n\
+         **Manual:** [Contents](README.md), [Concepts](concepts.md), [Settings](settings.md), \
+         [Changing keys](key-bindings.md#changing-keys), [Vim](vim.md)\n\n\
+         `Tab` selects a link, `Enter` follows it, `Backspace` goes back, `Esc` closes.\n",
+        links.join(", ")
+    )
+}
+
+/// Returns the page of all keys and commands.
+pub(super) fn all(ws: &Workspace, config: Configuration<'_>) -> String {
+    let section = |(title, body): (&str, String)| format!("## {title}\n\n{body}\n");
+    let sections: String = sections(ws, config).into_iter().map(section).collect();
+    format!(
+        "# All keys\n\nKeys with a space between them are pressed one after the other. The palette \
+         finds an action by name, and [keys.toml](key-bindings.md#changing-keys) binds it.\n\n\
+         {sections}"
+    )
+}
+
+/// Returns the title and Markdown of each section that is not empty.
+fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, String)> {
+    let keymap = &config.bindings.keymap;
+    let active = config.bindings.in_editor(ws);
+    let no_tools = Layer::default();
+    let in_terminal = keymap.bindings(Scope::Terminal, &no_tools);
+    let in_terminal: Vec<_> = in_terminal.cloned().collect();
+    let item = |problem: &str| format!("- {}\n", escape(problem));
+    let mut sections = vec![(MISTAKES, config.problems().into_iter().map(item).collect())];
+    for (title, rows) in TABLE.iter().filter(|_| ws.has_vim_keys()) {
+        let row = |row: &Row| {
+            let keys: Vec<_> = row.labels().iter().map(|keys| code(keys)).collect();
+            [keys.join("<br>"), escape(row.help)]
+        };
+        let rows = rows.iter().filter(|row| !row.help.is_empty()).map(row);
+        sections.push((title, table(["Keys", "Action"], rows)));
+    }
+    for group in keymap.actions().chunk_by(|a, b| a.group == b.group) {
+        let rows = group.iter().map(|action| {
+            let mut keys = keys_for(&active, &action.input);
+            if keys.is_empty() {
+                keys = keys_for(&in_terminal, &action.input);
+            }
+            action_row(action, &keys)
+        });
+        sections.push((group[0].group, table(["Keys", "Action", "Name"], rows)));
+    }
+    let reserved = keymap.actions().iter().filter_map(|action| {
+        let keys = keys_for(&in_terminal, &action.input);
+        (!keys.is_empty()).then(|| action_row(action, &keys))
+    });
+    let reserved = table(["Keys", "Action", "Name"], reserved);
+    let commands = exec::commands().iter().map(|command| {
+        let usage = format!("{} {}", command.name, command.arguments);
+        [code(usage.trim_end()), escape(command.help)]
+    });
+    let own = keymap.help();
+    let own = (!own.is_empty()).then(|| format!("~~~~~~\n{own}~~~~~~\n"));
+    sections.extend([
+        (TOOLS, tool_keys(ws, &active) + &tool_keymaps(ws, config)),
+        (
+            TERMINAL,
+            format!("The program receives every key except these.\n\n{reserved}"),
+        ),
+        (MOUSE, MOUSE_TEXT.into()),
+        (COMMANDS, table(["Command", "Action"], commands)),
+        (OWN, own.unwrap_or_default()),
+    ]);
+    sections.retain(|(_, body)| !body.is_empty());
+    sections
+}
+
+fn action_row(action: &Definition, keys: &[String]) -> [String; 3] {
+    let keys: Vec<_> = keys.iter().map(|key| code(key)).collect();
+    let keys = if keys.is_empty() {
+        "–".into()
+    } else {
+        keys.join("<br>")
+    };
+    [keys, escape(action.help), escape(action.name)]
+}
+
+fn tool_keys(ws: &Workspace, active: &[Binding]) -> String {
+    let tools = tool_layer(ws.state());
+    let rows = tools.iter().filter_map(|binding| {
+        let [Input::Command(line)] = &binding.target.inputs[..] else {
+            return None;
+        };
+        let offer = records::COMMAND.at(line.split(' ').next()?);
+        let summary = offer.get(ws.state().meta()).map_or("", |(_, it)| it);
+        let keys = code(&binding.keys.to_string());
+        active
+            .contains(binding)
+            .then(|| [keys, escape(summary), escape(line)])
+    });
+    table(["Keys", "Action", "Command"], rows)
+}
+
+/// Lists the keys of tools that apply in the window from which the user came to the help.
+pub(super) fn local_keys(ws: &Workspace, config: Configuration<'_>) -> String {
+    let window = ws.recent.find(|window| !is_help(ws.state(), window));
+    let keymaps = window.map(|window| config.bindings.tools.at(ws, ViewId::Body(window)));
+    let tables = keymaps.into_iter().flatten().map(|it| keymap_table(ws, it));
+    tables.map(|table| table + "\n").collect()
+}
+
+fn tool_keymaps(ws: &Workspace, config: Configuration<'_>) -> String {
+    let tables = config.bindings.tools.all().iter();
+    tables
+        .map(|keymap| format!("\n{}", keymap_table(ws, keymap)))
+        .collect()
+}
+
+fn keymap_table(ws: &Workspace, keymap: &ToolKeymap) -> String {
+    let bindings = keymap.layer.iter().filter(|it| !it.target.is_nothing());
+    let rows = bindings.map(|binding| {
+        let keys: Vec<_> = binding.keys.iter().map(|key| key.label()).collect();
+        [code(&keys.join(" ")), escape(&binding.source)]
+    });
+    table(["Key", &escape(&keymap.title(ws))], rows)
+}
+
+/// Returns a table, or nothing if there are no rows.
+fn table<const N: usize>(head: [&str; N], rows: impl Iterator<Item = [String; N]>) -> String {
+    let line = |cells: [String; N]| format!("| {} |\n", cells.join(" | "));
+    let body: String = rows.map(line).collect();
+    if body.is_empty() {
+        return body;
+    }
+    format!("| {} |\n|{}\n{body}", head.join(" | "), "-|".repeat(N))
+}

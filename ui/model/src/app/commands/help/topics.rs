@@ -1,0 +1,106 @@
+//! Finds the Markdown for a topic: a page, or what is known about a command, key or word.
+
+use apex_config::spelling::nearest;
+
+use super::api;
+use super::keys::{self, Configuration};
+use super::manual::{self, excerpts};
+use super::markdown::{code, escape};
+use crate::app::commands::command_list::{self, Command};
+use crate::app::input::bindings::keys_for;
+use crate::app::workspace::Workspace;
+use crate::input::key::Sequence;
+use crate::pages;
+
+/// The topic of the main keys.
+pub(super) const OVERVIEW: &str = "overview";
+const ALL_KEYS: &str = "keys";
+
+/// Where a link leads.
+#[derive(Debug)]
+pub(super) enum Destination {
+    Topic(String),
+    Url(String),
+}
+
+impl Destination {
+    /// Returns `None` for a file that is not part of the built-in manual.
+    pub(super) fn parse(link: &str) -> Option<Self> {
+        if link.starts_with("https://") || link.starts_with("http://") {
+            return Some(Self::Url(link.into()));
+        }
+        if let Some(topic) = api::topic_of(link) {
+            return Some(Self::Topic(topic));
+        }
+        let (name, section) = link.split_once(".md")?;
+        is_page(name).then(|| Self::Topic(format!("{name}{section}")))
+    }
+}
+
+fn is_page(name: &str) -> bool {
+    name == ALL_KEYS || manual::page(name).is_some()
+}
+
+/// Splits `PAGE#SECTION`.
+pub(super) fn split(topic: &str) -> (&str, Option<&str>) {
+    match topic.split_once('#') {
+        Some((name, section)) if is_page(name) => (name, Some(section)),
+        _ => (topic, None),
+    }
+}
+
+/// Returns the Markdown for a topic, or else the most similar topic.
+pub(super) fn source(
+    ws: &Workspace,
+    config: Configuration<'_>,
+    topic: &str,
+    width: usize,
+) -> Result<String, String> {
+    match topic {
+        OVERVIEW => return Ok(keys::overview(ws, config, width)),
+        ALL_KEYS => return Ok(keys::all(ws, config)),
+        _ => {}
+    }
+    if let Some(page) = manual::page(topic) {
+        return Ok(page);
+    }
+    let all = command_list::commands(ws.state(), &config.bindings.keymap);
+    let active = config.bindings.in_editor(ws);
+    let bound = Sequence::parse(topic).ok().and_then(|keys| {
+        let binding = active.iter().find(|binding| binding.keys == keys)?;
+        binding.target.inputs.first()
+    });
+    let is_meant = |command: &&Command| {
+        command.name.eq_ignore_ascii_case(topic) || bound == Some(&command.input)
+    };
+    let mut text = String::new();
+    for command in all.iter().filter(is_meant) {
+        let usage = format!("{} {}", command.name, command.arguments);
+        text += &format!("{}: {}", code(usage.trim_end()), escape(&command.help));
+        let keys = keys_for(&active, &command.input);
+        if !keys.is_empty() {
+            text += &format!(" ({})", code(&keys.join(", ")));
+        }
+        text += "\n\n";
+    }
+    // Many functions have the name of a common word, so a short name is the last choice.
+    text += &api::definitions(|interface, name| topic.split_once('.') == Some((interface, name)));
+    let spellings = [format!("`{topic}`"), format!("`{topic} ")];
+    text += &excerpts(|passage| spellings.iter().any(|code| passage.contains(code)));
+    if text.is_empty() {
+        let lowercase = topic.to_lowercase();
+        text = excerpts(|passage| passage.to_lowercase().contains(&lowercase));
+    }
+    if text.is_empty() {
+        text = api::definitions(|_, name| name == topic);
+    }
+    if text.is_empty() {
+        let names = all.iter().map(|command| command.name.as_str());
+        return Err(nearest(
+            topic,
+            names.chain(pages::all().iter().map(|(name, _)| *name)),
+        )
+        .into());
+    }
+    Ok(format!("# {}\n\n{text}", escape(topic)))
+}

@@ -1,0 +1,161 @@
+//! The jump history.
+//!
+//! Jumps are observed, not reported: any move to another line or window that was not made by typing
+//! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{BufferId, Millis, ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
+use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_core::replica::windows;
+use apex_core::text::Span;
+
+use crate::app::input::intent::Intent;
+use crate::app::windows::scroll::{Reveal, reveal};
+use crate::app::windows::uncover_rows;
+use crate::app::workspace::Workspace;
+
+const MARK_COUNT_MAX: usize = 100;
+/// How long after entering a window a move is part of the same jump. A file's address is selected
+/// only when it has loaded.
+const ARRIVAL_MS: u64 = 1000;
+const ROWS_MIN: u16 = 3;
+
+#[derive(Debug, Default)]
+pub(crate) struct Jumps {
+    back: Vec<Mark>,
+    forward: Vec<Mark>,
+    here: Option<Mark>,
+    arriving_until: Option<Millis>,
+    /// The closed file that is being opened to return to a mark.
+    reopening: Option<String>,
+}
+
+#[derive(Debug)]
+struct Mark {
+    window: WindowId,
+    at: Anchor<u64>,
+    /// The file to open if the buffer has been closed.
+    path: Option<String>,
+}
+
+impl Mark {
+    /// Terminals have no marks, because their programs receive the jump keys.
+    fn at_cursor(ws: &Workspace) -> Option<Self> {
+        let window = ws.window_for(ws.focus?)?;
+        let (id, buffer, view) = ws.text(ViewId::Body(window))?;
+        let is_file = buffer.kind() == BufferKind::File && buffer.name().starts_with('/');
+        ws.terminal(ViewId::Body(window)).is_none().then(|| Self {
+            window,
+            at: Anchor::new(ws.node().revision(id), view.dot.q0, Gravity::Left),
+            path: (is_file && !buffer.is_private()).then(|| buffer.name().into()),
+        })
+    }
+
+    const fn buffer(&self) -> BufferId {
+        self.at.revision().buffer()
+    }
+
+    fn is_on_line_of(&self, ws: &Workspace, other: &Self) -> bool {
+        self.window == other.window
+            && ws.node().shown(self.buffer()).is_some_and(|buffer| {
+                let line = |mark: &Self| buffer.text().line_of(mark.at.get(ws.node()));
+                line(self) == line(other)
+            })
+    }
+}
+
+impl Jumps {
+    pub(crate) const fn on_input(&mut self) {
+        self.arriving_until = None;
+    }
+
+    /// Accepts a move within the current window without recording it.
+    pub(crate) fn follow(&mut self, ws: &Workspace) {
+        if let Some(here) = &mut self.here
+            && let Some((id, _, view)) = ws.text(ViewId::Body(here.window))
+        {
+            here.at = Anchor::new(ws.node().revision(id), view.dot.q0, Gravity::Left);
+        }
+    }
+
+    /// Records the previous position if the cursor has jumped.
+    pub(crate) fn observe(&mut self, ws: &Workspace) {
+        for mark in self.back.iter_mut().chain(&mut self.forward) {
+            mark.at.update(ws.node());
+        }
+        let is_in_panel = ws.state().dock_of(ws.command_view()).is_some();
+        let Some(now) = Mark::at_cursor(ws).filter(|_| !is_in_panel) else {
+            return;
+        };
+        let is_jump = match &self.here {
+            Some(here) if here.window == now.window => {
+                here.at.revision() == now.at.revision()
+                    && !here.is_on_line_of(ws, &now)
+                    && self.arriving_until.is_none_or(|end| end < ws.now)
+            }
+            _ => {
+                self.arriving_until = Some(ws.now.after(ARRIVAL_MS));
+                self.reopening
+                    .take()
+                    .is_none_or(|path| now.path != Some(path))
+            }
+        };
+        if let Some(from) = self.here.replace(now).filter(|_| is_jump) {
+            self.forward.clear();
+            if self.back.len() >= MARK_COUNT_MAX {
+                self.back.remove(0);
+            }
+            self.back.push(from);
+        }
+    }
+
+    /// Goes back or forward. Returns the intent that opens the file, if it has been closed.
+    pub(crate) fn go(&mut self, ws: &mut Workspace, is_back: bool) -> Option<Intent> {
+        self.observe(ws);
+        let (from, to) = if is_back {
+            (&mut self.back, &mut self.forward)
+        } else {
+            (&mut self.forward, &mut self.back)
+        };
+        while let Some(mark) = from.pop() {
+            if self
+                .here
+                .as_ref()
+                .is_some_and(|here| here.is_on_line_of(ws, &mark))
+            {
+                continue;
+            }
+            let own = ws.state().window(mark.window).map(|_| mark.window);
+            if let Some(window) =
+                own.or_else(|| windows::window_of_buffer(ws.node(), mark.buffer()))
+            {
+                let view = ViewId::Body(window);
+                ws.set_focus(view);
+                ws.set_dot(view, Span::at(mark.at.get(ws.node())));
+                uncover_rows(ws, window, ROWS_MIN);
+                ws.arrange();
+                reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
+                to.extend(std::mem::replace(&mut self.here, Mark::at_cursor(ws)));
+                return None;
+            }
+            if let Some(path) = mark.path {
+                to.extend(Mark::at_cursor(ws));
+                self.reopening = Some(path.clone());
+                let address = format!("#{}", mark.at.get(ws.node()));
+                return Some(Intent::Run(Invocation::Open {
+                    path,
+                    address,
+                    placement: None,
+                    is_private: false,
+                }));
+            }
+        }
+        ws.info(if is_back {
+            "no earlier position"
+        } else {
+            "no later position"
+        });
+        None
+    }
+}

@@ -1,0 +1,273 @@
+//! The searches of vim keys, whose result is a motion and not a selection.
+
+use std::rc::Rc;
+
+use apex_core::editing::Context;
+use apex_core::ids::ViewId;
+use apex_core::text::Span;
+
+use super::pattern::{Pattern, Syntax};
+use super::vim::{self, Case};
+use super::{Bar, Outcome, Search, Stage, jump};
+use crate::app::overlay::prompt::Prompt;
+use crate::app::workspace::Workspace;
+use crate::input::vim::command::Way;
+use crate::input::{Edit, Erase, Input};
+
+const CASE_SETTING: &str = "vim.ignore-case";
+
+impl Search {
+    /// Opens the bar for `/` or `?`, with the cursor at `from`. Unless `is_shown`, as in a macro,
+    /// the matches are not looked for while the pattern is typed.
+    pub(crate) fn open_for_motion(
+        &mut self,
+        ws: &mut Workspace,
+        from: u64,
+        way: Way,
+        is_shown: bool,
+    ) {
+        self.open(ws, false);
+        if let Some(bar) = &mut self.bar {
+            let from = Some(from).filter(|_| is_shown);
+            let previous = self.pattern.clone();
+            (bar.stage, bar.suggestion) = (
+                Stage::Motion {
+                    way,
+                    from,
+                    previous,
+                },
+                String::new(),
+            );
+        }
+    }
+
+    /// Returns the last pattern as it was typed.
+    pub(crate) fn query(&self) -> Option<&str> {
+        self.pattern.as_ref().map(|pattern| pattern.query.as_str())
+    }
+
+    /// Makes a query the last pattern, unless it is empty, and returns that pattern.
+    pub(crate) fn use_query(
+        &mut self,
+        ws: &Workspace,
+        query: &str,
+        case: Option<Case>,
+    ) -> Result<Rc<Pattern>, String> {
+        let last = self.pattern.clone().ok_or("there is no previous pattern");
+        if query.is_empty() && case.is_none() {
+            return Ok(last?);
+        }
+        let query = if query.is_empty() {
+            &last.clone()?.query
+        } else {
+            query
+        };
+        let syntax = Syntax::Vim(case.unwrap_or_else(|| case_in(ws)));
+        let pattern = match last
+            .ok()
+            .filter(|last| last.query == query && last.syntax == syntax)
+        {
+            Some(same) => same,
+            None => Pattern::new(query, syntax)
+                .map_err(|error| error.to_string())?
+                .into(),
+        };
+        self.pattern = Some(Rc::clone(&pattern));
+        Ok(pattern)
+    }
+
+    /// Compiles the last pattern again if it treats case otherwise than the setting does now.
+    pub(crate) fn follow_case_setting(&mut self, ws: &Workspace) -> Result<(), String> {
+        let wanted = case_in(ws);
+        match self.pattern.as_ref().map(|pattern| pattern.syntax) {
+            Some(Syntax::Vim(case)) if (case == Case::Match) != (wanted == Case::Match) => {
+                self.use_query(ws, "", Some(wanted)).map(drop)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Searches for the word at the primary cursor from now on. Returns the start of that word.
+    pub(crate) fn take_word(
+        &mut self,
+        ws: &Workspace,
+        cx: &Context<'_>,
+        way: Way,
+        is_whole: bool,
+    ) -> Result<u64, String> {
+        let found = jump::word(cx.text(), cx.selections().primary().head, is_whole);
+        let (start, query) = found.ok_or("there is no word at the cursor")?;
+        self.take_query(ws, &query, way).map(|()| start)
+    }
+
+    /// Searches for exactly this text from now on.
+    pub(crate) fn take_text(&mut self, ws: &Workspace, text: &str, way: Way) -> Result<(), String> {
+        self.take_query(ws, &vim::escape(text), way)
+    }
+
+    fn take_query(&mut self, ws: &Workspace, query: &str, way: Way) -> Result<(), String> {
+        let case = if case_in(ws) == Case::Match {
+            Case::Match
+        } else {
+            Case::Ignore
+        };
+        self.use_query(ws, query, Some(case))?;
+        self.history.add(query);
+        self.is_backward = way == Way::Back;
+        Ok(())
+    }
+
+    /// Returns a match of the last search, in its own direction unless `way` is back.
+    pub(crate) fn nth_match(
+        &self,
+        cx: &Context<'_>,
+        from: u64,
+        way: Way,
+        count: u64,
+    ) -> Result<Span, String> {
+        let pattern = self
+            .pattern
+            .as_ref()
+            .ok_or("there is no previous pattern")?;
+        let step = |q| jump::beside(pattern, cx.text(), q, self.is_forward(way));
+        let first = step(from).ok_or_else(|| format!("no match for {}", pattern.query))?;
+        let mut found = first;
+        let mut done = 1;
+        let mut count = count;
+        while done < count {
+            found = step(found.q0).unwrap_or(found);
+            if found == first {
+                // Whole rounds through the text change nothing.
+                count = done + 1 + (count - 1) % done;
+            }
+            done += 1;
+        }
+        Ok(found)
+    }
+
+    pub(crate) fn match_at(&self, cx: &Context<'_>, q: u64) -> Option<Span> {
+        jump::at(self.pattern.as_ref()?, cx.text(), q)
+    }
+
+    /// Returns the way, relative to the last search, that leads in a direction of the text.
+    pub(crate) fn relative(&self, way: Way) -> Way {
+        if self.is_forward(way) {
+            Way::Forward
+        } else {
+            Way::Back
+        }
+    }
+
+    fn is_forward(&self, way: Way) -> bool {
+        (way == Way::Forward) != self.is_backward
+    }
+
+    /// Highlights the matches, and says which one a motion has gone to.
+    pub(crate) fn report(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        from: u64,
+        found: Span,
+        way: Way,
+    ) {
+        if let Some((pattern, (_, buffer, _))) = self.pattern.as_ref().zip(ws.text(view)) {
+            let has_wrapped = if self.is_forward(way) {
+                found.q0 <= from
+            } else {
+                found.q0 >= from
+            };
+            self.highlighted = Some((view, buffer.version()));
+            ws.info(
+                pattern.position(buffer.text(), found) + if has_wrapped { ", wrapped" } else { "" },
+            );
+        }
+    }
+
+    /// Offers an input to a bar that reads the pattern of a motion.
+    pub(super) fn edit_motion(
+        &mut self,
+        ws: &mut Workspace,
+        bar: &mut Bar,
+        input: &Input,
+        clipboard: &str,
+    ) -> Outcome {
+        let Stage::Motion {
+            way,
+            from,
+            previous,
+        } = &bar.stage
+        else {
+            return Outcome::Pass;
+        };
+        let way = *way;
+        let from = *from;
+        let typed = bar.line.entry().text.clone();
+        self.pattern.clone_from(previous);
+        self.restore(ws, bar);
+        match input {
+            Input::Edit(Edit::Escape | Edit::Copy) => return Outcome::Searched(false),
+            Input::Edit(Edit::Erase(Erase::Char)) if typed.is_empty() => {
+                return Outcome::Searched(false);
+            }
+            Input::Edit(Edit::Newline) => {
+                let accepted = self
+                    .use_typed(ws, &typed, way)
+                    .map_err(|error| ws.error(&error));
+                self.is_backward = way == Way::Back;
+                if !typed.is_empty() {
+                    self.history.add(&typed);
+                }
+                return Outcome::Searched(accepted.is_ok());
+            }
+            _ if matches!(bar.edit(input, clipboard), Outcome::Pass) => return Outcome::Pass,
+            _ => bar.note.clear(),
+        }
+        if let Some(from) = from.filter(|_| !bar.line.entry().text.is_empty()) {
+            bar.note = self
+                .preview_motion(ws, (bar.view, &bar.line), from, way)
+                .unwrap_or_else(|why| why);
+        }
+        Outcome::Keep
+    }
+
+    fn use_typed(&mut self, ws: &Workspace, typed: &str, way: Way) -> Result<Rc<Pattern>, String> {
+        let delimiter = if way == Way::Forward { '/' } else { '?' };
+        match vim::split(typed, delimiter, true) {
+            (query, None | Some("")) => self.use_query(ws, &query, None),
+            _ => Err(format!(
+                "search offsets are not supported; write \\{delimiter} for a {delimiter}"
+            )),
+        }
+    }
+
+    /// Shows the match of what has been typed so far, and returns a note about it.
+    fn preview_motion(
+        &mut self,
+        ws: &mut Workspace,
+        (view, line): (ViewId, &Prompt),
+        from: u64,
+        way: Way,
+    ) -> Result<String, String> {
+        let pattern = self.use_typed(ws, &line.entry().text, way)?;
+        let text = ws.text(view).ok_or_else(String::new)?.1.text();
+        let found = if text.len() > super::SCAN_COUNT_MAX {
+            let ahead = Span::new(from + 1, from + super::SCAN_COUNT_MAX);
+            let found = pattern.find(text, ahead).filter(|_| way == Way::Forward);
+            found.ok_or("Enter searches the whole file")?
+        } else {
+            jump::beside(&pattern, text, from, way == Way::Forward).ok_or("no match")?
+        };
+        let note = pattern.position(text, found);
+        self.show(ws, view, found);
+        Ok(note)
+    }
+}
+
+fn case_in(ws: &Workspace) -> Case {
+    match ws.session.setting(CASE_SETTING) {
+        Some("smart") => Case::Smart,
+        _ if ws.session.is_on(CASE_SETTING) => Case::Ignore,
+        _ => Case::Match,
+    }
+}

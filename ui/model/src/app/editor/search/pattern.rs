@@ -1,0 +1,282 @@
+//! A search query: literal text or a regular expression, with smart case.
+
+use std::cell::RefCell;
+
+use apex_core::sam::regexp::{self, Dialect, Regexp};
+use apex_core::text::{Span, Text};
+
+use super::matcher::{BLOCK_COUNT, Matcher};
+use super::syntax::{self, PatternError};
+use super::vim::{self, Case};
+
+/// How many characters a search reads for each key typed. Larger buffers are not counted.
+pub(super) const SCAN_COUNT_MAX: u64 = 8_000_000;
+const COUNTED_MAX: usize = 10_000;
+
+/// How a query is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Syntax {
+    Literal,
+    Grep,
+    Sam,
+    Vim(Case),
+}
+
+impl Syntax {
+    /// Returns a query that matches exactly `text`.
+    pub(super) fn escape(self, text: &str) -> String {
+        match self {
+            Self::Literal => text.into(),
+            Self::Grep => regex_syntax::escape(text),
+            Self::Sam => regexp::escape(text),
+            Self::Vim(_) => vim::escape(text),
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Pattern {
+    pub(crate) query: String,
+    /// Names syntax that is valid, but means something else in other editors.
+    pub(super) warning: Option<&'static str>,
+    pub(super) syntax: Syntax,
+    engine: Engine,
+}
+
+#[derive(Debug)]
+enum Engine {
+    Grep(Matcher),
+    /// Searching extends the automaton's cache, also while painting.
+    Sam(Box<RefCell<Regexp>>),
+}
+
+impl Pattern {
+    pub(super) fn new(query: &str, syntax: Syntax) -> Result<Self, PatternError> {
+        let (engine, warning) = if syntax == Syntax::Sam {
+            let regexp = Regexp::with_dialect(query, Dialect::Sam)?;
+            let warning = "warning: *?, +? and ?? are not lazy in sam's syntax";
+            let warning = regexp::looks_lazy(query).then_some(warning);
+            (Engine::Sam(Box::new(regexp.into())), warning)
+        } else {
+            let parsed = match syntax {
+                Syntax::Literal => syntax::parse(&Syntax::Grep.escape(query))?,
+                Syntax::Grep | Syntax::Sam => syntax::parse(query)?,
+                Syntax::Vim(case) => vim::parse(query, case)?,
+            };
+            let warning = "warning: *+, ++ and ?+ are not possessive; they repeat again";
+            let warning = parsed.looks_possessive.then_some(warning);
+            (Engine::Grep(Matcher::new(&parsed)?), warning)
+        };
+        Ok(Self {
+            query: query.into(),
+            warning,
+            syntax,
+            engine,
+        })
+    }
+
+    pub(super) fn find(&self, text: &Text, range: Span) -> Option<Span> {
+        self.all(text, range, 1).pop()
+    }
+
+    /// Returns the first `count_max` matches in a range.
+    pub(super) fn all(&self, text: &Text, range: Span, count_max: usize) -> Vec<Span> {
+        let range = range.clamped(text.len());
+        let (mut all, names_end) = match &self.engine {
+            Engine::Grep(matcher) => (matcher.find_all(text, range, count_max), matcher.names_end),
+            Engine::Sam(regexp) => (regexp.borrow_mut().find_all(text, range, count_max), false),
+        };
+        // `^` and `$` match after the range's last line ending, which is outside its lines.
+        let is_outside = text.chars_before(range.q1).next() == Some('\n')
+            && !(names_end && range.q1 == text.len());
+        all.pop_if(|last| is_outside && last.q0 == range.q1);
+        all
+    }
+
+    /// Like [`Self::all`], for sorted and disjoint ranges.
+    pub(super) fn all_in(&self, text: &Text, ranges: &[Span], count_max: usize) -> Vec<Span> {
+        let found = ranges.iter().flat_map(|at| self.all(text, *at, count_max));
+        let mut previous = None;
+        // Adjacent ranges can share an empty match.
+        let distinct = found.filter(|at| previous.replace(*at) != Some(*at));
+        distinct.take(count_max).collect()
+    }
+
+    /// Returns the first `count_max` matches that start in a range of whole lines, or at its end.
+    pub(crate) fn starting_in(&self, text: &Text, lines: Span, count_max: usize) -> Vec<Span> {
+        let is_multiline = matches!(&self.engine, Engine::Grep(matcher) if matcher.is_multiline);
+        let end = if is_multiline {
+            text.len()
+        } else {
+            text.line_end(lines.q1) + 1
+        };
+        let mut all = self.all(text, Span::new(lines.q0, end), count_max);
+        all.retain(|found| found.q0 <= lines.q1);
+        all
+    }
+
+    /// Finds the match after or before the selection, wrapping around.
+    pub(crate) fn beside(&self, text: &Text, dot: Span, is_forward: bool) -> Option<Span> {
+        if !is_forward {
+            let before = self.last_before(text, dot.q0, Some(dot));
+            return before.or_else(|| self.last_before(text, text.len(), None));
+        }
+        let rest = Span::new(dot.q1, text.len());
+        let next = match self.find(text, rest) {
+            // An empty match at the cursor is not a step forwards.
+            Some(found) if found == dot => self.all(text, rest, 2).get(1).copied(),
+            found => found,
+        };
+        next.or_else(|| self.find(text, Span::new(0, text.len())))
+    }
+
+    /// Finds the last match that ends by `end`, searching forwards from ever further back.
+    pub(super) fn last_before(&self, text: &Text, end: u64, except: Option<Span>) -> Option<Span> {
+        let mut reach = BLOCK_COUNT;
+        loop {
+            let start = text.line_start(text.line_of(end.saturating_sub(reach)));
+            let start = start.max(end.saturating_sub(2 * reach));
+            let all = self.all(text, Span::new(start, end), usize::MAX);
+            let last = all.into_iter().rfind(|found| Some(*found) != except);
+            if last.is_some() || start == 0 {
+                return last;
+            }
+            reach *= 4;
+        }
+    }
+
+    /// Describes a match's place among all matches, as in `3 of 17`.
+    pub(super) fn position(&self, text: &Text, found: Span) -> String {
+        if text.len() > SCAN_COUNT_MAX {
+            return "found (too large to count)".into();
+        }
+        let all = self.all(text, Span::new(0, text.len()), COUNTED_MAX + 1);
+        if all.len() > COUNTED_MAX {
+            return format!("over {COUNTED_MAX} matches");
+        }
+        format!(
+            "{} of {}",
+            all.partition_point(|at| at.q0 <= found.q0),
+            all.len()
+        )
+    }
+
+    /// Returns a match's replacement. After a regular expression, the template may have escapes.
+    pub(crate) fn expand(&self, text: &Text, found: Span, template: &str) -> String {
+        if self.syntax == Syntax::Literal || !template.contains(['\\', '&']) {
+            return template.into();
+        }
+        let groups = match &self.engine {
+            Engine::Grep(matcher) => matcher.submatches(text, found),
+            Engine::Sam(regexp) => regexp.borrow().submatches(text, found),
+        };
+        if let Syntax::Vim(_) = self.syntax {
+            let span = |number: usize| number.checked_sub(1).map_or(Some(found), |it| groups[it]);
+            return vim::expand(template, |number| {
+                text.slice(span(number).unwrap_or_default())
+            });
+        }
+        let mut result = String::new();
+        let mut chars = template.chars();
+        while let Some(c) = chars.next() {
+            match if c == '\\' { chars.next() } else { None } {
+                None | Some('\\') => result.push(c),
+                Some('n') => result.push('\n'),
+                Some('t') => result.push('\t'),
+                Some('0') => result += &text.slice(found),
+                Some(digit @ '1'..='9') => {
+                    result.extend(groups[digit as usize - '1' as usize].map(|at| text.slice(at)));
+                }
+                Some(other) => result.extend([c, other]),
+            }
+        }
+        result
+    }
+
+    /// Returns a warning about a template's syntax, if it does not mean what it appears to.
+    ///
+    /// # Errors
+    /// The template refers to a group that does not exist, and so would delete text.
+    pub(crate) fn check_template(&self, template: &str) -> Result<Option<String>, String> {
+        let matcher = match (&self.engine, self.syntax) {
+            (Engine::Grep(matcher), Syntax::Grep) => matcher,
+            (Engine::Grep(matcher), Syntax::Vim(_)) => {
+                return vim::check_template(template, matcher.group_count()).map(|()| None);
+            }
+            _ => return Ok(None),
+        };
+        let mut warning = None;
+        let mut chars = template.chars().peekable();
+        while let Some(c) = chars.next() {
+            let next = chars.peek().copied();
+            match (c, next) {
+                ('\\', Some(digit @ '1'..='9'))
+                    if digit as usize - '0' as usize > matcher.group_count() =>
+                {
+                    return Err(format!("\\{digit}: the pattern has no such group"));
+                }
+                ('\\', Some('\\')) => _ = chars.next(),
+                ('\\', Some(letter)) if letter.is_alphabetic() && !"nt".contains(letter) => {
+                    warning = Some(format!("warning: \\{letter} is inserted literally"));
+                }
+                ('$', Some(next @ ('0'..='9' | '{' | '&'))) => {
+                    warning = Some(format!("warning: ${next} is literal; \\1 is a group"));
+                }
+                _ => {}
+            }
+        }
+        Ok(warning)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn matches_do_not_depend_on_blocks_line_endings_or_direction() {
+        let line = |n: usize| {
+            format!(
+                "{}é{n} <b>x</b>{}\n",
+                "\n".repeat(n % 2),
+                " ".repeat(n % 90)
+            )
+        };
+        let plain: String = (0..2300).map(line).chain(["end".into()]).collect();
+        assert!(plain.len() as u64 > 2 * BLOCK_COUNT);
+        let windows = format!("\u{FEFF}{}", plain.replace('\n', "\r\n"));
+        for query in [
+            "^",
+            "$",
+            r"\A.|.\z",
+            r"é\d{2}\b",
+            r"\b",
+            r"\B\s+é1\b",
+            r" \n+é",
+            "<.*?>$",
+            "é7 |é2299",
+        ] {
+            let pattern = Pattern::new(query, Syntax::Grep).unwrap();
+            let whole = regex_automata::meta::Regex::new(&format!("(?m){query}")).unwrap();
+            let expected: Vec<_> = whole
+                .find_iter(&plain)
+                .map(|at| &plain[at.range()])
+                .collect();
+            for text in [Text::from(plain.as_str()), Text::from(windows.as_str())] {
+                let all = pattern.all(&text, Span::new(0, text.len()), usize::MAX);
+                let slice = |at: &Span| text.slice(*at).replace("\r\n", "\n");
+                assert_eq!(
+                    all.iter().map(slice).collect::<Vec<_>>(),
+                    expected,
+                    "{query}"
+                );
+                assert!(all.iter().all(|at| text.align_span(*at) == *at), "{query}");
+                for index in [0, all.len() / 2, all.len() - 1] {
+                    let (at, next) = (all[index], all[(index + 1) % all.len()]);
+                    assert_eq!(pattern.beside(&text, at, true), Some(next), "{query}");
+                    assert_eq!(pattern.beside(&text, next, false), Some(at), "{query}");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! Turns keys into actions, and holds the input that has to wait.
+
+pub(super) mod actions;
+pub(super) mod bindings;
+pub(super) mod intent;
+pub(super) mod macros;
+pub(super) mod task;

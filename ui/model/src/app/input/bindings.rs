@@ -1,0 +1,463 @@
+//! Decides what a key does, given the focus, the mode, the keys before it and the running tools.
+
+pub(crate) mod tool_keymaps;
+
+use apex_core::exec;
+use apex_core::ids::{Millis, ViewId};
+use apex_core::model::records;
+use apex_core::model::state::State;
+
+use self::tool_keymaps::ToolKeymaps;
+use super::intent::is_listing;
+use crate::app::overlay::next_keys::NextKeys;
+use crate::app::terminal::{self, win};
+use crate::app::tools;
+use crate::app::windows::geometry::catalog::is_help;
+use crate::app::workspace::Workspace;
+use crate::input::key::{Code, Key, Sequence};
+use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Mode, Token, VimInput, Word};
+use crate::input::{Definition, Edit, Input, Mouse, MouseKind};
+use crate::view::Status;
+use crate::view::floating::keys::Hint;
+
+/// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
+/// for the start of a mapping.
+const PAUSE_MS: u64 = 700;
+
+#[derive(Debug, Default)]
+pub(crate) struct Bindings {
+    pub(crate) keymap: Keymap,
+    /// The lines of `keys.toml` that were ignored.
+    pub(crate) problems: Vec<String>,
+    pub(crate) tools: ToolKeymaps,
+    mode: Option<String>,
+    /// The start of a sequence that waits for its next key.
+    typed: Sequence,
+    /// When that sequence has paused for [`PAUSE_MS`].
+    paused_at: Option<Millis>,
+    /// Whether the next key goes to the focused program even if it is reserved.
+    is_quoting: bool,
+    /// Whether the next key is meant for git's menu, even if that has failed to open.
+    pub(crate) expects_menu_key: bool,
+}
+
+/// The receiver of a key, apart from a program in a terminal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Keyboard {
+    Window,
+    /// The window's completion menu or snippet, which has a use for this key.
+    Assist,
+    Overlay,
+    Vim(Mode),
+    /// A command of vim keys that waits for a character.
+    Literal,
+}
+
+/// The result of an input.
+#[derive(Debug)]
+pub(crate) enum Press {
+    /// It stands for one input, or is unbound. Lists may still give the key their own meaning.
+    Single(Option<Input>),
+    /// It starts or continues a sequence, whose popup may come later.
+    Prefix(Option<NextKeys>),
+    /// It is used up, and stands for these inputs.
+    Used(Vec<Input>),
+}
+
+impl Bindings {
+    /// Adds the contents of `keys.toml` to the default keymap.
+    pub(crate) fn new(mut keymap: Keymap, file: &str) -> Self {
+        Self {
+            problems: keymap
+                .load(file)
+                .iter()
+                .map(|line| format!("keys.toml: {line}"))
+                .collect(),
+            mode: keymap.initial_mode().map(Into::into),
+            keymap,
+            ..Self::default()
+        }
+    }
+
+    /// Replaces the user's bindings. The mode stays as it is, unless it no longer exists.
+    pub(crate) fn reload(&mut self, file: &str) {
+        let old = std::mem::take(self);
+        let had_initial_mode = old.keymap.initial_mode().is_some();
+        *self = Self::new(old.keymap, file);
+        self.tools = old.tools;
+        match old.mode {
+            Some(mode) if self.keymap.has_mode(&mode) => self.mode = Some(mode),
+            None if had_initial_mode => self.mode = None,
+            _ => {}
+        }
+    }
+
+    /// Reads the keymaps of tools again, after they or the user's bindings have changed.
+    pub(crate) fn load_tools(&mut self, ws: &Workspace) {
+        if ws.session.is_attached() {
+            self.tools.load(ws.state(), &self.keymap);
+        }
+    }
+
+    /// Returns the mode to show: a tool's if it applies in the focused view, or else the user's.
+    pub(crate) fn mode(&self, ws: &Workspace) -> Option<String> {
+        self.tools.mode_label(ws).or_else(|| self.mode.clone())
+    }
+
+    pub(crate) fn is_in_sequence(&self) -> bool {
+        !self.typed.is_empty()
+    }
+
+    /// Returns the start of the sequence that waits for its next key.
+    pub(crate) fn typed(&self) -> &[Key] {
+        &self.typed
+    }
+
+    pub(crate) fn cancel_sequence(&mut self) {
+        (self.typed, self.paused_at) = Default::default();
+    }
+
+    pub(crate) const fn deadline(&self) -> Option<Millis> {
+        self.paused_at
+    }
+
+    /// Handles a pause in a sequence of vim keys.
+    pub(crate) fn on_deadline(&mut self, ws: &Workspace, to: Option<Keyboard>) -> Option<Press> {
+        self.paused_at.take_if(|at| *at <= ws.now)?;
+        Some(match to? {
+            Keyboard::Vim(mode) if self.keymap.is_ambiguous(mode, &self.typed) => {
+                Press::Used(unmapped(&std::mem::take(&mut self.typed)))
+            }
+            to => Press::Prefix(Some(self.next_keys(ws, to))),
+        })
+    }
+
+    pub(crate) const fn is_quoting(&self) -> bool {
+        self.is_quoting
+    }
+
+    pub(crate) fn quote_next_key(&mut self, ws: &mut Workspace) {
+        self.is_quoting = true;
+        ws.info("the next key goes to the program");
+    }
+
+    /// Returns the first input that an input stands for, without acting on it.
+    pub(crate) fn peek(&self, ws: &Workspace, input: Input, to: Keyboard) -> Option<Input> {
+        let Input::Key(key) = input else {
+            return Some(input);
+        };
+        self.lookup(ws, key, to, true)?.into_input()
+    }
+
+    /// Applies the keymap to an input, which may continue a sequence or change the mode.
+    pub(crate) fn press(
+        &mut self,
+        ws: &mut Workspace,
+        input: &Input,
+        to: Keyboard,
+        is_mapped: bool,
+    ) -> Press {
+        self.paused_at = None;
+        let is_for_menu = std::mem::take(&mut self.expects_menu_key);
+        let &Input::Key(key) = input else {
+            if matches!(to, Keyboard::Vim(Mode::Insert))
+                && self.keymap.is_ambiguous(Mode::Insert, &self.typed)
+                && self.is_in_sequence()
+            {
+                let typed = unmapped(&std::mem::take(&mut self.typed));
+                return Press::Used([typed, vec![input.clone()]].concat());
+            }
+            let was_in_sequence = self.is_in_sequence();
+            (self.typed, self.is_quoting) = Default::default();
+            // A click must not reach text that the popup covers.
+            let is_click = matches!(
+                input,
+                Input::Mouse(Mouse {
+                    kind: MouseKind::Down(_),
+                    ..
+                })
+            );
+            if was_in_sequence && is_click {
+                return Press::Used(Vec::new());
+            }
+            return Press::Single(Some(input.clone()));
+        };
+        if is_for_menu && to != Keyboard::Overlay && self.tools.mode_label(ws).is_none() {
+            self.tools.set_mode(None);
+            if key.text().is_some() {
+                ws.info("the key was ignored, because git's menu is not available here");
+                return Press::Used(Vec::new());
+            }
+        }
+        let found = self.lookup(ws, key, to, is_mapped);
+        let typed = std::mem::take(&mut self.typed);
+        self.is_quoting = false;
+        let mut target = match found {
+            Some(Lookup::Bound(target)) if typed.is_empty() || !target.is_nothing() => target,
+            Some(Lookup::Prefix(keys)) => {
+                ws.message = Status::default();
+                let is_prompt = keys[0].alt || keys[0].text() == Some(' ');
+                let waits = matches!(to, Keyboard::Vim(mode) if !is_prompt || mode == Mode::Insert);
+                (self.typed, self.paused_at) = (keys, waits.then(|| ws.now.after(PAUSE_MS)));
+                return Press::Prefix((!waits).then(|| self.next_keys(ws, to)));
+            }
+            _ => return self.unbound(ws, &typed, key, to),
+        };
+        if !ws.session.is_acme() {
+            // A key that the user has bound to a clipboard command acts like the default key.
+            for input in &mut target.inputs {
+                *input = input.as_clipboard_key().unwrap_or_else(|| input.clone());
+            }
+        }
+        match target.switch {
+            Some(Switch::Enter(mode)) => self.mode = Some(mode),
+            Some(Switch::Leave) if self.tools.mode_label(ws).is_some() => self.tools.set_mode(None),
+            Some(Switch::Leave) => self.mode = None,
+            Some(Switch::Tool(tool, mode)) => self.tools.switch(tool, mode),
+            None if matches!(
+                target.inputs[..],
+                [Input::Vim(VimInput(Token::Unmapped(_)))]
+            ) => {}
+            None if typed.is_empty() && target.inputs.len() <= 1 => {
+                return Press::Single(target.inputs.pop());
+            }
+            None => {}
+        }
+        ws.message = Status::default();
+        Press::Used(target.inputs)
+    }
+
+    fn unbound(&self, ws: &mut Workspace, typed: &Sequence, key: Key, to: Keyboard) -> Press {
+        let name = key.canonical();
+        if typed.is_empty() {
+            if let Some(mode) = self.mode(ws).filter(|_| key.text().is_some()) {
+                ws.info(format!("{name} is not bound in the mode {mode}"));
+            }
+            return Press::Single(None);
+        }
+        if let Keyboard::Vim(mode) = to {
+            let keys = [typed, &[key][..]].concat();
+            if self.keymap.is_ambiguous(mode, typed) {
+                return Press::Used(unmapped(&keys));
+            }
+            if key.code != Code::Esc {
+                ws.info(format!("{} is not bound", notation::label(&keys)));
+            }
+            return Press::Used(vec![Token::Word(Word::Unknown).into()]);
+        }
+        if key.code != Code::Esc {
+            ws.info(format!("{typed} {name} is not bound"));
+        }
+        Press::Used(Vec::new())
+    }
+
+    fn next_keys(&self, ws: &Workspace, to: Keyboard) -> NextKeys {
+        let layers = self.tool_layers(ws, to);
+        let scope = self.scope(ws, to, &layers, true);
+        let mut tools = Layer::default();
+        if !matches!(scope, Scope::Terminal) {
+            tools = tool_layer(ws.state());
+        }
+        let bindings: Vec<_> = self
+            .keymap
+            .continuations(scope, &tools, &self.typed)
+            .filter(|binding| !binding.is_vim || !binding.source.is_empty())
+            .collect();
+        let mut hints: Vec<Hint> = Vec::new();
+        for binding in &bindings {
+            let (keys, rest) = binding.keys.split_at(self.typed.len() + 1);
+            let key = match (to, keys[self.typed.len()]) {
+                (Keyboard::Vim(_), key) => notation::label(&[key]),
+                (_, key) => key.label(),
+            };
+            if hints.iter().all(|hint| hint.key != key) {
+                let help = match rest {
+                    [] if matches!(to, Keyboard::Vim(_)) && !binding.source.is_empty() => {
+                        binding.source.clone()
+                    }
+                    [] => self.describe(binding).into(),
+                    _ => self.describe_prefix(&bindings, keys),
+                };
+                hints.push(Hint { key, help });
+            }
+        }
+        NextKeys {
+            typed: match to {
+                Keyboard::Vim(_) => notation::label(&self.typed),
+                _ => self.typed.to_string(),
+            },
+            hints,
+        }
+    }
+
+    fn describe<'a>(&'a self, binding: &'a Binding) -> &'a str {
+        match (self.action_of(binding), &binding.target.inputs[..]) {
+            (Some(action), _) => action.help,
+            (None, [Input::Command(line)]) if binding.target.switch.is_none() => line,
+            (None, _) => &binding.source,
+        }
+    }
+
+    /// Names the group of the actions whose keys start with `keys`, if they are all in one.
+    fn describe_prefix(&self, bindings: &[&Binding], keys: &[Key]) -> String {
+        let longer = bindings.iter().filter(|binding| binding.continues(keys));
+        let mut groups = longer.map(|binding| Some(self.action_of(binding)?.group));
+        let first = groups.next().flatten();
+        let shared = first.filter(|_| groups.all(|group| group == first));
+        format!("{}…", shared.unwrap_or("more keys").to_lowercase())
+    }
+
+    fn action_of(&self, binding: &Binding) -> Option<&Definition> {
+        let mut actions = self.keymap.actions().iter();
+        let target = &binding.target;
+        let action = actions.find(|action| target.inputs == std::slice::from_ref(&action.input));
+        action.filter(|_| target.switch.is_none())
+    }
+
+    fn scope<'a>(
+        &'a self,
+        ws: &Workspace,
+        to: Keyboard,
+        tools: &'a ToolLayers<'a>,
+        is_mapped: bool,
+    ) -> Scope<'a> {
+        let has_overlay = to == Keyboard::Overlay;
+        let mode = self.mode.as_deref();
+        if !has_overlay && terminal::has_focus(ws) {
+            Scope::Terminal
+        } else if let (Keyboard::Vim(vim), None, false) = (to, mode, tools.is_modal) {
+            Scope::Vim {
+                mode: vim,
+                is_mapped,
+                tools,
+            }
+        } else if has_overlay
+            || to == Keyboard::Literal
+            || ws.focus.is_some_and(|view| is_for_letters(ws, view))
+        {
+            Scope::Overlay
+        } else if to == Keyboard::Assist || tools.layers.is_empty() {
+            Scope::Editor(mode)
+        } else {
+            Scope::Tools(mode, tools)
+        }
+    }
+
+    fn tool_layers(&self, ws: &Workspace, to: Keyboard) -> ToolLayers<'_> {
+        match to {
+            Keyboard::Vim(Mode::Operator) => ToolLayers::default(),
+            Keyboard::Vim(Mode::Normal | Mode::Visual) => self.tools.layers(ws, true),
+            _ => self.tools.layers(ws, false),
+        }
+    }
+
+    /// A key that a program should receive is bound to itself.
+    fn lookup(&self, ws: &Workspace, key: Key, to: Keyboard, is_mapped: bool) -> Option<Lookup> {
+        let tools = self.tool_layers(ws, to);
+        let scope = self.scope(ws, to, &tools, is_mapped);
+        let is_first = self.typed.is_empty();
+        let for_program = || Lookup::Bound(Input::Key(key).into());
+        let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
+            tool_layer(ws.state()).lookup(keys)
+        });
+        if to == Keyboard::Literal
+            && !matches!(key.code, Code::Enter | Code::Tab)
+            && let Some(c) = notation::character_of(key).filter(char::is_ascii_control)
+        {
+            return Some(Lookup::Bound(
+                Input::from(Token::Word(Word::Control(c))).into(),
+            ));
+        }
+        match scope {
+            Scope::Terminal if is_first => {
+                let is_free = ws.session.is_acme() && self.keymap.is_free_in_acme(key);
+                let is_passed = matches!(&found, Some(Lookup::Bound(to)) if to.is_nothing());
+                let reserved = found.filter(|_| !(self.is_quoting || is_free || is_passed));
+                reserved.or_else(|| Some(for_program()))
+            }
+            Scope::Tools(..) if opens_for_tool(ws, &tools, &self.typed, key) => None,
+            _ if to == Keyboard::Overlay || win::control_key(ws, key).is_none() => found,
+            _ => found.filter(|_| !is_first).or_else(|| Some(for_program())),
+        }
+    }
+
+    /// Returns the bindings that apply in a window outside modes, the user's first.
+    pub(crate) fn in_editor(&self, ws: &Workspace) -> Vec<Binding> {
+        let tools = tool_layer(ws.state());
+        let none = ToolLayers::default();
+        let scope = match ws.has_vim_keys() {
+            true => Scope::Vim {
+                mode: Mode::Normal,
+                is_mapped: true,
+                tools: &none,
+            },
+            false => Scope::Editor(None),
+        };
+        self.keymap.bindings(scope, &tools).cloned().collect()
+    }
+}
+
+/// Returns the inputs for keys that have turned out not to be a mapping. Only the first is certain
+/// not to start one.
+fn unmapped(keys: &[Key]) -> Vec<Input> {
+    let keys = notation::parse(&notation::print(keys))
+        .into_iter()
+        .enumerate();
+    keys.map(|(index, key)| {
+        if index == 0 {
+            Token::Unmapped(key).into()
+        } else {
+            key.into()
+        }
+    })
+    .collect()
+}
+
+/// Returns whether a view has a use of its own for letters, which no mode may take from it.
+fn is_for_letters(ws: &Workspace, view: ViewId) -> bool {
+    win::is_input_hidden(ws, view) || ws.copying == Some(view)
+}
+
+/// Returns whether a tool binds keys to `newline` where that opens a file or follows a link.
+fn opens_for_tool(ws: &Workspace, tools: &ToolLayers<'_>, typed: &[Key], key: Key) -> bool {
+    let view = ws.command_view();
+    let opens = is_listing(ws, view) || view.window().is_some_and(|id| is_help(ws.state(), id));
+    let bound = |key: Key| {
+        let keys = [typed, &[key]].concat();
+        tools.layers.iter().find_map(|layer| layer.lookup(&keys))
+    };
+    let input = || key.forms().find_map(bound)?.into_input();
+    opens && input() == Some(Input::Edit(Edit::Newline))
+}
+
+/// Returns the names of the keys that perform an action or command.
+pub(crate) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
+    let found = bindings.iter().filter(
+        |binding| matches!(&binding.target.inputs[..], [only] if input.is_equivalent(only)),
+    );
+    found.map(Binding::label).collect()
+}
+
+/// Returns the default keys of tools.
+/// A tool can bind only commands that it offers or is about to offer, and no key that types.
+pub(crate) fn tool_layer(state: &State) -> Layer {
+    let meta = state.meta();
+    let mut layer = Layer::default();
+    for (tool, bindings) in records::TOOL_KEYS.members(meta) {
+        for (name, command) in bindings {
+            let word = command.split(' ').next().unwrap_or_default();
+            let is_own = meta.tool_of(word) == Some(tool) && exec::is_tool_command(state, command)
+                || tools::starting_tool(state, word) == Some(tool);
+            if let Ok(keys) = Sequence::parse(name)
+                && is_own
+                && (keys[0].ctrl || keys[0].alt || matches!(keys[0].code, Code::F(_)))
+                && layer.lookup(&keys).is_none()
+            {
+                layer.extend([Binding::new(keys, Input::command(command.to_owned()))]);
+            }
+        }
+    }
+    layer
+}

@@ -1,0 +1,94 @@
+//! Requests that one part returns and the dispatcher passes to another.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
+use apex_core::text::Span;
+
+use crate::app::workspace::Workspace;
+use crate::input::Edit;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Intent {
+    Edit(ViewId, Edit),
+    Run(Invocation),
+    /// Runs a line from the prompt and adds it to the history.
+    Submit(String),
+    /// Runs a line from the command line of vim keys.
+    Ex(String),
+    /// Goes on with a command of vim keys, whose search has been accepted or cancelled.
+    Searched(bool),
+    /// Completes the last word of the prompt, given the text before its cursor.
+    Complete(String),
+    /// The same for the command line of vim keys.
+    CompleteEx(String),
+    /// Offers completions of `typed` to the overlays.
+    Suggest {
+        typed: String,
+        candidates: Vec<String>,
+    },
+}
+
+impl Intent {
+    pub(crate) fn command(view: ViewId, text: impl Into<String>) -> Self {
+        Self::Run(Invocation::Command {
+            view,
+            text: text.into(),
+        })
+    }
+
+    /// Runs a command line that a tool has supplied. In a panel it applies to the row that is
+    /// current now, however long it waits.
+    pub(crate) fn tool(ws: &Workspace, view: ViewId, tool: &str, line: &str) -> Self {
+        let panel = ws.state().dock_of(view).and_then(|_| ws.text(view));
+        Self::Run(Invocation::Tool {
+            view,
+            place: panel.map(|(_, buffer, shown)| (buffer.version(), shown.dot)),
+            tool: tool.into(),
+            text: line.into(),
+        })
+    }
+}
+
+/// Directs an edit from a key to the focused view.
+///
+/// Unlike the commands of the same name, the clipboard keys act on the focused view only. If
+/// nothing is selected there, they take a body's line, or with the acme preset run the command.
+pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
+    let view = ws.command_view();
+    let is_acme = ws.session.is_acme();
+    let lacks_selection = ws.selections(view).spans().all(Span::is_empty);
+    let has_lines = !is_acme && matches!(view, ViewId::Body(_)) && ws.terminal(view).is_none();
+    let edit = match edit {
+        Edit::Cut if has_lines => Edit::CopyOrLine { cuts: true },
+        Edit::Copy if has_lines => Edit::CopyOrLine { cuts: false },
+        Edit::Cut if is_acme && lacks_selection => return Some(Intent::command(view, "Cut")),
+        Edit::Copy if is_acme && lacks_selection => return Some(Intent::command(view, "Snarf")),
+        Edit::Cut | Edit::Copy if lacks_selection => {
+            // The edit is still passed on, because queued keys may yet make a selection.
+            ws.info("nothing is selected");
+            edit
+        }
+        Edit::Paste { .. } if is_acme && ws.focus.is_none() => {
+            return Some(Intent::command(view, "Paste"));
+        }
+        Edit::Paste { .. } if is_acme => Edit::ACME_PASTE,
+        Edit::Newline if !is_acme && is_listing(ws, view) => return Some(open_entry(ws, view)),
+        Edit::Tab if is_acme || !matches!(view, ViewId::Body(_)) => Edit::Type("\t".into()),
+        edit => edit,
+    };
+    Some(Intent::Edit(ws.require_focus()?, edit))
+}
+
+pub(crate) fn is_listing(ws: &Workspace, view: ViewId) -> bool {
+    ws.text(view)
+        .is_some_and(|(_, buffer, _)| buffer.kind() == BufferKind::Directory)
+}
+
+/// Looks up the cursor's line in a directory listing.
+fn open_entry(ws: &mut Workspace, view: ViewId) -> Intent {
+    let at = Span::at(ws.aligned_dot(view).q0);
+    // Look would prefer a selection, which may be only a part of the name.
+    ws.set_dot(view, at);
+    Intent::Run(Invocation::Look { view, at })
+}

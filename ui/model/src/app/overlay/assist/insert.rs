@@ -1,0 +1,187 @@
+//! Applies an accepted completion and its extra edits as one undo step.
+
+use apex_core::editing::language::Property;
+use apex_core::editing::{BufferSettings, Plan, Selections, indent};
+use apex_core::ids::{BufferId, GroupId, Version, ViewId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::records;
+use apex_core::replica::rewriting::{self, Rewrite};
+use apex_core::text::edit::{self, Splice};
+use apex_core::text::lines::LineEnding;
+use apex_core::text::{Span, Text};
+
+use super::snippet::Snippet;
+use crate::app::editor::complete::split_path;
+use crate::app::workspace::Workspace;
+
+/// A completion in a form that applies at any cursor.
+#[derive(Clone, Debug)]
+pub(crate) struct Insertion {
+    /// The texts that it replaces before and after each cursor that has them.
+    pub(super) typed: String,
+    pub(super) overhang: String,
+    pub(super) text: String,
+    pub(super) is_snippet: bool,
+}
+
+impl Insertion {
+    fn replaced(&self, text: &Text, at: Span) -> Span {
+        let len = |part: &str| part.chars().count() as u64;
+        let before = Span::new(at.q0.saturating_sub(len(&self.typed)), at.q0);
+        let after = Span::new(at.q1, at.q1 + len(&self.overhang)).clamped(text.len());
+        let has = |span, part: &str| text.slice(span) == part;
+        text.align_span(Span::new(
+            if has(before, &self.typed) {
+                before.q0
+            } else {
+                at.q0
+            },
+            if has(after, &self.overhang) {
+                after.q1
+            } else {
+                at.q1
+            },
+        ))
+    }
+}
+
+/// Returns the plan that makes an insertion at every selection together with `extra` edits, and the
+/// spans of each tab stop after it. Returns `None` if the edits conflict.
+pub(super) fn plan(
+    settings: &BufferSettings<'_>,
+    selections: &Selections,
+    insertion: &Insertion,
+    extra: Vec<Splice>,
+) -> Option<(Plan, Vec<Vec<Span>>)> {
+    let buffer = settings.buffer();
+    let unit = indent::unit(settings).text();
+    let mut parts: Vec<_> = extra
+        .into_iter()
+        .map(|splice| (splice, Vec::new()))
+        .collect();
+    let mut end = 0;
+    for selected in selections.aligned(buffer.text()).spans() {
+        // Neighbouring cursors can be inside the same word.
+        let at = insertion.replaced(buffer.text(), selected);
+        let at = Span::new(at.q0.max(end), at.q1.max(end));
+        let Snippet { text, stops } = expand(settings, at.q0, insertion, &unit);
+        parts.push((Splice::new(at, text), stops));
+        end = at.q1;
+    }
+    parts.sort_by_key(|(splice, _)| splice.at);
+    let (splices, own_stops): (Vec<_>, Vec<_>) = parts.into_iter().unzip();
+    edit::check(&splices, buffer.text().len()).ok()?;
+    let mut stops = Vec::<Vec<Span>>::new();
+    let mut added = 0;
+    let mut removed = 0;
+    for (splice, own) in splices.iter().zip(own_stops) {
+        let start = splice.at.q0 + added - removed;
+        stops.resize(stops.len().max(own.len()), Vec::new());
+        for (all, spans) in stops.iter_mut().zip(own) {
+            all.extend(
+                spans
+                    .iter()
+                    .map(|at| Span::new(start + at.q0, start + at.q1)),
+            );
+        }
+        added += splice.count();
+        removed += splice.at.len();
+    }
+    let selections = select(stops.first()?, selections)?;
+    Some((Plan::new(splices, selections), stops))
+}
+
+/// Selects the spans of a tab stop. The primary stays in the same copy of the snippet.
+pub(super) fn select(spans: &[Span], before: &Selections) -> Option<Selections> {
+    let primary = before.primary_index() * spans.len() / before.len();
+    // A completion inside an automatic pair leaves its closer to be typed over.
+    let old = before.primary().with_goal(None);
+    Selections::new(spans.iter().map(|span| old.with_span(*span)), primary)
+}
+
+/// Applies extra edits that arrived after their item was accepted in undo step `group`.
+pub(super) fn late(
+    ws: &mut Workspace,
+    view: ViewId,
+    base: Version,
+    extra: Vec<Splice>,
+    group: GroupId,
+) -> Option<()> {
+    let splices = carry(ws, view, base, extra)?;
+    let (id, buffer, _) = ws.text(view).filter(|_| ws.leads_text(view))?;
+    let group = if buffer.undo_group() == Some(group) {
+        group
+    } else {
+        ws.node_mut().new_group()
+    };
+    apply(ws, id, splices, group)
+}
+
+/// Moves extra edits from version `base` to the current text.
+pub(super) fn carry(
+    ws: &Workspace,
+    view: ViewId,
+    base: Version,
+    mut extra: Vec<Splice>,
+) -> Option<Vec<Splice>> {
+    let (id, buffer, _) = ws.text(view)?;
+    extra.sort_by_key(|splice| splice.at);
+    let carried = ws.node().carry(id, base, extra).ok()?;
+    let aligned = |splice: &Splice| {
+        let at = buffer.text().align_span(splice.at);
+        Splice::new(at, adapt(buffer, at.q0, &splice.text))
+    };
+    let splices: Vec<_> = carried.iter().map(aligned).collect();
+    edit::check(&splices, buffer.text().len())
+        .ok()
+        .map(|()| splices)
+}
+
+fn apply(ws: &mut Workspace, buffer: BufferId, splices: Vec<Splice>, group: GroupId) -> Option<()> {
+    let base = ws.state().buffer(buffer)?.version();
+    rewriting::rewrite(
+        ws.node_mut(),
+        vec![Rewrite {
+            buffer,
+            base,
+            splices,
+            dot: None,
+        }],
+        group,
+    )
+    .ok()
+}
+
+/// Returns a text in the line endings used at `q`.
+fn adapt(buffer: &Buffer, q: u64, text: &str) -> String {
+    let fallback = LineEnding::from_setting(records::EOL.get(buffer));
+    buffer.text().adapt(q, text, fallback).into_owned()
+}
+
+/// Returns an insertion's text in the indentation and line endings used at `q`. `unit` is one
+/// level of indentation.
+fn expand(settings: &BufferSettings<'_>, q: u64, insertion: &Insertion, unit: &str) -> Snippet {
+    let buffer = settings.buffer();
+    if !insertion.is_snippet {
+        return Snippet::literal(adapt(buffer, q, &insertion.text));
+    }
+    let text = buffer.text();
+    let line = text.chars_from(text.line_content(q).q0);
+    let margin: String = line.take_while(|c| matches!(c, ' ' | '\t')).collect();
+    let source = LineEnding::Lf.convert(&insertion.text).replace('\t', unit);
+    let (directory, file) = split_path(buffer.name());
+    let variable = |name: &str| {
+        Some(match name {
+            "TM_FILEPATH" => buffer.name().into(),
+            "TM_DIRECTORY" => directory.trim_end_matches('/').into(),
+            "TM_FILENAME" => file.into(),
+            "TM_FILENAME_BASE" => file.rsplit_once('.').map_or(file, |(base, _)| base).into(),
+            "TM_LINE_INDEX" => text.line_of(q).to_string(),
+            "TM_LINE_NUMBER" => (text.line_of(q) + 1).to_string(),
+            "LINE_COMMENT" => settings.property(Property::Comment)?.into(),
+            _ => return name.starts_with("TM_").then(String::new),
+        })
+    };
+    let indented = source.replace('\n', &format!("\n{margin}"));
+    Snippet::parse(&adapt(buffer, q, &indented), &variable)
+}

@@ -1,0 +1,553 @@
+//! The completions for one word: asking tools, ranking their answers, and the selection.
+//!
+//! A menu lasts only while the buffer changes by typing at its cursor. Positions in an answer are
+//! therefore valid up to the requested position, and shifted by the typed text after it.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::overlay::{
+    Completion, CompletionRequest, Event, Resolution,
+};
+use apex_core::text::{Span, Text};
+
+use super::insert::Insertion;
+use super::library::UserSnippet;
+use super::words;
+use crate::app::overlay::fuzzy::Query;
+use crate::app::tools;
+use crate::app::tools::highlighting::{self, TextColours};
+use crate::app::workspace::Workspace;
+use crate::layout::Rect;
+use crate::view::floating::Row;
+use crate::view::floating::cursor::Space;
+use crate::view::grid::Grid;
+
+/// Buffers are searched for words after this pause, unless a tool has offered something.
+const WORDS_DELAY_MS: u64 = 250;
+/// The shortest prefix for which words are offered without being asked for.
+const WORDS_PREFIX_LEN_MIN: u64 = 3;
+/// The most text that an item may replace, in code points.
+const REPLACED_LEN_MAX: u64 = 256;
+
+/// The primary cursor, in a file that this UI can edit directly.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Caret {
+    pub(super) window: WindowId,
+    pub(super) buffer: BufferId,
+    pub(super) version: Version,
+    pub(super) position: u64,
+    pub(super) word_start: u64,
+}
+
+impl Caret {
+    pub(super) fn of(ws: &Workspace) -> Option<Self> {
+        let view @ ViewId::Body(window) = ws.focus? else {
+            return None;
+        };
+        let (id, buffer, shown) = ws.text(view)?;
+        if buffer.kind() != BufferKind::File || !shown.dot.is_empty() || !ws.leads_text(view) {
+            return None;
+        }
+        let word_start = words::start(buffer.text(), shown.dot.q0)?;
+        Some(Self {
+            window,
+            buffer: id,
+            version: buffer.version(),
+            position: shown.dot.q0,
+            word_start,
+        })
+    }
+
+    fn text_from(self, ws: &Workspace, start: u64) -> String {
+        let slice = |buffer: &Buffer| {
+            buffer
+                .text()
+                .slice(Span::new(start, self.position).clamped(buffer.text().len()))
+        };
+        ws.state()
+            .buffer(self.buffer)
+            .map(slice)
+            .unwrap_or_default()
+    }
+}
+
+/// Identifies an item to the tool that offered it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Origin {
+    pub(super) tool: AttachmentId,
+    pub(super) request: u64,
+    pub(super) index: u32,
+}
+
+#[derive(Debug)]
+pub(super) struct Candidate {
+    pub(super) item: Completion,
+    /// `None` for a word from a buffer, and for one of the user's snippets.
+    pub(super) origin: Option<Origin>,
+    /// The start of the replaced text, and its length after the cursor.
+    pub(super) start: u64,
+    pub(super) overhang: u64,
+    /// The version that the extra edits refer to.
+    pub(super) base: Version,
+    was_selected: bool,
+}
+
+impl Candidate {
+    /// Returns a candidate that no tool has offered.
+    const fn local(item: Completion, start: u64, base: Version) -> Self {
+        Self {
+            item,
+            origin: None,
+            start,
+            overhang: 0,
+            base,
+            was_selected: false,
+        }
+    }
+
+    const fn is_user_snippet(&self) -> bool {
+        self.origin.is_none() && self.item.is_snippet
+    }
+
+    pub(super) fn insertion(&self, text: &Text, cursor: u64) -> Insertion {
+        let slice = |q0, q1| text.slice(Span::new(q0, q1).clamped(text.len()));
+        Insertion {
+            typed: slice(self.start, cursor),
+            overhang: slice(cursor, cursor + self.overhang),
+            text: self.item.text.clone(),
+            is_snippet: self.item.is_snippet,
+        }
+    }
+
+    /// Tells the item's tool that it has just been inserted.
+    pub(super) fn announce_acceptance(&self, ws: &mut Workspace, buffer: BufferId) {
+        let features = ws.session.client.daemon_features();
+        if let Some(origin) = self.origin
+            && features.has(Feature::AcceptedCompletions)
+            && let Some(version) = ws.state().buffer(buffer).map(Buffer::version)
+        {
+            let accepted = Event::Accepted {
+                request: origin.request,
+                index: origin.index,
+                buffer,
+                version,
+            };
+            tools::send(ws, origin.tool, accepted);
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Focus {
+    /// The user has not asked for the menu, so Tab is the only editing key that it takes.
+    Passive,
+    /// The best match is selected.
+    Best,
+    /// The user moved to this row. Late answers do not change the rows.
+    Row(usize),
+}
+
+#[derive(Debug)]
+pub(super) struct Menu {
+    pub(super) caret: Caret,
+    request: Option<CompletionRequest>,
+    unanswered: Vec<AttachmentId>,
+    is_incomplete: bool,
+    pub(super) words_due: Option<Millis>,
+    snippets: Vec<Rc<UserSnippet>>,
+    candidates: Vec<Candidate>,
+    /// Indices of the matching candidates, best first.
+    rows: Vec<usize>,
+    focus: Focus,
+}
+
+impl Menu {
+    /// Starts completing after `trigger` was typed, or on request if there is none.
+    pub(super) fn new(
+        ws: &mut Workspace,
+        caret: Caret,
+        trigger: Option<char>,
+        snippets: Vec<Rc<UserSnippet>>,
+    ) -> Self {
+        let mut menu = Self {
+            caret,
+            request: None,
+            unanswered: Vec::new(),
+            is_incomplete: false,
+            words_due: None,
+            snippets,
+            candidates: Vec::new(),
+            rows: Vec::new(),
+            focus: if trigger.is_some() {
+                Focus::Passive
+            } else {
+                Focus::Best
+            },
+        };
+        menu.ask(ws, trigger);
+        menu.rank(ws);
+        menu
+    }
+
+    fn ask(&mut self, ws: &mut Workspace, trigger: Option<char>) {
+        let Caret {
+            window,
+            buffer,
+            version,
+            position,
+            ..
+        } = self.caret;
+        let id = ws.session.client.next_request().raw();
+        let request = CompletionRequest {
+            id,
+            window,
+            buffer,
+            version,
+            position,
+            trigger,
+        };
+        self.request = Some(request);
+        self.is_incomplete = false;
+        self.unanswered.clear();
+        if !ws.state().is_private(buffer) && !ws.session.is_offline() {
+            self.unanswered = tools::completion_providers(ws);
+        }
+        for tool in &self.unanswered {
+            tools::send(ws, *tool, Event::Complete(request));
+        }
+    }
+
+    /// Follows the typing or erasing of one character of the word, whose last is now `last`.
+    pub(super) fn follow(&mut self, ws: &mut Workspace, caret: Caret, last: char) {
+        let before = std::mem::replace(&mut self.caret, caret);
+        if self.is_active() {
+            self.focus = Focus::Best;
+        }
+        let is_erased = self
+            .request
+            .is_some_and(|request| caret.position < request.position);
+        if is_erased {
+            self.candidates
+                .retain(|candidate| candidate.start <= caret.position);
+        }
+        if is_erased || self.is_incomplete || before.position == before.word_start {
+            self.ask(ws, Some(last));
+        }
+        self.rank(ws);
+    }
+
+    pub(super) fn answer(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        id: u64,
+        items: Vec<Completion>,
+        is_incomplete: bool,
+    ) {
+        let Some(request) = self.request.filter(|request| request.id == id) else {
+            return;
+        };
+        self.unanswered.retain(|other| *other != tool);
+        if matches!(self.focus, Focus::Row(_)) {
+            self.is_incomplete = true;
+            return;
+        }
+        self.is_incomplete |= is_incomplete;
+        self.candidates.retain(|old| {
+            old.origin
+                .map_or(items.is_empty(), |origin| origin.tool != tool)
+        });
+        for (index, item) in (0..).zip(items) {
+            let at = item
+                .replace
+                .unwrap_or(Span::new(self.caret.word_start, request.position));
+            if (at.q0..=at.q1).contains(&request.position) && at.len() <= REPLACED_LEN_MAX {
+                self.candidates.push(Candidate {
+                    item,
+                    origin: Some(Origin {
+                        tool,
+                        request: id,
+                        index,
+                    }),
+                    start: at.q0,
+                    overhang: at.q1 - request.position,
+                    base: request.version,
+                    was_selected: false,
+                });
+            }
+        }
+        if is_incomplete && request.version != self.caret.version {
+            let last = self.caret.text_from(ws, self.caret.word_start).pop();
+            self.ask(ws, last);
+        }
+        self.rank(ws);
+    }
+
+    pub(super) fn resolve(&mut self, origin: Origin, resolution: Resolution) {
+        if let Some(candidate) = self
+            .candidates
+            .iter_mut()
+            .find(|candidate| candidate.origin == Some(origin))
+        {
+            if !resolution.documentation.is_empty() {
+                candidate.item.documentation = resolution.documentation;
+            }
+            if !resolution.extra.is_empty() {
+                (candidate.base, candidate.item.extra) = (resolution.base, resolution.extra);
+            }
+        }
+    }
+
+    /// Returns the documentation of an item that the user has selected, now or before.
+    pub(super) fn documentation(&self, origin: Origin) -> Option<&str> {
+        let mut candidates = self.candidates.iter();
+        let found = candidates.find(|it| it.origin == Some(origin) && it.was_selected)?;
+        Some(&found.item.documentation)
+    }
+
+    /// Adds words from the buffers if that is due.
+    pub(super) fn advance(&mut self, ws: &mut Workspace) {
+        if self.words_due.is_none_or(|due| ws.now < due) {
+            return;
+        }
+        let Caret {
+            buffer,
+            version,
+            word_start,
+            ..
+        } = self.caret;
+        let found = words::find(
+            ws.state(),
+            buffer,
+            word_start,
+            &self.caret.text_from(ws, word_start),
+        );
+        self.candidates
+            .retain(|candidate| candidate.origin.is_some());
+        self.candidates.extend(found.into_iter().map(|text| {
+            let item = Completion {
+                label: text.clone(),
+                text,
+                ..Completion::default()
+            };
+            Candidate::local(item, word_start, version)
+        }));
+        self.rank(ws);
+        self.words_due = None;
+    }
+
+    /// Replaces the user's snippets by those whose prefix is being typed.
+    fn offer_snippets(&mut self, ws: &Workspace) {
+        self.candidates.retain(|old| !old.is_user_snippet());
+        let caret = self.caret;
+        let is_active = self.is_active();
+        let Some(buffer) = ws.state().buffer(caret.buffer) else {
+            return;
+        };
+        let lists_all = is_active && caret.word_start == caret.position;
+        self.candidates
+            .extend(self.snippets.iter().filter_map(|snippet| {
+                let len = snippet.typed_len(buffer.text(), caret.position);
+                let start = caret.position - len.or(lists_all.then_some(0))?;
+                Some(Candidate::local(snippet.item.clone(), start, caret.version))
+            }));
+    }
+
+    fn rank(&mut self, ws: &mut Workspace) {
+        self.offer_snippets(ws);
+        let mut queries = BTreeMap::new();
+        let mut ranks = Vec::new();
+        for (index, candidate) in self.candidates.iter().enumerate() {
+            let Candidate {
+                item,
+                start,
+                origin,
+                ..
+            } = candidate;
+            let (query, typed) = queries.entry(*start).or_insert_with(|| {
+                let typed = self.caret.text_from(ws, *start);
+                (Query::new(&typed), typed)
+            });
+            let text = if item.filter.is_empty() {
+                &item.label
+            } else {
+                &item.filter
+            };
+            // Items that continue the typed text keep their tool's order. The user's snippet for
+            // exactly this text is first, so that Tab does the same with and without the menu.
+            let score = match text.strip_prefix(typed.as_str()) {
+                Some("") if candidate.is_user_snippet() => Some(u32::MAX),
+                Some("") => origin.map(|_| u32::MAX - 1),
+                Some(_) if origin.is_some() || item.is_snippet => Some(u32::MAX - 2),
+                Some(_) => Some(u32::MAX - 3),
+                None => origin.and_then(|_| query.score(text)),
+            };
+            // Of the snippets that match, the one with the longest prefix is meant.
+            let order = if score == Some(u32::MAX) { *start } else { 0 };
+            ranks.extend(score.map(|score| (Reverse(score), order, index)));
+        }
+        ranks.sort_unstable();
+        self.rows = ranks.into_iter().map(|(.., index)| index).collect();
+        let least = if self.is_active() {
+            1
+        } else {
+            WORDS_PREFIX_LEN_MIN
+        };
+        let wants_words = self.caret.position - self.caret.word_start >= least
+            && self
+                .rows
+                .iter()
+                .all(|index| self.candidates[*index].origin.is_none());
+        let delay = if self.is_active() && self.unanswered.is_empty() {
+            0
+        } else {
+            WORDS_DELAY_MS
+        };
+        self.words_due = wants_words.then_some(ws.now.after(delay));
+        self.announce_selection(ws);
+    }
+
+    fn announce_selection(&mut self, ws: &mut Workspace) {
+        if let Some(selected) = self.selected()
+            && let Some(Origin {
+                tool,
+                request,
+                index,
+            }) = self.candidates[selected].origin
+            && !std::mem::replace(&mut self.candidates[selected].was_selected, true)
+        {
+            tools::send(ws, tool, Event::Selected { request, index });
+        }
+    }
+
+    pub(super) const fn is_visible(&self) -> bool {
+        !self.rows.is_empty()
+    }
+
+    pub(super) fn is_active(&self) -> bool {
+        self.focus != Focus::Passive
+    }
+
+    /// Returns whether the user just asked for completions, and there turned out to be none.
+    pub(super) fn is_fruitless(&self) -> bool {
+        self.request.is_some_and(|request| {
+            request.trigger.is_none() && request.version == self.caret.version
+        }) && self.rows.is_empty()
+            && self.unanswered.is_empty()
+            && self.words_due.is_none()
+    }
+
+    const fn row(&self) -> Option<usize> {
+        match self.focus {
+            Focus::Passive => None,
+            Focus::Best => Some(0),
+            Focus::Row(row) => Some(row),
+        }
+    }
+
+    fn selected(&self) -> Option<usize> {
+        self.rows.get(self.row()?).copied()
+    }
+
+    /// Selects the best row, now or when there is one.
+    pub(super) fn activate(&mut self, ws: &mut Workspace) {
+        self.focus = Focus::Best;
+        self.rank(ws);
+        self.advance(ws);
+        if self.rows.is_empty() && self.unanswered.is_empty() {
+            ws.info("no completions; for the next match, press Esc first");
+        }
+    }
+
+    /// Moves the selection of a visible menu by one row, or starts at the first.
+    pub(super) fn move_by(&mut self, ws: &mut Workspace, step: isize) {
+        let count = self.rows.len();
+        self.focus = Focus::Row(
+            self.row()
+                .map_or(0, |row| (row + count).saturating_add_signed(step) % count),
+        );
+        self.words_due = None;
+        self.announce_selection(ws);
+    }
+
+    /// Returns the selected row, or else the first.
+    pub(super) fn into_chosen(mut self, ws: &mut Workspace) -> Option<Candidate> {
+        self.focus = Focus::Row(self.row().unwrap_or(0));
+        // The tool computes the extra edits of an item when it hears of its selection.
+        self.announce_selection(ws);
+        self.selected()
+            .map(|index| self.candidates.swap_remove(index))
+    }
+
+    fn origin(&self, ws: &Workspace) -> String {
+        let index = self.rows.get(self.row().unwrap_or(0));
+        match index.map(|index| &self.candidates[*index]) {
+            Some(Candidate {
+                origin: Some(origin),
+                ..
+            }) => tools::badge(tools::name(ws, origin.tool)),
+            Some(candidate) if candidate.is_user_snippet() => "snippets".into(),
+            _ => "words".into(),
+        }
+    }
+
+    /// Paints the menu and returns its area.
+    pub(super) fn paint(
+        &self,
+        ws: &Workspace,
+        grid: &mut Grid,
+        space: &mut Space,
+        is_tab_free: bool,
+    ) -> Rect {
+        let typed = self.caret.text_from(ws, self.caret.word_start);
+        let query = Query::new(&typed);
+        let height = space.menu_row_count();
+        let first = (self.row().unwrap_or(0) + 1).saturating_sub(height);
+        let row = |index: &usize| {
+            let Completion { label, kind, .. } = &self.candidates[*index].item;
+            Row {
+                label,
+                detail: kind,
+                matches: query.indices(label),
+                is_selected: self.selected() == Some(*index),
+            }
+        };
+        let rows: Vec<_> = self.rows.iter().skip(first).take(height).map(row).collect();
+        let footer = match self.row() {
+            Some(row) => format!("{}/{} Enter accepts", row + 1, self.rows.len()),
+            None if is_tab_free => "Tab accepts, Ctrl-N selects".into(),
+            None => "Ctrl-N selects".into(),
+        };
+        space.menu(grid, &self.origin(ws), &footer, &typed, &rows)
+    }
+
+    pub(super) fn paint_documentation(
+        &self,
+        ws: &Workspace,
+        grid: &mut Grid,
+        space: &mut Space,
+        menu: Rect,
+        colours: &TextColours,
+    ) {
+        let Some(index) = self.selected() else { return };
+        let Completion {
+            detail,
+            documentation,
+            ..
+        } = &self.candidates[index].item;
+        let text = format!("{detail}\n\n{documentation}");
+        if !text.trim().is_empty() {
+            let start = detail.chars().count() as u64 + 2;
+            let trimmed = text.chars().take_while(|c| c.is_whitespace()).count() as u64;
+            let shown = |q: u64| (start + q).saturating_sub(trimmed);
+            let styles = highlighting::moved(colours.of(documentation), shown);
+            space.documentation(grid, menu, &self.origin(ws), text.trim(), &styles);
+        }
+    }
+}

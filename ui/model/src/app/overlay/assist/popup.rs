@@ -1,0 +1,106 @@
+//! A tool's text next to the cursor, such as documentation or a signature.
+
+use std::cell::Cell;
+
+use apex_core::ids::{AttachmentId, ViewId};
+use apex_core::protocol::v2::extension::highlight::StyledSpan;
+use apex_core::protocol::v2::extension::overlay;
+use apex_core::replica::anchor::{Anchor, Gravity};
+
+use crate::app::tools;
+use crate::app::workspace::Workspace;
+use crate::view::floating::cursor::{Note, Space};
+use crate::view::grid::Grid;
+
+const ROW_COUNT_MAX: u16 = 20;
+const STICKY_ROW_COUNT_MAX: u16 = 4;
+
+#[derive(Debug)]
+pub(super) struct Popup {
+    pub(super) tool: AttachmentId,
+    pub(super) id: u64,
+    contents: overlay::Popup,
+    page: usize,
+    /// Known only after painting.
+    page_count: Cell<usize>,
+}
+
+impl Popup {
+    pub(super) const fn new(tool: AttachmentId, id: u64, contents: overlay::Popup) -> Self {
+        Self {
+            tool,
+            id,
+            contents,
+            page: 0,
+            page_count: Cell::new(1),
+        }
+    }
+
+    pub(super) const fn is_sticky(&self) -> bool {
+        self.contents.is_sticky
+    }
+
+    pub(super) fn text(&self) -> &str {
+        &self.contents.text
+    }
+
+    /// Catches up with edits. Returns `None` if the popup no longer describes the cursor's text.
+    pub(super) fn follow(mut self, ws: &Workspace) -> Option<Self> {
+        let overlay::Popup {
+            window,
+            version,
+            at,
+            is_sticky,
+            ..
+        } = &mut self.contents;
+        let (id, buffer, shown) = ws.text(ViewId::Body(*window))?;
+        if ws.focus?.window() != Some(*window) || !*is_sticky && buffer.version() != *version {
+            return None;
+        }
+        let revision = ws.node().revision(id).with_version(*version);
+        *at = Anchor::new(revision, *at, Gravity::Outward).exact(ws.node())?;
+        *version = buffer.version();
+        (at.q0 <= shown.dot.q1 && shown.dot.q0 <= at.q1).then_some(self)
+    }
+
+    /// Returns whether it is for this UI, given that it is at this UI's cursor. The UI that has
+    /// typed or run a command holds the buffer, unless another has taken it since.
+    pub(super) fn is_own(&self, ws: &Workspace) -> bool {
+        let view = ViewId::Body(self.contents.window);
+        let at = self.contents.at;
+        let logged = ws.node().view(view).unwrap_or_default().dot;
+        ws.leads_text(view) || logged.q1 < at.q0 || at.q1 < logged.q0
+    }
+
+    /// Turns the page, and returns whether there are several.
+    pub(super) fn turn(&mut self, pages: isize) -> bool {
+        self.page = self
+            .page
+            .saturating_add_signed(pages)
+            .min(self.page_count.get() - 1);
+        self.page_count.get() > 1 && !self.is_sticky()
+    }
+
+    pub(super) fn paint(
+        &self,
+        ws: &Workspace,
+        grid: &mut Grid,
+        space: &mut Space,
+        styles: &[StyledSpan],
+    ) {
+        let note = Note {
+            origin: &tools::badge(tools::name(ws, self.tool)),
+            text: &self.contents.text,
+            emphasis: self.contents.emphasis,
+            styles,
+            page: (!self.is_sticky()).then_some(self.page),
+            row_count_max: if self.is_sticky() {
+                STICKY_ROW_COUNT_MAX
+            } else {
+                ROW_COUNT_MAX
+            },
+            prefers_above: self.is_sticky(),
+        };
+        self.page_count.set(space.note(grid, &note));
+    }
+}

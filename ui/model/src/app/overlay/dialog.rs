@@ -1,0 +1,679 @@
+//! The prompt or picker that has the keyboard, whether it is built in or a tool's.
+//!
+//! Keys typed ahead of a dialog, or of its items, wait at the input gate, so their effect does
+//! not depend on how fast the tool or the connection is.
+
+mod late;
+mod list;
+mod picker;
+mod preview;
+mod query;
+mod sources;
+mod unlisted;
+mod waiting;
+
+use apex_config::settings::Setting;
+use apex_core::exec::{self, Invocation, UiCommand};
+use apex_core::exec::{Kind, kind_of};
+use apex_core::ids::{AttachmentId, Millis, RequestId};
+use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
+use apex_core::replica::viewer::READ_ONLY;
+
+use self::late::LateAnswers;
+use self::picker::{Picker, Step};
+use self::sources::{Entries, Target};
+use super::{Context, Overlay, Presence, Response};
+use crate::app::commands::settings;
+use crate::app::input::bindings::Bindings;
+use crate::app::input::intent::Intent;
+use crate::app::screen::themes;
+use crate::app::tools::{self, ToolCommand};
+use crate::app::windows;
+use crate::app::workspace::Workspace;
+use crate::input::key::{Code, Key};
+use crate::input::{Action, Edit, Input, Mouse, MouseKind};
+use crate::view::floating::dialog::Shape;
+use crate::view::grid::Grid;
+
+/// Where a dialog's items come from and where its result goes.
+#[derive(Debug)]
+enum Owner {
+    BuiltIn(Vec<Target>),
+    /// The daemon, which has been asked for its sessions, and the name that the user gave.
+    Sessions(RequestId, String),
+    /// The recent files, each of which has a location.
+    Files,
+    /// The themes, whose labels are their names.
+    Themes,
+    /// A command that needs arguments.
+    Arguments(String),
+    /// The setting with this key, which needs a value.
+    Setting(&'static str),
+    /// A tool that has yet to open its dialog. `unsent` waits for the tool to start.
+    Expected {
+        command: ToolCommand,
+        unsent: Option<Invocation>,
+        /// The request that finds out why it has not started.
+        inquiry: Option<RequestId>,
+    },
+    Tool {
+        tool: AttachmentId,
+        id: u64,
+        is_prompt: bool,
+    },
+    /// A tool that can no longer be reached.
+    Lost,
+}
+
+#[derive(Debug)]
+struct Dialog {
+    picker: Picker,
+    owner: Owner,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Dialogs {
+    open: Option<Dialog>,
+    /// The input that the user chose in the palette, until it is routed.
+    pub(crate) chosen: Option<Input>,
+    /// The tool that has been sent the answer to its dialog, until the router has seen that.
+    pub(crate) answered: Option<AttachmentId>,
+    /// The tool that the user's last input went to. No other may take the keyboard.
+    invited: Option<String>,
+    late: LateAnswers,
+    /// The session to attach to after leaving this one.
+    pub(crate) next_session: Option<String>,
+}
+
+impl Dialogs {
+    pub(crate) const fn is_open(&self) -> bool {
+        self.open.is_some() || self.next_session.is_some()
+    }
+
+    fn show(&mut self, ws: &mut Workspace, title: &str, shape: Shape, owner: Owner) -> &mut Dialog {
+        let options = overlay::Picker {
+            title: title.into(),
+            ..overlay::Picker::default()
+        };
+        self.replace(ws, Picker::new(options, shape, ws.now), owner)
+    }
+
+    fn replace(&mut self, ws: &mut Workspace, picker: Picker, owner: Owner) -> &mut Dialog {
+        self.cancel(ws);
+        self.open.insert(Dialog { picker, owner })
+    }
+
+    fn cancel(&mut self, ws: &mut Workspace) {
+        match self.open.take().map(|dialog| dialog.owner) {
+            Some(Owner::Tool { tool, id, .. }) => tools::send(ws, tool, Event::Cancelled(id)),
+            Some(Owner::Expected {
+                command,
+                unsent: None,
+                ..
+            }) => self.late.cancel(command),
+            _ => {}
+        }
+    }
+
+    pub(crate) fn show_palette(&mut self, ws: &mut Workspace, bindings: &Bindings) {
+        let dialog = self.show(ws, "Commands", Shape::List, Owner::Lost);
+        dialog.picker.options.alternate = "add arguments".into();
+        dialog.fill(sources::commands(ws, bindings));
+    }
+
+    pub(crate) fn show_windows(&mut self, ws: &mut Workspace) {
+        let entries = sources::windows(ws, ws.recent.all());
+        self.show(ws, "Windows", Shape::List, Owner::Lost)
+            .fill(entries);
+    }
+
+    pub(crate) fn show_peers(&mut self, ws: &mut Workspace) {
+        let entries = sources::peers(ws);
+        self.show(ws, "Follow", Shape::List, Owner::Lost)
+            .fill(entries);
+    }
+
+    pub(crate) fn show_recent_files(&mut self, ws: &mut Workspace, items: Vec<overlay::Item>) {
+        let dialog = self.show(ws, "Recent files", Shape::List, Owner::Files);
+        dialog.picker.add(0, items, true);
+    }
+
+    /// Returns whether the user's last input ran a tool's command or answered its dialog.
+    pub(crate) const fn awaits_tool(&self) -> bool {
+        self.invited.is_some()
+    }
+
+    /// Lists themes by name and description, with the session's selected.
+    pub(crate) fn show_themes(&mut self, ws: &mut Workspace, mut all: Vec<(String, String)>) {
+        let name = themes::current(ws);
+        let current = all.iter().position(|(known, _)| known == name);
+        if current.is_none() {
+            all.insert(0, (name.into(), "current".into()));
+        }
+        let item = |(label, detail)| overlay::Item {
+            label,
+            detail,
+            location: None,
+        };
+        let picker = &mut self.show(ws, "Themes", Shape::Corner, Owner::Themes).picker;
+        picker.add(0, all.into_iter().map(item).collect(), true);
+        picker.list.step();
+        picker.list.move_by(current.unwrap_or(0).cast_signed());
+    }
+
+    pub(crate) fn selected_theme(&self) -> Option<&str> {
+        let Dialog { picker, owner } = self.open.as_ref()?;
+        matches!(owner, Owner::Themes).then(|| picker.list.selected_label())?
+    }
+
+    /// Runs `Sessions`: switches to the named session, or lets the user pick one.
+    pub(crate) fn show_sessions(&mut self, ws: &mut Workspace, name: &str) {
+        let request = ws.session.request(|request| ClientMessage::Query {
+            request,
+            session: None,
+            query: Query::Sessions,
+        });
+        let options = overlay::Picker {
+            title: "Sessions".into(),
+            query: name.into(),
+            ..overlay::Picker::default()
+        };
+        let mut picker = Picker::new(options, Shape::List, ws.now);
+        picker.creates = (!ws.session.is_watcher).then_some("create this session");
+        self.replace(ws, picker, Owner::Sessions(request, name.into()));
+    }
+
+    fn switch_to(&mut self, ws: &mut Workspace, name: &str) {
+        if name != ws.state().meta().label && ws.require_connection() {
+            self.next_session = Some(name.into());
+            ws.leave("");
+        }
+    }
+
+    /// Prepares for the dialog that a command may open. Returns the command if it can run now.
+    pub(crate) fn admit(
+        &mut self,
+        ws: &mut Workspace,
+        invocation: Invocation,
+    ) -> Option<Invocation> {
+        let Some(command) = ToolCommand::of(ws, &invocation) else {
+            return Some(invocation);
+        };
+        if ws.session.is_viewer() {
+            ws.error(&READ_ONLY);
+            return None;
+        }
+        if let Invocation::Command { view, .. }
+        | Invocation::NoShell { view, .. }
+        | Invocation::Execute { view, .. }
+        | Invocation::Tool { view, .. } = &invocation
+            && ws.state().is_private_view(*view)
+            && command.opens_dialog(ws)
+        {
+            // The dialog still opens, to keep the query out of the buffer.
+            self.show(ws, &command.line, Shape::Line, Owner::Lost)
+                .abandon("not available in a private buffer; use another window");
+            return None;
+        }
+        self.invited = Some(command.tool.clone());
+        let is_offered = command.is_offered(ws);
+        if !is_offered || command.opens_dialog(ws) {
+            let title = command.line.clone();
+            let origin = tools::badge(&command.tool);
+            let status = waiting::status(ws, &command);
+            let unsent = (!is_offered).then(|| invocation.clone());
+            let inquiry = (!is_offered).then(|| waiting::list_tools(ws));
+            let owner = Owner::Expected {
+                command,
+                unsent,
+                inquiry,
+            };
+            let dialog = self.show(ws, &title, Shape::Line, owner);
+            dialog.picker.status = status;
+            dialog.picker.origin = origin;
+            self.late.on_command();
+        }
+        is_offered.then_some(invocation)
+    }
+
+    /// Returns whether input must wait for the dialog or its items.
+    pub(crate) fn is_waiting(&self) -> bool {
+        self.open.as_ref().is_some_and(|dialog| {
+            dialog.picker.is_waiting() || matches!(dialog.owner, Owner::Expected { .. })
+        })
+    }
+
+    /// Returns whether a dialog used an input. `bound` is the input after the key bindings.
+    fn take_input(
+        &mut self,
+        ws: &mut Workspace,
+        input: &Input,
+        bound: Option<&Input>,
+        clipboard: &str,
+    ) -> bool {
+        let is_waiting = self.is_waiting();
+        let Some(dialog) = &mut self.open else {
+            if !matches!(
+                input,
+                Input::Mouse(Mouse {
+                    kind: MouseKind::Up(_),
+                    ..
+                })
+            ) {
+                self.invited = None;
+            }
+            return self.next_session.is_some();
+        };
+        let areas = dialog.picker.areas(ws);
+        let is_used = match bound {
+            Some(Input::Edit(Edit::Escape)) => true,
+            Some(Input::Edit(Edit::Copy)) => true,
+            Some(&Input::Mouse(Mouse {
+                kind: MouseKind::Down(_),
+                x,
+                y,
+                ..
+            })) if !areas.main.contains(x, y) && !areas.preview.contains(x, y) => true,
+            Some(Input::Mouse(_)) if is_waiting => return true,
+            Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
+            Some(Input::Command(name))
+                if matches!(
+                    kind_of(name),
+                    Kind::Exit | Kind::Palette | Kind::Windows | Kind::Sessions
+                ) =>
+            {
+                false
+            }
+            Some(Input::Action(Action::REDRAW)) => return false,
+            _ => {
+                dialog.handle(ws, input, bound, clipboard);
+                return true;
+            }
+        };
+        self.invited = None;
+        self.cancel(ws);
+        is_used
+    }
+
+    /// Does a slice of work, and acts on the user's choice once it is known.
+    pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Option<Intent> {
+        if ws.session.is_offline() {
+            self.disconnect(ws, None);
+        }
+        let dialog = self.open.as_mut()?;
+        if let Owner::Expected {
+            command, unsent, ..
+        } = &mut dialog.owner
+        {
+            let invocation = unsent.take_if(|_| command.is_offered(ws))?;
+            if command.opens_dialog(ws) {
+                // Running it opens a new placeholder, which must not count as cancelling this one.
+                self.open = None;
+            }
+            return Some(Intent::Run(invocation));
+        }
+        let choice = dialog.picker.advance(ws)?;
+        let Dialog { picker, owner } = self.open.take()?;
+        let location = picker.location().filter(|_| !choice.is_alternate);
+        match owner {
+            // Attaching to a session creates it.
+            Owner::BuiltIn(_) if picker.creates.is_some() && choice.index.is_none() => {
+                self.switch_to(ws, choice.query.trim());
+            }
+            Owner::BuiltIn(targets) => self.choose(ws, &targets, &choice),
+            Owner::Setting(key) => settings::set(ws, key, choice.query.trim()),
+            Owner::Themes => {
+                let name = picker.list.selected_label()?;
+                self.chosen = Some(Input::command(format!("Theme {name}")));
+            }
+            Owner::Arguments(name) => {
+                return Some(Intent::Submit(format!("{name} {}", choice.query)));
+            }
+            Owner::Tool {
+                tool,
+                id,
+                is_prompt,
+            } => {
+                let event = if is_prompt {
+                    Event::Submitted(id, choice.query)
+                } else if choice.index.is_none() && !choice.is_alternate {
+                    // The user picked a file that is not one of the tool's items.
+                    Event::Cancelled(id)
+                } else {
+                    Event::Picked(id, choice)
+                };
+                // Keys that follow a location wait for its file instead.
+                self.answered = location.is_none().then_some(tool);
+                tools::send(ws, tool, event);
+                return location.map(open);
+            }
+            _ if location.is_some() => return location.map(open),
+            owner => self.open = Some(Dialog { picker, owner }),
+        }
+        None
+    }
+
+    fn choose(&mut self, ws: &mut Workspace, targets: &[Target], choice: &Choice) {
+        match choice.index.and_then(|index| targets.get(index as usize)) {
+            Some(Target::Input {
+                input: Input::Command(name),
+                arguments,
+            }) if choice.is_alternate || arguments.starts_with(|c| c != '[') => {
+                let title = format!("{name} {arguments}");
+                self.show(
+                    ws,
+                    title.trim_end(),
+                    Shape::Line,
+                    Owner::Arguments(name.to_string()),
+                );
+            }
+            Some(Target::Input { input, .. }) => self.chosen = Some(input.clone()),
+            Some(Target::Setting(setting)) => {
+                match setting.next_choice(sources::value_of(ws, setting)) {
+                    Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next),
+                    _ => self.ask_for_setting(ws, setting),
+                }
+            }
+            Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
+            Some(Target::Window(_)) => ws.error(&"that window has been closed"),
+            Some(Target::Session(name)) => self.switch_to(ws, name),
+            None => {}
+        }
+    }
+
+    fn ask_for_setting(&mut self, ws: &mut Workspace, setting: &Setting) {
+        let key = setting.key;
+        let options = overlay::Picker {
+            title: format!("{key} (leave empty to follow settings.toml)"),
+            query: ws.session.setting(key).unwrap_or(setting.example()).into(),
+            ..overlay::Picker::default()
+        };
+        let picker = Picker::new(options, Shape::Line, ws.now);
+        self.replace(ws, picker, Owner::Setting(key));
+    }
+
+    pub(crate) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) {
+        let Some(dialog) = &mut self.open else { return };
+        dialog.picker.on_reply(request, answer);
+        if let Owner::Expected {
+            command,
+            unsent: Some(_),
+            inquiry,
+        } = &dialog.owner
+            && *inquiry == Some(request)
+            && let Ok(Answer::Tools(all)) = answer
+        {
+            match waiting::explain(&command.tool, all) {
+                Ok(status) => dialog.picker.status = status,
+                Err(remedy) => dialog.abandon(&remedy),
+            }
+        }
+        if let Owner::Sessions(id, name) = &dialog.owner
+            && *id == request
+        {
+            let name = name.clone();
+            match answer {
+                Ok(Answer::Sessions(all)) if all.iter().any(|session| session.label == name) => {
+                    self.open = None;
+                    self.switch_to(ws, &name);
+                }
+                Ok(Answer::Sessions(all)) => {
+                    dialog.fill(sources::sessions(all, &ws.state().meta().label));
+                }
+                Ok(_) => {}
+                Err(error) => dialog.abandon(&error.message),
+            }
+        }
+    }
+
+    pub(crate) fn on_update(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        update: Update,
+        has_type_ahead: bool,
+    ) {
+        let (id, options, is_prompt) = match update {
+            Update::Picker(id, options) => (id, options, false),
+            Update::Prompt { id, title, text } => (
+                id,
+                overlay::Picker {
+                    title,
+                    query: text,
+                    ..overlay::Picker::default()
+                },
+                true,
+            ),
+            Update::CommandFinished(name) if self.late.take_finished(&name) => return,
+            other => return self.change(ws, tool, other, has_type_ahead),
+        };
+        let name = tools::name(ws, tool);
+        if self.late.take_dialog(name) || self.invited.as_deref() != Some(name) {
+            return tools::send(ws, tool, Event::Cancelled(id));
+        }
+        self.open
+            .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
+        let shape = if is_prompt { Shape::Line } else { Shape::List };
+        let mut picker = Picker::new(options, shape, ws.now);
+        picker.origin = tools::badge(name);
+        self.replace(
+            ws,
+            picker,
+            Owner::Tool {
+                tool,
+                id,
+                is_prompt,
+            },
+        );
+    }
+
+    fn change(
+        &mut self,
+        ws: &Workspace,
+        sender: AttachmentId,
+        update: Update,
+        has_type_ahead: bool,
+    ) {
+        let Some(dialog) = &mut self.open else { return };
+        let is_open = |target| match dialog.owner {
+            Owner::Tool { tool, id, .. } => (tool, id) == (sender, target),
+            _ => false,
+        };
+        let is_typed_for = match (update, &dialog.owner) {
+            (Update::Highlighted(request, lines), _) => {
+                return dialog.picker.preview.colours.receive(request, lines);
+            }
+            (
+                Update::Items {
+                    id,
+                    generation,
+                    items,
+                    is_done,
+                },
+                _,
+            ) if is_open(id) => {
+                return dialog.picker.add(generation, items, is_done);
+            }
+            (
+                Update::Status {
+                    id,
+                    generation,
+                    text,
+                },
+                _,
+            ) if is_open(id) && generation == dialog.picker.generation => {
+                dialog.picker.status = text;
+                return;
+            }
+            (Update::Close(id), _) if is_open(id) => {
+                has_type_ahead || !dialog.picker.options.query.is_empty()
+            }
+            (Update::CommandFinished(name), Owner::Expected { command, .. })
+                if command.name() == name =>
+            {
+                has_type_ahead && command.opens_dialog(ws)
+            }
+            _ => return,
+        };
+        if is_typed_for {
+            dialog.abandon("the tool has nothing to show");
+        } else {
+            self.open = None;
+        }
+    }
+
+    /// Notes that one tool has stopped, or that the connection to all of them was lost.
+    pub(crate) fn disconnect(&mut self, ws: &Workspace, stopped: Option<AttachmentId>) {
+        self.late.forget(stopped.map(|id| tools::name(ws, id)));
+        let Some(dialog) = &mut self.open else { return };
+        let is_affected = match &dialog.owner {
+            Owner::Tool { tool, .. } => stopped.is_none_or(|id| id == *tool),
+            Owner::Expected { command, .. } => {
+                stopped.is_none_or(|id| tools::name(ws, id) == command.tool)
+            }
+            Owner::Sessions(..) => stopped.is_none(),
+            _ => false,
+        };
+        if is_affected {
+            dialog.abandon(
+                stopped.map_or("the connection was interrupted", |_| "the tool has stopped"),
+            );
+        }
+    }
+}
+
+impl Overlay for Dialogs {
+    fn presence(&self) -> Presence {
+        if self.is_open() {
+            Presence::Focused
+        } else {
+            Presence::Hidden
+        }
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        if self.take_input(cx.ws, raw, bound, cx.clipboard.text()) {
+            Response::Keep(None)
+        } else {
+            Response::Pass
+        }
+    }
+
+    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+        if let Some(dialog) = &self.open {
+            dialog.picker.paint(ws, grid);
+        }
+    }
+
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        (!self.open.as_ref()?.picker.list.is_ranked()).then_some(now)
+    }
+}
+
+impl Dialog {
+    fn fill(&mut self, entries: Entries) {
+        let (items, targets) = entries.into_iter().unzip();
+        self.picker.list.searches_details = true;
+        self.picker.add(0, items, true);
+        self.owner = Owner::BuiltIn(targets);
+    }
+
+    fn abandon(&mut self, why: &str) {
+        self.picker.abandon(why);
+        self.picker.creates = None;
+        self.owner = Owner::Lost;
+    }
+
+    fn handle(
+        &mut self,
+        ws: &mut Workspace,
+        input: &Input,
+        bound: Option<&Input>,
+        clipboard: &str,
+    ) {
+        let picker = &mut self.picker;
+        let now = ws.now;
+        let before = picker.generation;
+        let is_alternate = matches!(
+            input,
+            Input::Key(Key {
+                code: Code::Char('e'),
+                ctrl: true,
+                ..
+            })
+        );
+        if is_alternate && !picker.options.alternate.is_empty() {
+            picker.take_step(Step::Alternate, now);
+        } else if let Some(rows) = list_motion(input) {
+            picker.take_step(Step::Move(rows), now);
+        } else if let Some(bound) = bound {
+            picker.handle(ws, bound, clipboard);
+        }
+        if let Owner::Tool { tool, id, .. } = self.owner
+            && picker.generation != before
+        {
+            let generation = picker.generation;
+            let text = picker.options.query.clone();
+            tools::send(
+                ws,
+                tool,
+                Event::Query {
+                    id,
+                    generation,
+                    text,
+                },
+            );
+        }
+    }
+}
+
+/// Returns the built-in picker that a command opens. Such a command must not queue behind edits,
+/// or the query would be typed into the file meanwhile.
+pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiCommand> {
+    let Invocation::Command { text, .. } = invocation else {
+        return None;
+    };
+    let (word, rest) = text.split_once(' ').unwrap_or((text, ""));
+    match kind_of(text) {
+        _ if exec::is_tool_command(ws.state(), text) => None,
+        _ if kind_of(word) == Kind::Follow => Some(UiCommand::Follow(rest.trim().into())),
+        Kind::Palette => Some(UiCommand::Palette),
+        Kind::Windows => Some(UiCommand::Windows),
+        Kind::Themes => Some(UiCommand::Theme(String::new())),
+        Kind::Sessions => Some(UiCommand::Sessions(String::new())),
+        _ => None,
+    }
+}
+
+/// Returns how far a key moves in a list, whatever it is bound to elsewhere.
+pub(crate) const fn list_motion(input: &Input) -> Option<isize> {
+    let Input::Key(key) = input else {
+        return None;
+    };
+    match key.code {
+        Code::Char('n') if key.ctrl => Some(1),
+        Code::Char('p') if key.ctrl => Some(-1),
+        Code::BackTab => Some(-1),
+        Code::Tab if key.shift => Some(-1),
+        _ => None,
+    }
+}
+
+fn open(location: Location) -> Intent {
+    let address = match (location.line, location.column) {
+        (0, _) => String::new(),
+        (line, column) => format!("{line}:{}", column.max(1)),
+    };
+    Intent::Run(Invocation::Open {
+        path: location.path,
+        address,
+        placement: None,
+        is_private: false,
+    })
+}

@@ -1,0 +1,222 @@
+//! The items of the built-in pickers: commands and settings, windows, and sessions.
+
+use apex_config::settings::{self, SETTINGS, Setting};
+use apex_core::exec;
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::entry::{AttachmentKind, BufferKind};
+use apex_core::protocol::v2::SessionInfo;
+use apex_core::protocol::v2::extension::overlay::{Item, Location};
+use apex_core::protocol::v2::extension::presence::Participant;
+
+use crate::app::commands::command_list::{self, Command};
+use crate::app::editor::complete::{common_prefix, split_path};
+use crate::app::input::bindings::{Bindings, keys_for};
+use crate::app::sync::presence;
+use crate::app::terminal::attention;
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+
+/// What choosing an item does.
+#[derive(Clone, Debug)]
+pub(super) enum Target {
+    /// Runs an action or command. A command that requires arguments prompts for them first.
+    Input {
+        input: Input,
+        arguments: &'static str,
+    },
+    /// Gives a setting its next choice, or prompts for a value.
+    Setting(&'static Setting),
+    Window(WindowId),
+    Session(String),
+}
+
+pub(super) type Entries = Vec<(Item, Target)>;
+
+/// Lists the commands and actions, then the settings.
+pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
+    let active = bindings.in_editor(ws);
+    let entry = |command: Command| {
+        let key = keys_for(&active, &command.input).into_iter().next();
+        let item = row(command.name, &key.unwrap_or_default(), &command.help);
+        let input = command.input;
+        let arguments = command.arguments;
+        (item, Target::Input { input, arguments })
+    };
+    let commands = without_twins(command_list::commands(ws.state(), &bindings.keymap));
+    let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
+    commands.into_iter().map(entry).chain(settings).collect()
+}
+
+fn row(label: String, key_or_value: &str, help: &str) -> Item {
+    Item {
+        label,
+        detail: format!("{key_or_value:11} {help}"),
+        location: None,
+    }
+}
+
+/// Merges each action into the command of the same name, such as `next-error` into `NextError`. If
+/// the command does something else, both stay and its label says more.
+fn without_twins(all: Vec<Command>) -> Vec<Command> {
+    let mut kept: Vec<Command> = Vec::new();
+    for next in all {
+        let name = next.name.replace('-', "");
+        let is_action = !matches!(&next.input, Input::Command(line) if *line == next.name);
+        let is_twin = |known: &&mut Command| is_action && known.name.eq_ignore_ascii_case(&name);
+        match kept.iter_mut().find(is_twin) {
+            Some(twin) if next.input.is_equivalent(&twin.input) => {
+                twin.input = next.input;
+                if name != next.name {
+                    twin.help += &format!(" ({})", next.name);
+                }
+            }
+            Some(twin) => {
+                twin.name += &match twin.arguments {
+                    "" => " (command)".into(),
+                    arguments => format!(" {arguments}"),
+                };
+                kept.push(next);
+            }
+            None => kept.push(next),
+        }
+    }
+    kept
+}
+
+fn setting_entry(ws: &Workspace, setting: &'static Setting) -> (Item, Target) {
+    let label = format!("Settings: {}", setting.key);
+    let value = format!("= {}", value_of(ws, setting));
+    let item = row(label, &value, &setting.help.replace('`', "\""));
+    let command = match setting.key {
+        settings::THEME => exec::find("Theme"),
+        settings::PER_PROJECT => exec::find("Settings"),
+        _ => None,
+    };
+    let target = command.map_or(Target::Setting(setting), |command| Target::Input {
+        input: Input::command(command.name),
+        arguments: command.arguments,
+    });
+    (item, target)
+}
+
+/// Returns the value of a setting that is in effect.
+pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
+    let default = setting.default_in(ws.session.is_acme());
+    ws.session.setting(setting.key).unwrap_or(default)
+}
+
+/// Lists the windows with the most recently used first and the current one last.
+pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
+    let state = ws.state();
+    let mut ids: Vec<_> = state.windows().map(|(id, _)| id).collect();
+    ids.sort_by_cached_key(|id| {
+        let age = recent.iter().position(|other| other == id);
+        (ws.last_window == Some(*id), age.unwrap_or(usize::MAX))
+    });
+    let entry = |id| {
+        let (buffer_id, buffer, view) = ws.text(ViewId::Body(id))?;
+        let label = state.shown_name(buffer_id).to_owned();
+        let has_preview = label.starts_with('/') && state.buffer_named(&label) == Some(buffer_id);
+        let location = has_preview.then(|| Location {
+            path: label.clone(),
+            line: u32::try_from(buffer.text().line_of(view.dot.q0) + 1).unwrap_or(0),
+            column: 0,
+        });
+        let detail = match buffer.kind() {
+            BufferKind::File if buffer.is_modified() => "modified",
+            _ => "",
+        };
+        Some((
+            Item {
+                label,
+                detail: detail.into(),
+                location,
+            },
+            Target::Window(id),
+        ))
+    };
+    let mut entries: Entries = ids.into_iter().filter_map(entry).collect();
+    // The directory that all windows share would match every query.
+    let paths = entries
+        .iter()
+        .map(|(item, _)| item.label.as_str())
+        .filter(|name| name.starts_with('/'));
+    let shared = split_path(common_prefix(&paths.collect::<Vec<_>>()))
+        .0
+        .to_owned();
+    for (item, _) in &mut entries {
+        item.label = match item.label.strip_prefix(&shared) {
+            _ if item.label.is_empty() => "(unnamed)".into(),
+            Some("") => "./".into(),
+            Some(rest) if shared != "/" => rest.into(),
+            _ => continue,
+        };
+    }
+    for (item, target) in &mut entries {
+        if let Target::Window(id) = target {
+            name_terminal(ws, *id, item);
+        }
+    }
+    entries
+}
+
+/// Labels a terminal with its title, and moves its directory to the detail.
+fn name_terminal(ws: &Workspace, window: WindowId, item: &mut Item) {
+    let Some(title) = attention::title(ws, window) else {
+        return;
+    };
+    let state = attention::state(ws, window).map(|state| format!("{state}; "));
+    let directory = Some(split_path(&item.label).0).filter(|path| !path.is_empty());
+    item.detail = format!(
+        "{}terminal in {}",
+        state.unwrap_or_default(),
+        directory.unwrap_or("./")
+    );
+    item.label = title + attention::mark(ws, window).unwrap_or_default();
+}
+
+/// Lists the other UIs, to follow one.
+pub(super) fn peers(ws: &Workspace) -> Entries {
+    let entry = |other: &Participant| {
+        let item = Item {
+            label: other.name.clone(),
+            detail: presence::detail(ws, other),
+            location: None,
+        };
+        let input = Input::command(format!("Follow {}", other.name));
+        let arguments = "";
+        (item, Target::Input { input, arguments })
+    };
+    ws.peers.others.iter().map(entry).collect()
+}
+
+/// Lists the sessions with the current one last.
+pub(super) fn sessions(sessions: &[SessionInfo], current: &str) -> Entries {
+    let entry = |session: &SessionInfo| {
+        let plural = if session.windows == 1 { "" } else { "s" };
+        let mut detail = format!("{} window{plural}", session.windows);
+        if !session.modified.is_empty() {
+            detail += &format!(", {} unsaved", session.modified.len());
+        }
+        if session.label == current {
+            detail += ", current";
+        } else if session
+            .attachments
+            .iter()
+            .any(|(_, kind, ..)| *kind == AttachmentKind::Ui)
+        {
+            detail += ", attached";
+        }
+        (
+            Item {
+                label: session.label.clone(),
+                detail,
+                location: None,
+            },
+            Target::Session(session.label.clone()),
+        )
+    };
+    let mut entries: Entries = sessions.iter().map(entry).collect();
+    entries.sort_by_key(|(item, _)| item.label == current);
+    entries
+}

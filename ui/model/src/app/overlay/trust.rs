@@ -1,0 +1,380 @@
+//! Asks whether to trust a project, to let one tool access its files or to run text from a file,
+//! and then continues the command that needed it.
+//!
+//! A yes can let the project run code as the user, so it must not be given by accident:
+//!
+//! 1. The question never takes the keyboard. Any other input closes it and has its usual effect.
+//! 2. The answers are not keys that type, and count only after the question has been visible.
+//! 3. They are read where input enters the UI, which held keys and macros do not pass again.
+
+use std::collections::BTreeSet;
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{Millis, RequestId};
+use apex_core::model::records::{FILES_QUESTION, TRUST_QUESTION};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::trust::Action;
+use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_core::text::name::{one_line, quote};
+
+use super::{Context, Overlay, Presence, Response};
+use crate::app::input::intent::Intent;
+use crate::app::terminal;
+use crate::app::tools::questions;
+use crate::app::workspace::Workspace;
+use crate::input::key::{Code, Key};
+use crate::input::{Input, Mouse, MouseKind};
+use crate::view::floating::question::{self, Contents};
+use crate::view::grid::Grid;
+
+const YES: &str = "Alt-Shift-Y";
+const NO: &str = "Alt-Shift-N";
+/// How long the question is visible before it can be answered.
+const REACTION_MS: u64 = 400;
+/// The pause in input after which a question appears that no command is waiting for. It is longer
+/// than the delay before a key repeats.
+const PAUSE_MS: u64 = 1000;
+/// A narrower screen needs the room for the keys.
+const TITLE_SCREEN_WIDTH_MIN: u16 = 72;
+/// The columns that a long subject leaves for the name of a tool, or for the danger.
+const DETAIL_WIDTH: u16 = 30;
+
+#[derive(Debug)]
+pub(crate) struct Question {
+    /// The root of the project, or the text to run.
+    pub(crate) subject: String,
+    pub(crate) need: Need,
+    pub(crate) command: Option<Command>,
+}
+
+#[derive(Debug)]
+pub(crate) enum Need {
+    /// Trust in the project's code. The text names the tool and its program.
+    Code(String),
+    Files {
+        tool: String,
+        may_change: bool,
+    },
+    /// Consent to run text once, which is not stored. The text completes "it can".
+    Consent(String),
+}
+
+/// The root that an answer applies to, and the tool if it applies to only one.
+type Topic = (String, Option<String>);
+
+impl Question {
+    pub(crate) fn before_running(line: String, danger: String, invocation: Invocation) -> Self {
+        Self {
+            subject: line.clone(),
+            need: Need::Consent(danger),
+            command: Some(Command {
+                name: line,
+                invocation,
+            }),
+        }
+    }
+
+    fn topic(&self) -> Topic {
+        let tool = match &self.need {
+            Need::Code(_) | Need::Consent(_) => None,
+            Need::Files { tool, .. } => Some(tool.clone()),
+        };
+        (self.subject.clone(), tool)
+    }
+
+    /// Returns the title, its short form, and the line after the root.
+    fn wording(&self) -> (&'static str, &'static str, String) {
+        let waiting = self.command.as_ref().map(|command| &command.name);
+        match &self.need {
+            Need::Code(reason) => {
+                let waiting = waiting.map(|name| format!("{name} is waiting: "));
+                let waiting = waiting.unwrap_or_default();
+                let detail = format!("{waiting}{reason}, which can run the project's code");
+                ("Do you trust this project?", "Trust?", detail)
+            }
+            Need::Files { tool, may_change } => {
+                let (title, verb) = match may_change {
+                    true => ("Allow this tool to change files?", "change"),
+                    false => ("Allow this tool to read files?", "read"),
+                };
+                let waiting = waiting.map(|name| format!("; {name} is waiting"));
+                let waiting = waiting.unwrap_or_default();
+                let detail = format!("{tool} wants to {verb} files in this project{waiting}");
+                (title, "Allow?", detail)
+            }
+            Need::Consent(danger) => (
+                "Run this text as a command?",
+                "Run?",
+                format!("can {danger}"),
+            ),
+        }
+    }
+}
+
+/// Returns the questions that tools have published.
+fn open_questions(ws: &Workspace) -> impl Iterator<Item = Question> {
+    let meta = ws.state().meta();
+    let code = TRUST_QUESTION.members(meta);
+    let code = code.map(|(_, it)| (it.root, Need::Code(it.reason.into())));
+    let files = FILES_QUESTION.members(meta).map(|((_, tool), it)| {
+        let tool = tool.into();
+        let may_change = it.may_change;
+        (it.root, Need::Files { tool, may_change })
+    });
+    code.chain(files).map(|(root, need)| Question {
+        subject: root.into(),
+        need,
+        command: None,
+    })
+}
+
+/// A command to run again if the answer is yes.
+#[derive(Debug)]
+pub(crate) struct Command {
+    pub(crate) name: String,
+    pub(crate) invocation: Invocation,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Stage {
+    #[default]
+    Hidden,
+    /// It is visible, and can be answered from this time on.
+    Appearing(Millis),
+    Answerable,
+}
+
+/// An answer that the daemon has yet to store.
+#[derive(Debug)]
+struct Sent {
+    request: RequestId,
+    action: Action,
+    topic: Topic,
+    command: Option<Command>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct TrustPrompt {
+    question: Option<Question>,
+    stage: Stage,
+    sent: Option<Sent>,
+    /// The text that the user has just agreed to run.
+    approved: Option<Command>,
+    /// The topics that the user has been asked about. Only a command asks again.
+    asked: BTreeSet<Topic>,
+    /// When the current pause in input is long enough.
+    pause_end: Option<Millis>,
+}
+
+impl TrustPrompt {
+    pub(crate) fn ask(&mut self, question: Question) {
+        (self.question, self.stage) = (Some(question), Stage::Hidden);
+    }
+
+    /// Shows a question again. This action has the keys of the answers, which would otherwise edit
+    /// the file when they come too late.
+    pub(crate) fn reopen(&mut self, ws: &mut Workspace) {
+        self.asked.clear();
+        self.pause_end = None;
+        self.question = self.next_question(ws);
+        match self.question {
+            Some(_) => self.stage = Stage::Appearing(ws.now.after(PAUSE_MS)),
+            None => ws.info("no tool is asking for trust; see Trust --list"),
+        }
+    }
+
+    fn next_question(&self, ws: &Workspace) -> Option<Question> {
+        // Another UI may be working in another project.
+        let is_relevant = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
+        open_questions(ws).find(|it| !self.asked.contains(&it.topic()) && is_relevant(&it.subject))
+    }
+
+    /// Picks up the tools' questions, and shows or hides the current one. With `is_busy`, an
+    /// overlay has the keyboard or input is held.
+    pub(crate) fn advance(&mut self, ws: &Workspace, is_busy: bool) {
+        let is_obsolete = |question: &mut Question| {
+            question.command.is_none()
+                && open_questions(ws).all(|it| it.topic() != question.topic())
+        };
+        if self.question.take_if(is_obsolete).is_some() {
+            self.stage = Stage::Hidden;
+        }
+        // The acme preset has a window for these.
+        if self.question.is_none() && !ws.session.is_acme() {
+            self.question = self.next_question(ws);
+        }
+        let Some(question) = &self.question else {
+            return;
+        };
+        let has_appeared = self.stage != Stage::Hidden && ws.session.has_company();
+        let is_welcome = question.command.is_some()
+            || self.pause_end.is_none_or(|end| end <= ws.now)
+                && (ws.session.is_leading() || has_appeared)
+                && ws.last_error().is_none()
+                && !terminal::has_focus(ws);
+        let can_be_answered = !ws.session.is_offline() || matches!(question.need, Need::Consent(_));
+        self.stage = match self.stage {
+            _ if is_busy || !is_welcome || !can_be_answered => Stage::Hidden,
+            Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
+            Stage::Appearing(until) if ws.now < until => self.stage,
+            Stage::Appearing(_) | Stage::Answerable => {
+                self.asked.insert(question.topic());
+                Stage::Answerable
+            }
+        };
+    }
+
+    /// Sees each input as it arrives from the front end. Returns whether it is used up.
+    pub(crate) fn on_arrival(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        let is_visible = self.stage != Stage::Hidden;
+        let is_used = match *input {
+            Input::Key(key) if is_visible => {
+                if let Some(action) = answer_of(key) {
+                    self.answer(ws, action);
+                    return true;
+                }
+                key.code == Code::Esc
+            }
+            Input::Mouse(mouse) => is_visible && is_press(mouse) && mouse.y < question::HEIGHT,
+            _ => false,
+        };
+        if is_used && let Some(question) = &self.question {
+            self.asked.insert(question.topic());
+        }
+        self.dismiss(ws, input);
+        is_used
+    }
+
+    fn answer(&mut self, ws: &mut Workspace, action: Action) {
+        if self.stage != Stage::Answerable {
+            // A key that is held down must not get through when it repeats.
+            self.stage = Stage::Appearing(ws.now.after(PAUSE_MS));
+            return;
+        }
+        self.stage = Stage::Hidden;
+        let Some(question) = self.question.take() else {
+            return;
+        };
+        if matches!(question.need, Need::Consent(_)) {
+            if action == Action::Trust {
+                self.approved = question.command;
+            }
+            return;
+        }
+        let request = ws.session.client.next_request();
+        let (root, tool) = question.topic();
+        let set = Request::set_trust(tool, action, root, true);
+        ws.session.extensions.push((request, set));
+        self.sent = Some(Sent {
+            request,
+            action,
+            topic: question.topic(),
+            command: question.command,
+        });
+    }
+
+    pub(crate) fn take_approved(&mut self) -> Option<Invocation> {
+        self.approved.take().map(|command| command.invocation)
+    }
+
+    /// Closes the question, and drops the waiting command, because the user has moved on.
+    fn dismiss(&mut self, ws: &Workspace, input: &Input) {
+        if matches!(*input, Input::Mouse(mouse) if !is_press(mouse)) {
+            return;
+        }
+        (self.question, self.stage) = (None, Stage::Hidden);
+        self.pause_end = Some(ws.now.after(PAUSE_MS));
+        if let Some(sent) = &mut self.sent {
+            sent.command = None;
+        }
+    }
+
+    /// Returns the waiting command once the daemon has stored a yes.
+    pub(crate) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) -> Option<Intent> {
+        let sent = self.sent.take_if(|sent| sent.request == request)?;
+        if let Err(error) = answer {
+            ws.error(&error.message);
+            return None;
+        }
+        let is_yes = sent.action == Action::Trust;
+        let root = one_line(&sent.topic.0);
+        ws.info(match &sent.topic.1 {
+            None if is_yes => format!("trusted {root}"),
+            None => "not trusted; run Trust to change that".into(),
+            Some(tool) if is_yes => format!("allowed {tool} to access the files in {root}"),
+            Some(tool) => format!(
+                "not allowed; run Trust --files {} to change that",
+                quote(tool)
+            ),
+        });
+        let command = sent.command.filter(|_| is_yes)?;
+        Some(Intent::Run(command.invocation))
+    }
+}
+
+impl Overlay for TrustPrompt {
+    fn presence(&self) -> Presence {
+        match self.stage {
+            Stage::Hidden => Presence::Hidden,
+            Stage::Appearing(_) | Stage::Answerable => Presence::Passive,
+        }
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
+        self.dismiss(cx.ws, raw);
+        Response::Pass
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+        let Some(asked) = &self.question else {
+            return;
+        };
+        let (title, short_title, detail) = asked.wording();
+        let answers: &[_] = match asked.need {
+            Need::Consent(_) => &[(YES, "yes"), ("Esc", "no")],
+            Need::Code(_) | Need::Files { .. } => &[(YES, "yes"), (NO, "no"), ("Esc", "later")],
+        };
+        let contents = Contents {
+            title: match grid.size.width {
+                TITLE_SCREEN_WIDTH_MIN.. => title,
+                _ => short_title,
+            },
+            answers: match self.stage {
+                Stage::Answerable => answers,
+                Stage::Hidden | Stage::Appearing(_) => &[],
+            },
+            subject: &asked.subject,
+            detail: &detail,
+            detail_width_min: match asked.need {
+                Need::Code(_) => 0,
+                Need::Files { .. } | Need::Consent(_) => DETAIL_WIDTH.min(grid.size.width / 2),
+            },
+        };
+        question::paint(grid, &contents);
+    }
+
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        match self.stage {
+            Stage::Hidden => self
+                .pause_end
+                .filter(|end| self.question.is_some() && now < *end),
+            Stage::Appearing(until) => Some(until),
+            Stage::Answerable => None,
+        }
+    }
+}
+
+fn answer_of(key: Key) -> Option<Action> {
+    let mut answers = [(YES, Action::Trust), (NO, Action::Deny)].into_iter();
+    let found = answers.find(|(name, _)| Key::parse(name) == Ok(key.canonical()));
+    found.map(|(_, action)| action)
+}
+
+const fn is_press(mouse: Mouse) -> bool {
+    matches!(mouse.kind, MouseKind::Down(_))
+}

@@ -1,0 +1,174 @@
+//! The top row of `layout = "panes"`: the project and the open files, beside the status.
+
+use apex_core::ids::{BufferId, ViewId, WindowId};
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::app::input::intent::Intent;
+use crate::app::terminal::attention;
+use crate::app::windows::geometry::catalog::{Catalog, Tab, last_component};
+use crate::app::workspace::Workspace;
+use crate::input::{Button, Mouse, MouseKind};
+use crate::view::file_row::{Part, Segment, shortened};
+use crate::view::{self, Status};
+
+const LABEL_WIDTH_MAX: usize = 28;
+const PROJECT_WIDTH_MAX: usize = 20;
+/// The cells kept at each end for the number of files that do not fit.
+const COUNT_WIDTH: usize = 4;
+const DEFAULT_SESSION: &str = "main";
+
+/// Returns the row, unless a tag takes its place. Only the files that fit are looked at.
+pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> {
+    if ws.geometry.top_view().is_some() || !ws.session.is_attached() {
+        return None;
+    }
+    let project = Segment::new(Part::Project, format!(" {} ", project(ws)));
+    let taken = project.text.width() + view::status_width(status);
+    let room = usize::from(ws.geometry.size.width).saturating_sub(taken);
+    let Catalog {
+        tabs, positions, ..
+    } = &ws.geometry.panes.catalog;
+    let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+    let current = ws.focus.and_then(ViewId::window).and_then(buffer);
+    let active = ws.geometry.panes.active().and_then(buffer);
+    let position = |buffer: Option<BufferId>| positions.get(&buffer?).copied();
+    let anchor = position(current).or_else(|| position(active)).unwrap_or(0);
+    let segment = |index: usize| {
+        let window = tabs[index].window;
+        let own = buffer(tabs[index].window);
+        let part = Part::Window {
+            window,
+            is_focused: own == current,
+            is_visible: ws.geometry.visible_windows().any(|id| buffer(id) == own),
+        };
+        let text = format!(" {}{} ", label(ws, tabs[index]), mark(ws, window));
+        Segment::new(part, text)
+    };
+    let mut row = fit(tabs.len(), anchor, room, &segment);
+    for (window, mark) in attention::marks(ws) {
+        if let Some(index) = position(buffer(window)) {
+            mark_hidden(&mut row, tabs[index].window, index < anchor, mark);
+        }
+    }
+    row.insert(0, project);
+    Some(row)
+}
+
+/// Puts the mark of a window that does not fit beside the number on its side.
+fn mark_hidden(row: &mut [Segment], marked: WindowId, is_before: bool, mark: &str) {
+    let is_it = |it: &Segment| matches!(it.part, Part::Window { window, .. } if window == marked);
+    if row.iter().any(is_it) {
+        return;
+    }
+    let end = if is_before {
+        row.first_mut()
+    } else {
+        row.last_mut()
+    };
+    if let Some(more) = end {
+        more.text = more.text.replace(' ', mark);
+    }
+}
+
+/// Returns the segments around `anchor` that fit, and the numbers of those that do not.
+fn fit(
+    count: usize,
+    anchor: usize,
+    room: usize,
+    segment: &dyn Fn(usize) -> Segment,
+) -> Vec<Segment> {
+    let mut shown = Vec::new();
+    let mut range = anchor..anchor;
+    let mut used = 0;
+    // The next file comes before the earlier ones, so that the user sees where a step leads.
+    let ahead = anchor..count.min(anchor + 2);
+    for index in ahead
+        .clone()
+        .chain((0..anchor).rev())
+        .chain(ahead.end..count)
+    {
+        let start = range.start.min(index);
+        let end = range.end.max(index + 1);
+        if end - start != range.len() + 1 {
+            continue;
+        }
+        let segment = segment(index);
+        let counts = [start > 0, end < count];
+        let reserved = COUNT_WIDTH * counts.into_iter().filter(|has| *has).count();
+        if used + segment.text.width() + reserved <= room {
+            used += segment.text.width();
+            shown.insert(if index < anchor { 0 } else { shown.len() }, segment);
+            range = start..end;
+        }
+    }
+    if range.start > 0 && !shown.is_empty() {
+        shown.insert(0, Segment::new(Part::More, format!("‹{} ", range.start)));
+    }
+    if range.end < count && !shown.is_empty() {
+        shown.push(Segment::new(Part::More, format!(" {}›", count - range.end)));
+    }
+    shown
+}
+
+/// Returns the name of the project, and of the session if that tells the user more.
+fn project(ws: &Workspace) -> String {
+    let session = ws.state().meta().label.as_str();
+    let root = ws.project().map(last_component);
+    let name = match root.map(|root| root.trim_end_matches('/')) {
+        Some(name) if session == DEFAULT_SESSION || session.starts_with(name) => name.into(),
+        Some(name) => format!("{session}:{name}"),
+        None => session.into(),
+    };
+    shortened(&name, PROJECT_WIDTH_MAX)
+}
+
+/// Returns a terminal's title, or a buffer's name with its directory if another has the same.
+fn label(ws: &Workspace, tab: Tab) -> String {
+    if let Some(title) = attention::title(ws, tab.window) {
+        return title;
+    }
+    let buffer = ws.state().buffer_of(ViewId::Body(tab.window));
+    let path = ws.relative(buffer.map_or("", |id| ws.state().shown_name(id)));
+    let name = last_component(&path);
+    let directory = last_component(&path[..path.len() - name.len()]);
+    match name {
+        "" => "(unnamed)".into(),
+        _ if tab.is_ambiguous => shortened(&format!("{directory}{name}"), LABEL_WIDTH_MAX),
+        _ => shortened(name, LABEL_WIDTH_MAX),
+    }
+}
+
+fn mark(ws: &Workspace, window: WindowId) -> &'static str {
+    match ws.text(ViewId::Body(window)) {
+        Some((_, buffer, _)) if buffer.is_unsaved() => "•",
+        _ => attention::mark(ws, window).unwrap_or_default(),
+    }
+}
+
+/// Handles a click in the row: B1 shows a file or the session's tag, and B2 closes a file.
+pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
+    let mut end = 0;
+    let segment = ws.geometry.file_row.iter().find(|segment| {
+        end += segment.text.width();
+        usize::from(mouse.x) < end
+    })?;
+    match (segment.part, mouse.kind) {
+        (Part::Window { window, .. }, MouseKind::Down(Button::Second)) => {
+            return Some(Intent::command(ViewId::Body(window), "Del"));
+        }
+        (Part::Window { window, .. }, MouseKind::Down(_)) => {
+            let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+            let shown = ws
+                .geometry
+                .visible_windows()
+                .find(|id| buffer(*id) == buffer(window));
+            ws.set_focus(ViewId::Body(shown.unwrap_or(window)));
+        }
+        (Part::Project, MouseKind::Down(_)) => ws.set_focus(ViewId::Top),
+        (Part::More, MouseKind::Down(_)) => {
+            return Some(Intent::command(ws.command_view(), "Windows"));
+        }
+        _ => {}
+    }
+    None
+}

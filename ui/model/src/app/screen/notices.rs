@@ -1,0 +1,189 @@
+//! Notices from tools and the daemon. The top row shows the newest unread one, and `+Notices` lists
+//! them all. Among several UIs, only the daemon's warnings are announced in each.
+//! Notices are copied here because the session drops a notice when its sender detaches.
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{AttachmentId, NoticeId, SERVER, ViewId};
+use apex_core::limits;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::meta::Meta;
+use apex_core::model::reserved::NOTICES_WINDOW;
+use apex_core::model::role::Role;
+use apex_core::replica::rewriting;
+use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
+use apex_core::text::Span;
+
+use crate::app::tools::badge;
+use crate::app::windows;
+use crate::app::windows::scroll::{Reveal, reveal};
+use crate::app::workspace::Workspace;
+use crate::view::Status;
+
+/// Notices from this level up are alarms. Those of level 0 are only listed.
+pub(crate) const WARNING_LEVEL: u8 = 2;
+/// Cells of the top row reserved for its commands and the F3 hint.
+const RESERVED_WIDTH: u16 = 44;
+
+#[derive(Debug, Default)]
+pub(crate) struct Notices {
+    all: BTreeMap<NoticeId, Notice>,
+    last_read: Option<NoticeId>,
+}
+
+#[derive(Debug)]
+struct Notice {
+    level: u8,
+    sender: String,
+    is_from_tool: bool,
+    text: String,
+    /// Whether the top row leaves it to another UI.
+    is_foreign: bool,
+}
+
+impl Notices {
+    /// Copies the notices of a snapshot.
+    pub(crate) fn load(&mut self, meta: &Meta) {
+        for (id, notice) in &meta.notices {
+            self.add(*id, meta, notice.owner, notice.level, &notice.text);
+        }
+    }
+
+    pub(crate) fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
+        match op {
+            MetaOp::Notify {
+                notice,
+                owner,
+                level,
+                text,
+            } => {
+                self.add(*notice, ws.state().meta(), *owner, *level, text);
+                let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
+                let is_addressed =
+                    ws.causes.is_own(ws.now) || ws.causes.is_default(&ws.session, ws.now);
+                if let Some(notice) = self.all.get_mut(notice) {
+                    notice.is_foreign = !is_alarm && !is_addressed;
+                }
+                self.update_window(ws);
+            }
+            MetaOp::NotifyClear(notice) => drop(self.all.remove(notice)),
+            _ => {}
+        }
+    }
+
+    fn add(&mut self, id: NoticeId, meta: &Meta, owner: AttachmentId, level: u8, text: &str) {
+        let sender = sender(meta, owner);
+        // Some senders name themselves.
+        let text = text.strip_prefix(&format!("{sender}: ")).unwrap_or(text);
+        self.all.entry(id).or_insert_with(|| Notice {
+            level,
+            sender,
+            is_from_tool: is_tool(meta, owner),
+            text: text.into(),
+            is_foreign: false,
+        });
+        if self.all.len() > limits::NOTICE_COUNT_MAX {
+            self.all.pop_first();
+        }
+    }
+
+    fn unread(&self) -> impl DoubleEndedIterator<Item = &Notice> {
+        self.all
+            .iter()
+            .filter(|(id, notice)| {
+                notice.level > 0 && !notice.is_foreign && Some(**id) > self.last_read
+            })
+            .map(|(_, notice)| notice)
+    }
+
+    /// Summarizes the unread notices for a top row of the given width.
+    pub(crate) fn status(&self, width: u16) -> Option<Status> {
+        let newest = self.unread().next_back()?;
+        let line = newest.text.lines().next().unwrap_or_default();
+        let mut text: String = line
+            .chars()
+            .take(width.saturating_sub(RESERVED_WIDTH).max(20).into())
+            .collect();
+        if text.len() < newest.text.trim_end().len() {
+            text.push('…');
+        }
+        if newest.is_from_tool {
+            text = format!("{}: {text}", badge(&newest.sender));
+        }
+        let text = match self.unread().count() {
+            1 => format!("{text} (F3: Notices)"),
+            count => format!("{text} (F3: {count} Notices)"),
+        };
+        Some(Status {
+            text,
+            is_alarm: self.unread().any(|notice| notice.level >= WARNING_LEVEL),
+        })
+    }
+
+    /// Runs `Notices`.
+    pub(crate) fn show(&mut self, ws: &mut Workspace) {
+        if !ws.require_lead() {
+            return;
+        }
+        if self.all.is_empty() {
+            return ws.info("there are no notices");
+        }
+        let window = match scratch_window(ws.node_mut(), NOTICES_WINDOW, Placement::LastColumn) {
+            Ok((_, window)) => window,
+            Err(error) => return ws.error(&error),
+        };
+        self.update_window(ws);
+        windows::uncover(ws, window);
+        let view = ViewId::Body(window);
+        let end = ws.end_of(view);
+        ws.set_dot(view, Span::at(end));
+        reveal(ws, view, end, Reveal::Near);
+        self.last_read = self.all.keys().next_back().copied();
+    }
+
+    fn update_window(&self, ws: &mut Workspace) {
+        if let Some(buffer) = ws.state().buffer_named(NOTICES_WINDOW)
+            && ws.session.is_leading()
+            && window_of_buffer(ws.node(), buffer).is_some()
+        {
+            let text: String = self.all.values().map(Notice::line).collect();
+            if let Err(error) = rewriting::set_scratch_text(ws.node_mut(), buffer, &text) {
+                ws.error(&error);
+            }
+        }
+    }
+}
+
+impl Notice {
+    fn line(&self) -> String {
+        let level = match self.level {
+            0 => "debug",
+            1 => "information",
+            2 => "warning",
+            _ => "error",
+        };
+        format!("{}: {level}: {}\n", self.sender, self.text.trim_end())
+    }
+}
+
+/// Returns whether a sender may be anyone but apex or the user's own command.
+fn is_tool(meta: &Meta, id: AttachmentId) -> bool {
+    let Some(client) = meta.attachments.get(&id) else {
+        return id != SERVER;
+    };
+    match Role::of(client.kind, &client.name) {
+        Role::Editor => false,
+        // A tool's file can be named like a command.
+        Role::Command => meta.grants.contains_key(&client.name),
+        _ => true,
+    }
+}
+
+fn sender(meta: &Meta, id: AttachmentId) -> String {
+    if id == SERVER {
+        return "apexd".into();
+    }
+    meta.attachments
+        .get(&id)
+        .map_or_else(|| format!("client {id}"), |client| client.name.clone())
+}

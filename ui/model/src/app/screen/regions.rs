@@ -1,0 +1,43 @@
+//! Where the visible bodies are, for front ends that do more with a frame than show its cells.
+
+use apex_core::ids::{ViewId, WindowId};
+
+use crate::app::workspace::Workspace;
+use crate::layout::Rect;
+
+/// The body of a visible window.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Region {
+    /// The window.
+    pub window: WindowId,
+    /// The name of its buffer.
+    pub name: String,
+    /// Its cells, with the scroll bar and the gutter.
+    pub body: Rect,
+    /// The cells of its text.
+    pub text: Rect,
+    /// Whether the body has the focus.
+    pub is_focused: bool,
+    /// Whether it shows a terminal.
+    pub is_terminal: bool,
+}
+
+pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
+    let columns = ws.geometry.visible.columns.iter();
+    let windows = columns.flat_map(|column| &column.windows);
+    let shown = windows.filter(|window| window.body.height > 0 && ws.session.is_attached());
+    shown
+        .filter_map(|window| {
+            let view = ViewId::Body(window.id);
+            Some(Region {
+                window: window.id,
+                name: ws.text(view)?.1.name().to_owned(),
+                body: window.body,
+                text: ws.geometry.text_area(view)?,
+                is_focused: ws.focus == Some(view),
+                is_terminal: ws.terminal(view).is_some(),
+            })
+        })
+        .collect()
+}

@@ -1,0 +1,114 @@
+//! Builds frames, reusing the unchanged parts of the previous one.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apex_core::editing::Selections;
+use apex_core::ids::{Version, ViewId};
+use apex_core::model::state::State;
+use apex_core::replica::node::Node;
+use apex_core::text::Span;
+
+use super::file_row;
+use crate::app::sync::presence;
+use crate::app::workspace::Workspace;
+use crate::layout::wrap::Decor;
+use crate::view::grid::{Grid, Looks};
+use crate::view::{Expected, Extras, Frame, Modal, Scene, Status, Sweep};
+
+/// What the parts contribute to a frame.
+#[derive(Debug)]
+pub(crate) struct Layers<'a> {
+    pub(crate) status: Status,
+    pub(crate) matches: Option<(ViewId, &'a [Span])>,
+    pub(crate) sweep: Option<Sweep>,
+    pub(crate) echo: Option<Expected<'a>>,
+    pub(crate) modal: Option<Modal>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Renderer {
+    looks: Looks,
+    /// The version at which the end of each view was last visible.
+    seen: BTreeMap<ViewId, Version>,
+    /// The last frame, without overlays.
+    last: Option<Frame>,
+}
+
+impl Renderer {
+    pub(crate) const fn last_frame(&self) -> Option<&Frame> {
+        self.last.as_ref()
+    }
+
+    /// Paints the windows, from scratch unless `is_incremental`.
+    pub(crate) fn paint(&self, ws: &Workspace, layers: &Layers<'_>, is_incremental: bool) -> Frame {
+        let state = &ws
+            .session
+            .client
+            .node()
+            .map_or_else(State::new, Node::shown_state);
+        let scene = Scene {
+            state,
+            screen: &ws.geometry.visible,
+            local: ws.pending.views.local(),
+            focus: ws.focus,
+            sweep: layers.sweep,
+            status: &layers.status,
+            entry: None,
+            looks: &self.looks,
+            expected: layers.echo,
+            seen: &self.seen,
+            selections: None,
+        };
+        let extras = Extras {
+            options: ws.geometry.options.clone(),
+            file_row: file_row::segments(ws, &layers.status),
+            top: ws.geometry.top_view(),
+            decorations: Some(&ws.decorations),
+            matches: layers.matches,
+            copying: ws.copying,
+            decors: decors(ws),
+            lefts: ws.lefts.clone(),
+            selections: multiple_selections(ws),
+            peers: presence::cursors(ws),
+            modal: layers.modal.as_ref(),
+        };
+        Frame::paint(
+            &scene,
+            &extras,
+            self.last.as_ref().filter(|_| is_incremental),
+        )
+    }
+
+    /// Records a frame as shown, and returns its grid.
+    pub(crate) fn present(&mut self, ws: &mut Workspace, mut frame: Frame) -> Rc<Grid> {
+        ws.geometry.file_row = std::mem::take(&mut frame.file_row);
+        let grid = frame.grid.clone();
+        if let Some(state) = &ws.session.client.node().map(Node::shown_state) {
+            self.seen.extend(frame.ends(state));
+        }
+        self.last = Some(frame);
+        if self.looks.is_full() {
+            self.looks = Looks::default();
+        }
+        grid
+    }
+}
+
+fn decors(ws: &Workspace) -> BTreeMap<ViewId, Decor<'_>> {
+    let views = ws.geometry.visible_windows().map(ViewId::Body);
+    let views = views.filter(|_| ws.session.client.node().is_some());
+    views.map(|view| (view, ws.decor(view))).collect()
+}
+
+/// Returns the selections of the visible bodies and the focused view, where there are several.
+fn multiple_selections(ws: &Workspace) -> BTreeMap<ViewId, Selections> {
+    let views = ws
+        .geometry
+        .visible_windows()
+        .map(ViewId::Body)
+        .chain(ws.focus);
+    let views = views.filter(|_| ws.session.is_attached());
+    let all = views.map(|view| (view, ws.selections(view)));
+    all.filter(|(_, selections)| selections.len() > 1).collect()
+}

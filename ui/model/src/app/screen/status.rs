@@ -1,0 +1,199 @@
+//! The status text in the top row.
+
+use apex_core::ids::{SERVER, TermId, ViewId};
+use apex_core::model::decoration::Kind;
+use apex_core::replica::sharing;
+use apex_core::text::Span;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::notices::Notices;
+use crate::app::input::intent::Intent;
+use crate::app::terminal::{self, copy, win};
+use crate::app::tools::questions;
+use crate::app::workspace::Workspace;
+use crate::view::Status;
+
+/// The status, and the part of it that can be clicked.
+pub(crate) struct StatusLine {
+    pub(crate) status: Status,
+    /// The names of the running commands with which the text starts. May be empty.
+    commands: String,
+}
+
+/// Chooses the most important thing to show. `warning` is about the connection or lost text.
+/// `hint` says how to finish for a waiting program, and hides notices that are not alarms.
+/// `is_block` is whether the selections are the lines of one block.
+pub(crate) fn line(
+    ws: &Workspace,
+    notices: &Notices,
+    warning: Option<String>,
+    progress: Option<String>,
+    hint: Option<String>,
+    is_block: bool,
+) -> StatusLine {
+    let alone = |status| StatusLine {
+        status,
+        commands: String::new(),
+    };
+    if let Some(mut status) = urgent_status(ws, warning, progress) {
+        if let Some(hint) = hint.filter(|_| !status.is_alarm) {
+            status.text = format!("{} | {hint}", status.text);
+        }
+        return alone(status);
+    }
+    let notice = notices.status(ws.geometry.size.width);
+    let notice = notice
+        .filter(|it| it.is_alarm || hint.is_none())
+        .or(hint.map(plain));
+    let notice = notice.or_else(|| questions::reminder(ws).map(plain));
+    let annotation = selection_count(ws)
+        .filter(|_| !is_block)
+        .or_else(|| diagnostic_status(ws))
+        .map(plain);
+    let commands = running_commands(ws);
+    let status = match (notice, annotation.or_else(|| annotation_status(ws))) {
+        (Some(notice), _) if notice.is_alarm => return alone(notice),
+        (_, Some(annotation)) => return alone(annotation),
+        (Some(notice), None) if commands.is_empty() => notice,
+        (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),
+        (None, None) => plain(commands.clone()),
+    };
+    StatusLine { status, commands }
+}
+
+const fn plain(text: String) -> Status {
+    let is_alarm = false;
+    Status { text, is_alarm }
+}
+
+const fn alarm(text: String) -> Status {
+    let is_alarm = true;
+    Status { text, is_alarm }
+}
+
+/// Returns a status that hides notices, annotations and running commands.
+fn urgent_status(
+    ws: &Workspace,
+    warning: Option<String>,
+    progress: Option<String>,
+) -> Option<Status> {
+    if !ws.message.text.is_empty() {
+        let text = ws.relative(&ws.message.text);
+        let is_alarm = ws.message.is_alarm;
+        return Some(Status { text, is_alarm });
+    }
+    if !ws.session.is_attached() {
+        return Some(plain("attaching".into()));
+    }
+    if let Some(status) = warning.map(alarm).or(progress.map(plain)) {
+        return Some(status);
+    }
+    if ws.session.is_viewer() {
+        return copy::is_active(ws).then(|| plain(copy::HINT.into()));
+    }
+    if !ws.session.client.can_lead() {
+        return Some(alarm(ws.session.watching_message()));
+    }
+    let terminal = ws.focus.and_then(|view| ws.terminal(view));
+    if let Some(warning) = terminal.and_then(|(id, _)| ws.session.delivery.warning(id)) {
+        return Some(alarm(warning));
+    }
+    if let Some(warning) = ws.focus.and_then(|view| win::warning(ws, view)) {
+        return Some(alarm(warning.into()));
+    }
+    if copy::is_active(ws) {
+        return Some(plain(copy::HINT.into()));
+    }
+    if ws.focus.is_some_and(|view| win::is_input_hidden(ws, view)) {
+        return Some(alarm(
+            "hidden input: keys go directly to the program".into(),
+        ));
+    }
+    focus_status(ws).map(plain)
+}
+
+fn selection_count(ws: &Workspace) -> Option<String> {
+    let count = ws.selections(ws.focus?).len();
+    (count > 1).then(|| format!("{count} selections; Esc keeps one"))
+}
+
+/// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
+fn focus_status(ws: &Workspace) -> Option<String> {
+    let view = ws.focus?;
+    if let Some((_, term)) = ws.terminal(view) {
+        return Some(terminal::status(ws, term));
+    }
+    let leader = ws.session.leader_of(ws.state().buffer_of(view)?);
+    if leader == SERVER && ws.session.is_leading() {
+        return Some("this file is being read".into());
+    }
+    (leader != ws.node().attachment() && !sharing::shares(ws.state(), leader)).then(|| {
+        format!(
+            "this buffer is led by {}; type to request it",
+            ws.session.name_of(leader)
+        )
+    })
+}
+
+/// Returns the most severe diagnostic at the cursor, which may not fit at the end of its line.
+fn diagnostic_status(ws: &Workspace) -> Option<String> {
+    let (id, _, view) = ws.text(ws.focus?)?;
+    let items = ws
+        .decorations
+        .layers(id)
+        .flat_map(|layer| layer.touching(Span::at(view.dot.q0)));
+    let diagnostics = items.filter_map(|item| match item.kind {
+        Kind::Diagnostic(severity) => Some((severity, item.text.lines().next()?)),
+        _ => None,
+    });
+    diagnostics
+        .max()
+        .map(|(severity, line)| format!("{}: {line}", severity.name()))
+}
+
+/// Returns the most severe annotation at the cursor.
+fn annotation_status(ws: &Workspace) -> Option<Status> {
+    let (_, buffer, view) = ws.text(ws.focus?)?;
+    let q = view.dot.q0;
+    let layers = buffer.layers();
+    let (_, worst) = layers
+        .flat_map(|(_, _, layer)| layer.touching(Span::at(q)))
+        .filter(|(_, note)| !note.message.is_empty())
+        .max_by_key(|(_, note)| note.severity)?;
+    let line = worst.message.lines().next().unwrap_or_default();
+    Some(plain(line.to_owned()))
+}
+
+pub(crate) fn has_running_commands(ws: &Workspace) -> bool {
+    !running_commands(ws).is_empty()
+}
+
+/// Returns the names of the running commands, separated by spaces.
+fn running_commands(ws: &Workspace) -> String {
+    let state = ws.state();
+    let running = state.meta().processes.iter();
+    // Programs in terminals have windows that show them.
+    let running = running.filter(|(id, _)| state.term(TermId::new(id.raw())).is_none());
+    let names: Vec<&str> = running
+        .map(|(_, process)| process)
+        .filter_map(|p| p.command.split_whitespace().next())
+        .collect();
+    names.join(" ")
+}
+
+/// Returns `Kill` if column `x` of the top row is on the name of a running command.
+pub(crate) fn kill_at(ws: &Workspace, line: &StatusLine, x: u16) -> Option<Intent> {
+    let StatusLine { status, commands } = line;
+    // The status is right-aligned and followed by a space.
+    let start = usize::from(ws.geometry.size.width).saturating_sub(status.text.width() + 1);
+    let column = usize::from(x).checked_sub(start)?;
+    let mut end = 0;
+    let path = commands.split_whitespace().find(|name| {
+        end += name.width() + 1;
+        column < end
+    })?;
+    Some(Intent::command(
+        ViewId::Top,
+        format!("Kill {}", path.rsplit('/').next()?),
+    ))
+}

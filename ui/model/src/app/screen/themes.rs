@@ -1,0 +1,187 @@
+//! Chooses the theme from the session's setting and the terminal's background, and runs `Theme`.
+
+use std::sync::Arc;
+
+use apex_config::settings::THEME;
+use apex_core::exec::{Kind, kind_of};
+use apex_core::ids::RequestId;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::records;
+use apex_core::protocol::v2::ClientMessage;
+use apex_core::text::name;
+
+use crate::app::input::intent::Intent;
+use crate::app::workspace::Workspace;
+use crate::theme::scheme::Scheme;
+use crate::theme::{self, Files, Surroundings, Theme, ThemeError, rgb};
+
+#[derive(Debug, Default)]
+pub(crate) struct Themes {
+    surroundings: Option<Surroundings>,
+    /// The name that was last loaded, or `None` to load again.
+    name: Option<String>,
+    scheme: Option<Arc<Scheme>>,
+    /// Whether the daemon has been sent the scheme's colours since this UI began to lead.
+    is_reported: bool,
+    preview: Option<Preview>,
+}
+
+/// A theme that only this UI shows, in place of the session's.
+#[derive(Debug)]
+struct Preview {
+    name: String,
+    scheme: Result<Arc<Scheme>, ThemeError>,
+    /// The request that makes it the session's theme. It stays until the reply, to avoid a flash.
+    request: Option<RequestId>,
+}
+
+impl Themes {
+    pub(crate) fn configure(&mut self, surroundings: Surroundings) {
+        self.surroundings = Some(surroundings);
+        self.name = None;
+        self.preview = None;
+    }
+
+    pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
+        let preview = self.preview.as_ref().filter(|_| self.required().is_none());
+        let previewed = preview.and_then(|preview| preview.scheme.as_ref().ok());
+        previewed.or(self.scheme.as_ref())
+    }
+
+    /// Returns the name and description of each theme.
+    pub(crate) fn list(&self) -> Vec<(String, String)> {
+        self.files().themes()
+    }
+
+    /// Loads the theme if the setting has changed.
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        let Some(Surroundings { background, .. }) = self.surroundings else {
+            return;
+        };
+        let name = self.required().unwrap_or(current(ws));
+        if self.name.as_deref() != Some(name) {
+            self.name = Some(name.into());
+            let loaded = self.load(name).or_else(|error| {
+                ws.error(&error);
+                self.load(default(ws))
+            });
+            self.scheme = loaded.ok().map(Arc::new);
+            self.is_reported = false;
+        }
+        let may_report = ws.session.is_leading() && !ws.session.is_offline();
+        if let Some(scheme) = self
+            .scheme
+            .as_ref()
+            .filter(|_| may_report && !self.is_reported)
+        {
+            store(
+                ws,
+                records::TERMINAL_COLOURS.key(),
+                &scheme.report(background),
+            );
+        }
+        self.is_reported = may_report;
+    }
+
+    /// Shows the theme that is selected in the picker, or else the session's.
+    pub(crate) fn preview(&mut self, ws: &mut Workspace, selected: Option<&str>) {
+        let Some(name) = selected else {
+            let is_awaited = |request| ws.session.checked.contains(&request);
+            self.preview
+                .take_if(|preview| !preview.request.is_some_and(is_awaited));
+            return;
+        };
+        if self.preview.as_ref().is_none_or(|old| old.name != name) {
+            self.preview = Some(Preview {
+                name: name.into(),
+                scheme: self.load(name).map(Arc::new),
+                request: None,
+            });
+        }
+        if let Some(Err(error)) = self.preview.as_ref().map(|preview| &preview.scheme) {
+            ws.error(error);
+        }
+    }
+
+    /// Runs `Theme NAME`, which also reloads the theme's file.
+    pub(crate) fn choose(&mut self, ws: &mut Workspace, name: &str) {
+        let scheme = match self.load(name) {
+            Ok(scheme) => scheme,
+            Err(error) => return ws.error(&error),
+        };
+        if !ws.require_full_ui() || !ws.require_connection() {
+            return;
+        }
+        ws.info(match (&scheme.warning, self.required()) {
+            (Some(warning), _) => format!("skipped {warning}"),
+            (None, Some(_)) => format!("theme {name} needs a terminal with 256 colours"),
+            (None, None) => format!("to keep it, add theme = {name:?} to Settings"),
+        });
+        self.name.take_if(|current| current == name);
+        self.preview = Some(Preview {
+            name: name.into(),
+            scheme: Ok(Arc::new(scheme)),
+            request: store(ws, THEME, name),
+        });
+    }
+
+    /// Completes the argument of `Theme`, if that is the command in a line.
+    pub(crate) fn complete(&self, line: &str) -> Option<Intent> {
+        let (start, typed) = name::last_word(line);
+        if kind_of(line[..start].trim()) != Kind::Themes {
+            return None;
+        }
+        let names = self.list().into_iter().map(|(name, _)| name);
+        let candidates = names.filter(|name| name.starts_with(&typed)).collect();
+        Some(Intent::Suggest { typed, candidates })
+    }
+
+    /// Returns the only theme that the terminal can show, if it has few colours.
+    fn required(&self) -> Option<&'static str> {
+        self.surroundings?.depth.required_theme()
+    }
+
+    fn files(&self) -> Files {
+        self.surroundings.map_or(Files::NONE, |known| known.files)
+    }
+
+    fn load(&self, name: &str) -> Result<Scheme, ThemeError> {
+        let background = self.surroundings.map(|known| known.background);
+        theme::load(name, background.is_some_and(rgb::is_light), self.files())
+    }
+}
+
+/// Returns the name of the session's theme.
+pub(crate) fn current(ws: &Workspace) -> &str {
+    ws.session.setting(THEME).unwrap_or(default(ws))
+}
+
+fn default(ws: &Workspace) -> &'static str {
+    if ws.session.is_acme() { "acme" } else { "auto" }
+}
+
+/// Returns the session's theme for a front end that knows only [`Theme`].
+pub(crate) fn built_in(ws: &Workspace) -> Theme {
+    ws.session
+        .setting(THEME)
+        .and_then(Theme::named)
+        .unwrap_or_default()
+}
+
+/// Changes a setting, and returns the request unless it already has the value.
+fn store(ws: &mut Workspace, key: &str, value: &str) -> Option<RequestId> {
+    if ws.session.setting(key) == Some(value) {
+        return None;
+    }
+    let op = MetaOp::Setting {
+        key: key.into(),
+        value: Some(value.into()),
+    };
+    let id = ws
+        .session
+        .request(|request| ClientMessage::MetaRequest { request, op });
+    if key == THEME {
+        ws.session.checked.insert(id);
+    }
+    Some(id)
+}

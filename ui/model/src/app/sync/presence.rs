@@ -1,0 +1,139 @@
+//! Tells the session's other UIs where this one is, and describes where they are.
+
+pub(crate) mod follow;
+pub(crate) mod peers;
+
+use std::collections::BTreeMap;
+
+use apex_core::editing::Selections;
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::protocol::v2::extension::call::SelectionList;
+use apex_core::protocol::v2::extension::presence::{
+    Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
+};
+use apex_core::replica::anchor::{Anchor, Gravity};
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::app::terminal::attention;
+use crate::app::windows::geometry::catalog::last_component;
+use crate::app::workspace::Workspace;
+use crate::view::Frame;
+use crate::view::cursors::Peer;
+use crate::view::file_row::shortened;
+
+const PLACE_WIDTH_MAX: usize = 20;
+
+/// Reports this UI's position if another UI is connected. `frame` is what the user sees.
+pub(crate) fn report(ws: &mut Workspace, frame: &Frame) {
+    if ws.peers.others.is_empty() {
+        return;
+    }
+    let mut position = Position::default();
+    position.window = ws.window_for(ws.command_view());
+    position.following = ws.peers.following;
+    let visible = ws.geometry.visible_windows();
+    position.visible = visible.take(WINDOW_COUNT_MAX).collect();
+    if let Some(window) = position.window.filter(|_| position.following.is_none()) {
+        add_selections(ws, frame, window, &mut position);
+    }
+    ws.peers.report(&mut ws.session, position);
+}
+
+fn add_selections(ws: &Workspace, frame: &Frame, window: WindowId, position: &mut Position) {
+    let view = ViewId::Body(window);
+    // A terminal's text changes without edits, so its positions could not be moved.
+    let Some((id, _, shown)) = ws.text(view).filter(|_| ws.terminal(view).is_none()) else {
+        return;
+    };
+    let node = ws.node();
+    let all = ws.selections(view);
+    let first = all.primary_index().saturating_sub(SELECTION_COUNT_MAX / 2);
+    let nearest = all[first..].iter().take(SELECTION_COUNT_MAX).copied();
+    let nearest = Selections::new(nearest, all.primary_index() - first);
+    let Some((nearest, logged)) = nearest.zip(ws.state().buffer(id)) else {
+        return;
+    };
+    // Other UIs lack this one's draft.
+    let revision = node.revision(id).logged();
+    let nearest = Anchor::new(revision, nearest, Gravity::Inward).get(node);
+    position.selections = SelectionList::new(id, logged.version(), &nearest);
+    if let Some(mut viewport) = frame.viewports().find(|it| it.window == window) {
+        viewport.advance(node);
+        let is_away = !(viewport.at.q0..=viewport.at.q1).contains(&nearest.primary().head);
+        let origin = || Anchor::new(revision, shown.origin, Gravity::Left).get(node);
+        position.origin = is_away.then(origin);
+    }
+}
+
+/// Returns the other UIs' selections. Those for a version that has yet to arrive are left out.
+pub(crate) fn cursors(ws: &Workspace) -> Vec<Peer<'_>> {
+    let others = ws.peers.others.iter();
+    let peers = others.filter_map(|other| {
+        let list = other.position.selections.as_ref()?;
+        let is_current = ws.state().buffer(list.buffer)?.version() == list.version;
+        let selections = list.selections().filter(|_| is_current)?;
+        let revision = ws.node().revision(list.buffer).with_version(list.version);
+        Some(Peer {
+            name: &other.name,
+            number: other.number,
+            buffer: list.buffer,
+            selections: Anchor::new(revision, selections, Gravity::Left).get(ws.node()),
+        })
+    });
+    peers.collect()
+}
+
+/// Says who else is connected, in as much detail as fits in two fifths of the top row.
+pub(crate) fn summary(ws: &Workspace) -> Option<String> {
+    if let Some(followed) = ws.peers.followed() {
+        return Some(format!("following {}", followed.name));
+    }
+    let others = &ws.peers.others;
+    // A message needs the room.
+    if others.is_empty() || !ws.message.text.is_empty() {
+        return None;
+    }
+    let mut groups: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for other in others {
+        let group = match place(ws, other) {
+            _ if other.id.is_viewer() => " viewing".into(),
+            Some(place) => format!(" in {}", shortened(&place, PLACE_WIDTH_MAX)),
+            None => String::new(),
+        };
+        groups.entry(group).or_default().push(&other.name);
+    }
+    let groups = groups.iter().map(|(group, names)| names.join(", ") + group);
+    let names = others.iter().map(|other| other.name.as_str());
+    let texts = [
+        Vec::from_iter(groups).join("; "),
+        Vec::from_iter(names).join(", "),
+    ];
+    let room = usize::from(ws.geometry.size.width) * 2 / 5;
+    let fitting = texts.into_iter().find(|text| text.width() <= room);
+    Some(fitting.unwrap_or_else(|| format!("{} UIs", others.len() + 1)))
+}
+
+/// Describes another UI for the list that `Follow` shows.
+pub(crate) fn detail(ws: &Workspace, other: &Participant) -> String {
+    let leader = other.position.following;
+    let parts = [
+        place(ws, other).map(|place| format!("in {place}")),
+        leader.map(|id| match ws.peers.get(id) {
+            Some(leader) => format!("follows {}", leader.name),
+            None => "follows you".into(),
+        }),
+        other.id.is_viewer().then(|| "read-only".into()),
+    ];
+    Vec::from_iter(parts.into_iter().flatten()).join(", ")
+}
+
+/// Returns the short name of the window that another UI is in.
+fn place(ws: &Workspace, other: &Participant) -> Option<String> {
+    let window = other.position.window?;
+    let (_, buffer, _) = ws.text(ViewId::Body(window))?;
+    let name = || match last_component(buffer.name()) {
+        "" => "(unnamed)".into(),
+        name => name.into(),
+    };
+    Some(attention::title(ws, window).unwrap_or_else(name))
+}

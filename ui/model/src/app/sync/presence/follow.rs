@@ -1,0 +1,140 @@
+//! `Follow`: keeps this UI's focus, cursor and scroll position at another UI's.
+
+use apex_core::exec::{Kind, kind_of};
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::buffer::View;
+use apex_core::protocol::v2::extension::call::SelectionList;
+use apex_core::protocol::v2::extension::presence::{Participant, Position};
+use apex_core::text::{Span, name};
+
+use crate::app::input::intent::Intent;
+use crate::app::windows;
+use crate::app::windows::scroll::{Reveal, reveal};
+use crate::app::workspace::Workspace;
+use crate::input::{Edit, Input};
+
+#[derive(Debug, Default)]
+pub(crate) struct Follow {
+    /// The place to which this UI was last moved.
+    last: Option<Place>,
+    /// The focused view before the user's last input, until it is known whether that moved it.
+    before: Option<View>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Place {
+    window: WindowId,
+    cursor: Option<u64>,
+    origin: Option<u64>,
+}
+
+impl Follow {
+    /// Runs `Follow NAME`. Returns false if there is no name and the user has to pick one.
+    pub(crate) fn start(&mut self, ws: &mut Workspace, name: &str) -> bool {
+        let others = &ws.peers.others;
+        let mut candidates: Vec<&Participant> = others.iter().collect();
+        if others.iter().any(|it| it.name == name) {
+            candidates.retain(|it| it.name == name);
+        } else if name.is_empty() && others.iter().any(|it| !it.id.is_viewer()) {
+            candidates.retain(|it| !it.id.is_viewer());
+        } else {
+            candidates.retain(|it| it.name.starts_with(name));
+        }
+        match candidates[..] {
+            _ if others.is_empty() => ws.error(&"no other UI is connected to this session"),
+            [only] => (ws.peers.following, *self) = (Some(only.id), Self::default()),
+            _ if name.is_empty() => return false,
+            _ => {
+                let all = Vec::from_iter(others.iter().map(|it| it.name.as_str())).join(", ");
+                ws.error(&format!("no UI is named {name}; the others are {all}"));
+            }
+        }
+        true
+    }
+
+    /// Notes any input, before it is routed.
+    pub(crate) fn before_input(&mut self, ws: &Workspace) {
+        if ws.peers.following.is_some() {
+            self.before = focused(ws);
+        }
+    }
+
+    /// Stops following if the user has moved, and otherwise catches up with the other UI.
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        if ws.peers.following.is_none() {
+            return;
+        }
+        // When a window is closed, the focus moves without the user.
+        let last = self
+            .last
+            .filter(|it| ws.state().window(it.window).is_some());
+        let has_left = last.is_some_and(|it| ws.focus != Some(ViewId::Body(it.window)));
+        if has_left || self.before.take().is_some_and(|it| Some(it) != focused(ws)) {
+            ws.peers.following = None;
+        } else if let Some(place) = target(ws).filter(|place| Some(*place) != last) {
+            go_to(ws, place, last.is_some_and(|it| it.window == place.window));
+            self.last = Some(place);
+        }
+    }
+}
+
+/// Stops following at a key for the window, whose effect may be queued or invisible.
+pub(crate) fn on_window_input(ws: &mut Workspace, input: &Input) {
+    if matches!(input, Input::Key(_) | Input::Edit(_)) && *input != Input::Edit(Edit::Copy) {
+        ws.peers.following = None;
+    }
+}
+
+/// Completes the argument of `Follow`.
+pub(crate) fn complete(ws: &Workspace, line: &str) -> Option<Intent> {
+    let (start, typed) = name::last_word(line);
+    if kind_of(line[..start].trim()) != Kind::Follow {
+        return None;
+    }
+    let names = ws.peers.others.iter().map(|it| it.name.clone());
+    let candidates = names.filter(|name| name.starts_with(&typed)).collect();
+    Some(Intent::Suggest { typed, candidates })
+}
+
+fn focused(ws: &Workspace) -> Option<View> {
+    Some(ws.text(ws.focus?)?.2)
+}
+
+/// Returns the place of the followed UI, or of the one that it follows. A circle has none.
+fn target(ws: &Workspace) -> Option<Place> {
+    let next = |it: &&Participant| ws.peers.get(it.position.following?);
+    let chain = std::iter::successors(ws.peers.followed(), next);
+    let mut chain = chain.take(ws.peers.others.len()).map(|it| &it.position);
+    let position: &Position = chain.find(|it| it.following.is_none())?;
+    let window = position.window?;
+    let (id, buffer, _) = ws.text(ViewId::Body(window))?;
+    let list = position.selections.as_ref();
+    let list = list.filter(|it| (it.buffer, it.version) == (id, buffer.version()));
+    let selections = list.and_then(SelectionList::selections);
+    let len = buffer.text().len();
+    Some(Place {
+        window,
+        cursor: selections.map(|it| it.primary().head.min(len)),
+        origin: list.and(position.origin).map(|q| q.min(len)),
+    })
+}
+
+fn go_to(ws: &mut Workspace, place: Place, is_same_window: bool) {
+    let view = ViewId::Body(place.window);
+    if let Some(q) = place.cursor {
+        ws.set_dot(view, Span::at(q));
+    }
+    if !is_same_window {
+        windows::show(ws, place.window);
+        ws.arrange();
+    }
+    let text = ws.flow(view).zip(ws.text(view));
+    // The other UI's rows may break elsewhere.
+    let top =
+        text.and_then(|((flow, _), (_, it, _))| Some(flow.row_start(it.text(), place.origin?)));
+    match (top, place.cursor) {
+        (Some(top), _) => ws.set_origin(view, top),
+        (None, Some(q)) => reveal(ws, view, q, Reveal::Cursor),
+        (None, None) => {}
+    }
+}

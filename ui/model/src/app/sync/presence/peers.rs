@@ -1,0 +1,89 @@
+//! The session's other UIs, as the daemon last listed them.
+
+use apex_core::ids::{AttachmentId, RequestId, WindowId};
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::presence::{Participant, Position, PresenceRequest};
+use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::replica::client::ClientEvent;
+use apex_core::replica::node::Node;
+
+use crate::app::sync::session::Session;
+
+#[derive(Debug, Default)]
+pub(crate) struct Peers {
+    /// The name that the user chose for this UI.
+    pub(crate) name: Option<String>,
+    subscription: Option<RequestId>,
+    /// Empty while offline.
+    pub(crate) others: Vec<Participant>,
+    /// The position that the daemon has of this UI.
+    reported: Position,
+    /// The UI that this one follows.
+    pub(crate) following: Option<AttachmentId>,
+}
+
+impl Peers {
+    /// Keeps the subscription alive. Returns the name of the followed UI if that has just left.
+    pub(crate) fn receive(&mut self, session: &mut Session, event: &ClientEvent) -> Option<String> {
+        match event {
+            ClientEvent::Welcome | ClientEvent::Resumed
+                if session.client.daemon_features().has(Feature::Presence) =>
+            {
+                let id = session.client.next_request();
+                let name = self.name.clone();
+                let join = Request::Presence(PresenceRequest::Join(name));
+                session.extensions.push((id, join));
+                (self.subscription, self.reported) = (Some(id), Position::default());
+                None
+            }
+            ClientEvent::Reply {
+                request,
+                answer: Ok(answer),
+            } if self.subscription == Some(*request) => {
+                let followed = self.followed().map(|it| it.name.clone());
+                self.others = payload::decode(answer).ok()?;
+                self.others
+                    .retain(|it| it.id != session.node().attachment());
+                if self.others.is_empty() {
+                    self.reported = Position::default();
+                }
+                let has_left = self.followed().is_none();
+                self.following.take_if(|_| has_left).and(followed)
+            }
+            _ => None,
+        }
+    }
+
+    /// Moves the positions through new edits.
+    pub(crate) fn advance(&mut self, node: &Node) {
+        let others = self.others.iter_mut().map(|it| &mut it.position);
+        for position in others.chain([&mut self.reported]) {
+            position.advance(node);
+        }
+    }
+
+    /// Sends this UI's position, unless the daemon can work it out from the last one.
+    pub(super) fn report(&mut self, session: &mut Session, position: Position) {
+        self.reported.advance(session.node());
+        if position != self.reported {
+            self.reported = position.clone();
+            let report = Request::Presence(PresenceRequest::Move(position));
+            session.extensions.push((RequestId::default(), report));
+        }
+    }
+
+    pub(super) fn get(&self, id: AttachmentId) -> Option<&Participant> {
+        self.others.iter().find(|it| it.id == id)
+    }
+
+    pub(super) fn followed(&self) -> Option<&Participant> {
+        self.get(self.following?)
+    }
+
+    /// Returns whether another UI, other than a viewer, has a window on its screen or has not said.
+    pub(crate) fn may_show(&self, window: WindowId) -> bool {
+        let editors = self.others.iter().filter(|it| !it.id.is_viewer());
+        let mut screens = editors.map(|it| &it.position.visible);
+        self.others.is_empty() || screens.any(|all| all.is_empty() || all.contains(&window))
+    }
+}

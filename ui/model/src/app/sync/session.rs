@@ -1,0 +1,199 @@
+//! The protocol client and its outgoing messages.
+
+use std::collections::BTreeSet;
+
+use apex_core::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, TermId};
+use apex_core::model::records::{RETURNED_AS, SUCCESSOR};
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
+use apex_core::replica::client::Client;
+use apex_core::replica::node::Node;
+use apex_core::replica::sharing;
+use apex_core::replica::viewer::READ_ONLY;
+
+use crate::app::terminal::delivery::{Delivery, Outgoing};
+
+#[derive(Debug)]
+pub(crate) struct Session {
+    pub(crate) client: Client,
+    pub(crate) outbox: Vec<ClientMessage>,
+    /// Sent after the outbox.
+    pub(crate) extensions: Vec<(RequestId, Request)>,
+    /// Requests whose reply matters only if it is an error, which is then shown.
+    pub(crate) checked: BTreeSet<RequestId>,
+    pub(crate) delivery: Delivery,
+    /// Whether the UI attached with `--watch`, or is a viewer.
+    pub(crate) is_watcher: bool,
+    /// All that this UI has had. It gets another after a long disconnection.
+    pub(crate) attachments: BTreeSet<AttachmentId>,
+}
+
+impl Session {
+    pub(crate) fn new(hello: Hello) -> Self {
+        Self {
+            is_watcher: hello.takeover == Takeover::Watch,
+            client: Client::new(hello),
+            outbox: Vec::new(),
+            extensions: Vec::new(),
+            delivery: Delivery::default(),
+            checked: BTreeSet::new(),
+            attachments: BTreeSet::new(),
+        }
+    }
+
+    /// Tells the other UIs which expired attachments were this UI's, so that Undo keeps its edits.
+    pub(crate) fn claim_attachments(&mut self) {
+        let present = self.node().attachment();
+        self.attachments.insert(present);
+        for earlier in self.attachments.clone() {
+            let record = RETURNED_AS.at(earlier);
+            let is_known = record.get(self.node().state().meta()) == Some(present);
+            if earlier != present && !is_known && self.client.is_sharing() {
+                let op = record.set(present).into();
+                self.request(|request| ClientMessage::MetaRequest { request, op });
+            }
+        }
+    }
+
+    /// Returns whether the first snapshot has arrived.
+    pub(crate) const fn is_attached(&self) -> bool {
+        self.client.node().is_some()
+    }
+
+    pub(crate) fn is_leading(&self) -> bool {
+        self.client.is_leading()
+    }
+
+    /// Returns whether this UI shares the session with another.
+    pub(crate) fn has_company(&self) -> bool {
+        self.client.is_sharing() && {
+            let state = self.node().state();
+            let own = self.node().attachment();
+            // A UI that was killed stays attached for its grace period.
+            let is_replaced = |ui| SUCCESSOR.at(ui).get(state.meta()) == Some(own);
+            sharing::uis(state).any(|ui| ui != own && !is_replaced(ui))
+        }
+    }
+
+    /// Returns whether the daemon has admitted this UI only as a viewer.
+    pub(crate) fn is_viewer(&self) -> bool {
+        (self.client.welcome()).is_some_and(|it| it.attachment.is_viewer())
+    }
+
+    pub(crate) fn is_offline(&self) -> bool {
+        self.client.is_disconnected()
+    }
+
+    pub(crate) const fn node(&self) -> &Node {
+        self.client.node().expect("the session is attached")
+    }
+
+    pub(crate) const fn node_mut(&mut self) -> &mut Node {
+        self.client.node_mut().expect("the session is attached")
+    }
+
+    /// Returns whether the session uses acme's keys and layout.
+    pub(crate) fn is_acme(&self) -> bool {
+        self.client
+            .node()
+            .is_some_and(|node| apex_core::model::preset::is_acme(node.state()))
+    }
+
+    pub(crate) fn setting(&self, key: &str) -> Option<&str> {
+        self.client
+            .node()?
+            .state()
+            .meta()
+            .settings
+            .get(key)
+            .map(String::as_str)
+    }
+
+    /// Returns whether a switch that is off by default is on.
+    pub(crate) fn is_on(&self, key: &str) -> bool {
+        self.setting(key).and_then(apex_core::model::switch::truth) == Some(true)
+    }
+
+    /// Queues a message after the entries appended so far. Does nothing while offline.
+    pub(crate) fn send(&mut self, message: ClientMessage) {
+        if !self.is_offline() {
+            self.client.flush(&mut self.outbox);
+            self.outbox.push(message);
+        }
+    }
+
+    pub(crate) fn request(
+        &mut self,
+        message: impl FnOnce(RequestId) -> ClientMessage,
+    ) -> RequestId {
+        let id = self.client.next_request();
+        self.send(message(id));
+        id
+    }
+
+    /// Sends input to a terminal, now or after the next reconnect.
+    pub(crate) fn type_into(&mut self, term: TermId, bytes: &[u8], now: Millis) {
+        self.delivery.push(&mut self.client, term, bytes);
+        self.deliver_input(now);
+    }
+
+    pub(crate) fn deliver_input(&mut self, now: Millis) {
+        let mut out = Outgoing {
+            client: &mut self.client,
+            messages: &mut self.outbox,
+            extensions: &mut self.extensions,
+        };
+        self.delivery.flush(&mut out, now);
+    }
+
+    /// Takes the numbered terminal input that nothing else has to precede.
+    pub(crate) fn take_numbered_input(&mut self) -> Vec<(RequestId, Request)> {
+        let input = self.extensions.iter().take_while(|(_, request)| {
+            self.outbox.is_empty() && matches!(request, Request::TerminalInput(_))
+        });
+        let count = input.count();
+        self.extensions.drain(..count).collect()
+    }
+
+    /// Takes the terminal input at the front of the outbox.
+    pub(crate) fn take_terminal_input(&mut self) -> Vec<ClientMessage> {
+        let is_input =
+            |message: &&ClientMessage| matches!(message, ClientMessage::TermInput { .. });
+        let count = self.outbox.iter().take_while(is_input).count();
+        self.outbox.drain(..count).collect()
+    }
+
+    pub(crate) fn leader_of(&self, buffer: BufferId) -> AttachmentId {
+        self.node()
+            .log()
+            .lease(Shard::Buffer(buffer))
+            .map_or(SERVER, |lease| lease.holder)
+    }
+
+    pub(crate) fn name_of(&self, attachment: AttachmentId) -> String {
+        if attachment == SERVER {
+            return "the daemon".into();
+        }
+        let attached = self.node().state().meta().attachments.get(&attachment);
+        match attached {
+            Some(attached) => format!("{attachment} ({})", attached.name),
+            None => attachment.to_string(),
+        }
+    }
+
+    pub(crate) fn watching_message(&self) -> String {
+        if self.is_viewer() {
+            return READ_ONLY.into();
+        }
+        // A displaced UI edits through proposals to the leader.
+        let keys = if self.is_watcher {
+            ""
+        } else {
+            "your keys still edit; "
+        };
+        format!(
+            "{keys}watching, led by {}; press F2 to take over",
+            self.name_of(self.client.leader())
+        )
+    }
+}

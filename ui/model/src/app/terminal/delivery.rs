@@ -1,0 +1,234 @@
+//! Delivers terminal input exactly once. Input is kept until the daemon confirms it, and is sent
+//! again after a reconnect. If its fate cannot be known, the terminal takes no more input until
+//! the user has been told.
+
+mod direct;
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{Millis, RequestId, TermId};
+use apex_core::limits;
+use apex_core::model::term::Term;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::terminal::{Input, Position};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
+use apex_core::replica::client::Client;
+
+use self::direct::DirectInput;
+
+/// How long after a key the daemon is asked to confirm it. A reply to each would delay the echo.
+const CONFIRM_MS: u64 = 250;
+/// The bytes up to which keys are combined into one request.
+const BATCH_LEN: usize = 1024;
+/// The most unconfirmed bytes for one terminal.
+const UNCONFIRMED_LEN_MAX: usize = 64 << 20;
+
+/// How input travels.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Transport {
+    /// The front end may not send extension requests, so input is not tracked.
+    #[default]
+    Untracked,
+    /// The daemon is too old to recognize repeated input.
+    Plain,
+    Numbered,
+}
+
+/// The queues that input is sent to.
+pub(crate) struct Outgoing<'a> {
+    pub(crate) client: &'a mut Client,
+    pub(crate) messages: &'a mut Vec<ClientMessage>,
+    pub(crate) extensions: &'a mut Vec<(RequestId, Request)>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Delivery {
+    pub(crate) transport: Transport,
+    pub(crate) direct: DirectInput,
+    streams: BTreeMap<TermId, Stream>,
+    /// The terminals that take no input, and why.
+    stopped: BTreeMap<TermId, String>,
+    confirm_at: Option<Millis>,
+    /// The id of the next stream. It starts at a random value.
+    pub(crate) next_stream: u64,
+}
+
+#[derive(Debug)]
+struct Stream {
+    /// The id of all its requests. Only errors and confirmations are answered.
+    request: RequestId,
+    /// Where `unconfirmed` starts.
+    start: Position,
+    unconfirmed: Vec<u8>,
+    /// How much of it was sent on this connection.
+    sent_len: usize,
+    /// How much of it the awaited confirmation covers.
+    awaited_len: Option<usize>,
+}
+
+impl Delivery {
+    pub(crate) const fn deadline(&self) -> Option<Millis> {
+        self.confirm_at
+    }
+
+    pub(crate) fn has_stopped(&self) -> bool {
+        !self.stopped.is_empty()
+    }
+
+    /// Returns the message for a terminal that takes no input.
+    pub(crate) fn warning(&self, term: TermId) -> Option<String> {
+        let why = self.stopped.get(&term)?;
+        Some(format!(
+            "keys may be lost; check, then press Ctrl-G ({why})"
+        ))
+    }
+
+    /// Lets a terminal take input again. Returns whether it was stopped.
+    pub(crate) fn resume(&mut self, term: TermId) -> bool {
+        self.stopped.remove(&term).is_some()
+    }
+
+    fn stop(&mut self, term: TermId, why: &str) {
+        self.streams.remove(&term);
+        self.stopped.insert(term, why.into());
+    }
+
+    /// Queues input for [`Self::flush`], unless the terminal is stopped.
+    pub(crate) fn push(&mut self, client: &mut Client, term: TermId, bytes: &[u8]) {
+        if self.stopped.contains_key(&term) {
+            return;
+        }
+        let next = self.next_stream.wrapping_add(1);
+        let stream = self.streams.entry(term).or_insert_with(|| Stream {
+            request: client.next_request(),
+            start: Position {
+                stream: std::mem::replace(&mut self.next_stream, next),
+                offset: 0,
+            },
+            unconfirmed: Vec::new(),
+            sent_len: 0,
+            awaited_len: None,
+        });
+        if stream.unconfirmed.len() + bytes.len() > UNCONFIRMED_LEN_MAX {
+            return self.stop(term, "more than 64 MiB of input");
+        }
+        stream.unconfirmed.extend(bytes);
+    }
+
+    /// Sends queued input, and asks for confirmation when that is due.
+    pub(crate) fn flush(&mut self, out: &mut Outgoing<'_>, now: Millis) {
+        let Some(node) = out.client.node().filter(|_| !out.client.is_disconnected()) else {
+            return;
+        };
+        let is_running = |term: &TermId| node.state().term(*term).is_some_and(Term::is_running);
+        self.streams.retain(|term, _| is_running(term));
+        self.stopped.retain(|term, _| is_running(term));
+        let is_due = self.confirm_at.take_if(|at| *at <= now).is_some();
+        for (term, stream) in &mut self.streams {
+            while stream.sent_len < stream.unconfirmed.len() {
+                stream.take_back(out);
+                stream.send(*term, self.transport, out);
+            }
+            if self.transport == Transport::Untracked {
+                stream.confirm(stream.sent_len);
+            } else if stream.sent_len > 0 && stream.awaited_len.is_none() {
+                if is_due {
+                    stream.awaited_len = Some(stream.sent_len);
+                    stream.send(*term, self.transport, out);
+                } else {
+                    self.confirm_at.get_or_insert(now.after(CONFIRM_MS));
+                }
+            }
+        }
+    }
+
+    pub(crate) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
+        self.direct.on_reply(request, answer);
+        let mut streams = self.streams.iter_mut();
+        let Some((&term, stream)) = streams.find(|(_, stream)| stream.request == request) else {
+            return;
+        };
+        match answer {
+            Ok(_) => {
+                let len = stream.awaited_len.take().unwrap_or(0);
+                stream.confirm(len);
+            }
+            // Either the program has exited, or the daemon is stopping and a reconnect follows.
+            Err(error) if error.code == ErrorCode::NotFound => {}
+            Err(error) => self.stop(term, &error.message),
+        }
+    }
+
+    pub(crate) fn on_disconnect(&mut self) {
+        self.direct.on_disconnect();
+        self.confirm_at = None;
+        for (term, stream) in std::mem::take(&mut self.streams) {
+            if self.transport == Transport::Plain && stream.sent_len > 0 {
+                self.stop(term, "the connection dropped");
+            } else {
+                self.streams.insert(
+                    term,
+                    Stream {
+                        sent_len: 0,
+                        awaited_len: None,
+                        ..stream
+                    },
+                );
+            }
+        }
+    }
+}
+
+impl Stream {
+    /// Takes back short input that has not left yet, so that a burst of keys needs few requests.
+    fn take_back(&mut self, out: &mut Outgoing<'_>) {
+        if let Some((request, Request::TerminalInput(input))) = out.extensions.last()
+            && *request == self.request
+            && (1..BATCH_LEN).contains(&input.bytes.len())
+        {
+            self.sent_len -= input.bytes.len();
+            out.extensions.pop();
+        }
+    }
+
+    /// Sends the next piece of input or, if there is none, a request for confirmation.
+    fn send(&mut self, term: TermId, transport: Transport, out: &mut Outgoing<'_>) {
+        let unsent = &self.unconfirmed[self.sent_len..];
+        let piece = &unsent[..unsent.len().min(limits::PIECE_LEN_MAX)];
+        let request = self.request;
+        let bytes = piece.to_vec().into();
+        let wants_reply = piece.is_empty();
+        if transport == Transport::Numbered {
+            let offset = self.start.offset + self.sent_len as u64;
+            let position = Some(Position {
+                offset,
+                ..self.start
+            });
+            let input = Input {
+                term,
+                position,
+                bytes,
+                wants_reply,
+            };
+            out.extensions
+                .push((request, Request::TerminalInput(input)));
+        } else if wants_reply {
+            // Any reply proves that earlier messages have arrived.
+            let query = Query::Files(Vec::new());
+            out.messages.push(ClientMessage::Query {
+                request,
+                session: None,
+                query,
+            });
+        } else {
+            out.messages.push(ClientMessage::TermInput { term, bytes });
+        }
+        self.sent_len += piece.len();
+    }
+
+    fn confirm(&mut self, len: usize) {
+        self.unconfirmed = self.unconfirmed.split_off(len);
+        self.start.offset += len as u64;
+        self.sent_len -= len;
+    }
+}

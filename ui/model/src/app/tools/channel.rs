@@ -1,0 +1,67 @@
+//! This UI's subscription to the channel that connects it to tools.
+
+use apex_core::ids::RequestId;
+use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::replica::client::ClientEvent;
+
+use crate::app::events::Effect;
+use crate::app::sync::session::Session;
+use crate::app::workspace::Workspace;
+
+#[derive(Debug)]
+pub(crate) enum Received {
+    /// A new subscription has started. Everything received or sent before is obsolete.
+    Reset,
+    Message(ToUi),
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Channel {
+    subscription: Option<RequestId>,
+}
+
+impl Channel {
+    /// Keeps the subscription alive, and returns the channel's share of an event.
+    pub(crate) fn receive(
+        &mut self,
+        session: &mut Session,
+        event: &ClientEvent,
+    ) -> Option<Received> {
+        match event {
+            ClientEvent::Welcome | ClientEvent::Resumed => {}
+            ClientEvent::Reply {
+                request,
+                answer: Ok(answer),
+            } if self.subscription == Some(*request) => match ToUi::from_answer(answer)? {
+                ToUi::Overflowed => {}
+                message => return Some(Received::Message(message)),
+            },
+            _ => return None,
+        }
+        let id = session.client.next_request();
+        self.subscription = Some(id);
+        session.extensions.push((id, Request::OpenChannel));
+        Some(Received::Reset)
+    }
+}
+
+/// Sends a message after the edits made so far. Does nothing while offline.
+pub(crate) fn send(session: &mut Session, message: ToTool) {
+    if !session.is_offline() {
+        session
+            .extensions
+            .push((RequestId::default(), Request::ToTool(message)));
+    }
+}
+
+/// Sends a message before the entries and requests that have not left yet.
+pub(crate) fn send_ahead(ws: &mut Workspace, message: ToTool) {
+    // The daemon ignores the messages of a UI that has not subscribed.
+    let is_subscription =
+        |(_, request): &mut (RequestId, Request)| *request == Request::OpenChannel;
+    let earlier = ws.session.extensions.extract_if(.., is_subscription);
+    let requests = earlier.chain([(RequestId::default(), Request::ToTool(message))]);
+    ws.effects
+        .extend(requests.map(|(id, request)| Effect::Request(id, request)));
+}

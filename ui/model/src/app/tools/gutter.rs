@@ -1,0 +1,39 @@
+//! Clicks in the gutter of a file, for the tool that has asked for them.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::records::GUTTER_CLICK;
+use apex_core::text::wildcard;
+
+use crate::app::input::intent::Intent;
+use crate::app::workspace::Workspace;
+use crate::input::{Button, Mouse, MouseKind};
+use crate::layout::Target;
+
+/// Returns the command for a press beside a line, if a tool that may read the file has one.
+pub(crate) fn click(ws: &Workspace, mouse: Mouse) -> Option<Intent> {
+    let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
+        return None;
+    };
+    let ((_, buffer, shown), area) = ws.text(view).zip(ws.geometry.text_area(view))?;
+    let is_shared_file = buffer.kind() == BufferKind::File && !buffer.is_private();
+    if mouse.kind != MouseKind::Down(Button::First) || mouse.x >= area.x || !is_shared_file {
+        return None;
+    }
+    let subject = format!("buffer:{}", buffer.name());
+    let mut offers = GUTTER_CLICK.members(ws.state().meta());
+    let (tool, (line, _)) = offers.find(|(_, (_, scopes))| {
+        let mut scopes = scopes.iter();
+        scopes.any(|scope| wildcard::matches(scope, &subject))
+    })?;
+    let text = buffer.text();
+    let at = (shown.origin, mouse.y.checked_sub(area.y)?);
+    let start = ws.flow(view)?.0.read_row(text, at, |row| row.start)?;
+    Some(Intent::Run(Invocation::Tool {
+        view,
+        place: Some((buffer.version(), text.line_content(start))),
+        tool: tool.into(),
+        text: line.into(),
+    }))
+}

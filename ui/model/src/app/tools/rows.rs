@@ -1,0 +1,287 @@
+//! The rows of tools' panels: keys and clicks on them, and keeping the current one in view.
+//!
+//! Moving among the rows is local. Everything else runs one of the tool's commands.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use apex_core::ids::{Millis, Version, ViewId};
+use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
+use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_core::text::{Span, Text};
+
+use crate::app::editor::mouse::DOUBLE_CLICK_MS;
+use crate::app::input::intent::Intent;
+use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
+use crate::app::workspace::Workspace;
+use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
+use crate::layout::Target;
+
+/// The most clicks that wait for their turn.
+const CLICK_COUNT_MAX: usize = 64;
+
+#[derive(Debug, Default)]
+pub(crate) struct Rows {
+    /// The clicks that have arrived and have not been routed.
+    clicks: VecDeque<Click>,
+    /// The last click that ran a command.
+    last_click: Option<Click>,
+    /// The visible panels at the last update.
+    shown: BTreeMap<ViewId, Shown>,
+}
+
+/// A press on a row. It may be held while the rows change, so its target is found on arrival.
+#[derive(Debug)]
+struct Click {
+    cell: (u16, u16),
+    time: Millis,
+    view: ViewId,
+    /// The row's first character, which exists as long as the row does.
+    row: Anchor<Span>,
+    is_on_expander: bool,
+}
+
+#[derive(Debug)]
+struct Shown {
+    version: Version,
+    /// The dot if it has followed its row. Anywhere else, the tool or a search has moved it.
+    dot: Anchor<u64>,
+    is_current_visible: bool,
+}
+
+/// The result of offering an input to the panels.
+#[derive(Debug)]
+pub(crate) enum Outcome<T> {
+    Used(Option<Intent>),
+    Left(T),
+}
+
+impl Rows {
+    /// Notes the row under a press. `is_first` is whether no earlier input is still held.
+    pub(crate) fn on_arrival(&mut self, ws: &Workspace, input: &Input, is_first: bool) {
+        if is_first {
+            self.clicks.clear();
+        }
+        if let Input::Mouse(mouse) = input
+            && matches!(mouse.kind, MouseKind::Down(_))
+            && ws.session.is_attached()
+            && self.clicks.len() < CLICK_COUNT_MAX
+        {
+            self.clicks.extend(Click::at(ws, mouse.x, mouse.y));
+        }
+    }
+
+    /// Handles a press in a panel. No button selects or executes the text there.
+    pub(crate) fn on_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Outcome<()> {
+        let MouseKind::Down(button) = mouse.kind else {
+            return Outcome::Left(());
+        };
+        let cell = (mouse.x, mouse.y);
+        let index = self.clicks.iter().position(|click| click.cell == cell);
+        if let Some(click) = index.and_then(|index| self.clicks.drain(..=index).next_back()) {
+            return Outcome::Used(self.click(ws, click, button));
+        }
+        match ws.geometry.target(mouse.x, mouse.y) {
+            Target::Text(view) if ws.state().dock_of(view).is_some() => {
+                ws.set_focus(view);
+                Outcome::Used(None)
+            }
+            _ => Outcome::Left(()),
+        }
+    }
+
+    fn click(&mut self, ws: &mut Workspace, click: Click, button: Button) -> Option<Intent> {
+        let view = click.view;
+        let at = click.row.exact(ws.node());
+        let Some(at) = at.filter(|at| !at.is_empty()) else {
+            ws.info("the row that you clicked is gone");
+            return None;
+        };
+        // The second half of a double click would undo the first, or hit a row that has moved
+        // under the pointer. Only an expander takes quick clicks.
+        let is_second = self.last_click.take().is_some_and(|last| {
+            let is_same_row = (last.view, last.row.get(ws.node())) == (view, at);
+            let is_repeat = if is_same_row {
+                !click.is_on_expander
+            } else {
+                last.cell == click.cell
+            };
+            is_repeat && click.time < last.time.after(DOUBLE_CLICK_MS)
+        });
+        if is_second {
+            return None;
+        }
+        let row = panel::row_at(text(ws, view)?, at.q0)?;
+        ws.set_focus(view);
+        go_to(ws, view, row, Reveal::Near);
+        if button != Button::First {
+            return None;
+        }
+        let is_toggle = click.is_on_expander;
+        self.last_click = Some(click);
+        run(ws, view, is_toggle)
+    }
+
+    /// Scrolls the visible panels after their rows, current row or size have changed.
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        let views = ws.geometry.visible_windows().map(ViewId::Body);
+        let panels = views.filter(|view| ws.state().dock_of(*view).is_some());
+        // Scrolling would stop a watcher from following the leader.
+        let own = panels.filter(|view| ws.leads_text(*view) || ws.is_local(*view));
+        let views: Vec<_> = own.collect();
+        let before = std::mem::take(&mut self.shown);
+        for view in views {
+            let shown = follow(ws, view, before.get(&view));
+            self.shown.extend(shown.map(|shown| (view, shown)));
+        }
+    }
+}
+
+impl Click {
+    fn at(ws: &Workspace, x: u16, y: u16) -> Option<Self> {
+        let Target::Text(view) = ws.geometry.target(x, y) else {
+            return None;
+        };
+        ws.state().dock_of(view)?;
+        let ((_, buffer, shown), area) = ws.text(view).zip(ws.geometry.text_area(view))?;
+        let text = buffer.text();
+        let row = text.line_of(shown.origin) + u64::from(y.checked_sub(area.y)?);
+        let start = (row < panel::row_count(text)).then(|| text.line_start(row))?;
+        let column = ws.flow(view)?.0.left + u64::from(x.saturating_sub(area.x));
+        let (expander, end) = panel::outline(text, row);
+        Some(Self {
+            cell: (x, y),
+            time: ws.now,
+            view,
+            row: ws.anchor(view, Span::new(start, start + 1), Gravity::Inward)?,
+            is_on_expander: expander != Expander::Leaf
+                && (end - INDENT_WIDTH..end).contains(&column),
+        })
+    }
+}
+
+/// Handles an edit if its view is a panel.
+pub(crate) fn on_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Outcome<Edit> {
+    if ws.state().dock_of(view).is_none() {
+        return Outcome::Left(edit);
+    }
+    let expander = current(ws, view).map(|(text, row)| panel::outline(text, row).0);
+    let is_branch = expander.is_some_and(|it| it != Expander::Leaf);
+    Outcome::Used(match edit {
+        Edit::Newline => expander.and_then(|_| run(ws, view, false)),
+        Edit::Type(typed) if typed == " " && is_branch => run(ws, view, true),
+        Edit::Move(Motion::Right) if expander == Some(Expander::Collapsed) => run(ws, view, true),
+        Edit::Move(Motion::Left) if expander == Some(Expander::Expanded) => run(ws, view, true),
+        Edit::Move(motion) | Edit::Extend(motion) => {
+            step(ws, view, motion);
+            None
+        }
+        Edit::Escape => {
+            leave(ws);
+            None
+        }
+        Edit::Copy | Edit::CopyOrLine { cuts: false } => return Outcome::Left(edit),
+        edit => {
+            if edit.changes_text() {
+                ws.miss("this panel is read-only; Esc returns to the text");
+            }
+            None
+        }
+    })
+}
+
+fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
+    let (text, row) = current(ws, view)?;
+    let last = panel::row_count(text) - 1;
+    let page = u64::from(ws.geometry.text_area(view)?.height.saturating_sub(1).max(1));
+    let target = match motion {
+        Motion::Up => row.saturating_sub(1),
+        Motion::Down => row + 1,
+        Motion::PageUp => row.saturating_sub(page),
+        Motion::PageDown => row + page,
+        Motion::LineStart | Motion::Start => 0,
+        Motion::LineEnd | Motion::End => last,
+        Motion::Left | Motion::WordLeft => panel::parent(text, row).unwrap_or(row),
+        Motion::Right | Motion::WordRight => {
+            let is_expanded = panel::outline(text, row).0 == Expander::Expanded;
+            row + u64::from(is_expanded && panel::is_deeper(text, row + 1, row))
+        }
+    };
+    if matches!(motion, Motion::PageUp | Motion::PageDown) {
+        scroll_page(ws, view, motion == Motion::PageDown);
+    }
+    go_to(ws, view, target.min(last), Reveal::Cursor);
+    Some(())
+}
+
+fn go_to(ws: &mut Workspace, view: ViewId, row: u64, how: Reveal) {
+    if let Some(q) = text(ws, view).map(|text| panel::cursor(text, row)) {
+        ws.set_dot(view, Span::at(q));
+        reveal(ws, view, q, how);
+    }
+}
+
+/// Returns the panel's command for the current row. Each of the two stands in for the other.
+fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
+    let (dock, (text, row)) = ws.state().dock_of(view).zip(current(ws, view))?;
+    let is_branch = panel::outline(text, row).0 != Expander::Leaf;
+    let toggles = is_branch && !dock.toggle.is_empty() && (is_toggle || dock.activate.is_empty());
+    let line = if toggles { dock.toggle } else { dock.activate };
+    (!line.is_empty()).then(|| Intent::tool(ws, view, dock.tool, line))
+}
+
+/// Returns the focus to the text that had it last.
+fn leave(ws: &mut Workspace) {
+    let is_text = |window| {
+        let view = ViewId::Body(window);
+        ws.text(view).is_some() && ws.state().dock_of(view).is_none()
+    };
+    let window = if ws.has_panes() {
+        ws.geometry.panes.active().or(ws.geometry.panes.shown.panel)
+    } else {
+        let mut all = ws.geometry.visible_windows();
+        ws.recent
+            .find(is_text)
+            .or_else(|| all.find(|id| is_text(*id)))
+    };
+    match window {
+        Some(window) => ws.set_focus(ViewId::Body(window)),
+        None => ws.miss("no file is open"),
+    }
+}
+
+/// Keeps the current row in view unless the user has scrolled away, and the last page full.
+fn follow(ws: &mut Workspace, view: ViewId, before: Option<&Shown>) -> Option<Shown> {
+    let height = u64::from(ws.geometry.text_area(view)?.height);
+    let (_, buffer, shown) = ws.text(view)?;
+    let version = buffer.version();
+    let (text, row) = current(ws, view)?;
+    let must_reveal = before.is_none_or(|before| {
+        panel::row_at(text, before.dot.get(ws.node())) != Some(row)
+            || before.is_current_visible && before.version != version
+    });
+    let last_page = panel::row_count(text).saturating_sub(height);
+    let mut first = text.line_of(shown.origin).min(last_page);
+    if must_reveal && !(first..first + height).contains(&row) {
+        let nearest = first.max((row + 1).saturating_sub(height)).min(row);
+        let centred = row.saturating_sub(height / 2).min(last_page);
+        let is_near = nearest.abs_diff(first) < height / 2;
+        first = if is_near { nearest } else { centred };
+    }
+    let origin = text.line_start(first);
+    let dot = panel::cursor(text, row);
+    ws.set_origin(view, origin);
+    Some(Shown {
+        version,
+        dot: ws.anchor(view, dot, Gravity::Left)?,
+        is_current_visible: (first..first + height).contains(&row),
+    })
+}
+
+fn text(ws: &Workspace, view: ViewId) -> Option<&Text> {
+    ws.text(view).map(|(_, buffer, _)| buffer.text())
+}
+
+fn current(ws: &Workspace, view: ViewId) -> Option<(&Text, u64)> {
+    let text = text(ws, view)?;
+    Some((text, panel::row_at(text, ws.dot(view).q0)?))
+}

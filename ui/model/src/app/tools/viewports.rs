@@ -1,0 +1,55 @@
+//! Tells tools which text this UI shows.
+
+use apex_core::ids::{BufferId, ViewId};
+use apex_core::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
+use apex_core::protocol::v2::extension::channel::ToTool;
+
+use super::channel;
+use crate::app::workspace::Workspace;
+use crate::view::Frame;
+
+/// A longer viewport has lines that are cut or folded, and is reported without the hidden parts.
+const WHOLE_COUNT_MAX: u64 = 1 << 16;
+
+/// The viewports that the daemon has. It moves them through edits, so most keys send nothing.
+#[derive(Debug, Default)]
+pub(crate) struct Viewports(Vec<Viewport>);
+
+impl Viewports {
+    pub(crate) fn report(&mut self, ws: &mut Workspace, frame: &Frame) {
+        let Some(node) = ws.session.client.node() else {
+            return;
+        };
+        let is_public =
+            |id: BufferId| node.state().term(id.term()).is_none() && !node.state().is_private(id);
+        let public = frame
+            .viewports()
+            .filter(|viewport| is_public(viewport.buffer))
+            .flat_map(|viewport| visible_parts(ws, viewport));
+        let mut current: Vec<_> = public.take(VIEWPORT_COUNT_MAX).collect();
+        for viewport in self.0.iter_mut().chain(&mut current) {
+            viewport.advance(node);
+        }
+        if current != self.0 {
+            self.0.clone_from(&current);
+            channel::send(&mut ws.session, ToTool::Viewports(current));
+        }
+    }
+}
+
+fn visible_parts(ws: &Workspace, whole: Viewport) -> Vec<Viewport> {
+    let view = ViewId::Body(whole.window);
+    if whole.at.len() > WHOLE_COUNT_MAX
+        && let Some(((flow, height), (_, buffer, shown))) = ws.flow(view).zip(ws.text(view))
+    {
+        let version = buffer.version();
+        let spans = flow.visible_spans(buffer.text(), shown.origin, height.into());
+        let part = |at| Viewport {
+            version,
+            at,
+            ..whole
+        };
+        return spans.into_iter().map(part).collect();
+    }
+    vec![whole]
+}

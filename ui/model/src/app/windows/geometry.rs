@@ -1,0 +1,191 @@
+//! The screen layout, cached so that hidden windows cost nothing per key.
+
+pub(crate) mod catalog;
+pub(crate) mod panes;
+pub(crate) mod recent;
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{Seq, Shard, ViewId, WindowId};
+use apex_core::model::state::State;
+
+use self::panes::Panes;
+use crate::layout::panes::Arrangement;
+use crate::layout::{Rect, Screen, Size, Target};
+use crate::view;
+use crate::view::file_row::Segment;
+use crate::view::metrics::{Layout, Options};
+
+#[derive(Debug, Default)]
+pub(crate) struct Geometry {
+    pub(crate) size: Size,
+    /// The layout of all windows that have a place. Those behind panes have none.
+    pub(crate) screen: Screen,
+    /// The same without hidden windows.
+    pub(crate) visible: Screen,
+    pub(crate) options: Options,
+    pub(crate) panes: Panes,
+    /// The panes that the layout was computed from.
+    arranged: Arrangement,
+    /// The tag in the top row. The file row has that place while neither kind has the focus.
+    top: Option<ViewId>,
+    /// The file row in the last frame. It depends on the status, which a click clears.
+    pub(crate) file_row: Vec<Segment>,
+    /// A window that is shown even if the layout has no room for it.
+    required: Option<WindowId>,
+    /// The gutter width of each visible body.
+    gutters: BTreeMap<ViewId, u16>,
+    /// The shards that the layout was computed from, with their last entries.
+    sources: Vec<(Shard, Option<Seq>)>,
+    /// Increases when the layout or a visible tag changes.
+    revision: u64,
+}
+
+impl Geometry {
+    /// Recomputes the layout if it is out of date.
+    pub(crate) fn update(&mut self, state: &State, options: Options, required: Option<WindowId>) {
+        let is_same = options == self.options && required == self.required;
+        if !is_same || self.arranged != self.panes.shown {
+            (self.options, self.required) = (options, required);
+            self.arranged.clone_from(&self.panes.shown);
+            self.sources.clear();
+        }
+        self.lay_out(state);
+        for window in self
+            .visible
+            .columns
+            .iter()
+            .flat_map(|column| &column.windows)
+        {
+            let view = ViewId::Body(window.id);
+            self.gutters.insert(
+                view,
+                self.options
+                    .gutter(state, view, window.body.after_first_column().width),
+            );
+        }
+    }
+
+    fn lay_out(&mut self, state: &State) {
+        let is_current = self.screen.size == self.size
+            && !self.sources.is_empty()
+            && self
+                .sources
+                .iter()
+                .all(|(shard, seq)| state.applied(*shard) == *seq);
+        if is_current {
+            return;
+        }
+        self.gutters.clear();
+        self.screen = self.screen_with(state, None);
+        let required = self.required.and_then(|window| self.screen.window(window));
+        let is_alone = self.panes.is_isolated && self.options.layout == Layout::Columns;
+        if is_alone
+            || required
+                .is_some_and(|(_, _, window)| window.body.height == 0 || window.body.width < 2)
+        {
+            self.screen = self.screen_with(state, self.required);
+        }
+        self.visible.clone_from(&self.screen);
+        for column in &mut self.visible.columns {
+            column.windows.retain(|window| window.area.height > 0);
+        }
+        let tags = self.visible_windows().map(|id| {
+            state
+                .window(id)
+                .map_or(Shard::Window(id), |window| Shard::Buffer(window.tag))
+        });
+        let panel = self.arranged.panel.map(ViewId::Body);
+        let panel = panel.and_then(|view| state.buffer_of(view));
+        // The top row's buffer holds the project, to which the tags are relative.
+        let buffers = panel.into_iter().chain(state.buffer_of(ViewId::Top));
+        self.sources = tags
+            .chain(buffers.map(Shard::Buffer))
+            .chain([Shard::Layout])
+            .map(|shard| (shard, state.applied(shard)))
+            .collect();
+        self.revision += 1;
+    }
+
+    fn screen_with(&self, state: &State, zoomed: Option<WindowId>) -> Screen {
+        if self.options.layout == Layout::Columns {
+            return view::lay_out(state, self.size, &self.options, zoomed);
+        }
+        let shown = Arrangement {
+            zoomed: zoomed.or(self.arranged.zoomed),
+            ..self.arranged.clone()
+        };
+        view::lay_out_panes(state, self.size, &self.options, &shown)
+    }
+
+    /// Chooses what the top row shows.
+    pub(crate) fn follow_focus(&mut self, focus: Option<ViewId>) {
+        let is_empty = self.visible.columns.is_empty();
+        self.top = match focus {
+            _ if self.options.layout == Layout::Columns => Some(ViewId::Top),
+            Some(tag @ (ViewId::Top | ViewId::Column(_))) => Some(tag),
+            _ => is_empty.then_some(ViewId::Top),
+        };
+    }
+
+    pub(crate) const fn top_view(&self) -> Option<ViewId> {
+        self.top
+    }
+
+    /// Returns what is at a cell. The file row is not a target.
+    pub(crate) fn target(&self, x: u16, y: u16) -> Target {
+        match self.visible.target(x, y) {
+            Target::Text(ViewId::Top) => self.top.map_or(Target::Nothing, Target::Text),
+            target => target,
+        }
+    }
+
+    /// Drops the cache. A snapshot can reuse sequence numbers for different entries.
+    pub(crate) fn invalidate(&mut self) {
+        self.sources.clear();
+        self.panes.catalog.invalidate();
+    }
+
+    pub(crate) const fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    pub(crate) fn visible_windows(&self) -> impl Iterator<Item = WindowId> + '_ {
+        self.visible
+            .columns
+            .iter()
+            .flat_map(|column| &column.windows)
+            .map(|window| window.id)
+    }
+
+    /// Returns the bodies and tags on the screen.
+    pub(crate) fn visible_views(&self) -> impl Iterator<Item = ViewId> + '_ {
+        let columns = self.visible.columns.iter().map(|it| ViewId::Column(it.id));
+        let both = |window| [ViewId::Body(window), ViewId::Tag(window)];
+        let windows = self.visible_windows().flat_map(both);
+        windows.chain(columns).chain(self.top)
+    }
+
+    /// Returns the cells of a view's text, without the gutter. A hidden view has no rows.
+    pub(crate) fn text_area(&self, view: ViewId) -> Option<Rect> {
+        let place = if self.top == Some(view) {
+            ViewId::Top
+        } else {
+            view
+        };
+        let behind_panes = || {
+            let area = self.visible.top.after_first_column().first_rows(0);
+            (self.options.layout == Layout::Panes).then_some(area)
+        };
+        let area = self.visible.text_area(place);
+        let area = area.or_else(|| self.screen.text_area(view).or_else(behind_panes))?;
+        Some(
+            area.indented(
+                self.gutters
+                    .get(&view)
+                    .copied()
+                    .unwrap_or(self.options.gap(area.width)),
+            ),
+        )
+    }
+}

@@ -1,0 +1,222 @@
+//! Decides which windows this UI shows with `layout = "panes"`.
+//!
+//! The session's layout only says which windows exist. The focused window is always visible: a
+//! document replaces the one in the active pane, and an output window opens the panel.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::records::{PANEL_WIDTHS, PANES};
+use apex_core::model::state::State;
+
+use super::catalog::{Catalog, is_help};
+use super::recent::RecentWindows;
+use crate::layout::docks::{Docked, Docks};
+use crate::layout::panes::Arrangement;
+use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
+
+#[derive(Debug, Default)]
+pub(crate) struct Panes {
+    pub(crate) catalog: Catalog,
+    pub(crate) shown: Arrangement,
+    /// The window whose pane had the focus last.
+    active: Option<WindowId>,
+    /// The window that each one replaced, and that returns when it closes.
+    replaced: BTreeMap<WindowId, WindowId>,
+    /// The axis for the window that a split has asked a command for.
+    pub(crate) next_split: Option<Axis>,
+    /// The windows that exist only to fill a split.
+    copies: BTreeSet<WindowId>,
+    /// The help window, if it is zoomed without the user having asked.
+    help: Option<WindowId>,
+    /// The panels of tools, and whether this UI shows each.
+    docks: BTreeMap<WindowId, bool>,
+    /// Whether the panels that open now are another UI's.
+    pub(crate) ignores_new_docks: bool,
+    /// Whether this UI has set the session's arrangement aside, and so must not store its own.
+    pub(crate) is_isolated: bool,
+    is_restored: bool,
+}
+
+impl Panes {
+    pub(crate) const fn active(&self) -> Option<WindowId> {
+        self.active
+    }
+
+    /// Follows closed windows and the focus.
+    pub(crate) fn update(
+        &mut self,
+        state: &State,
+        focus: Option<WindowId>,
+        recent: &RecentWindows,
+    ) {
+        let Some(top) = state.layout().and_then(|layout| state.buffer(layout.top)) else {
+            return;
+        };
+        let is_first = !std::mem::replace(&mut self.is_restored, true);
+        if is_first {
+            let stored = PANES.get(top).and_then(Arrangement::decode);
+            self.shown = stored.unwrap_or_default();
+            self.shown.docks = Docks::decode(PANEL_WIDTHS.get(top).unwrap_or_default());
+        }
+        self.catalog.update(state);
+        self.update_docks(state, focus, is_first || !self.ignores_new_docks);
+        for window in self.shown.panes() {
+            if !self.catalog.documents.contains(&window) {
+                self.vacate(window, recent);
+            }
+        }
+        let outputs = &self.catalog.outputs;
+        self.shown.panel.take_if(|panel| !outputs.contains(panel));
+        if self.active.is_none_or(|id| !self.shown.in_pane(id)) {
+            let first = self.shown.panes().first().copied();
+            self.active = recent.find(|id| self.shown.in_pane(id)).or(first);
+        }
+        match focus {
+            Some(window) if outputs.contains(&window) => self.shown.panel = Some(window),
+            Some(window) if self.catalog.documents.contains(&window) => {
+                self.focus(state, window, recent);
+            }
+            _ => {}
+        }
+        if self.shown.tree.is_none() {
+            self.active = self.hidden(recent);
+            self.shown.tree = self.active.map(Tree::Pane);
+        }
+        if self.shown.tree.is_none() {
+            self.shown.panel = self.shown.panel.or(self.catalog.outputs.last().copied());
+        }
+        let kept = focus.or(self.active);
+        self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
+    }
+
+    fn update_docks(&mut self, state: &State, focus: Option<WindowId>, shows_new: bool) {
+        let all = &self.catalog.docked;
+        self.docks.retain(|window, _| all.contains(window));
+        let docked = all.iter().filter_map(|&window| {
+            let is_shown = self.docks.entry(window).or_insert(shows_new);
+            *is_shown |= focus == Some(window);
+            let dock = state.dock_of(ViewId::Body(window)).filter(|_| *is_shown)?;
+            let side = dock.side;
+            let size = dock.size;
+            Some(Docked { window, side, size })
+        });
+        self.shown.docks.panels = docked.collect();
+    }
+
+    /// Shows only the active pane, and leaves only these windows in the file row.
+    pub(crate) fn isolate(&mut self, kept: &[WindowId]) {
+        self.is_isolated = true;
+        self.shown.tree = self.active.map(Tree::Pane);
+        self.shown.panel = None;
+        self.docks.values_mut().for_each(|shown| *shown = false);
+        self.catalog.list_only(kept);
+    }
+
+    /// Hides a tool's panel in this UI, until it gets the focus.
+    pub(crate) fn hide_dock(&mut self, window: WindowId) {
+        self.docks.insert(window, false);
+    }
+
+    /// Returns the document in the background that was used last.
+    pub(crate) fn hidden(&self, recent: &RecentWindows) -> Option<WindowId> {
+        let documents = &self.catalog.documents;
+        let is_hidden = |window| documents.contains(&window) && !self.shown.in_pane(window);
+        let latest = || documents.iter().copied().rfind(|id| is_hidden(*id));
+        recent.find(is_hidden).or_else(latest)
+    }
+
+    /// Returns the copies that no pane shows, or will show again when the help closes.
+    pub(crate) fn unused_copies(&self, state: &State) -> Vec<WindowId> {
+        if self.copies.is_empty() {
+            return Vec::new();
+        }
+        let mut used = self.shown.panes();
+        let help = used.iter().find(|window| is_help(state, **window));
+        used.extend(help.and_then(|help| self.replaced.get(help)).copied());
+        let copies = self.copies.iter().copied();
+        copies.filter(|id| !used.contains(id)).collect()
+    }
+
+    pub(crate) fn forget_copy(&mut self, window: WindowId) {
+        self.copies.remove(&window);
+    }
+
+    /// Shows a hidden document in a new pane, after the active one.
+    pub(crate) fn split(&mut self, axis: Axis, window: WindowId) {
+        if let Some((tree, active)) = self.shown.tree.as_mut().zip(self.active) {
+            tree.split(active, axis, window);
+            self.active = Some(window);
+        }
+    }
+
+    fn focus(&mut self, state: &State, window: WindowId, recent: &RecentWindows) {
+        let Some(active) = self.active.filter(|_| !self.shown.in_pane(window)) else {
+            self.shown.tree.get_or_insert(Tree::Pane(window));
+            self.active = Some(window);
+            return;
+        };
+        let is_new = !recent.all().contains(&window);
+        let requested = self.next_split.take();
+        let has_room = self.shown.panes().len() < PANE_COUNT_MAX;
+        match implied_split(state, active, window).filter(|_| is_new && has_room) {
+            Some(axis) => {
+                self.copies.extend(requested.map(|_| window));
+                self.split(requested.unwrap_or(axis), window);
+            }
+            None => {
+                self.replaced.insert(window, active);
+                self.replace(active, window);
+                if self.shown.zoomed.is_none() && is_help(state, window) {
+                    (self.shown.zoomed, self.help) = (Some(window), Some(window));
+                }
+            }
+        }
+    }
+
+    fn replace(&mut self, old: WindowId, new: WindowId) {
+        if let Some(tree) = &mut self.shown.tree {
+            tree.swap(old, new);
+        }
+        if self.help.take() == Some(old) {
+            self.shown.zoomed = None;
+        }
+        for place in [&mut self.active, &mut self.shown.zoomed] {
+            if *place == Some(old) {
+                *place = Some(new);
+            }
+        }
+    }
+
+    /// Gives the pane of a closed window to the one that it replaced, or else closes the pane.
+    fn vacate(&mut self, window: WindowId, recent: &RecentWindows) {
+        let documents = &self.catalog.documents;
+        let is_only = self.shown.tree == Some(Tree::Pane(window));
+        let earlier = self.replaced.get(&window).copied();
+        let earlier = earlier.filter(|id| documents.contains(id) && !self.shown.in_pane(*id));
+        self.replaced.retain(|id, _| documents.contains(id));
+        let heir = if is_only {
+            self.hidden(recent)
+        } else {
+            earlier
+        };
+        match (heir, &mut self.shown.tree) {
+            (Some(heir), _) => self.replace(window, heir),
+            (None, Some(tree)) if !is_only => tree.remove(window),
+            (None, tree) => *tree = None,
+        }
+    }
+}
+
+/// Returns how a window wants to be shown beside the active one, if `Zerox` or `Newcol` made it.
+fn implied_split(state: &State, active: WindowId, window: WindowId) -> Option<Axis> {
+    let buffer = state.buffer_of(ViewId::Body(window))?;
+    if state.buffer_of(ViewId::Body(active)) == Some(buffer) {
+        return Some(Axis::Down);
+    }
+    let [_, .., last] = &state.layout()?.columns[..] else {
+        return None;
+    };
+    let is_alone = matches!(last.windows[..], [slot] if slot.window == window);
+    (is_alone && state.buffer(buffer)?.name().is_empty()).then_some(Axis::Right)
+}

@@ -1,0 +1,314 @@
+//! Pictures and Markdown previews, which a browser shows in place of a window's text.
+//!
+//! 1. A picture is an ordinary buffer, whose text holds the file's bytes. It therefore reaches the
+//!    page like any other buffer, and a viewer gets it only if it is not private.
+//! 2. A preview is a scratch window named after its source, so it is moved, closed and restored
+//!    like any other. A terminal shows its text, which is a short explanation.
+
+mod formats;
+mod linked;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{BufferId, RequestId, Version, ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::protocol::v2::{Answer, ErrorMessage};
+use apex_core::replica::node::NodeError;
+use apex_core::replica::rewriting;
+use apex_core::replica::windows::{self, Placement};
+
+use self::formats::{PICTURE_LEN_MAX, is_previewable, picture_type};
+use self::linked::LinkedPictures;
+use super::geometry::catalog::PREVIEW_SUFFIX;
+use crate::app::events::{Effect, Media, Picture};
+use crate::app::input::intent::Intent;
+use crate::app::workspace::Workspace;
+use crate::layout::Rect;
+use crate::layout::tree::{Axis, PANE_COUNT_MAX};
+use crate::theme::Role;
+use crate::view::grid::{Content, Grid};
+
+const MARKDOWN_LEN_MAX: u64 = 1 << 20;
+
+const PLACEHOLDER: &str = "A browser shows the preview here while the file is open.\n";
+
+/// The place on the screen where a front end shows a window's [`Media`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Embed {
+    /// The window.
+    pub window: WindowId,
+    /// Its cells, which the frame leaves blank.
+    pub area: Rect,
+    /// The parts of `area` that dialogs and menus cover. They do not overlap.
+    pub covered: Vec<Rect>,
+    /// The first visible line of a preview's source, counted from 0, if the source is visible.
+    pub source_line: Option<u64>,
+}
+
+/// Decides which windows show media, and sends their contents to the front end.
+#[derive(Debug, Default)]
+pub(crate) struct MediaWindows {
+    pub(crate) is_supported: bool,
+    /// The pictures that the user edits as text.
+    as_text: BTreeSet<BufferId>,
+    /// The source of each visible window's media, as last sent.
+    sent: BTreeMap<WindowId, Revision>,
+    linked: LinkedPictures,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+struct Revision {
+    buffer: BufferId,
+    name: String,
+    /// `None` while a picture is loading.
+    version: Option<Version>,
+}
+
+impl MediaWindows {
+    /// Runs `Preview`, which opens a file's preview beside it, or closes the visible one.
+    pub(crate) fn toggle_preview(&mut self, ws: &mut Workspace, view: ViewId) {
+        if !self.is_supported {
+            return ws.error(&"Preview needs a browser; run `apex web start` to open one");
+        }
+        let shown = ws
+            .window_for(view)
+            .and_then(|it| Some((it, ws.text(ViewId::Body(it))?)));
+        let Some((window, (id, buffer, _))) = shown.filter(|(_, (_, buffer, _))| {
+            is_previewable(buffer.name().trim_end_matches(PREVIEW_SUFFIX))
+        }) else {
+            return ws.error(&"Preview works only in Markdown files and pictures");
+        };
+        let name = buffer.name().trim_end_matches(PREVIEW_SUFFIX).to_owned() + PREVIEW_SUFFIX;
+        if !ws.require_lead() {
+            return;
+        }
+        self.as_text.insert(id);
+        let is_preview = |it: &WindowId| {
+            ws.text(ViewId::Body(*it))
+                .is_some_and(|(_, buffer, _)| buffer.name() == name)
+        };
+        let visible = ws.geometry.visible_windows().find(is_preview);
+        let result = match visible {
+            Some(preview) => windows::close_window(ws.node_mut(), preview),
+            None => open_preview(ws, window, &name),
+        };
+        if let Err(error) = result {
+            ws.error(&error);
+        }
+        ws.refresh();
+    }
+
+    /// Returns whether an intent may proceed. Text that media hide is neither edited nor executed.
+    pub(crate) fn admit(&mut self, ws: &mut Workspace, intent: &Intent) -> bool {
+        let (Intent::Edit(view, _)
+        | Intent::Run(Invocation::Execute { view, .. } | Invocation::Look { view, .. })) = intent
+        else {
+            return true;
+        };
+        let (ViewId::Body(window), true) = (*view, self.is_supported) else {
+            return true;
+        };
+        let own = ws.state().buffer_of(*view);
+        match self.source(ws, window).map(|(id, _)| id) {
+            None => {
+                // A new SVG file must not turn into a picture while it is being written.
+                let is_picture = |id: &BufferId| {
+                    ws.state()
+                        .buffer(*id)
+                        .is_some_and(|it| picture_type(it.name()).is_some())
+                };
+                self.as_text.extend(own.filter(is_picture));
+                return true;
+            }
+            source if source == own => ws.info("this is a picture; Preview shows its source"),
+            Some(_) => ws.info("this is a preview; edit its source instead"),
+        }
+        false
+    }
+
+    /// Sends the media that have appeared, changed or disappeared.
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        if !self.is_supported || !ws.session.is_attached() {
+            return;
+        }
+        let mut old = std::mem::take(&mut self.sent);
+        let mut changes = Vec::new();
+        for window in ws.geometry.visible_windows() {
+            let Some((id, buffer)) = self.source(ws, window) else {
+                continue;
+            };
+            let revision = Revision::new(id, buffer);
+            if old.remove(&window).as_ref() != Some(&revision) {
+                let media = if ws.state().awaits_text(id) {
+                    Media::Message("Loading…".into())
+                } else {
+                    media_of(buffer)
+                };
+                self.linked.follow(window, buffer.name(), &media);
+                changes.push(Effect::Media(window, media));
+            }
+            self.sent.insert(window, revision);
+        }
+        for window in old.into_keys() {
+            self.linked.forget(window);
+            changes.push(Effect::Media(window, Media::Gone));
+        }
+        ws.effects.extend(changes);
+        self.linked.request_next(ws);
+    }
+
+    pub(crate) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) {
+        self.linked.on_reply(ws, request, answer);
+    }
+
+    /// Blanks the bodies that show media. Overlays are painted after this.
+    pub(crate) fn paint(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
+        for (_, area) in self.areas(ws) {
+            let grid = Rc::make_mut(grid);
+            grid.fill(area, Role::default());
+            grid.cursor = grid.cursor.filter(|(x, y)| !area.contains(*x, *y));
+        }
+    }
+
+    /// Returns the places of the media in a finished frame.
+    pub(crate) fn embeds(&self, ws: &Workspace, grid: &Grid) -> Vec<Embed> {
+        let top_line = |source: BufferId| {
+            let views = ws.geometry.visible_windows().map(ViewId::Body);
+            let (_, buffer, view) = views
+                .filter_map(|it| ws.text(it))
+                .find(|it| it.0 == source)?;
+            Some(buffer.text().line_of(view.origin))
+        };
+        let embed = |(window, area)| Embed {
+            window,
+            area,
+            covered: covered(grid, area),
+            source_line: self.source(ws, window).and_then(|(id, _)| top_line(id)),
+        };
+        self.areas(ws).into_iter().map(embed).collect()
+    }
+
+    fn areas(&self, ws: &Workspace) -> Vec<(WindowId, Rect)> {
+        if !self.is_supported || !ws.session.is_attached() {
+            return Vec::new();
+        }
+        let windows = ws
+            .geometry
+            .visible
+            .columns
+            .iter()
+            .flat_map(|it| &it.windows);
+        windows
+            .filter(|it| it.body.height > 0 && self.source(ws, it.id).is_some())
+            .map(|it| (it.id, it.body.after_first_column()))
+            .collect()
+    }
+
+    /// Returns the buffer that a window shows as media, if it does.
+    fn source<'a>(&self, ws: &'a Workspace, window: WindowId) -> Option<(BufferId, &'a Buffer)> {
+        let state = ws.state();
+        let (id, buffer, _) = ws.text(ViewId::Body(window))?;
+        if buffer.kind() == BufferKind::Scratch {
+            let name = buffer.name().strip_suffix(PREVIEW_SUFFIX);
+            let id = state.buffer_named(name.filter(|name| is_previewable(name))?)?;
+            return Some((id, state.buffer(id)?));
+        }
+        let is_picture = buffer.kind() == BufferKind::File
+            && picture_type(buffer.name()).is_some()
+            && !buffer.text().is_empty()
+            // A command or a tool has changed it, and the user must be able to see how.
+            && !buffer.is_modified()
+            && !self.as_text.contains(&id)
+            && state.buffer_named(&format!("{}{PREVIEW_SUFFIX}", buffer.name())).is_none();
+        is_picture.then_some((id, buffer))
+    }
+}
+
+impl Revision {
+    fn new(id: BufferId, buffer: &Buffer) -> Self {
+        Self {
+            buffer: id,
+            name: buffer.name().into(),
+            version: (!is_loading_picture(buffer)).then(|| buffer.version()),
+        }
+    }
+}
+
+fn open_preview(ws: &mut Workspace, source: WindowId, name: &str) -> Result<(), NodeError> {
+    let node = ws.node_mut();
+    let (buffer, preview) = windows::scratch_window(node, name, Placement::LastColumn)?;
+    rewriting::set_scratch_text(node, buffer, PLACEHOLDER)?;
+    ws.set_focus(ViewId::Body(source));
+    ws.arrange();
+    let shown = &mut ws.geometry.panes.shown;
+    shown.zoomed = None;
+    let has_room = !shown.in_pane(preview) && shown.panes().len() < PANE_COUNT_MAX;
+    if ws.has_panes() && has_room {
+        ws.geometry.panes.split(Axis::Right, preview);
+    }
+    Ok(())
+}
+
+fn media_of(buffer: &Buffer) -> Media {
+    let text = buffer.text();
+    let Some(media_type) = picture_type(buffer.name()) else {
+        if text.len_bytes() > MARKDOWN_LEN_MAX {
+            return too_long("a preview", MARKDOWN_LEN_MAX >> 20);
+        }
+        return Media::Markdown(text.to_string());
+    };
+    if is_loading_picture(buffer) {
+        return Media::Message("Loading…".into());
+    }
+    let mut bytes = Vec::new();
+    for piece in text.byte_pieces() {
+        bytes.extend(piece);
+        if bytes.len() > PICTURE_LEN_MAX {
+            return too_long("a picture", PICTURE_LEN_MAX as u64 >> 20);
+        }
+    }
+    Media::Picture(Picture { media_type, bytes })
+}
+
+fn too_long(what: &str, mebibytes: u64) -> Media {
+    Media::Message(format!(
+        "This file is too large: {what} is limited to {mebibytes} MiB."
+    ))
+}
+
+fn is_loading_picture(buffer: &Buffer) -> bool {
+    let is_partial = buffer.saved().is_none() && !buffer.is_modified() && !buffer.text().is_empty();
+    is_partial && picture_type(buffer.name()).is_some()
+}
+
+/// Returns, for each row, the cells from the first to the last that are no longer blank.
+fn covered(grid: &Grid, area: Rect) -> Vec<Rect> {
+    let row = |y| {
+        let is_painted = |x: &u16| {
+            let cell = grid.row(y).get(usize::from(*x));
+            cell.is_some_and(|it| {
+                it.role != Role::default() || grid.content(*it) != Content::Char(' ')
+            })
+        };
+        let x = (area.x..area.right()).find(is_painted)?;
+        let width = (x..area.right()).rfind(is_painted)? + 1 - x;
+        Some(Rect {
+            x,
+            y,
+            width,
+            height: 1,
+        })
+    };
+    (area.y..area.bottom().min(grid.size.height))
+        .filter_map(row)
+        .collect()
+}

@@ -1,0 +1,178 @@
+//! Reads the local pictures that previews refer to, one at a time, through the daemon.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use apex_core::exec::path::{directory_of, join};
+use apex_core::ids::{RequestId, WindowId};
+use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::replica::private::is_private_name;
+use apex_core::text::encode;
+use pulldown_cmark::{Event, Options, Parser, Tag};
+
+use super::formats::{PICTURE_LEN_MAX, picture_type};
+use crate::app::events::{Effect, Media, Picture};
+use crate::app::workspace::Workspace;
+
+/// The most pictures in one preview.
+const COUNT_MAX: usize = 100;
+
+#[derive(Debug, Default)]
+pub(super) struct LinkedPictures {
+    previews: BTreeMap<WindowId, Preview>,
+    waiting: VecDeque<Wanted>,
+    /// The request for the first of `waiting`, and the bytes so far.
+    reading: Option<(RequestId, Vec<u8>)>,
+}
+
+#[derive(Debug, Default)]
+struct Preview {
+    /// The addresses that have been queued. Each is read once while the preview is visible.
+    urls: BTreeSet<String>,
+    /// The total length of the pictures that have been sent.
+    sent_len: usize,
+}
+
+#[derive(Debug)]
+struct Wanted {
+    window: WindowId,
+    url: String,
+    path: String,
+    media_type: &'static str,
+}
+
+impl LinkedPictures {
+    /// Queues the pictures that are new in a window's media. `source` is the name of its file.
+    pub(super) fn follow(&mut self, window: WindowId, source: &str, media: &Media) {
+        let Media::Markdown(text) = media else {
+            return;
+        };
+        if !text.contains("![") {
+            return;
+        }
+        let urls = &mut self.previews.entry(window).or_default().urls;
+        for event in Parser::new_ext(text, Options::ENABLE_TABLES) {
+            if let Event::Start(Tag::Image { dest_url, .. }) = event
+                && let Some(path) = relative_path(&dest_url)
+                && let Some(media_type) = picture_type(&path)
+                && urls.len() < COUNT_MAX
+                && urls.insert(dest_url.to_string())
+            {
+                let url = dest_url.to_string();
+                let path = join(directory_of(source), &path);
+                self.waiting.push_back(Wanted {
+                    window,
+                    url,
+                    path,
+                    media_type,
+                });
+            }
+        }
+    }
+
+    pub(super) fn forget(&mut self, window: WindowId) {
+        self.previews.remove(&window);
+        if self.waiting.front().is_some_and(|it| it.window == window) {
+            self.reading = None;
+        }
+        self.waiting.retain(|it| it.window != window);
+    }
+
+    pub(super) fn request_next(&mut self, ws: &mut Workspace) {
+        if ws.session.is_offline() {
+            // The answer is lost, so the request is repeated on the next connection.
+            self.reading = None;
+            return;
+        }
+        while self.reading.is_none()
+            && let Some(Wanted { path, .. }) = self.waiting.front()
+        {
+            if is_private_name(ws.state(), path) {
+                self.waiting.pop_front();
+                continue;
+            }
+            let request = ws.session.client.next_request();
+            let directory = "/".into();
+            let path = path.clone();
+            ws.session.send(ClientMessage::FileRead {
+                request,
+                directory,
+                path,
+            });
+            self.reading = Some((request, Vec::new()));
+        }
+    }
+
+    /// Collects a picture. One that is missing, forbidden or too long stays a description.
+    pub(super) fn on_reply(
+        &mut self,
+        ws: &mut Workspace,
+        request: RequestId,
+        answer: &Result<Answer, ErrorMessage>,
+    ) {
+        let Some((_, mut bytes)) = self.reading.take_if(|(id, _)| *id == request) else {
+            return;
+        };
+        let Some(wanted) = self.waiting.pop_front() else {
+            return;
+        };
+        let preview = self.previews.entry(wanted.window).or_default();
+        match answer {
+            Ok(Answer::Text(piece)) => {
+                bytes.extend(encode(piece));
+                if preview.sent_len + bytes.len() <= PICTURE_LEN_MAX {
+                    self.waiting.push_front(wanted);
+                    self.reading = Some((request, bytes));
+                }
+            }
+            Ok(Answer::Done) => {
+                preview.sent_len += bytes.len();
+                let picture = Picture {
+                    media_type: wanted.media_type,
+                    bytes,
+                };
+                let media = Media::LinkedPicture(wanted.url, picture);
+                ws.effects.push(Effect::Media(wanted.window, media));
+            }
+            _ => {}
+        }
+        self.request_next(ws);
+    }
+}
+
+/// Returns the path in a relative URL, or `None` for an absolute or remote one.
+fn relative_path(url: &str) -> Option<String> {
+    let path = url.split(['?', '#']).next()?;
+    if path.starts_with('/') || path.split('/').next()?.contains(':') {
+        return None;
+    }
+    let mut parts = path.split('%');
+    let mut bytes = Vec::from(parts.next()?);
+    for part in parts {
+        let (digits, rest) = part.split_at_checked(2).unwrap_or_default();
+        match u8::from_str_radix(digits, 16) {
+            Ok(byte) => bytes.extend([byte].into_iter().chain(rest.bytes())),
+            Err(_) => bytes.extend([b'%'].into_iter().chain(part.bytes())),
+        }
+    }
+    String::from_utf8(bytes).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_relative_urls_name_files() {
+        for (url, path) in [
+            ("../a%20b%C3%A9.png?raw=1#top", Some("../a bé.png")),
+            ("100%.png", Some("100%.png")),
+            ("a/b:c.png", Some("a/b:c.png")),
+            ("https://example.org/a.png", None),
+            ("//example.org/a.png", None),
+            ("file:a.png", None),
+            ("/etc/a.png", None),
+        ] {
+            assert_eq!(relative_path(url).as_deref(), path, "{url}");
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! Decides when output opens the panel, and when it is only a message.
+//!
+//! The panel opens for a new output window, for one that the user's command wrote, and for new
+//! errors or recovered text. A window that a tool updates by itself stays in the background. A
+//! short error is a message. So is a command's short output, until the command has succeeded.
+//! Output that another UI has caused is neither.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use apex_core::ids::{ProcessId, Version, ViewId, WindowId};
+use apex_core::model::buffer::{Buffer, is_errors_name};
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::ServerMessage;
+use apex_core::replica::sharing;
+use apex_core::text::Span;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::geometry::catalog::last_component;
+use super::panes;
+use crate::app::screen::status;
+use crate::app::workspace::Workspace;
+use crate::layout::wrap::spelled;
+
+/// The most lines of output that are joined into a message.
+const MESSAGE_LINE_COUNT_MAX: usize = 2;
+/// Longer output is no message even after its paths are shortened, in code points.
+const MESSAGE_COUNT_MAX: u64 = 1024;
+
+#[derive(Debug, Default)]
+pub(crate) struct Panel {
+    /// `None` until the first update, which opens nothing.
+    outputs: Option<BTreeMap<WindowId, Output>>,
+    /// The names of the windows that tools have rewritten since the last update.
+    rewritten: Vec<String>,
+    /// The window in the panel and its height, at the last update.
+    shown: Option<(WindowId, u16)>,
+    /// The window that toggling the panel shows.
+    latest: Option<WindowId>,
+    command: Progress,
+    /// The running commands of other UIs.
+    foreign: BTreeSet<ProcessId>,
+}
+
+/// The state of the latest command.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Progress {
+    Running,
+    Failed,
+    #[default]
+    Succeeded,
+}
+
+/// An output window at the last update.
+#[derive(Clone, Copy, Debug, Default)]
+struct Output {
+    version: Version,
+    len: u64,
+    /// Where the text starts that the panel has not shown, from the latest command on.
+    unseen: u64,
+    /// Whether the user closed the panel on a command that is still running.
+    is_dismissed: bool,
+    /// Whether the unseen text is that of the user's command, and has only been a message so far.
+    is_result: bool,
+    /// Whether a command of this UI has written it, and may write more.
+    is_own: bool,
+}
+
+impl Panel {
+    pub(crate) fn on_message(&mut self, message: &ServerMessage) {
+        if let ServerMessage::Propose(proposal) = message {
+            let names = proposal.changes.iter().filter_map(|change| match change {
+                Change::Board { name, .. } => Some(name.clone()),
+                _ => None,
+            });
+            self.rewritten.extend(names);
+        }
+    }
+
+    pub(crate) const fn on_command(&mut self) {
+        self.command = Progress::Succeeded;
+    }
+
+    pub(crate) fn on_meta(&mut self, ws: &Workspace, op: &MetaOp) {
+        let is_other_ui = |id| {
+            ws.session.has_company()
+                && id != ws.node().attachment()
+                && sharing::shares(ws.state(), id)
+        };
+        self.command = match op {
+            MetaOp::ProcStart { process, owner, .. } if is_other_ui(*owner) => {
+                self.foreign.insert(*process);
+                return;
+            }
+            MetaOp::ProcExit { process, .. } if self.foreign.remove(process) => return,
+            MetaOp::ProcStart { .. } => Progress::Running,
+            MetaOp::ProcExit { code: 0, .. } => Progress::Succeeded,
+            MetaOp::ProcExit { .. } => Progress::Failed,
+            _ => return,
+        };
+    }
+
+    /// Reacts to new output. `printed` are the windows that the user's commands have written, and
+    /// `awaits_tool` is whether the user's last input ran a tool's command.
+    pub(crate) fn update(&mut self, ws: &mut Workspace, printed: &[WindowId], awaits_tool: bool) {
+        let rewritten = std::mem::take(&mut self.rewritten);
+        let before = self.outputs.take();
+        if !ws.has_panes() {
+            return;
+        }
+        ws.arrange();
+        let is_running = status::has_running_commands(ws);
+        // Tools show their results in windows of their own, and print mostly errors.
+        let is_error = awaits_tool || ws.last_error().is_some();
+        let has_succeeded = self.command == Progress::Succeeded && !is_error;
+        let is_busy = ws.causes.is_own(ws.now);
+        let is_default = ws.causes.is_default(&ws.session, ws.now);
+        let mut outputs = BTreeMap::new();
+        let mut news = Vec::new();
+        for &window in &ws.geometry.panes.catalog.outputs {
+            let Some((_, buffer, _)) = ws.text(ViewId::Body(window)) else {
+                continue;
+            };
+            let known = before.as_ref().map(|all| all.get(&window).copied());
+            let is_requested = printed.contains(&window)
+                || awaits_tool && rewritten.iter().any(|name| name == buffer.name());
+            let mut output = match known {
+                None if !is_requested => Output::seen(buffer),
+                known => known.flatten().unwrap_or_default(),
+            };
+            let is_shown = ws.geometry.panes.shown.visible_panel() == Some(window);
+            let was_shown = self.shown.is_some_and(|(id, _)| id == window);
+            output.is_dismissed = is_running && (output.is_dismissed || was_shown && !is_shown);
+            if !is_running && !output.is_result && ws.message.text.is_empty() {
+                // The user has seen the message about the earlier text.
+                output.unseen = output.len;
+            }
+            let is_new = matches!(known, Some(None));
+            let has_news = output.advance(buffer, is_requested);
+            let is_wanted = output.is_result && has_succeeded;
+            output.is_own = is_requested || output.is_own && is_busy;
+            let is_addressed = is_default || output.is_own || is_busy && awaits_tool;
+            if is_wanted || is_addressed && (has_news || is_new && !is_errors_name(buffer.name())) {
+                news.push((window, Some(output.unseen).filter(|_| !is_wanted)));
+            }
+            output.is_result &= self.command == Progress::Running && !is_shown;
+            if is_shown || was_shown {
+                output.unseen = output.len;
+            }
+            outputs.insert(window, output);
+        }
+        self.outputs = Some(outputs);
+        for (window, from) in news {
+            self.latest = Some(window);
+            announce(ws, window, from, self.command == Progress::Failed);
+        }
+        self.fit(ws);
+    }
+
+    /// Opens and focuses the panel, or closes it.
+    pub(crate) fn toggle(&self, ws: &mut Workspace) {
+        let outputs = &ws.geometry.panes.catalog.outputs;
+        let latest = self.latest.filter(|window| outputs.contains(window));
+        match latest.or(outputs.last().copied()) {
+            _ if !ws.has_panes() => ws.info(panes::NO_PANES),
+            _ if ws.geometry.panes.shown.visible_panel().is_some() => panes::close_panel(ws),
+            Some(window) => ws.set_focus(ViewId::Body(window)),
+            None => ws.info("there is no output to show"),
+        }
+    }
+
+    /// Scrolls back when the panel opens or grows, so that its text fills it.
+    fn fit(&mut self, ws: &mut Workspace) {
+        let panel = ws.geometry.panes.shown.visible_panel();
+        let shown = panel.and_then(|id| Some((id, ws.flow(ViewId::Body(id))?.1)));
+        if std::mem::replace(&mut self.shown, shown) == shown {
+            return;
+        }
+        let Some((window, height)) = shown else {
+            return;
+        };
+        self.latest = Some(window);
+        let view = ViewId::Body(window);
+        if let Some(((flow, _), (_, buffer, old))) = ws.flow(view).zip(ws.text(view)) {
+            let text = buffer.text();
+            let rows = 1 - i64::from(height.max(1));
+            let last_page = flow.scroll(text, flow.row_start(text, text.len()), rows);
+            ws.set_origin(view, old.origin.min(last_page));
+        }
+    }
+}
+
+impl Output {
+    fn seen(buffer: &Buffer) -> Self {
+        let len = buffer.text().len();
+        Self {
+            version: buffer.version(),
+            len,
+            unseen: len,
+            ..Self::default()
+        }
+    }
+
+    /// Catches up with the buffer. Returns whether the user should hear of it.
+    fn advance(&mut self, buffer: &Buffer, is_requested: bool) -> bool {
+        let len = buffer.text().len();
+        let has_grown = self.version != buffer.version() && len > self.len;
+        if is_requested && has_grown {
+            self.unseen = self.len;
+        }
+        self.is_dismissed &= !is_requested;
+        self.is_result |= is_requested;
+        (self.version, self.len, self.unseen) = (buffer.version(), len, self.unseen.min(len));
+        let is_urgent = buffer.is_unsaved() || is_errors_name(buffer.name()) && !self.is_dismissed;
+        is_requested || has_grown && is_urgent
+    }
+}
+
+/// Closes the panel for Esc, or returns from the session's or a column's tag. Returns whether the
+/// key is used up.
+pub(crate) fn escape(ws: &mut Workspace) -> bool {
+    match ws.focus {
+        _ if !ws.has_panes() => false,
+        Some(ViewId::Top | ViewId::Column(_)) if ws.geometry.panes.active().is_some() => {
+            ws.focus_active_pane();
+            true
+        }
+        Some(view) if ws.state().dock_of(view).is_some() => false,
+        Some(view @ ViewId::Body(_)) if ws.selections(view).len() == 1 => {
+            // With no pane to return to, the keys that follow would land in the session's tag.
+            if ws.geometry.panes.active().is_some() {
+                panes::close_panel(ws);
+            }
+            ws.focus != Some(view)
+        }
+        _ => false,
+    }
+}
+
+/// Shows a window's output without moving the focus. The text after `from` may become a message.
+fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed: bool) {
+    let panel = ws.geometry.panes.shown.visible_panel();
+    let found = ws.text(ViewId::Body(window));
+    let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
+        return;
+    };
+    let is_in_use = panel.is_some() && ws.focus.and_then(ViewId::window) == panel;
+    let text = match from.and_then(|from| as_message(ws, buffer, from)) {
+        Some(text) => text,
+        None if is_in_use => format!("there is output in {}", last_component(buffer.name())),
+        None => {
+            let shown = &mut ws.geometry.panes.shown;
+            (shown.panel, shown.zoomed) = (Some(window), None);
+            return ws.arrange();
+        }
+    };
+    // A failed command has already put its first line there.
+    let is_alarm = ws.last_error().is_some();
+    if !text.is_empty() && (!is_alarm || text.starts_with(&ws.relative(&ws.message.text))) {
+        ws.info(text);
+        ws.message.is_alarm = is_alarm || has_failed;
+    }
+}
+
+/// Returns the end of an error window's text as one line, if that fits in the top row.
+fn as_message(ws: &Workspace, buffer: &Buffer, from: u64) -> Option<String> {
+    let at = Span::new(from, buffer.text().len());
+    if !is_errors_name(buffer.name()) || at.len() > MESSAGE_COUNT_MAX {
+        return None;
+    }
+    let text = ws.relative(&buffer.text().slice(at));
+    let lines: Vec<_> = text.lines().filter(|line| !line.is_empty()).collect();
+    let message = spelled(&lines.join("; ").replace('\t', " "));
+    let fits = message.width() + 2 <= usize::from(ws.geometry.size.width);
+    (fits && lines.len() <= MESSAGE_LINE_COUNT_MAX).then_some(message)
+}

@@ -1,0 +1,334 @@
+//! The user's actions on panes: splitting, closing, resizing, zooming and moving among them.
+
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
+use apex_core::model::panel::Side;
+use apex_core::model::records::{PANEL_WIDTHS, PANES};
+use apex_core::replica::windows;
+
+use crate::app::input::intent::Intent;
+use crate::app::workspace::{NO_FOCUS, Workspace};
+use crate::input::Direction;
+use crate::layout::Rect;
+use crate::layout::tree::{Axis, Border, PANE_COUNT_MAX, Tree};
+use crate::view;
+
+pub(crate) const NO_PANES: &str = "this needs panes; set layout to panes in the palette";
+
+/// Splits the active pane. A file is shown twice; any other window gets the last file beside it.
+pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Option<Intent> {
+    if !ws.has_panes() {
+        let command = match axis {
+            Axis::Right => "Newcol",
+            Axis::Down => "Zerox",
+        };
+        return Some(Intent::command(ws.command_view(), command));
+    }
+    let panes = &ws.geometry.panes;
+    let Some((active, area)) = panes.active().and_then(|id| Some((id, area_of(ws, id)?))) else {
+        ws.info(NO_FOCUS);
+        return None;
+    };
+    if axis.extent(area).1 < 2 * axis.len_min() || panes.shown.panes().len() >= PANE_COUNT_MAX {
+        ws.error(&"there is no room for another pane; close or resize one");
+        return None;
+    }
+    let view = ViewId::Body(active);
+    let kind = ws.text(view)?.1.kind();
+    let can_copy = kind == BufferKind::File && ws.session.client.can_lead();
+    if let Some(other) = panes.hidden(&ws.recent).filter(|_| !can_copy) {
+        ws.geometry.panes.split(axis, other);
+        focus(ws, other);
+        return None;
+    }
+    ws.geometry.panes.next_split = Some(axis);
+    let is_listing = kind == BufferKind::Directory;
+    Some(Intent::command(
+        view,
+        if is_listing { "Newcol" } else { "Zerox" },
+    ))
+}
+
+/// Closes the focused pane or the panel. Its window stays open in the background, unless it is a
+/// tool's panel.
+pub(crate) fn close(ws: &mut Workspace) -> Option<Intent> {
+    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    if let Some(body) = body.filter(|body| ws.state().dock_of(*body).is_some()) {
+        return (!hide_shared_dock(ws)).then(|| Intent::command(body, "Del"));
+    }
+    let window = focused(ws)?;
+    let shown = &mut ws.geometry.panes.shown;
+    match &mut shown.tree {
+        _ if shown.panel == Some(window) => close_panel(ws),
+        Some(tree @ Tree::Split(_)) => {
+            tree.remove(window);
+            ws.focus_active_pane();
+        }
+        _ => ws.info("this is the only pane; Del closes its window"),
+    }
+    None
+}
+
+/// Hides the focused panel of a tool, if closing it would take it from another UI. Returns whether
+/// it did.
+pub(crate) fn hide_shared_dock(ws: &mut Workspace) -> bool {
+    let is_shared_dock = |window: &WindowId| {
+        ws.geometry.panes.catalog.docked.contains(window) && ws.is_shown_elsewhere(*window)
+    };
+    let window = ws.focus.and_then(ViewId::window).filter(is_shared_dock);
+    let Some(window) = window.filter(|_| ws.has_panes()) else {
+        return false;
+    };
+    ws.geometry.panes.hide_dock(window);
+    ws.focus_active_pane();
+    true
+}
+
+pub(crate) fn close_others(ws: &mut Workspace) {
+    if focused(ws).is_some() {
+        ws.geometry.panes.shown.tree = ws.geometry.panes.active().map(Tree::Pane);
+        close_panel(ws);
+    }
+}
+
+pub(crate) fn close_panel(ws: &mut Workspace) {
+    let closed = ws.geometry.panes.shown.panel.take();
+    if closed.is_some() && ws.focus.and_then(ViewId::window) == closed {
+        ws.focus_active_pane();
+    }
+}
+
+/// Lets a window fill the screen, or shows the others again.
+pub(crate) fn toggle_zoom(ws: &mut Workspace, window: WindowId) {
+    if ws.focus.and_then(ViewId::window) != Some(window) {
+        focus(ws, window);
+    }
+    let zoomed = &mut ws.geometry.panes.shown.zoomed;
+    *zoomed = zoomed.xor(Some(window));
+    ws.arrange();
+}
+
+/// Makes the focused pane larger or smaller along an axis, or along the other if that has no split.
+pub(crate) fn resize_focused(ws: &mut Workspace, axis: Axis, is_larger: bool) {
+    if let Some(window) = focused(ws) {
+        resize(ws, window, axis, is_larger);
+    }
+}
+
+pub(crate) fn resize(ws: &mut Workspace, window: WindowId, axis: Axis, is_larger: bool) {
+    let has_moved = [axis, axis.other()].into_iter().any(|axis| {
+        let step = match axis {
+            Axis::Right => 5,
+            Axis::Down => 2,
+        };
+        move_border(ws, window, axis, &|border| {
+            Some(if border.follows_pane == is_larger {
+                border.at.saturating_add(step)
+            } else {
+                border.at.saturating_sub(step)
+            })
+        })
+    });
+    if !has_moved {
+        ws.info("this pane already fills the screen");
+    }
+}
+
+/// Moves the top left corner of a pane or the panel to where its box was dropped.
+pub(crate) fn drop_corner(ws: &mut Workspace, window: WindowId, x: u16, y: u16) {
+    for (axis, at) in [(Axis::Right, x), (Axis::Down, y)] {
+        let edge = area_of(ws, window).map(|area| axis.extent(area).0);
+        move_border(ws, window, axis, &|border| {
+            (Some(border.at) == edge).then_some(at)
+        });
+    }
+}
+
+/// Moves the nearest border for which `to` returns a place. The panels' are the outermost ones.
+fn move_border(
+    ws: &mut Workspace,
+    window: WindowId,
+    axis: Axis,
+    to: &dyn Fn(Border) -> Option<u16>,
+) -> bool {
+    let whole = view::below_top_row(ws.geometry.size);
+    let strip = ws.geometry.panes.shown.strip();
+    let panel_top = strip.first().and_then(|id| area_of(ws, *id)).map(|it| it.y);
+    let shown = &mut ws.geometry.panes.shown;
+    let centre = shown.docks.centre(whole);
+    let above = centre.first_rows(panel_top.unwrap_or(u16::MAX) - whole.y);
+    let own_side = shown.docks.side_of(window).filter(|it| *it != Side::Bottom);
+    shown.zoomed = None;
+    let tree = shown.tree.as_mut();
+    let mut has_moved = tree.is_some_and(|tree| tree.move_border(above, window, axis, to));
+    let follows_pane = !strip.contains(&window);
+    let border = panel_top.map(|at| Border { at, follows_pane });
+    if let Some(top) = border
+        .filter(|_| !has_moved && axis == Axis::Down && own_side.is_none())
+        .and_then(to)
+    {
+        shown.panel_rows = Some(whole.bottom().saturating_sub(top));
+        has_moved = true;
+    }
+    for side in [Side::Left, Side::Right] {
+        let follows_pane = (side == Side::Left) == own_side.is_some();
+        let is_candidate = axis == Axis::Right && own_side.is_none_or(|own| own == side);
+        let at = shown.docks.edge(whole, side);
+        let at = at.filter(|_| is_candidate && !has_moved);
+        if let Some(x) = at.and_then(|at| to(Border { at, follows_pane })) {
+            shown.docks.move_edge(whole, side, x);
+            has_moved = true;
+        }
+    }
+    ws.arrange();
+    has_moved
+}
+
+/// Returns the side whose panels end at a column of the screen.
+pub(crate) fn edge_at(ws: &Workspace, x: u16) -> Option<Side> {
+    let whole = view::below_top_row(ws.geometry.size);
+    let shown = &ws.geometry.panes.shown;
+    let mut sides = Side::ALL.into_iter();
+    let side = sides.find(|side| shown.docks.edge(whole, *side) == Some(x));
+    side.filter(|_| ws.has_panes() && shown.zoomed.is_none())
+}
+
+pub(crate) fn drag_edge(ws: &mut Workspace, side: Side, x: u16) {
+    let whole = view::below_top_row(ws.geometry.size);
+    ws.geometry.panes.shown.docks.move_edge(whole, side, x);
+    ws.arrange();
+}
+
+/// Focuses the neighbouring pane or the panel. Without one, steps through the open files.
+pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) {
+    let window = ws.focus.and_then(ViewId::window);
+    match window.map(|window| neighbour(ws, window, direction)) {
+        Some(Some(neighbour)) => focus(ws, neighbour),
+        Some(None) => step(ws, matches!(direction, Direction::Right | Direction::Down)),
+        None => ws.focus_active_pane(),
+    }
+}
+
+/// Shows the next or previous document of the file row that no pane shows.
+pub(crate) fn step(ws: &mut Workspace, is_forward: bool) {
+    let panes = &ws.geometry.panes;
+    let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+    let mut windows: Vec<_> = panes.catalog.tabs.iter().map(|tab| tab.window).collect();
+    windows.retain(|window| panes.catalog.documents.contains(window));
+    if !is_forward {
+        windows.reverse();
+    }
+    let current = panes.active().and_then(buffer);
+    let index = windows.iter().position(|window| buffer(*window) == current);
+    windows.rotate_left(index.unwrap_or(0));
+    let shown: Vec<_> = panes.shown.panes().into_iter().map(buffer).collect();
+    match windows.into_iter().find(|id| !shown.contains(&buffer(*id))) {
+        Some(window) => focus(ws, window),
+        None => ws.miss("no other file is open"),
+    }
+}
+
+/// Swaps the focused pane with its neighbour.
+pub(crate) fn swap_towards(ws: &mut Workspace, direction: Direction) {
+    let Some(window) = focused(ws) else { return };
+    let other = neighbour(ws, window, direction);
+    let shown = &mut ws.geometry.panes.shown;
+    let other = other.filter(|other| shown.in_pane(*other) && shown.in_pane(window));
+    match shown.tree.as_mut().zip(other) {
+        Some((tree, other)) => tree.swap(window, other),
+        None => ws.info("there is no pane in that direction"),
+    }
+}
+
+/// Closes the copies that splits no longer show, and stores the arrangement for the next UI.
+pub(crate) fn update(ws: &mut Workspace) {
+    if !ws.has_panes() || !ws.session.is_leading() {
+        return;
+    }
+    if ws.pending.is_empty() {
+        for window in ws.geometry.panes.unused_copies(ws.state()) {
+            let view = ViewId::Body(window);
+            let is_held_elsewhere = ws.session.has_company() && !ws.leads_text(view);
+            if ws.text(view).is_some() && (is_held_elsewhere || ws.is_shown_elsewhere(window)) {
+                continue;
+            }
+            ws.geometry.panes.forget_copy(window);
+            if is_spare(ws, window) && windows::close_window(ws.node_mut(), window).is_ok() {
+                ws.refresh();
+            }
+        }
+    }
+    if ws.geometry.panes.is_isolated {
+        return;
+    }
+    let encoded = ws.geometry.panes.shown.encode();
+    ws.store_in_top_row(&PANES, encoded.as_deref());
+    let widths = ws.geometry.panes.shown.docks.encode();
+    ws.store_in_top_row(&PANEL_WIDTHS, widths.as_deref());
+}
+
+/// Returns whether closing a window loses nothing: its buffer has another, and its tag is unedited.
+fn is_spare(ws: &Workspace, window: WindowId) -> bool {
+    let texts = ws
+        .text(ViewId::Body(window))
+        .zip(ws.text(ViewId::Tag(window)));
+    texts.is_some_and(|((body, ..), (_, tag, _))| {
+        ws.state().windows_of(body).count() > 1 && tag.undo_group().is_none()
+    })
+}
+
+fn focus(ws: &mut Workspace, window: WindowId) {
+    ws.set_focus(ViewId::Body(window));
+    ws.arrange();
+}
+
+/// Returns the window that an action on panes applies to, or tells the user why there is none.
+fn focused(ws: &mut Workspace) -> Option<WindowId> {
+    if !ws.has_panes() {
+        ws.info(NO_PANES);
+        return None;
+    }
+    let window = ws.focus.and_then(ViewId::window);
+    let window = window.or(ws.geometry.panes.active());
+    if window.is_none() {
+        ws.info(NO_FOCUS);
+    }
+    window
+}
+
+/// Returns the areas that the windows have when none is zoomed.
+fn areas(ws: &Workspace) -> Vec<(WindowId, Rect)> {
+    let geometry = &ws.geometry;
+    view::pane_areas(
+        ws.state(),
+        geometry.size,
+        &geometry.options,
+        &geometry.panes.shown,
+    )
+}
+
+fn area_of(ws: &Workspace, window: WindowId) -> Option<Rect> {
+    let mut areas = areas(ws).into_iter();
+    areas.find_map(|(id, area)| (id == window).then_some(area))
+}
+
+/// Returns the most recently used of the windows that touch one side of a window.
+fn neighbour(ws: &Workspace, window: WindowId, direction: Direction) -> Option<WindowId> {
+    let own = area_of(ws, window)?;
+    let mut touching = areas(ws);
+    touching.retain(|(id, area)| {
+        let is_level = area.y < own.bottom() && own.y < area.bottom();
+        let is_in_line = area.x < own.right() && own.x < area.right();
+        *id != window
+            && match direction {
+                Direction::Left => is_level && area.right() == own.x,
+                Direction::Right => is_level && area.x == own.right(),
+                Direction::Up => is_in_line && area.bottom() == own.y,
+                Direction::Down => is_in_line && area.y == own.bottom(),
+            }
+    });
+    let latest = ws
+        .recent
+        .find(|id| touching.iter().any(|(it, _)| *it == id));
+    latest.or(touching.first().map(|(id, _)| *id))
+}

@@ -1,0 +1,250 @@
+//! Scrolling by visual rows, keeping context around the cursor, and following new output.
+
+pub(crate) mod sideways;
+
+use std::collections::BTreeMap;
+
+use apex_core::ids::{Version, ViewId};
+use apex_core::model::decoration::{Kind, Layer, LayerId};
+use apex_core::model::entry::BufferKind;
+use apex_core::text::Span;
+
+use super::geometry::catalog::is_help;
+use crate::app::workspace::Workspace;
+use crate::layout::Rect;
+use crate::layout::folds::hides;
+use crate::layout::wrap::{Top, Wrap};
+
+/// The fewest rows of context on each side of a jump's target.
+const JUMP_MARGIN_MIN: u16 = 3;
+
+/// Why a position is scrolled into view. That decides how much context it gets, and where it goes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reveal {
+    /// It needs no context, and goes to the nearest edge if it is within a page.
+    Near,
+    /// A key moved the cursor there. Like `Near`, but inside the scroll margin.
+    Cursor,
+    /// Undo or Redo changed it. It goes a quarter of the way down unless it is inside the margin.
+    Undone,
+    /// It is the target of a jump. Like `Undone`, but with context even if there is no margin.
+    Quarter,
+}
+
+/// Scrolls visible scratch windows whose cursor is at the end as their text grows, and keeps
+/// the cursor in view when the focus moves or the focused window is resized.
+#[derive(Debug, Default)]
+pub(crate) struct AutoScroll {
+    /// The version, area and length of each scratch view when it was last visible.
+    seen: BTreeMap<ViewId, (Version, Rect, u64)>,
+    /// The focused body and its area at the last update.
+    focus: Option<(ViewId, Rect)>,
+    wrap: Wrap,
+}
+
+impl AutoScroll {
+    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+        let views: Vec<_> = ws.geometry.visible_windows().map(ViewId::Body).collect();
+        for view in views {
+            if let Some((_, buffer, shown)) = ws.text(view)
+                && buffer.kind() == BufferKind::Scratch
+                && ws.terminal(view).is_none()
+                && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
+            {
+                let version = buffer.version();
+                let end = buffer.text().len();
+                let before = self.seen.insert(view, (version, area, end));
+                let was_at_end =
+                    before.is_some_and(|(.., len)| shown.dot == Span::at(len) && len < end);
+                if was_at_end && follows_output(ws, view) {
+                    ws.set_dot(view, Span::at(end));
+                }
+                if before != Some((version, area, end)) && ws.dot(view) == Span::at(end) {
+                    reveal(ws, view, end, Reveal::Near);
+                }
+            }
+        }
+        sideways::forget_unused(ws);
+        self.follow_focus(ws);
+    }
+
+    fn follow_focus(&mut self, ws: &mut Workspace) {
+        let Some(view) = ws.focus.and_then(ViewId::window).map(ViewId::Body) else {
+            return;
+        };
+        let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0) else {
+            return;
+        };
+        // Scrolling would stop a watcher from following the leader.
+        let is_own = ws.leads_text(view) || ws.is_local(view);
+        // Another UI's edits can make the tag wrap, or the line numbers wider.
+        let is_same = |(old_view, old): (ViewId, Rect)| {
+            let is_nudged = (old.right(), old.bottom()) == (area.right(), area.bottom())
+                && old.x.abs_diff(area.x).max(old.y.abs_diff(area.y)) <= 1;
+            old_view == view && (old == area || is_nudged && ws.session.has_company())
+        };
+        let has_moved = is_own && !self.focus.replace((view, area)).is_some_and(is_same);
+        let wrap = ws.geometry.options.preferences_in(ws.state(), view).wrap;
+        let has_wrap_toggled =
+            (std::mem::replace(&mut self.wrap, wrap) == Wrap::Off) != (wrap == Wrap::Off);
+        if (has_moved && !ws.session.is_acme() || is_own && has_wrap_toggled)
+            && ws.terminal(view).is_none()
+            && let Some((_, _, shown)) = ws.text(view)
+            && !(shown.dot.q0..shown.dot.q1).contains(&shown.origin)
+        {
+            reveal(ws, view, shown.dot.q0, Reveal::Near);
+        }
+    }
+}
+
+/// Returns whether this UI must move a cursor after new output, because the leader moves only the
+/// logged one.
+fn follows_output(ws: &Workspace, view: ViewId) -> bool {
+    ws.session.has_company()
+        && ws.is_local(view)
+        && ws.pending.is_applied()
+        && ws.state().dock_of(view).is_none()
+        && view
+            .window()
+            .is_some_and(|window| !is_help(ws.state(), window))
+}
+
+pub(crate) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {
+    let Some((_, height)) = ws.flow(view) else {
+        return;
+    };
+    let rows = i64::from(height.saturating_sub(1).max(1));
+    scroll_rows(ws, view, if is_down { rows } else { -rows });
+}
+
+/// Scrolls down by `rows`, or up if it is negative.
+pub(crate) fn scroll_rows(ws: &mut Workspace, view: ViewId, rows: i64) {
+    ws.follow_decorations();
+    let Some((flow, _)) = ws.flow(view) else {
+        return;
+    };
+    let Some((_, buffer, old)) = ws.text(view) else {
+        return;
+    };
+    let text = buffer.text();
+    let top = flow.scroll_screen(text, flow.top(text, old.origin), rows);
+    ws.set_top(view, top);
+}
+
+/// Scrolls to a fraction of the buffer.
+pub(crate) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, denominator: u64) {
+    let Some((flow, _)) = ws.flow(view) else {
+        return;
+    };
+    let Some((_, buffer, _)) = ws.text(view) else {
+        return;
+    };
+    let len = u128::from(buffer.text().len());
+    let at = len * u128::from(numerator) / u128::from(denominator.max(1));
+    let at = u64::try_from(at).unwrap_or(u64::MAX);
+    let start = flow.row_start(buffer.text(), at);
+    ws.set_top(view, Top { start, skip: 0 });
+}
+
+/// Replaces or removes a layer. If its text pushes the cursor out of view, the view follows.
+pub(crate) fn set_layer(ws: &mut Workspace, id: LayerId, layer: Option<Layer>) {
+    let mut items = layer.iter().flat_map(Layer::items);
+    let adds_text =
+        items.any(|item| matches!(item.kind, Kind::Inline | Kind::LineAbove | Kind::LineBelow));
+    // Scrolling would stop a watcher from following the leader.
+    let view = ws.focus.filter(|view| {
+        adds_text
+            && ws.state().buffer_of(*view) == Some(id.buffer)
+            && (ws.leads_text(*view) || ws.is_local(*view))
+    });
+    let cursor = view.and_then(|view| visible_cursor(ws, view));
+    ws.decorations.set(id, layer);
+    if let Some((view, q)) = view.zip(cursor) {
+        reveal(ws, view, q, Reveal::Near);
+    }
+}
+
+pub(crate) fn visible_cursor(ws: &Workspace, view: ViewId) -> Option<u64> {
+    let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
+    let text = buffer.text();
+    let q = ws.selections(view).primary().head;
+    flow.screen_index(text, flow.top(text, shown.origin), q, height)?;
+    flow.shows(&flow.row_of(text, q), q).then_some(q)
+}
+
+/// Scrolls a position into view, unless it is already visible with enough context.
+pub(crate) fn reveal(ws: &mut Workspace, view: ViewId, q: u64, how: Reveal) {
+    ws.follow_decorations();
+    if how == Reveal::Quarter {
+        ws.outlines.open(view, |fold| hides(fold.hidden, q));
+    }
+    if let Some(top) = new_top(ws, view, q, how) {
+        ws.set_top(view, top);
+    }
+    match how {
+        Reveal::Near => sideways::reveal(ws, view, q),
+        Reveal::Cursor => sideways::follow(ws, view, q),
+        Reveal::Undone | Reveal::Quarter => sideways::reveal_target(ws, view, q),
+    }
+}
+
+fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
+    let ((flow, height), (_, buffer, old)) = ws.flow(view).zip(ws.text(view))?;
+    let text = buffer.text();
+    let height = height.max(1);
+    let margin = margin(ws, view, how).min((height - 1) / 2);
+    let top = flow.top(text, old.origin);
+    let is_far = matches!(how, Reveal::Undone | Reveal::Quarter);
+    // If everything from the origin on was deleted, scroll back to the remaining text.
+    let is_empty = is_far && top.start > 0 && top.start >= text.len();
+    let index = flow
+        .screen_index(text, top, q, height)
+        .filter(|_| !is_empty);
+    let has_top = index.is_some_and(|index| index >= margin || top == Top::default());
+    if has_top && index < Some(height - margin) {
+        return None;
+    }
+    // The context ends with the text, so the margin never scrolls past its end.
+    let row = flow.top_of(text, q);
+    let shows_end = |index| {
+        flow.screen_index(text, row, text.len(), height - index)
+            .is_some()
+    };
+    if has_top && index.is_some_and(shows_end) {
+        return None;
+    }
+    let margin = i64::from(margin);
+    let height = i64::from(height);
+    let scroll = |from, rows| flow.scroll_screen(text, from, rows);
+    let near = if is_far {
+        None
+    } else if row < top || index.is_some() && !has_top {
+        (scroll(top, -height) <= row).then(|| scroll(row, -margin))
+    } else {
+        let below = scroll(scroll(row, margin), 1 - height);
+        (below <= scroll(top, height)).then_some(below)
+    };
+    let top = near.unwrap_or_else(|| scroll(row, -margin.max(height / 4)));
+    let end = || flow.top_of(text, text.len());
+    if buffer.kind() == BufferKind::Scratch && ws.terminal(view).is_none() && !ws.session.is_acme()
+    {
+        // The end of long output fills its window.
+        return Some(top.min(scroll(end(), 1 - height)));
+    }
+    if near.is_none() && buffer.kind() == BufferKind::File && !ws.session.is_acme() {
+        // A jump to the end leaves only the margin empty.
+        return Some(top.min(scroll(end(), 1 + margin - height)));
+    }
+    Some(top)
+}
+
+/// Returns the rows of context that a position should have on each side.
+pub(crate) fn margin(ws: &Workspace, view: ViewId, how: Reveal) -> u16 {
+    let margin = ws.geometry.options.preferences.scroll_margin;
+    match how {
+        _ if !matches!(view, ViewId::Body(_)) || ws.terminal(view).is_some() => 0,
+        Reveal::Near => 0,
+        Reveal::Quarter if !ws.session.is_acme() => margin.max(JUMP_MARGIN_MIN),
+        Reveal::Cursor | Reveal::Undone | Reveal::Quarter => margin,
+    }
+}
