@@ -102,7 +102,15 @@ pub(in crate::replica) fn merge(
             map(region.at.q0, Bias::Left),
             map(region.at.q1, Bias::Right),
         );
-        describe(name, &merged, at, &sides.our_text(region))
+        let refused = region
+            .ours
+            .clone()
+            .filter(|it| verdicts[*it] == Verdict::Conflict);
+        let typed: Vec<&str> = refused.map(|it| sides.ours[it].text.as_str()).collect();
+        Conflict {
+            typed: typed.join(" "),
+            ..describe(name, &merged, at, &sides.our_text(region))
+        }
     });
     Merged {
         conflicts: conflicts.filter(|it| it.current != it.yours).collect(),
@@ -235,6 +243,7 @@ fn describe(name: &str, text: &Text, at: Span, yours: &str) -> Conflict {
         line: line + 1,
         current: from(line, at.q1),
         yours: from(line, at.q0) + yours,
+        typed: String::new(),
     }
 }
 
