@@ -116,6 +116,14 @@ impl Drafts {
 
     /// Keeps the text before an entry that may begin a draft.
     pub(super) fn before_entry(&mut self, state: &State, id: BufferId, entry: &Entry) {
+        // A buffer that was closed offline can come back, with its entries from the start.
+        if matches!(entry.op, Op::Buffer(BufferOp::Create { .. }))
+            && self
+                .following(id)
+                .is_some_and(|it| !it.has(Stage::is_unlogged))
+        {
+            self.all.remove(&id);
+        }
         if self.source(entry).is_some() {
             self.begin(state, id);
         }
