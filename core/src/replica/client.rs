@@ -52,6 +52,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
+pub use self::connection::ui_hello;
 use self::connection::{Connection, Progress};
 use self::continuity::Continuity;
 use self::decisions::{Decision, Decisions};
@@ -81,14 +82,13 @@ use crate::bytes::Bytes;
 use crate::ids::{
     AttachmentId, BufferId, GroupId, ProposalId, RequestId, SERVER, Seq, SessionId, Shard, ViewId,
 };
-use crate::model::entry::{AttachmentKind, MetaOp, Op, Origin};
+use crate::model::entry::{MetaOp, Op, Origin};
 use crate::model::proposal::{self, Atomicity, Change, Outcome, Proposal, Refusal};
 use crate::model::state::State;
 use crate::protocol::features::Features;
 use crate::protocol::v2::extension::feed::{self, DELIVERY, Inventory};
 use crate::protocol::v2::{
-    ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, SessionName, ShardHash,
-    Takeover, Welcome,
+    ClientMessage, ErrorCode, ErrorMessage, Hello, Resumed, ServerMessage, ShardHash, Welcome,
 };
 use crate::text::edit::Splice;
 
@@ -843,7 +843,8 @@ impl Client {
         };
         let drafts = node.drafts.public(&node.state).into_iter();
         let drafts = drafts.map(|draft| (draft, node.shown(draft.target.id)));
-        writer.follow(node.attachment, drafts.collect(), is_online)
+        let commands = self.delivery.command_groups(&self.proposals);
+        writer.follow(node.attachment, drafts.collect(), &commands, is_online)
     }
 
     /// Internal: returns the name and the inserted text of each draft, except private ones.
@@ -980,19 +981,6 @@ pub fn hashes_of(node: &Node) -> Vec<ShardHash> {
         state: node.state.shard_hash(mark.shard),
     });
     hashes.collect()
-}
-
-/// Returns the hello of a UI.
-#[must_use]
-pub const fn ui_hello(session: SessionName, name: String, takeover: Takeover) -> Hello {
-    Hello {
-        session,
-        kind: AttachmentKind::Ui,
-        name,
-        takeover,
-        is_follower: true,
-        resume: None,
-    }
 }
 
 #[cfg(not(apex_without_compat))]

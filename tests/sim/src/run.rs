@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
 
 pub use crate::oracle::Failure;
-pub use crate::oracle::typed::KNOWN_DEFECT;
+
 use crate::plan::Plan;
 pub use crate::plan::{Choice, Kind, MERGING_SEED, SHARED_SEED};
 use crate::world::World;

@@ -3,7 +3,7 @@
 //! [`Link`] says whether the daemon can be reached, and [`Phase`] whether the replica is usable.
 //! They are independent: a connection can drop during a resync, which then starts again.
 
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::mem;
 
@@ -12,10 +12,11 @@ use super::continuity::{Continuity, Link};
 use super::missed::Missed;
 use crate::bytes::Bytes;
 use crate::ids::Shard;
+use crate::model::entry::AttachmentKind;
 use crate::model::state::State;
 use crate::model::state::snapshot::SnapshotReader;
 use crate::protocol::v2::{
-    ClientMessage, ErrorCode, ErrorMessage, Hello, Resume, SessionName, Standing, Welcome,
+    ClientMessage, ErrorCode, ErrorMessage, Hello, Resume, SessionName, Standing, Takeover, Welcome,
 };
 use crate::replica::node::Node;
 
@@ -240,5 +241,18 @@ impl Connection {
             phase => (phase, None),
         };
         download
+    }
+}
+
+/// Returns the hello of a UI.
+#[must_use]
+pub const fn ui_hello(session: SessionName, name: String, takeover: Takeover) -> Hello {
+    Hello {
+        session,
+        kind: AttachmentKind::Ui,
+        name,
+        takeover,
+        is_follower: true,
+        resume: None,
     }
 }

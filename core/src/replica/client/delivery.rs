@@ -15,7 +15,7 @@ use super::proposals::Proposals;
 use super::recoveries::Recoveries;
 use super::renames::Renames;
 use super::unrecorded::Unrecorded;
-use crate::ids::{AttachmentId, BufferId, ProposalId, Seq, Shard};
+use crate::ids::{AttachmentId, BufferId, GroupId, ProposalId, Seq, Shard};
 use crate::model::entry::{AttachmentKind, BufferKind};
 use crate::model::proposal::{Atomicity, Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
@@ -118,6 +118,14 @@ impl Delivery {
         buffer.is_some_and(|buffer| is_late(node, buffer))
             || self.recoveries.is_proposed(id)
             || self.renames.is_proposed(id)
+    }
+
+    /// Returns the undo groups of the undecided proposals that carry no strokes, such as a pipe's.
+    pub(super) fn command_groups(&self, proposals: &Proposals) -> Vec<GroupId> {
+        let others = proposals
+            .ids()
+            .filter(|id| !self.undecided.contains_key(id));
+        others.map(|id| GroupId::new(id.raw())).collect()
     }
 
     /// Notes that steps have been found in the log.
@@ -241,8 +249,10 @@ impl Delivery {
 
     /// Sends the rejected text that a buffer's draft lacks to `+Recovered`.
     pub(super) fn recover_unrecorded(&mut self, node: &Node, id: BufferId) {
-        if let Some((target, text)) = self.unrecorded.take(id) {
-            self.recoveries.add_text(&node.state, &target, text);
+        if let Some((target, texts)) = self.unrecorded.take(id) {
+            for text in texts.into_values() {
+                self.recoveries.add_text(&node.state, &target, text);
+            }
         }
     }
 

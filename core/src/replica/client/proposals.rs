@@ -51,6 +51,10 @@ impl Proposals {
         (id, ClientMessage::Propose(proposal))
     }
 
+    pub(super) fn ids(&self) -> impl Iterator<Item = ProposalId> {
+        self.pending.keys().copied()
+    }
+
     pub(super) fn remove(&mut self, id: ProposalId) {
         self.pending.remove(&id);
     }

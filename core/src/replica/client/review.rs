@@ -240,7 +240,8 @@ impl Review<'_> {
         }
         let fork = self.forks.get(&id).copied().unwrap_or(NO_VERSION);
         let base = fresh.revision_of_log(id).with_version(fork);
-        let tally = Tally::of(fresh.drafts.all.get(&id)?, fresh.shown(id)?);
+        let commands = self.delivery.command_groups(self.proposals);
+        let tally = Tally::of(fresh.drafts.all.get(&id)?, fresh.shown(id)?, &commands);
         let draft = fresh.drafts.all.get_mut(&id)?;
         let evidence = Evidence::new(draft, setback.doubtful_count, tally);
         let separated = draft.separate();

@@ -33,8 +33,9 @@ const CANDIDATE_COUNT_MIN: u64 = 4;
 /// joining them does not change that. Its encoding is part of the spool's format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::replica) struct Tally {
-    /// The first group of each author that counts. An author's later groups have higher ids.
-    firsts: Vec<GroupId>,
+    /// For each author in turn, the first group that counts, and then the later ones that do not.
+    /// An author's later groups have higher ids.
+    groups: Vec<GroupId>,
     growth: i64,
 }
 
@@ -50,7 +51,12 @@ pub(in crate::replica) struct Evidence {
 
 impl Tally {
     /// Returns `None` if the history of the shown buffer does not account for every step.
-    pub(in crate::replica) fn of(draft: &Draft, shown: &Buffer) -> Option<Self> {
+    /// The groups of `commands` are left out, because they arrive or get lost without the draft.
+    pub(in crate::replica) fn of(
+        draft: &Draft,
+        shown: &Buffer,
+        commands: &[GroupId],
+    ) -> Option<Self> {
         let own = draft.steps.iter().filter(|it| it.stage.is_owed());
         let mut firsts: Vec<GroupId> = own.map(|it| it.joining.group).collect();
         firsts.dedup();
@@ -59,8 +65,14 @@ impl Tally {
         }
         firsts.sort();
         firsts.dedup_by_key(|it| author_of(*it));
-        let growth = growth_since(&firsts, shown);
-        Some(Self { firsts, growth })
+        let mut groups = Vec::new();
+        for first in firsts {
+            let is_later = |it: &&GroupId| author_of(**it) == author_of(first) && **it > first;
+            groups.push(first);
+            groups.extend(commands.iter().filter(is_later));
+        }
+        let growth = growth_since(&groups, shown);
+        Some(Self { groups, growth })
     }
 }
 
@@ -83,7 +95,7 @@ impl Evidence {
         let plausible = plausible_counts(sent, buffer);
         let mut counts = BTreeSet::new();
         if let Some(tally) = &self.tally {
-            let mut lacking = tally.growth - growth_since(&tally.firsts, buffer);
+            let mut lacking = tally.growth - growth_since(&tally.groups, buffer);
             for count in (0..=self.growths.len()).rev() {
                 lacking -= self.growths.get(count).unwrap_or(&0);
                 if lacking == 0 && plausible.contains(&count) {
@@ -118,14 +130,18 @@ fn growth(splices: &[Splice]) -> i64 {
         .sum()
 }
 
-/// Returns how much some groups, and the later ones of their authors, have lengthened a buffer.
-fn growth_since(firsts: &[GroupId], buffer: &Buffer) -> i64 {
-    let mut open = firsts.to_vec();
+/// Returns the growth of a buffer for the groups of a [`Tally`].
+fn growth_since(groups: &[GroupId], buffer: &Buffer) -> i64 {
+    let mut firsts = groups.to_vec();
+    firsts.dedup_by_key(|it| author_of(*it));
+    let mut open = firsts.clone();
     let mut reached = BTreeSet::new();
     let mut total = 0;
     for group in buffer.undo_groups() {
         if firsts.contains(&group.id()) {
             reached.insert(group.id());
+        } else if groups.contains(&group.id()) {
+            continue;
         }
         match open
             .iter()

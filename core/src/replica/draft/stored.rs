@@ -84,6 +84,8 @@ struct Written {
     progress: Progress,
     hunks: Hunks,
     blocks: BTreeSet<u64>,
+    /// The groups that the stored tally leaves out.
+    commands: Vec<GroupId>,
 }
 
 impl Writer {
@@ -98,6 +100,7 @@ impl Writer {
         &mut self,
         author: AttachmentId,
         drafts: Vec<(&Draft, Option<&Buffer>)>,
+        commands: &[GroupId],
         is_online: bool,
     ) -> Vec<Update> {
         let has_ended =
@@ -115,8 +118,8 @@ impl Writer {
             {
                 *written = Written::new(author, draft);
             }
-            if let Some(mut update) = written.follow(draft, is_online) {
-                update.tally = shown.and_then(|shown| Tally::of(draft, shown));
+            if let Some(mut update) = written.follow(draft, commands, is_online) {
+                update.tally = shown.and_then(|shown| Tally::of(draft, shown, commands));
                 updates.push(update);
             }
         }
@@ -141,10 +144,11 @@ impl Written {
             progress: Progress::default(),
             hunks: Hunks::default(),
             blocks: BTreeSet::new(),
+            commands: Vec::new(),
         }
     }
 
-    fn follow(&mut self, draft: &Draft, is_online: bool) -> Option<Update> {
+    fn follow(&mut self, draft: &Draft, commands: &[GroupId], is_online: bool) -> Option<Update> {
         let settled = draft.settled_count - self.skipped_count;
         let stored = settled + draft.steps.len();
         let sent = if is_online {
@@ -157,9 +161,10 @@ impl Written {
             sent,
             stored,
         };
-        if progress == self.progress {
+        if progress == self.progress && commands.iter().all(|it| self.commands.contains(it)) {
             return None;
         }
+        self.commands = commands.to_vec();
         let mut steps = Vec::new();
         for step in draft.steps.range(self.progress.stored - settled..) {
             self.hunks.add(&step.splices, false);

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use apex_sim::cases::Case;
-use apex_sim::run::{Choice, KNOWN_DEFECT, Kind, run};
+use apex_sim::run::{Choice, Kind, run};
 use apex_sim::shrink::shrink;
 
 /// Where shrunk worlds are written.
@@ -191,12 +191,6 @@ fn work(args: &Args) -> io::Result<bool> {
     }
     if failed.is_empty() {
         writeln!(out, "every world held")?;
-    }
-    if failed.remove(KNOWN_DEFECT).is_some() {
-        writeln!(
-            out,
-            "a known defect, which does not fail the run: {KNOWN_DEFECT}"
-        )?;
     }
     Ok(failed.is_empty())
 }

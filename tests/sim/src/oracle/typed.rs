@@ -18,8 +18,6 @@ use crate::random::Random;
 const KEPT: &str = "nothing typed is lost (8)";
 const ONCE: &str = "nothing typed is doubled (8)";
 const ORDER: &str = "typed text keeps its order (8)";
-/// The one check that is known to fail: `+Recovered` has all the text, but not its places.
-pub const KNOWN_DEFECT: &str = "text that a command replaced keeps its order in +Recovered";
 const MEANT: &str = "a key lands where it was meant (19)";
 const UNDO: &str = "undo takes back one step";
 const REFUSED: &str = "what was refused is not in a text";
@@ -344,10 +342,7 @@ impl Typed {
                         .any(|it| between.contains(it))
                 };
                 let is_apart = before.0 != here.0 || (before.1 > here.1 && is_shown());
-                let is_replaced = c.put_count > 1 || self.chars[index - 1].put_count > 1;
-                let is_known = is_replaced && texts[here.0].0.ends_with("+Recovered");
-                let oracle = if is_known { KNOWN_DEFECT } else { ORDER };
-                hold(is_apart || before.1 < here.1, oracle, || {
+                hold(is_apart || before.1 < here.1, ORDER, || {
                     format!("{} stands before the one typed before it", told())
                 })?;
             }

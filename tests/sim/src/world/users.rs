@@ -371,7 +371,9 @@ impl World {
                 process.stand_anew();
                 self.inherit_spool(process);
                 if let Some(node) = process.client.node() {
-                    let drafted: String = process.pending.unapplied_texts().collect();
+                    let mut drafted: String = process.pending.unapplied_texts().collect();
+                    // A new leader has already appended its draft.
+                    drafted.extend(process.client.drafted_texts().map(|(_, text)| text));
                     self.oracles.typed.renew_groups(&drafted, node.attachment());
                 }
                 if core::mem::take(&mut process.is_back) {

@@ -55,7 +55,7 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
             splices: mem::take(&mut draft.splices),
             dot: Some(Dot { view, at }),
         };
-        if cx.env.leads(buffer) {
+        if can_append(&cx.env, buffer) {
             local.push(part);
         } else {
             remote.push(part);
@@ -85,11 +85,17 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
     Ok(is_proposed)
 }
 
+/// An edit underneath typing that is still on its way is proposed even by the leader. It would be
+/// in no draft, so nothing would deliver it again after a takeover.
+fn can_append(env: &Env<'_>, buffer: BufferId) -> bool {
+    env.leads(buffer) && !env.node().has_draft(buffer)
+}
+
 /// Records the version that each edited buffer has, or will have once its proposal is accepted.
 fn advance_bases(env: &Env<'_>, script: &mut Script, edited: Vec<usize>) -> Result {
     for index in edited {
         let draft = &mut script.drafts[index];
-        draft.base = if env.leads(draft.buffer) {
+        draft.base = if can_append(env, draft.buffer) {
             env.buffer(draft.view)?.1.version()
         } else {
             draft.base.next()
