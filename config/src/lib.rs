@@ -7,6 +7,9 @@ pub mod spelling;
 
 pub mod keys;
 
+#[doc(hidden)]
+pub mod commands;
+
 pub mod statements;
 
 pub mod servers;

@@ -24,7 +24,7 @@ use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Exec};
 use crate::replica::judge::FollowUp;
 use crate::replica::node::{Node, NodeError};
-use crate::replica::windows::tags;
+use crate::replica::windows::{self, tags};
 use crate::sam::address::user::is_address;
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
@@ -170,6 +170,23 @@ pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
     });
 }
 
+/// Reports the commands that seemed to succeed, but reached the daemon after their leases were gone.
+pub(super) fn report_reverted(cx: &mut Context<'_>) {
+    let changes = windows::take_reverted(cx.env.node_mut());
+    if changes.is_empty() {
+        return;
+    }
+    let message = format!(
+        "reached apexd too late, so do it again: {}",
+        changes.join("; ")
+    );
+    cx.spawn(ViewId::Top, |cx| {
+        // The news of merged edits may replace the status at once.
+        cx.print(&message, false);
+        Err(Error::alert(message))
+    });
+}
+
 fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) -> Result {
     let text = cx.env.buffer(view)?.1.text();
     let mut at = swept(at.clamped(text.len()), cx.env.dot(view));
@@ -216,7 +233,11 @@ fn offer(cx: &mut Context<'_>, line: Line) -> Result {
     if line.text.is_empty() {
         return Ok(());
     }
-    if table::sets_variables(&line.text) {
+    // `Del` and `Exit` must work in the window of a `win` that hangs.
+    let word = line.split().0;
+    let is_declined = table::find(word).is_some_and(|command| command.name == word)
+        && tools::is_taken_by_win(cx.env.state().meta(), line.view);
+    if is_declined || table::sets_variables(&line.text) {
         return run(cx, line);
     }
     let exec = line.entry(&cx.env)?;

@@ -148,6 +148,7 @@ impl Engine {
         self.enter(env, |cx| {
             show_new_output(cx);
             files::resume_saves(cx);
+            dispatch::report_reverted(cx);
         })
     }
 

@@ -2,8 +2,8 @@
 //!
 //! The screen decides with [`matched`] whether a look concerns a tool at all, and if so, which text
 //! goes along; the tools decide with [`takers`] whose turn it is. Each says yes or no with a
-//! `Claim`; when the last one has said no, or nobody says anything in time, the look means what it
-//! means without rules.
+//! `Claim`. When the last one has said no, the look means what it means without rules. Silence is
+//! an error, except from a client that never declines.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -20,8 +20,12 @@ const REACH_COUNT: u64 = 1024;
 /// Most matches on that stretch.
 const MATCH_COUNT_MAX: usize = 2048;
 
-/// How long a look waits for the tools whose rules it matches, in milliseconds.
+/// After how many milliseconds the silence of a client that never declines counts as a no.
 pub const CLAIM_MS: u64 = 200;
+
+/// Internal: after how many milliseconds the silence of any other tool is an error.
+#[doc(hidden)]
+pub const ANSWER_MS: u64 = 10_000;
 
 /// The milliseconds of a claim by which a tool says that it does not take a look.
 pub const DECLINED_MS: u32 = 0;
@@ -55,10 +59,28 @@ pub fn matched(meta: &Meta, window: Option<WindowId>, text: &Text, looked: Span)
 #[must_use]
 pub fn taker(meta: &Meta, window: Option<WindowId>) -> Option<(AttachmentId, String)> {
     let (tool, port) = records::CLAIM.at(window?).get(meta)?;
-    let mut parties = meta.attachments.iter();
     let is_tool = |party: &Attachment| party.kind == AttachmentKind::Tool && party.name == tool;
-    let (id, _) = parties.find(|(_, party)| is_tool(party))?;
-    Some((*id, port.into()))
+    let named = meta.attachments.iter().filter(|(_, party)| is_tool(party));
+    // Every `apex win` has the same name.
+    let win = win_in(meta, window?);
+    let id = named.map(|(id, _)| *id).min_by_key(|id| Some(*id) != win)?;
+    Some((id, port.into()))
+}
+
+/// Returns the `apex win` that runs in a window.
+pub(crate) fn win_in(meta: &Meta, window: WindowId) -> Option<AttachmentId> {
+    let owner = records::WIN_INPUT.at(window).get(meta)?.owner;
+    meta.attachments.contains_key(&owner).then_some(owner)
+}
+
+/// Internal: returns whether a tool takes or declines everything that it is offered.
+#[doc(hidden)]
+#[must_use]
+pub fn always_answers(meta: &Meta, tool: AttachmentId) -> bool {
+    records::ANSWERS_OFFERS.at(tool).get(meta).is_some()
+        || records::WIN_INPUT
+            .members(meta)
+            .any(|(_, it)| it.owner == tool)
 }
 
 /// Returns whose rules take a look, in the order of the rules, each with the ports that it goes to;

@@ -53,6 +53,9 @@ registry! {
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
     /// The tool that takes a window's commands, and the port on which it receives them.
     CLAIM: Family<WindowId, Offer> = "claim.*", Session, Tool, Attachment;
+    /// Internal: exists for each tool that takes or declines everything that it is offered.
+    #[doc(hidden)]
+    ANSWERS_OFFERS: Family<AttachmentId, str> = "answers-offers.*", Session, Tool, Attachment;
     /// The tool that offers a command, and its summary.
     COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
     /// Internal: the directory that `~` stands for.
@@ -69,6 +72,9 @@ registry! {
     SALVAGE_ID: Record<str> = "journal.salvaged", Session, Daemon, Permanent;
     /// The default key bindings in a tool's manifest.
     TOOL_KEYS: Family<str, KeyBindings> = "keys.*", Session, Daemon, Mirror;
+    /// Internal: the `[commands]` table in a tool's manifest.
+    #[doc(hidden)]
+    TOOL_COMMANDS: Family<str, str> = "tool-commands.*", Session, Daemon, Mirror;
     /// The keymaps of running tools, by attachment and a name that the daemon chooses. One whose
     /// attachment has left is void.
     TOOL_KEYMAP: Family<(AttachmentId, &'static str), Keymap> = "tool-keymap.*",

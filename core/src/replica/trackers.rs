@@ -6,7 +6,11 @@
 mod branches;
 pub(super) mod damage;
 mod renaming;
+pub(super) mod reverted;
 mod stale_tags;
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
 
 use self::branches::Branches;
 use self::damage::LayoutDamage;
@@ -26,6 +30,8 @@ pub(super) struct Trackers {
     pub(super) renaming: Renaming,
     pub(super) layout: LayoutDamage,
     pub(super) branches: Branches,
+    /// The changes that the last snapshot took back, until the user is told.
+    pub(super) reverted: BTreeSet<String>,
 }
 
 impl Trackers {

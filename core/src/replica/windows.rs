@@ -443,6 +443,11 @@ pub fn append_scratch(
     Ok((id, window))
 }
 
+/// Takes the descriptions of the user's commands whose effects the last snapshot lacked.
+pub(crate) fn take_reverted(node: &mut Node) -> Vec<String> {
+    Vec::from_iter(core::mem::take(&mut node.trackers.reverted))
+}
+
 /// Records the directory in which windows without a file name work. The root is ignored.
 ///
 /// # Errors

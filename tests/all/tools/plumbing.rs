@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use apex_core::ids::ViewId;
-use apex_core::model::plumb::CLAIM_MS;
+use apex_core::model::plumb::{CLAIM_MS, always_answers};
 use apex_core::text::Span;
 use apex_tests::harness::deadlines::{Deadline, with_factor};
 use apex_tests::harness::home::tag_of;
@@ -65,7 +65,7 @@ fn commands_of_a_window_go_to_the_tool_that_takes_them_and_else_mean_the_usual()
 
 #[test]
 fn a_look_goes_to_the_tools_whose_rules_it_matches_and_else_means_the_usual() {
-    let home = with_factor(Deadline::Claim, 5, Home::new);
+    let home = with_factor(Deadline::Claim, 3, Home::new);
     let text = "take-7 take\nleave-8 leave\nwait-9 wait\n";
     let path = home.file("a.txt", text.as_bytes());
     let mut pty = screen(&home, &path);
@@ -77,12 +77,14 @@ fn a_look_goes_to_the_tools_whose_rules_it_matches_and_else_means_the_usual() {
         let patterns: Vec<&str> = rules.values().map(|rule| rule.pattern.as_str()).collect();
         (patterns == ["take-[0-9]+", "leave-[0-9]+", "wait-[0-9]+"]).then_some(())
     });
+    let meta = peer.state().meta();
+    assert!(meta.rules.values().all(|it| always_answers(meta, it.owner)));
     pty.catch_up(&home);
     let second = |word: &str| {
         let at = text.rfind(word).unwrap_or(0) as u64;
         Span::new(at, at + word.len() as u64)
     };
-    // The tool takes the first; it leaves the second, and is too late for the third: these select
+    // The tool takes the first; it leaves the second, and the third after a long time: these select
     // the next place of the word, as ever. Never does the first.
     for (word, expect) in [("take", None), ("leave", Some(())), ("wait", Some(()))] {
         let cell = pty.wait_for(&format!("{word}-"));

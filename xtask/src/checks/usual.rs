@@ -27,7 +27,17 @@ const PROSE: Places = &[
     "CONTRIBUTING.md",
     "README.md",
 ];
-const CORE: Places = &["core", "config"];
+/// `config` has the manifests of these tools built in.
+const CORE: Places = &[
+    "core",
+    "config",
+    "plugins/find/find.toml",
+    "plugins/fmt/fmt.toml",
+    "plugins/git/git.toml",
+    "plugins/lsp/lsp.toml",
+    "plugins/syntax/syntax.toml",
+    "plugins/tree/tree.toml",
+];
 const HOST: Places = &[
     "host/daemon",
     "host/oci",

@@ -3,15 +3,16 @@
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::exec::context::{Context, Purpose, Then};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::search::swept;
-use crate::ids::{ExecId, Version, ViewId};
+use crate::ids::{AttachmentId, ExecId, Version, ViewId};
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
-use crate::model::plumb::{self, CLAIM_MS, DECLINED_MS};
+use crate::model::plumb::{self, ANSWER_MS, CLAIM_MS, DECLINED_MS};
 use crate::protocol::v2::ClientMessage;
 use crate::text::Span;
 use crate::timeouts::Deadline;
@@ -72,6 +73,12 @@ pub(crate) fn run_own(
     })
 }
 
+/// Returns whether the commands of a view go to `apex win`, which declines the built-in ones.
+pub(crate) fn is_taken_by_win(meta: &Meta, view: ViewId) -> bool {
+    let win = view.window().and_then(|it| plumb::win_in(meta, it));
+    plumb::taker(meta, view.window()).is_some_and(|(id, _)| Some(id) == win)
+}
+
 /// Offers a command to the tool that has claimed its window, if any.
 pub(crate) fn offer_command(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     match plumb::taker(cx.env.state().meta(), exec.view.window()) {
@@ -111,40 +118,113 @@ fn offer(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
     // The tools' time starts with the daemon's answer. Otherwise a slow link would use it up, and a
     // command that a tool has taken would run a second time.
     let message = |request| ClientMessage::MetaRequest { request, op };
-    cx.ask(Purpose::Other, message, |cx, _| {
-        await_claim(cx, exec, otherwise)
+    let tools = takers(cx.env.state().meta(), &exec);
+    let word = exec.text.split_whitespace().next().unwrap_or_default();
+    cx.task().title = if exec.is_look { "Look" } else { word }.into();
+    // Nobody knows yet what it will do, so later input must not overtake it.
+    let moves_focus = core::mem::replace(&mut cx.task().moves_focus, true);
+    let otherwise = move |cx: &mut Context<'_>| {
+        cx.task().moves_focus = moves_focus;
+        otherwise(cx)
+    };
+    cx.ask(Purpose::Other, message, |cx, reply| match reply.answer {
+        Ok(_) => await_answer(cx, Offer { exec, tools }, otherwise),
+        Err(_) => otherwise(cx),
     })
 }
 
-fn await_claim(cx: &mut Context<'_>, exec: Exec, otherwise: impl Then) -> Result {
-    let offered = exec.clone();
+fn await_answer(cx: &mut Context<'_>, mut offer: Offer, otherwise: impl Then) -> Result {
+    let Some(tool) = offer.tools.first().cloned() else {
+        return otherwise(cx);
+    };
+    let wait_ms = Deadline::Claim.scale(if tool.always_answers {
+        ANSWER_MS
+    } else {
+        CLAIM_MS
+    });
+    let awaited = offer.clone();
     cx.until(
-        Some(cx.env.now.after(Deadline::Claim.scale(CLAIM_MS))),
-        move |env| is_claimed(env.state().meta(), &offered).is_some(),
-        move |cx| {
-            if is_claimed(cx.env.state().meta(), &exec) == Some(true) {
-                Ok(())
-            } else {
-                otherwise(cx)
+        Some(cx.env.now.after(wait_ms)),
+        move |env| awaited.response(env.state().meta()) != Response::Silent,
+        move |cx| match offer.response(cx.env.state().meta()) {
+            Response::Taken => Ok(()),
+            Response::Declined { count } => {
+                offer.tools.drain(..count);
+                await_answer(cx, offer, otherwise)
             }
+            Response::Silent | Response::Gone if !tool.always_answers => otherwise(cx),
+            Response::Silent => Err(Error::alert(format!(
+                "{} has not answered in {} s and may still act; check before you try again",
+                tool.name,
+                wait_ms / 1000
+            ))),
+            Response::Gone => Err(Error::alert(format!(
+                "{} has stopped and may have acted; check before you try again",
+                tool.name
+            ))),
         },
     )
 }
 
-/// Returns whether a tool took an offer; none while one still may.
-fn is_claimed(meta: &Meta, offered: &Exec) -> Option<bool> {
-    let id = offered.id;
-    let logged = meta.execs.iter().find(|exec| {
-        exec.id > id
-            && Exec {
-                id,
-                ..Exec::clone(exec)
-            } == *offered
-    });
-    let last = plumb::takers(meta, offered).pop().map(|(owner, _)| owner);
-    match logged.and_then(|exec| meta.claims.get(&exec.id)) {
-        Some((_, ms)) if *ms != DECLINED_MS => Some(true),
-        Some((by, _)) if last == Some(*by) => Some(false),
-        _ => last.is_none().then_some(false),
+/// A command or a look that is in the metalog.
+#[derive(Clone)]
+struct Offer {
+    exec: Exec,
+    /// Those that have not declined it, in the order in which they answer.
+    tools: Vec<Taker>,
+}
+
+#[derive(Clone)]
+struct Taker {
+    id: AttachmentId,
+    name: String,
+    always_answers: bool,
+}
+
+#[derive(PartialEq, Eq)]
+enum Response {
+    Taken,
+    /// The first `count` tools have declined.
+    Declined {
+        count: usize,
+    },
+    /// The first tool takes no such offers any more. If it has detached, its answer is gone too.
+    Gone,
+    Silent,
+}
+
+impl Offer {
+    fn response(&self, meta: &Meta) -> Response {
+        let id = self.exec.id;
+        let is_it = |exec: &Exec| exec.id > id && Exec { id, ..exec.clone() } == self.exec;
+        let logged = meta.execs.iter().find(|exec| is_it(exec));
+        if let Some(&(by, ms)) = logged.and_then(|exec| meta.claims.get(&exec.id)) {
+            if ms != DECLINED_MS {
+                return Response::Taken;
+            }
+            if let Some(index) = self.tools.iter().position(|tool| tool.id == by) {
+                return Response::Declined { count: index + 1 };
+            }
+        }
+        let present = plumb::takers(meta, &self.exec);
+        if present.iter().any(|(id, _)| *id == self.tools[0].id) {
+            Response::Silent
+        } else {
+            Response::Gone
+        }
     }
+}
+
+fn takers(meta: &Meta, exec: &Exec) -> Vec<Taker> {
+    let taker = |(id, _)| {
+        Some(Taker {
+            id,
+            name: meta.attachments.get(&id)?.name.clone(),
+            always_answers: plumb::always_answers(meta, id),
+        })
+    };
+    plumb::takers(meta, exec)
+        .into_iter()
+        .filter_map(taker)
+        .collect()
 }

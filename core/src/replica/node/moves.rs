@@ -11,6 +11,7 @@ use super::{Node, gaps};
 use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
 use crate::model::state::State;
+use crate::replica::trackers::reverted;
 use crate::text::edit::Splices;
 
 impl Node {
@@ -142,6 +143,7 @@ impl Node {
         has_restarted: bool,
     ) {
         self.generation = old.generation + 1;
+        self.trackers.reverted = reverted::find(old.attachment, &old.log, &old.state, &self.state);
         self.drafts = core::mem::take(&mut old.drafts);
         self.drafts.interrupt();
         for (id, before) in old.state.buffers() {

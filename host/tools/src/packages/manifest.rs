@@ -91,6 +91,8 @@ struct File {
     limits: FileLimits,
     #[serde(default)]
     keys: BTreeMap<String, String>,
+    #[serde(default)]
+    commands: toml::Table,
 }
 
 #[derive(Deserialize)]
@@ -126,6 +128,7 @@ impl Manifest {
             .map_err(|error| ManifestError::Toml(error.to_string().trim_end().to_owned()))?;
         check_id(&file.id)?;
         super::keys::check(&file.keys).map_err(ManifestError::Toml)?;
+        apex_config::commands::parse(&file.commands).map_err(ManifestError::Toml)?;
         check_text("version", &file.version)?;
         check_text("summary", &file.summary)?;
         if file.want.len() > limits::WANT_COUNT_MAX {

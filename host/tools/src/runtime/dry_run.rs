@@ -20,6 +20,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::Viewport;
 use apex_core::model::entry::{AttachmentKind, MetaOp, Op};
 use apex_core::model::proposal::{Change, Landed};
+use apex_core::model::records::ANSWERS_OFFERS;
 use apex_core::model::state::State;
 use apex_core::protocol::features::Features;
 use apex_core::protocol::request::{FileRequest, Request};
@@ -334,7 +335,9 @@ impl Player {
                 }
             }
             ClientMessage::MetaRequest { request, op } => {
-                self.print(&describe_op(&op));
+                if !is_from_host(&op) {
+                    self.print(&describe_op(&op));
+                }
                 let answer = Ok(Answer::Done);
                 ServerMessage::Reply { request, answer }
             }
@@ -408,6 +411,11 @@ fn describe_splices(splices: &[Splice]) -> String {
     let each =
         splices.map(|splice| format!(" #{},#{} {:?}", splice.at.q0, splice.at.q1, splice.text));
     each.collect()
+}
+
+/// Returns whether a request is none of the tool's doing.
+fn is_from_host(op: &MetaOp) -> bool {
+    matches!(op, MetaOp::Setting { key, .. } if ANSWERS_OFFERS.parameter(key).is_some())
 }
 
 fn describe_op(op: &MetaOp) -> String {

@@ -407,7 +407,7 @@ impl Supervisor {
             details.extend(question.details);
         }
         let has_new_details = self.published.details.send_replace(details.clone()) != details;
-        let keys: BTreeMap<_, _> = self.reports().filter_map(|it| it.keys()).collect();
+        let keys: BTreeMap<_, _> = self.reports().flat_map(|it| it.declarations()).collect();
         let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
         self.published.grants.send_if_modified(|published| {
             let has_changed =

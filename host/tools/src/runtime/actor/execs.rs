@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use apex_core::ids::AttachmentId;
 use apex_core::model::entry::Exec;
-use apex_core::model::plumb::{self, CLAIM_MS, DECLINED_MS};
+use apex_core::model::plumb::{self, ANSWER_MS, CLAIM_MS, DECLINED_MS};
 use apex_core::model::state::State;
 use apex_core::timeouts::Deadline;
 use tokio::time::{Duration, Instant};
@@ -15,17 +15,44 @@ use tokio::time::{Duration, Instant};
 #[derive(Default)]
 pub(super) struct Execs {
     commands: VecDeque<Exec>,
-    /// Each with the time at which the UI stops waiting.
-    lookups: Vec<(Exec, Instant)>,
+    lookups: Vec<Lookup>,
+}
+
+struct Lookup {
+    exec: Exec,
+    ports: Vec<String>,
+    /// The tool that must decline it first.
+    previous: Option<AttachmentId>,
+    /// When the UI has stopped waiting.
+    deadline: Instant,
 }
 
 impl Execs {
-    pub(super) fn push(&mut self, exec: Exec, is_lookup: bool) {
-        if is_lookup {
-            let wait = Duration::from_millis(Deadline::Claim.scale(CLAIM_MS));
-            self.lookups.push((exec, Instant::now() + wait));
-        } else {
-            self.commands.push_back(exec);
+    pub(super) fn push_command(&mut self, exec: Exec) {
+        self.commands.push_back(exec);
+    }
+
+    /// Queues a lookup or an intercepted command, if it is offered to this tool.
+    pub(super) fn push_lookup(&mut self, exec: Exec, state: &State, me: AttachmentId) {
+        let mut wait_ms = 0;
+        let mut follows_silence = false;
+        let mut previous = None;
+        for (tool, ports) in plumb::takers(state.meta(), &exec) {
+            wait_ms += ANSWER_MS;
+            if tool == me {
+                let wait_ms = if follows_silence { CLAIM_MS } else { wait_ms };
+                let wait = Duration::from_millis(Deadline::Claim.scale(wait_ms));
+                let deadline = Instant::now() + wait;
+                return self.lookups.push(Lookup {
+                    exec,
+                    ports,
+                    previous,
+                    deadline,
+                });
+            }
+            // The UI takes such a tool's silence for everybody's refusal.
+            follows_silence |= !plumb::always_answers(state.meta(), tool);
+            previous = Some(tool);
         }
     }
 
@@ -38,29 +65,15 @@ impl Execs {
     }
 
     /// Returns a lookup that it is the tool's turn to answer, with the ports of its matching rules.
-    pub(super) fn next_lookup(
-        &mut self,
-        state: &State,
-        me: AttachmentId,
-    ) -> Option<(Exec, Vec<String>)> {
-        let mut index = 0;
-        while let Some((exec, deadline)) = self.lookups.get(index) {
-            let mut takers = plumb::takers(state.meta(), exec);
-            let claim = state.meta().claims.get(&exec.id);
-            let is_open =
-                Instant::now() <= *deadline && claim.is_none_or(|(_, ms)| *ms == DECLINED_MS);
-            let own = takers.iter().position(|(owner, _)| *owner == me);
-            let Some(own) = own.filter(|_| is_open) else {
-                self.lookups.remove(index);
-                continue;
-            };
-            let previous = own.checked_sub(1).map(|index| takers[index].0);
-            if has_text(exec, state) && claim.map(|(by, _)| *by) == previous {
-                return Some((self.lookups.remove(index).0, takers.swap_remove(own).1));
-            }
-            index += 1;
-        }
-        None
+    pub(super) fn next_lookup(&mut self, state: &State) -> Option<(Exec, Vec<String>)> {
+        let claim = |lookup: &Lookup| state.meta().claims.get(&lookup.exec.id).copied();
+        self.lookups.retain(|it| {
+            Instant::now() <= it.deadline && claim(it).is_none_or(|(_, ms)| ms == DECLINED_MS)
+        });
+        let is_due =
+            |it: &Lookup| has_text(&it.exec, state) && claim(it).map(|(by, _)| by) == it.previous;
+        let lookup = self.lookups.remove(self.lookups.iter().position(is_due)?);
+        Some((lookup.exec, lookup.ports))
     }
 }
 

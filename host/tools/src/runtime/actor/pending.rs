@@ -199,9 +199,24 @@ impl PendingRequests {
         let by = self.identity.me;
         let ms = if is_handled { 1 } else { plumb::DECLINED_MS };
         self.request(MetaOp::Claim { exec, by, ms });
+        // The same call may have stopped intercepting, after which an answer would not count.
+        if let Some(index) = self.outgoing.iter().position(may_end_offers) {
+            self.outgoing[index..].rotate_right(1);
+        }
+    }
+
+    /// Tells UIs that the tool's silence is not a refusal.
+    fn promise_answers(&mut self) {
+        let setting = records::ANSWERS_OFFERS.at(self.identity.me).set("");
+        if !self.settings.contains(&setting.key) {
+            self.set(setting);
+        }
     }
 
     pub(super) fn set(&mut self, setting: Setting) {
+        if records::CLAIM.parameter(&setting.key).is_some() {
+            self.promise_answers();
+        }
         self.settings.insert(setting.key.clone());
         self.request(setting.into());
     }
@@ -254,6 +269,7 @@ impl PendingRequests {
     }
 
     pub(super) fn add_rule(&mut self, number: u64, op: MetaOp) {
+        self.promise_answers();
         let request = self.request(op);
         self.rules.requested(request, number);
     }
@@ -352,6 +368,16 @@ impl PendingRequests {
         for rule in self.rules.take_removals() {
             self.request(MetaOp::RuleDel(rule));
         }
+    }
+}
+
+fn may_end_offers(message: &ClientMessage) -> bool {
+    let ClientMessage::MetaRequest { op, .. } = message else {
+        return false;
+    };
+    match op {
+        MetaOp::Setting { key, .. } => records::CLAIM.parameter(key).is_some(),
+        op => matches!(op, MetaOp::RuleDel(_)),
     }
 }
 

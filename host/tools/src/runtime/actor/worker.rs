@@ -334,11 +334,14 @@ impl<'w, 'a> Worker<'w, 'a> {
     }
 
     async fn apply_batch(&mut self, batch: Batch) -> Result<(), End> {
+        let me = self.pending.identity.me;
         let mut entries = Vec::with_capacity(batch.count());
         for event in batch.events() {
             self.subscription.filter(event, &mut entries);
-            if let Some((exec, is_lookup)) = event.exec() {
-                self.execs.push(exec.clone(), is_lookup);
+            match event.exec() {
+                Some((exec, true)) => self.execs.push_lookup(exec.clone(), &batch.state, me),
+                Some((exec, false)) => self.execs.push_command(exec.clone()),
+                None => {}
             }
         }
         // The call sees the new state. After a crash, the next instance starts from the old one.
@@ -356,8 +359,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         while let Some(exec) = self.execs.next_command(&self.feed.state) {
             self.dispatch_command(&exec).await?;
         }
-        let me = self.pending.identity.me;
-        while let Some((exec, ports)) = self.execs.next_lookup(&self.feed.state, me) {
+        while let Some((exec, ports)) = self.execs.next_lookup(&self.feed.state) {
             let is_handled = self.offer_lookup(&exec, &ports).await?;
             self.pending.claim(exec.id, is_handled);
         }
@@ -592,7 +594,12 @@ impl<'w, 'a> Worker<'w, 'a> {
         for port in ports {
             self.enter();
             let message = events::executed(lookup, &self.feed.state);
-            let answer = self.instance.plumb(port, &message).await?;
+            let answer = self.instance.plumb(port, &message).await;
+            let answer = answer.inspect_err(|crash| {
+                let window = errors_window(lookup, &self.feed.state);
+                self.pending.show_error(window, &crash.to_string());
+                self.pending.claim(lookup.id, true);
+            })?;
             self.commit().await?;
             if let Err(error) = &answer {
                 let window = errors_window(lookup, &self.feed.state);

@@ -47,11 +47,15 @@ impl<'a> Report<'a> {
         running.or_else(|| self.slot.package())
     }
 
-    /// Returns the setting with the default key bindings of a running or granted tool.
-    pub(super) fn keys(&self) -> Option<(String, String)> {
+    /// Returns the records with the keys and commands in the manifest of a running or granted tool.
+    pub(super) fn declarations(&self) -> Vec<(String, String)> {
         let is_enabled = self.running.is_some() || self.slot.status.is_granted();
-        let package = self.current().filter(|_| is_enabled)?;
-        keys::setting(&self.slot.name, &package.manifest_text)
+        let Some(package) = self.current().filter(|_| is_enabled) else {
+            return Vec::new();
+        };
+        let keys = keys::setting(&self.slot.name, &package.manifest_text);
+        let commands = apex_config::commands::record(&self.slot.name, &package.manifest_text);
+        keys.into_iter().chain(commands).collect()
     }
 
     /// Returns the row of `apex tools`.

@@ -32,12 +32,16 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
             wants: grant.wants.clone(),
         })
     });
-    let keys = records::TOOL_KEYS.mirror(meta, &host.keys.borrow());
+    let declared = host.keys.borrow().clone().into_iter();
+    let (keys, commands) =
+        declared.partition(|(key, _)| records::TOOL_KEYS.parameter(key).is_some());
+    let keys = records::TOOL_KEYS.mirror(meta, &keys);
+    let commands = records::TOOL_COMMANDS.mirror(meta, &commands);
     let details = records::GRANT_DETAILS.mirror(meta, &host.details.borrow());
     let ops = decided
         .chain(details.into_iter().map(MetaOp::from))
         .chain(asked)
-        .chain(keys.into_iter().map(MetaOp::from));
+        .chain(commands.into_iter().chain(keys).map(MetaOp::from));
     for op in ops.collect::<Vec<_>>() {
         ctx.append_meta(op);
     }

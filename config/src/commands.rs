@@ -1,0 +1,228 @@
+//! Internal: the `[commands]` table of a manifest, which tells UIs how a tool's commands behave.
+//!
+//! The daemon publishes each granted tool's table as a record. The bundled manifests are also built
+//! in, for a tool that is not running and for a daemon that publishes none.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use apex_core::model::meta::Meta;
+use apex_core::model::records::TOOL_COMMANDS;
+use toml::{Table, Value};
+
+const COMMAND_COUNT_MAX: usize = 128;
+const NAME_LEN_MAX: usize = 64;
+
+/// What a command does to the UI.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// Without arguments, it opens a menu that takes the next key.
+    Menu,
+    /// Without arguments, it shows the tool's panel, or closes it if it has the focus.
+    Panel,
+    /// It goes to another place.
+    Jump,
+    /// It is the jump of a Ctrl-click.
+    Definition,
+}
+
+/// One row of the table.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Declaration {
+    /// What it does to the UI.
+    pub effect: Option<Effect>,
+    /// The command in whose place it runs if that one cannot.
+    pub fallback_for: Option<String>,
+    /// Whether it gets the selected lines as `FIRST,LAST` when it does.
+    pub takes_lines: bool,
+}
+
+type Declarations = BTreeMap<String, Declaration>;
+
+struct Bundled {
+    tool: &'static str,
+    commands: Declarations,
+    keys: Table,
+}
+
+static BUNDLED: LazyLock<[Bundled; 6]> = LazyLock::new(|| {
+    [
+        ("find", include_str!("../../plugins/find/find.toml")),
+        ("fmt", include_str!("../../plugins/fmt/fmt.toml")),
+        ("git", include_str!("../../plugins/git/git.toml")),
+        ("lsp", include_str!("../../plugins/lsp/lsp.toml")),
+        ("syntax", include_str!("../../plugins/syntax/syntax.toml")),
+        ("tree", include_str!("../../plugins/tree/tree.toml")),
+    ]
+    .map(|(tool, manifest)| {
+        let manifest: Table = manifest.parse().expect("a test reads it");
+        let table = |name| manifest.get(name).and_then(Value::as_table).cloned();
+        Bundled {
+            tool,
+            commands: parse(&table("commands").unwrap_or_default()).expect("a test reads it"),
+            keys: table("keys").unwrap_or_default(),
+        }
+    })
+});
+
+/// Reads the table.
+///
+/// # Errors
+/// What is wrong and what to write instead.
+pub fn parse(table: &Table) -> Result<Declarations, String> {
+    if table.len() > COMMAND_COUNT_MAX {
+        return Err(format!(
+            "[commands] has more than {COMMAND_COUNT_MAX} commands"
+        ));
+    }
+    let row = |(name, value): (&String, &Value)| match parse_row(name, value) {
+        Ok(declaration) => Ok((name.clone(), declaration)),
+        Err(why) => Err(format!("[commands] {name:?}: {why}")),
+    };
+    table.iter().map(row).collect()
+}
+
+fn parse_row(name: &str, row: &Value) -> Result<Declaration, &'static str> {
+    if !is_name(name) {
+        return Err("a command's name must be one short word");
+    }
+    let row = row
+        .as_table()
+        .ok_or(r#"use a table, such as { effect = "jump" }"#)?;
+    let mut declaration = Declaration::default();
+    for (key, value) in row {
+        match key.as_str() {
+            "effect" => {
+                declaration.effect = Some(match value.as_str() {
+                    Some("menu") => Effect::Menu,
+                    Some("panel") => Effect::Panel,
+                    Some("jump") => Effect::Jump,
+                    Some("definition") => Effect::Definition,
+                    _ => return Err(r#"effect must be "menu", "panel", "jump" or "definition""#),
+                });
+            }
+            "fallback-for" => {
+                let other = value.as_str().filter(|it| is_name(it) && *it != name);
+                let other = other.ok_or("fallback-for must name another command")?;
+                declaration.fallback_for = Some(other.into());
+            }
+            "takes-lines" => {
+                declaration.takes_lines =
+                    value.as_bool().ok_or("takes-lines must be true or false")?;
+            }
+            _ => return Err("unknown key; use effect, fallback-for or takes-lines"),
+        }
+    }
+    Ok(declaration)
+}
+
+fn is_name(name: &str) -> bool {
+    (1..=NAME_LEN_MAX).contains(&name.len())
+        && !name.contains(|c: char| c.is_whitespace() || c.is_control())
+}
+
+/// Returns the record for a valid manifest, if it has the table.
+#[must_use]
+pub fn record(tool: &str, manifest: &str) -> Option<(String, String)> {
+    let manifest: Table = manifest.parse().ok()?;
+    let table = manifest.get("commands")?.as_table()?;
+    Some(TOOL_COMMANDS.at(tool).entry(&table.to_string()))
+}
+
+fn decode(record: &str) -> Declarations {
+    // A newer daemon may publish rows that this UI cannot read.
+    let rows = record.parse::<Table>().unwrap_or_default().into_iter();
+    rows.filter_map(|(name, row)| Some((name.clone(), parse_row(&name, &row).ok()?)))
+        .collect()
+}
+
+/// Returns the effect of a tool's command. A tool without the table may stand in for a bundled one.
+#[must_use]
+pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<Effect> {
+    match TOOL_COMMANDS.at(tool).get(meta) {
+        Some(record) => decode(record).get(name)?.effect,
+        None => BUNDLED.iter().find_map(|it| it.commands.get(name))?.effect,
+    }
+}
+
+/// Returns the first such command that its tool offers, or else a bundled tool's.
+pub fn find(
+    meta: &Meta,
+    is_wanted: impl Fn(&Declaration) -> bool,
+) -> Option<(String, Declaration)> {
+    let offered = TOOL_COMMANDS.members(meta).flat_map(|(tool, record)| {
+        // A tool must not make the UI run a built-in command or a program.
+        let is_own =
+            move |name: &str| meta.offers(tool, name) && apex_core::exec::find(name).is_none();
+        decode(record)
+            .into_iter()
+            .filter(move |(name, _)| is_own(name))
+    });
+    let bundled = BUNDLED.iter().flat_map(|it| it.commands.clone());
+    offered.chain(bundled).find(|(_, it)| is_wanted(it))
+}
+
+/// Returns the bundled tool that declares a command.
+#[must_use]
+pub fn bundled_tool(name: &str) -> Option<&'static str> {
+    let found = BUNDLED.iter().find(|it| it.commands.contains_key(name));
+    found.map(|it| it.tool)
+}
+
+/// Returns the default keys of the bundled tools, with their commands.
+pub fn bundled_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let bindings = BUNDLED.iter().flat_map(|it| &it.keys);
+    bindings.filter_map(|(key, command)| Some((key.as_str(), command.as_str()?)))
+}
+
+#[cfg(test)]
+mod tests {
+    use apex_core::ids::AttachmentId;
+    use apex_core::model::entry::AttachmentKind;
+    use apex_core::model::meta::Attachment;
+    use apex_core::model::records::COMMAND;
+
+    use super::*;
+
+    #[test]
+    fn each_bundled_key_runs_a_declared_command() {
+        for (key, command) in bundled_keys() {
+            assert!(bundled_tool(command).is_some(), "{key}");
+        }
+    }
+
+    #[test]
+    fn a_tool_declares_only_its_own_commands() {
+        let manifest = "[commands]\nDelete.fallback-for = 'X'\nrm.fallback-for = 'X'\n\
+                        tidy = { fallback-for = 'X', effect = 'menu' }";
+        let mut meta = Meta::default();
+        let tool = Attachment {
+            kind: AttachmentKind::Tool,
+            name: "t".into(),
+        };
+        meta.attachments.insert(AttachmentId::new(1), tool);
+        meta.settings.extend(record("t", manifest));
+        meta.settings
+            .extend(["Delete", "tidy"].map(|it| COMMAND.at(it).entry(("t", ""))));
+        let found = find(&meta, |it| it.fallback_for.as_deref() == Some("X"));
+        assert_eq!(found.unwrap().0, "tidy");
+        assert_eq!(effect(&meta, "t", "tidy"), Some(Effect::Menu));
+        assert_eq!(effect(&meta, "t", "Git"), None);
+        assert_eq!(effect(&meta, "git", "Git"), Some(Effect::Menu));
+    }
+
+    #[test]
+    fn invalid_rows_are_refused() {
+        for row in [
+            "A = 1",
+            "'A B' = {}",
+            "A.effect = 'x'",
+            "A.fallback-for = 'A'",
+            "A.takes-lines = 1",
+            "A.b = 1",
+        ] {
+            let error = parse(&row.parse().unwrap()).unwrap_err();
+            assert!(error.starts_with("[commands] \"A"), "{error}");
+        }
+    }
+}
