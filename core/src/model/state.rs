@@ -19,6 +19,7 @@ mod panels;
 mod placeholders;
 mod private;
 pub mod snapshot;
+mod transcripts;
 
 use alloc::vec::Vec;
 

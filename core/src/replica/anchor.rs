@@ -53,7 +53,8 @@ pub enum Gravity {
     Right,
     /// The span grows to include the new text.
     Outward,
-    /// The span does not grow. An empty one moves only after this attachment's own text.
+    /// The span does not grow. An empty one moves only after this attachment's own text, or after
+    /// any in a window of `apex win`.
     Inward,
     /// Both go where a leader would carry a proposed insertion.
     Carried,
@@ -122,7 +123,15 @@ impl<T: Place> Anchor<T> {
         if now == self.revision && buffer.is_some() {
             return;
         }
-        let (moves, gravity) = (node.moves_since(self.revision), self.gravity);
+        let moves = node.moves_since(self.revision);
+        let follows_output = self.gravity == Gravity::Inward
+            && node.state().is_transcript(now.buffer())
+            && self.place.spans().all(Span::is_empty);
+        let gravity = if follows_output {
+            Gravity::Right
+        } else {
+            self.gravity
+        };
         self.change(|ends| match moves {
             Some(moves) => moves.iter().for_each(|step| follow(ends, step, gravity)),
             None => points(ends).for_each(|point| point.is_lost = true),

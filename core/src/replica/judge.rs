@@ -26,7 +26,7 @@ use crate::replica::undo::{self, Direction, formats};
 use crate::replica::windows::{self, Placement, panels, tags};
 use crate::replica::{buffers, rewriting};
 use crate::text::Span;
-use crate::text::edit::{self, Composition};
+use crate::text::edit::{self, Composition, Splice};
 
 /// Work outside the logs that a leader does after it has applied a proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -326,8 +326,27 @@ fn apply_edits(node: &mut Node, proposal: &Proposal, group: GroupId) -> Result<(
     if let Some(refusal) = Refusal::of_all(refusals) {
         return Err(refusal);
     }
-    let mut rebased = rebased.into_iter();
-    rebased.try_for_each(|(id, splices)| rewriting::append_proposed(node, id, splices, group))
+    for (id, splices) in rebased {
+        let cursors = cursors_after_output(node, id, &splices);
+        rewriting::append_proposed(node, id, splices, group)?;
+        for (view, at) in cursors {
+            buffers::select(node, view, at).map_err(refused)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the new places of the cursors at which an edit adds output to a transcript.
+fn cursors_after_output(node: &Node, id: BufferId, splices: &[Splice]) -> Vec<(ViewId, Span)> {
+    let Some((buffer, output)) = node.state().buffer(id).zip(splices.first()) else {
+        return Vec::new();
+    };
+    if !output.at.is_empty() || !node.state().is_transcript(id) {
+        return Vec::new();
+    }
+    let after = Span::at(output.at.q0 + output.count());
+    let views = buffer.views().filter(|(_, it)| it.dot == output.at);
+    views.map(|(view, _)| (view, after)).collect()
 }
 
 /// Applies one change. The proposal's edits have been applied already.

@@ -95,7 +95,8 @@ pub(super) fn add(
         let own = own.map(|it| (it.splices.as_slice(), true));
         let recent = node.recent.get(&id).into_iter();
         let logged = recent.flat_map(|it| it.authorship(trail.base.version));
-        let is_continued = stroke::is_continued(&splices, own.chain(logged));
+        let is_continued =
+            stroke::is_continued(&splices, own.chain(logged)) && !node.state.is_transcript(id);
         let stroke = Stroke::new(
             splices,
             Joining {

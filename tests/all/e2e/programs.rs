@@ -165,9 +165,7 @@ fn what_is_typed_beside_output_reaches_the_program_whole() {
     pty.wait_for("│ tick");
     pty.keys("\x1b[1;5F");
     let lines: String = (0..100).map(|n| format!("line {n} of them\n")).collect();
-    for key in lines.chars() {
-        pty.keys(&key.to_string().replace('\n', "\r"));
-    }
+    pty.keys(&lines.replace('\n', "\r"));
     let patience = Patience::new();
     while fs::read_to_string(&typed).unwrap_or_default() != lines {
         patience.check(|| pty.text());

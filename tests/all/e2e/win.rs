@@ -3,7 +3,7 @@
 use std::fs;
 
 use apex_tests::harness::deadlines::{Deadline, with_real};
-use apex_tests::harness::{Home, Proxy, Pty, Way};
+use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 
 use super::private::{SECRET, assert_not_stored, paste, run};
 use super::text;
@@ -151,4 +151,51 @@ fn no_line_follows_a_lost_interrupt() {
     lose(&mut pty, &proxy, "AA\x03BB\r");
     pty.keys("CC\r\x07DD\r");
     pty.wait_for("got [AADD]");
+}
+
+#[test]
+fn lines_typed_while_output_passes_a_stalled_ui_reach_the_program() {
+    for (before, during, after) in [("", "one\r", ""), ("o", "n", "e\r"), ("", "", "one\r")] {
+        let home = with_real(Deadline::Leader, Home::new);
+        let _daemon = home.daemon();
+        let proxy = Proxy::new(&home);
+        let script = "echo begin; read l; until [ -e $HOME/go ]; do sleep 0.05; done; \
+                      printf '\\nlate> '; read a; read b; echo \"got [$a] [$b]\"; cat";
+        let mut pty = start_through(&home, &proxy, script);
+        pty.wait_for("begin");
+        pty.keys(&format!("first\r{before}"));
+        let mut peer = Peer::follow(&home);
+        let mut wait_for = |text: &str| {
+            peer.wait(|peer| {
+                let mut buffers = peer.state().buffers();
+                buffers
+                    .any(|(_, it)| it.text().to_string().contains(text))
+                    .then_some(())
+            });
+        };
+        wait_for(&format!("first\n{before}"));
+        proxy.hold(Way::Up);
+        proxy.hold(Way::Down);
+        home.file("go", b"");
+        press(&mut pty, during);
+        wait_for("late>");
+        proxy.release(Way::Up);
+        proxy.release(Way::Down);
+        pty.wait_for("late>");
+        pty.keys(&format!("{after}two\r"));
+        pty.wait_for("got [one] [two]");
+    }
+}
+
+#[test]
+fn each_of_two_programs_gets_the_commands_of_its_window() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let mut pty = start(&home, "echo begin; cat");
+    pty.wait_for("begin");
+    let path = home.file("other", b"echo ready; read l; echo \"got [$l]\"; cat");
+    run(&mut pty, &format!("win sh {}", text(&path)));
+    pty.wait_for("ready");
+    run(&mut pty, "hello");
+    pty.wait_for("got [hello]");
 }

@@ -19,9 +19,10 @@ use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferOp, Exec, MetaOp, Op};
 use apex_core::model::plumb::DECLINED_MS;
-use apex_core::model::proposal::Change;
+use apex_core::model::proposal::{Change, Refusal};
 use apex_core::model::records::{self, WinInput};
 use apex_core::model::state::State;
+use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::replica::private::{COMMAND_PLACEHOLDER, is_private_winid};
 use apex_core::text::edit::{self, Bias, Splice};
@@ -138,6 +139,8 @@ pub(super) async fn run(
         typed: Vec::new(),
         active_at: Instant::now(),
     };
+    // The mode tells UIs that this process answers every offer, so it comes first.
+    win.publish_mode(Some(win.mode_after(""))).await?;
     win.take_commands(Some((NAME, "exec"))).await?;
     let attended = win.attend().await;
     // It may have ended by itself.
@@ -249,23 +252,43 @@ impl Win {
     /// Puts a text where output comes in, before what the user has typed and not sent.
     async fn print(&mut self, text: &str) -> Result<(), CliError> {
         self.catch_up();
-        self.insert(text).await?;
-        self.catch_up();
-        while let Some(early) = self.early.take() {
-            self.move_output_before(early).await?;
-            self.catch_up();
+        while !self.insert(text).await? {}
+        while let Some(early) = self.early {
+            if self.move_output_before(early).await? {
+                self.early.take_if(|it| *it == early);
+            }
         }
         Ok(())
     }
 
+    /// Proposes changes. Returns false if they must be computed and proposed again, because the
+    /// leader was away or the user has edited the same text.
+    async fn propose(&mut self, changes: Vec<Change>) -> Result<bool, CliError> {
+        let outcome = self.following.propose(changes).await;
+        self.catch_up();
+        match outcome {
+            Err(CliError::Refused(
+                Refusal::Retry(_) | Refusal::Conflict { .. } | Refusal::Stale { .. },
+            )) => {
+                sleep(ACTIVE_POLL).await;
+                Ok(false)
+            }
+            outcome => outcome.map(|_| true),
+        }
+    }
+
     /// Moves the last output in front of the text that was typed while it was on its way. Moving
     /// the typed text instead would put it after any keys that arrive during the move.
-    async fn move_output_before(&mut self, early: Span) -> Result<(), CliError> {
+    async fn move_output_before(&mut self, early: Span) -> Result<bool, CliError> {
         let Some(buffer) = self.following.node().state().buffer(self.buffer) else {
-            return Ok(());
+            return Ok(true);
         };
         if early.is_empty() || early.q1 >= self.output_at {
-            return Ok(());
+            if !early.is_empty() {
+                // The user has erased the output.
+                self.output_at = self.output_at.min(early.q0);
+            }
+            return Ok(true);
         }
         let output = Span::new(early.q1, self.output_at);
         let edit = Change::Edit {
@@ -276,8 +299,7 @@ impl Win {
                 Splice::new(output, ""),
             ],
         };
-        self.output_at = early.q0;
-        self.following.propose(vec![edit]).await.map(drop)
+        self.propose(vec![edit]).await
     }
 
     /// Returns the change that moves the cursor, if it stands where text comes in.
@@ -288,12 +310,12 @@ impl Win {
     }
 
     /// Inserts a text at the place of output. A cursor there goes behind it.
-    async fn insert(&mut self, text: &str) -> Result<(), CliError> {
+    async fn insert(&mut self, text: &str) -> Result<bool, CliError> {
         let Some(buffer) = self.following.node().state().buffer(self.buffer) else {
-            return Ok(());
+            return Ok(true);
         };
         if text.is_empty() {
-            return Ok(());
+            return Ok(true);
         }
         let at = Span::at(self.output_at);
         let changes = if at.q0 == buffer.text().len() {
@@ -309,7 +331,7 @@ impl Win {
             };
             [edit].into_iter().chain(select).collect()
         };
-        self.following.propose(changes).await.map(drop)
+        self.propose(changes).await
     }
 
     /// Carries out a command of the window, unless it is one of apex.
@@ -319,7 +341,11 @@ impl Win {
         let ms = if is_taken { 1 } else { DECLINED_MS };
         let (id, by) = (exec.id, exec.asked_by);
         let claim = MetaOp::Claim { exec: id, by, ms };
-        self.following.request("the claim", claim).await?;
+        match self.following.request("the claim", claim).await {
+            // The offer has expired, or was meant for another tool.
+            Err(CliError::Answer(error)) if error.code == ErrorCode::Denied => return Ok(()),
+            claimed => claimed?,
+        }
         if !is_taken {
             return Ok(());
         }
@@ -375,6 +401,9 @@ impl Win {
     }
 
     fn follow_own(&mut self, own: &Splice) {
+        if let Some(early) = self.early {
+            self.output_at = early.q0;
+        }
         let is_early = own.at.is_empty() && own.at.q0 > self.output_at;
         self.early = is_early.then(|| Span::new(self.output_at, own.at.q0));
         let from = self.output_at.max(own.at.q0);

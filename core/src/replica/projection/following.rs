@@ -19,6 +19,7 @@ use crate::replica::node::Node;
 use crate::replica::node::bridge::{Move, without_detours};
 use crate::replica::node::trail::Projection;
 use crate::text::conflict::Conflict;
+use crate::text::diff::cautious;
 use crate::text::edit::{self, Composition, Splice, Splices};
 use crate::text::{Span, Text};
 
@@ -80,6 +81,15 @@ pub(in crate::replica) fn follow(
             proposed.for_each(|step| step.stage = stage);
         }
     }
+    if sent_count == 0 && node.state.is_transcript(id) {
+        // A merge would keep late typing before the output, where the program never gets it.
+        has_kept_up = true;
+        for stroke in &mut patch.strokes {
+            stroke.joining.is_continued = false;
+        }
+        let logged = node.state.buffer(id)?.text();
+        changes.get_or_insert_with(|| difference(&patch.base, logged));
+    }
     // A file that is being loaded grows without a splice, which a merge would not see.
     has_kept_up |= patch.strokes.is_empty() || changes.as_deref().is_some_and(may_be_loading);
     let carried = match &changes {
@@ -117,6 +127,15 @@ fn known_changes(node: &Node, id: BufferId) -> Option<Vec<Change>> {
         return (text == logged).then_some(changes);
     }
     Some(changes)
+}
+
+fn difference(old: &Text, new: &Text) -> Vec<Change> {
+    let splices = cautious::splices(old, new);
+    let change = Change {
+        splices: splices.into(),
+        is_own: false,
+    };
+    Vec::from_iter(Some(change).filter(|it| !it.splices.is_empty()))
 }
 
 fn may_be_loading(changes: &[Change]) -> bool {
