@@ -36,6 +36,7 @@ mod recovery;
 mod replay;
 mod requests;
 mod reservations;
+mod round_trips;
 mod successors;
 mod tool_leases;
 mod turns;
@@ -56,6 +57,7 @@ use self::proposals::{Blocked, Decision, Part, Proposals, Route, Router};
 pub use self::replay::RecoverError;
 pub(super) use self::replay::replay_one;
 use self::reservations::Reservations;
+use self::round_trips::RoundTrips;
 use self::turns::Turns;
 use super::judge;
 use super::node::{Node, NodeError};
@@ -108,6 +110,7 @@ pub struct Authority {
     leases: Leases,
     turns: Turns,
     liveness: Liveness,
+    round_trips: RoundTrips,
     proposals: Proposals,
     mirrors: Mirrors,
     durability: Durability,
@@ -152,6 +155,7 @@ impl Authority {
             leases: Leases::default(),
             turns: Turns::default(),
             liveness: Liveness::default(),
+            round_trips: RoundTrips::default(),
             proposals: Proposals::default(),
             mirrors: Mirrors::default(),
             durability: Durability::after(Place::default()),
@@ -262,6 +266,7 @@ impl Authority {
             }
         }
         self.settle(now, out);
+        self.probe(now, connection, out);
     }
 
     fn dispatch(
@@ -298,6 +303,10 @@ impl Authority {
                 out.extend(result.err().map(reject(shards)));
             }
             ClientMessage::LeaseRelease { shard, seq } => {
+                if !self.node.log().is_held_by(shard, from) {
+                    // It has missed the deadline.
+                    self.round_trips.measure(from);
+                }
                 self.change_leases(now, |leases| leases.release(now, from, shard, seq));
             }
             ClientMessage::Resync => {
@@ -574,6 +583,7 @@ impl Authority {
         outcome: Outcome,
         out: &mut Vec<Output>,
     ) {
+        self.round_trips.note_answer(now, leader, origin.id);
         self.mirrors.note_decided(leader, origin);
         let decision = Decision {
             leader,
@@ -692,6 +702,7 @@ impl Authority {
             node: &mut self.node,
             attachments: &self.attachments,
             reservations: &mut self.reservations,
+            round_trips: &self.round_trips,
             displaced: BTreeSet::new(),
         }
     }

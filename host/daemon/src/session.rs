@@ -363,6 +363,7 @@ impl Session {
             Input::Request(reply, Request::Share) => {
                 if let Some(connection) = reply.connection() {
                     ctx.authority.share(connection);
+                    ctx.authority.measure_round_trips();
                 }
             }
             Input::Request(reply, Request::Feed(request)) => {

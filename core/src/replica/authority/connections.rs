@@ -51,6 +51,7 @@ impl Authority {
         }
         self.liveness.clear(id);
         self.record_sharing(id);
+        self.round_trips.measure(id);
         self.clear_successor(id);
         if resume.is_none() {
             self.record_successor(id);
@@ -191,6 +192,7 @@ impl Authority {
     /// Withdraws every proposal that a leader was sent on a connection that has ended.
     fn forget_connection(&mut self, now: Millis, id: AttachmentId) {
         self.mirrors.forget(id);
+        self.round_trips.forget(id);
         self.proposals.withdraw(now, id, |_| true);
     }
 

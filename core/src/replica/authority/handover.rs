@@ -9,7 +9,8 @@ use super::proposals::Part;
 use super::turns::Turn;
 use super::{Authority, Output};
 use crate::canary::{self, InputCanary};
-use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, SERVER, Shard};
+use crate::ids::{AttachmentId, BufferId, ConnectionId, Millis, ProposalId, SERVER, Shard};
+use crate::limits;
 use crate::model::entry::MetaOp;
 use crate::model::proposal::{Atomicity, Change, Proposal};
 use crate::model::records::SHARING_UI;
@@ -23,6 +24,12 @@ impl Authority {
     /// Notes, before its `Hello`, that a connection's UI shares the session with other UIs.
     pub fn share(&mut self, connection: ConnectionId) {
         self.attachments.offer_sharing(connection);
+    }
+
+    /// Internal: gives the sharing UIs that connect from now on more time if their links are slow.
+    #[doc(hidden)]
+    pub const fn measure_round_trips(&mut self) {
+        self.round_trips.is_enabled = true;
     }
 
     /// Notes that the user of a sharing UI has acted, in the focused buffer if there is one.
@@ -120,15 +127,31 @@ impl Authority {
     }
 
     /// Sends a message that changes nothing, and that every client answers.
-    fn send_empty_proposal(&mut self, ui: AttachmentId, out: &mut Vec<Output>) {
-        if let Some(connection) = self.connection_of(ui) {
-            let proposal = Proposal {
-                author: SERVER,
-                id: self.node.new_proposal(),
-                atomicity: Atomicity::Each,
-                changes: Vec::new(),
-            };
-            out.push(Output::Send(connection, ServerMessage::Propose(proposal)));
+    fn send_empty_proposal(
+        &mut self,
+        ui: AttachmentId,
+        out: &mut Vec<Output>,
+    ) -> Option<ProposalId> {
+        let connection = self.connection_of(ui)?;
+        let id = self.node.new_proposal();
+        let proposal = Proposal {
+            author: SERVER,
+            id,
+            atomicity: Atomicity::Each,
+            changes: Vec::new(),
+        };
+        out.push(Output::Send(connection, ServerMessage::Propose(proposal)));
+        Some(id)
+    }
+
+    /// Continues to measure the round trip of a connection that has just sent a message.
+    pub(super) fn probe(&mut self, now: Millis, from: ConnectionId, out: &mut Vec<Output>) {
+        let is_due = |ui: &AttachmentId| self.round_trips.needs_probe(*ui) && self.shares(*ui);
+        let Some(ui) = self.attachment_of(from).filter(is_due) else {
+            return;
+        };
+        if let Some(id) = self.send_empty_proposal(ui, out) {
+            self.round_trips.note_probe(now, ui, id);
         }
     }
 }
@@ -239,8 +262,12 @@ impl Authority {
             let holders = leases.map(|lease| lease.holder);
             awaited.extend(holders.filter(|id| self.is_impatient(part.origin().author, *id)));
         }
-        let is_connected = |ui| self.attachments.connection_of(ui).is_some();
-        self.liveness.set_awaited(now, awaited, is_connected);
+        // More time only helps a UI that can still answer.
+        let patience_ms = |ui| match self.attachments.connection_of(ui) {
+            Some(_) => self.round_trips.patience_ms(ui),
+            None => limits::TRANSFER_MS,
+        };
+        self.liveness.set_awaited(now, awaited, patience_ms);
     }
 
     /// Returns whether an author's wait can cost a holder its leases. Tools and the daemon propose
@@ -257,6 +284,7 @@ impl Authority {
     pub(super) fn suspend_silent(&mut self, now: Millis) {
         for ui in self.liveness.expire(now) {
             self.turns.forget(ui);
+            self.round_trips.measure(ui);
             self.change_leases(now, |leases| leases.revoke_all(now, ui));
         }
     }

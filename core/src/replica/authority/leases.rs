@@ -14,6 +14,7 @@ use alloc::vec::Vec;
 
 use super::attachments::{Attachments, Role};
 use super::reservations::Reservations;
+use super::round_trips::RoundTrips;
 use crate::canary::{self, Canary, InputCanary};
 use crate::ids::{AttachmentId, Epoch, Millis, SERVER, Seq, Shard};
 use crate::limits;
@@ -24,7 +25,6 @@ use crate::protocol::v2::{ErrorCode, ErrorMessage, Mark};
 use crate::replica::departures;
 use crate::replica::node::Node;
 use crate::replica::sharing::{self, Tie};
-use crate::timeouts::Deadline;
 
 /// The state of a shard's lease. A grant returns it to `Held` from any other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,6 +125,7 @@ pub(super) struct LeaseChange<'a> {
     pub node: &'a mut Node,
     pub attachments: &'a Attachments,
     pub reservations: &'a mut Reservations,
+    pub round_trips: &'a RoundTrips,
     /// The holders that were fenced off. The caller must withdraw their proposals.
     pub displaced: BTreeSet<AttachmentId>,
 }
@@ -206,7 +207,7 @@ impl LeaseChange<'_> {
                 self.grant_to_waiter(now, shard, tool);
             } else {
                 self.refuse_tool(shard);
-                let deadline = now.after(Deadline::Leader.scale(limits::TRANSFER_MS));
+                let deadline = now.after(self.round_trips.patience_ms(lease.holder));
                 self.ask_holder(shard, tool, LeaseState::Requested { by: tool, deadline });
             }
         }
@@ -375,7 +376,7 @@ impl LeaseChange<'_> {
 impl LeaseChange<'_> {
     /// Asks the holder to release a shard to a UI. A pending transfer keeps its deadline.
     fn begin_transfer(&mut self, now: Millis, shard: Shard, to: AttachmentId) {
-        let mut deadline = now.after(Deadline::Leader.scale(limits::TRANSFER_MS));
+        let mut deadline = now.after(self.round_trips.patience_ms(self.lease(shard).holder));
         if canary::is_input_on(InputCanary::DeadlineDoubled) {
             deadline = deadline.after(limits::TRANSFER_MS);
         }

@@ -1,15 +1,13 @@
 //! Notices a sharing UI that is dead or frozen while somebody waits for it.
 //!
 //! Silence alone costs a UI nothing, so it can go on editing offline. It is suspended, and loses
-//! its leases, only after it has kept someone waiting for [`limits::TRANSFER_MS`]. Its next message
-//! ends the suspension.
+//! its leases, only after it has kept someone waiting for longer than its link explains. Its next
+//! message ends the suspension.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Millis};
-use crate::limits;
-use crate::timeouts::Deadline;
 
 #[derive(Debug, Default)]
 pub(super) struct Liveness {
@@ -45,17 +43,12 @@ impl Liveness {
         &mut self,
         now: Millis,
         mut awaited: BTreeSet<AttachmentId>,
-        is_connected: impl Fn(AttachmentId) -> bool,
+        patience_ms: impl Fn(AttachmentId) -> u64,
     ) {
         awaited.extend(&self.pinged);
         self.deadlines.retain(|ui, _| awaited.contains(ui));
         for ui in awaited {
-            // More time only helps a UI that can still answer.
-            let latest = now.after(if is_connected(ui) {
-                Deadline::Leader.scale(limits::TRANSFER_MS)
-            } else {
-                limits::TRANSFER_MS
-            });
+            let latest = now.after(patience_ms(ui));
             let deadline = self.deadlines.entry(ui).or_insert(latest);
             *deadline = latest.min(*deadline);
         }
