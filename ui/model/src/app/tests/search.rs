@@ -84,18 +84,22 @@ fn replacing_acts_in_every_selection_and_nowhere_else() {
 }
 
 #[test]
-fn replacing_stops_when_another_client_edits() {
-    let (mut world, view) = run("|a a", "key Ctrl-R\ntype a\\nb\\ny");
+fn replacing_continues_beside_other_edits_and_skips_a_changed_match() {
+    let (mut world, view) = run("|a a a a", "key Ctrl-R\ntype a\\nb\\ny");
     let (buffer, text, _) = world.uis[0].app.ws.text(view).unwrap();
-    let (base, splices) = (text.version(), vec![Splice::new(Span::at(3), "!")]);
+    let base = text.version();
+    let splices = vec![
+        Splice::new(Span::at(2), "!"),
+        Splice::new(Span::new(4, 5), "x"),
+    ];
     world.propose(vec![Change::Edit {
         buffer,
         base,
         splices,
     }]);
-    world.act(0, "type y");
-    assert_eq!(world.text_of("/t/f").unwrap(), "b a!");
-    assert!(world.status(0).starts_with("replace stopped"));
+    world.act(0, "type yy");
+    assert_eq!(world.text_of("/t/f").unwrap(), "b !b x b");
+    assert_eq!(world.status(0), "replaced 3 of 4");
 }
 
 /// Types a regular expression and a replacement into the bar, and answers "all".

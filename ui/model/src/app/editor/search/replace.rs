@@ -1,11 +1,11 @@
 //! Replaces matches one at a time, as one undo step.
 //!
-//! The matches are found once, at the start, so that a replacement is never matched itself.
-
-use std::collections::VecDeque;
+//! The matches are found once, at the start, so that a replacement is never matched itself. They
+//! follow other edits, and one whose text someone has changed is skipped.
 
 use apex_core::editing::Plan;
-use apex_core::ids::{GroupId, Version, ViewId};
+use apex_core::ids::{GroupId, ViewId};
+use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::rewriting::{self, Rewrite};
 use apex_core::replica::sharing;
 use apex_core::text::edit::Splice;
@@ -21,7 +21,7 @@ pub(crate) const MATCH_COUNT_MAX: usize = 1_000_000;
 pub(super) enum ReplaceError {
     #[error("over {MATCH_COUNT_MAX} matches; select fewer lines or use Edit")]
     TooMany,
-    #[error("replace stopped: the buffer was changed or closed; start it again")]
+    #[error("replace stopped: the buffer was reloaded or closed; start it again")]
     Changed,
     #[error("cannot replace: the buffer is read-only, loading or led by another client")]
     NotLeading,
@@ -34,13 +34,10 @@ pub(super) struct Replace {
     view: ViewId,
     template: String,
     original: Text,
-    /// Undecided matches in `original`: those from `start` on, then those before it.
-    queue: VecDeque<Span>,
-    start: u64,
-    /// The buffer's length when the matches before `start` were reached.
-    len_at_wrap: Option<u64>,
-    /// The buffer's version and text after the last answer.
-    last: (Version, Text),
+    /// The undecided matches in `original`, in the order of the questions.
+    queue: Vec<Span>,
+    /// Where each of them is now.
+    places: Anchor<Vec<Span>>,
     group: GroupId,
     total: usize,
     replaced: usize,
@@ -55,7 +52,7 @@ impl Replace {
         template: String,
     ) -> Result<Self, ReplaceError> {
         let group = ws.node_mut().new_group();
-        let (_, buffer, shown) = ws.text(view).ok_or(ReplaceError::Changed)?;
+        let (id, buffer, shown) = ws.text(view).ok_or(ReplaceError::Changed)?;
         let text = buffer.text();
         if matches.len() > MATCH_COUNT_MAX {
             return Err(ReplaceError::TooMany);
@@ -67,27 +64,15 @@ impl Replace {
             template,
             original: text.clone(),
             total: matches.len(),
-            start: matches.first().map_or(0, |at| at.q0),
-            queue: matches.into(),
-            len_at_wrap: None,
-            last: (buffer.version(), text.clone()),
+            places: Anchor::new(ws.node().revision(id), matches.clone(), Gravity::Inward),
+            queue: matches,
             group,
             replaced: 0,
         })
     }
 
-    /// Maps an undecided match to the current text, which has `len` characters.
-    fn locate(&self, at: Span, len: u64) -> Span {
-        let base = if at.q0 >= self.start {
-            self.original.len()
-        } else {
-            self.len_at_wrap.unwrap_or(len)
-        };
-        Span::new(at.q0 + len - base, at.q1 + len - base)
-    }
-
     pub(super) fn current(&self, ws: &Workspace) -> Option<Span> {
-        Some(self.locate(*self.queue.front()?, ws.end_of(self.view)))
+        self.places.get(ws.node()).first().copied()
     }
 
     pub(super) fn question(&self) -> String {
@@ -110,11 +95,8 @@ impl Replace {
         count: usize,
     ) -> Result<(), ReplaceError> {
         let (buffer, shown, _) = ws.text(self.view).ok_or(ReplaceError::Changed)?;
-        // A draft gets another version when its leader accepts it.
         let base = shown.version();
-        if base != self.last.0 && *shown.text() != self.last.1 {
-            return Err(ReplaceError::Changed);
-        }
+        let mut places = self.places.exact(ws.node()).ok_or(ReplaceError::Changed)?;
         let is_own = ws.leads_text(self.view) && !ws.is_local(self.view);
         let is_shared = ws.session.client.is_sharing()
             && matches!(self.view, ViewId::Body(_))
@@ -122,14 +104,28 @@ impl Replace {
         if !is_own && !is_shared {
             return Err(ReplaceError::NotLeading);
         }
-        let splice = |at: &Span| {
-            let text = pattern.expand(&self.original, *at, &self.template);
-            splices::replacement(ws, self.view, self.locate(*at, ws.end_of(self.view)), &text)
+        let is_intact = |old: Span, new: Span| self.original.slice(old) == shown.text().slice(new);
+        let matches = || self.queue.iter().copied().zip(places.iter().copied());
+        let splice = |(old, new)| {
+            let text = pattern.expand(&self.original, old, &self.template);
+            splices::replacement(ws, self.view, new, &text)
         };
-        let mut splices: Vec<Splice> = self.queue.iter().take(count).map(splice).collect();
-        let count = splices.len();
+        let mut chosen: Vec<_> = matches()
+            .take(count)
+            .filter(|(old, new)| is_intact(*old, *new))
+            .collect();
+        // Empty matches meet when someone deletes the text between them.
+        chosen.sort_by_key(|(_, new)| *new);
+        chosen.dedup_by_key(|(_, new)| *new);
+        self.replaced += chosen.len();
+        let mut splices: Vec<Splice> = chosen.into_iter().map(splice).collect();
         splices.retain(|splice| !splices::is_noop(splice));
-        splices.sort_by_key(|splice| splice.at);
+        let mut later = matches().enumerate().skip(count.max(1));
+        let next = later.find(|(_, (old, new))| is_intact(*old, *new));
+        let next = next.map_or(places.len(), |(index, _)| index);
+        self.queue.drain(..next);
+        places.drain(..next);
+        self.places = Anchor::new(ws.node().revision(buffer), places, Gravity::Inward);
         if !splices.is_empty() && !is_own {
             let plan = Plan::following(splices, &ws.selections(self.view));
             let applied = (ws.pending).apply(&mut ws.session.client, self.view, plan, self.group);
@@ -144,13 +140,7 @@ impl Replace {
             rewriting::rewrite(ws.node_mut(), vec![rewrite], self.group)
                 .map_err(|refusal| ReplaceError::Refused(refusal.to_string()))?;
         }
-        let (_, shown, _) = ws.text(self.view).ok_or(ReplaceError::Changed)?;
-        self.last = (shown.version(), shown.text().clone());
-        self.replaced += count;
-        self.queue.drain(..count.max(1).min(self.queue.len()));
-        if self.queue.front().is_some_and(|at| at.q0 < self.start) {
-            self.len_at_wrap.get_or_insert(ws.end_of(self.view));
-        }
+        self.places.update(ws.node());
         Ok(())
     }
 }
