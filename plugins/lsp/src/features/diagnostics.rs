@@ -40,7 +40,11 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     }
     if found.is_empty() && context.call.is_interactive() {
         context.servers[0].check_ready()?;
-        return report(&context.call, "no diagnostics");
+        let message = match context.servers.iter().find_map(|it| work_of(it)) {
+            Some(work) => format!("no diagnostics yet: {work}"),
+            None => "no diagnostics".into(),
+        };
+        return report(&context.call, &message);
     }
     found.sort();
     found.truncate(PLACE_COUNT_MAX);
@@ -54,6 +58,17 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
         is_named: false,
     };
     present(&context.call, context.project(), async { Ok(places) }).await
+}
+
+/// Describes the unfinished work from which a server may still report problems.
+fn work_of(server: &Server) -> Option<String> {
+    let progress = server.progress.borrow();
+    let state = match (server.status(), progress.summary()) {
+        (Status::Starting, _) => "starting".into(),
+        (Status::Running, Some(job)) => format!("busy ({job})"),
+        (Status::Running | Status::Down(_), _) => return None,
+    };
+    Some(format!("{} is {state}", server.config.name))
 }
 
 /// Waits for the diagnostics of the current text, since a script may just have changed it.

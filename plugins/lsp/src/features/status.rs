@@ -72,7 +72,6 @@ fn describe(server: &Server) -> String {
     let state = match (server.status(), progress.summary()) {
         (Status::Starting, _) => "starting".into(),
         (Status::Running, Some(job)) => format!("busy: {job}"),
-        (Status::Running, None) if progress.is_indexing() => "busy".into(),
         (Status::Running, None) => "running".into(),
         (Status::Down(reason), _) => reason,
     };

@@ -148,7 +148,9 @@ impl Progress {
     }
 
     pub fn summary(&self) -> Option<String> {
-        let job = self.jobs.values().next()?;
+        let Some(job) = self.jobs.values().next() else {
+            return self.is_indexing().then(|| "indexing".into());
+        };
         let title = if job.title.is_empty() {
             "working"
         } else {

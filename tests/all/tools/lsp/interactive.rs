@@ -233,6 +233,8 @@ fn a_hung_server_delays_no_key_and_its_late_answer_is_dropped() {
         )],
     );
     ui.wait_for("[Indexing 40%]");
+    ui.keys("\x1bQ");
+    ui.wait_for("no diagnostics yet");
     send(&window, &[progress(json!({"kind": "end"}))]);
     ui.wait_gone("Indexing");
     assert!(Peer::follow(home).buffer(&path(home, "b.x")).is_none());
