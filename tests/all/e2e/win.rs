@@ -143,12 +143,17 @@ fn a_password_with_lost_keys_is_not_submitted() {
 
 #[test]
 fn no_line_follows_a_lost_interrupt() {
-    let home = with_real(Deadline::Keys, Home::new);
+    let home = Home::new();
     let _daemon = home.daemon();
     let proxy = Proxy::new(&home);
     let mut pty = start_through(&home, &proxy, "echo begin; read l; echo \"got [$l]\"; cat");
     pty.wait_for("begin");
-    lose(&mut pty, &proxy, "AA\x03BB\r");
+    proxy.hold(Way::Up);
+    pty.keys("AA\x03BB\r");
+    pty.wait_for("keys wait");
+    proxy.cut();
+    pty.wait_for("keys may be lost");
+    proxy.release(Way::Up);
     pty.keys("CC\r\x07DD\r");
     pty.wait_for("got [AADD]");
 }

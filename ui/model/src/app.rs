@@ -6,6 +6,7 @@
 mod commands;
 mod editor;
 mod events;
+mod failure;
 mod input;
 mod overlay;
 mod router;
@@ -31,12 +32,15 @@ use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::replica::client::{Client, ClientEvent};
 
 pub use self::commands::key_help::key_table;
+use self::commands::running::Goal;
 pub use self::editor::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
+use self::failure::Failure;
 use self::input::actions;
 pub use self::input::actions::default_keymap;
 use self::input::bindings::Bindings;
 use self::input::bindings::tool_keymaps::ToolKeymaps;
+use self::input::gate::Wait;
 use self::router::Router;
 pub use self::screen::regions::Region;
 use self::screen::render::{Layers, Renderer};
@@ -48,7 +52,6 @@ use self::sync::excerpt::Excerpt;
 use self::sync::exit;
 use self::sync::feed::Feed;
 use self::sync::focused::Focused;
-use self::sync::gate::Wait;
 use self::sync::lead::Lead;
 use self::sync::overdue::Overdue;
 use self::sync::pending::{self, Turn};
@@ -56,7 +59,6 @@ use self::sync::placeholders;
 use self::sync::presence;
 use self::sync::receive::receive;
 use self::sync::recovery;
-use self::sync::startup::Startup;
 pub use self::sync::startup::fresh_window;
 use self::terminal::delivery::Transport;
 use self::terminal::outer::Outer;
@@ -101,7 +103,6 @@ pub struct App {
     auto_scroll: AutoScroll,
     renderer: Renderer,
     viewports: Viewports,
-    startup: Startup,
     excerpt: Excerpt,
     awaited: Option<Awaited>,
     earlier_edits: EarlierEdits,
@@ -118,8 +119,6 @@ impl App {
     pub fn new(hello: Hello, mut opening: Opening, size: Size, seed: u64) -> Self {
         let bindings = Bindings::new(default_keymap(), &opening.keys);
         let vim_keys = opening.vim_keys.or(bindings.keymap.has_vim_keys());
-        let router = Router::new(&opening, bindings, actions::functions());
-        opening.complaint = opening.complaint.or_else(|| router.first_problem());
         let mut ws = Workspace::new(hello, size);
         ws.session.delivery.next_stream = seed;
         (ws.peers.name, ws.own_vim_keys) = (opening.name.take(), vim_keys);
@@ -127,7 +126,7 @@ impl App {
             ws,
             awaited: opening.waits.then(Awaited::default),
             earlier_edits: EarlierEdits::default(),
-            router,
+            router: Router::new(opening, bindings, actions::functions()),
             channel: Channel::default(),
             terminal_views: TerminalViews::default(),
             outer: Outer::default(),
@@ -135,7 +134,6 @@ impl App {
             renderer: Renderer::default(),
             viewports: Viewports::default(),
             excerpt: Excerpt::default(),
-            startup: Startup::new(opening),
             connection: Connection::Up,
             feed: Feed::default(),
             lead: Lead::default(),
@@ -233,7 +231,7 @@ impl App {
             let share = Effect::Request(RequestId::default(), Request::Share);
             ws.effects.push(share);
         }
-        self.feed.connect(features, &self.startup.opening);
+        self.feed.connect(features, &self.router.startup.opening);
         if ws.session.is_attached() {
             let hello = self.rejoin();
             let inventory = self.inventory();
@@ -241,25 +239,26 @@ impl App {
             return self.ws.effects.push(Effect::Send(hello));
         }
         // Files would change the screen that an excerpt shows.
-        if self.startup.opening.files.is_empty()
+        if self.router.startup.opening.files.is_empty()
             && let Some((id, request)) = self.excerpt.request(ws)
         {
             ws.effects.push(Effect::Request(id, request));
         }
-        let inventory = self.feed.inventory(ws, &self.startup.opening);
+        let inventory = self.feed.inventory(ws, &self.router.startup.opening);
         ws.effects.extend(inventory);
         ws.effects.push(Effect::Send(ws.session.client.hello()));
     }
 
     /// Returns the request that precedes one for a snapshot.
     pub(crate) fn inventory(&mut self) -> Option<Effect> {
-        self.feed.inventory(&mut self.ws, &self.startup.opening)
+        self.feed
+            .inventory(&mut self.ws, &self.router.startup.opening)
     }
 
     fn finish_job(&mut self, result: JobResult) {
         let turn = Turn::for_job(&mut self.ws);
-        let effects = self.router.commands.finish_job(&mut self.ws, result);
-        self.router.route_effects(&mut self.ws, effects);
+        self.router
+            .call_engine(&mut self.ws, |engine, env| engine.job_done(env, result));
         turn.end(&mut self.ws);
     }
 
@@ -322,36 +321,31 @@ impl App {
             return self.ws.arrange();
         }
         loop {
-            self.lead.update(&mut self.ws, !self.startup.is_finished());
+            self.lead
+                .update(&mut self.ws, !self.router.startup.is_finished());
             home::store(&mut self.ws);
             self.router.resume_paste(&mut self.ws);
             self.router.recovery.restore(&mut self.ws);
-            for open in self.startup.advance(&mut self.ws) {
-                self.router
-                    .call_engine(&mut self.ws, |engine, env| engine.start(env, open));
+            for open in self.router.startup.advance(&mut self.ws) {
+                if let Some(awaited) = &mut self.awaited {
+                    awaited.previous = self.ws.focus;
+                }
+                self.router.start(&mut self.ws, Goal::Argument, open);
             }
             self.router.advance_floating(&mut self.ws);
             self.router.run_pending(&mut self.ws);
             self.router.call_engine(&mut self.ws, Engine::poll);
             self.router.run_pending(&mut self.ws);
             self.ws.refresh();
-            let was_starting = !self.startup.is_finished();
-            self.startup.try_finish(
+            self.router.startup.try_finish(
                 &mut self.ws,
-                &self.router.commands,
                 &mut self.router.gate,
                 &self.router.bindings.keymap,
             );
-            let focused = std::mem::take(&mut self.router.commands.focused);
-            if let Some(awaited) = &mut self.awaited {
-                if was_starting {
-                    awaited.note_opened(&mut self.ws, &focused);
+            if self.router.startup.is_finished() {
+                if let Some(awaited) = &mut self.awaited {
+                    awaited.update(&mut self.ws, self.router.startup.error());
                 }
-                if self.startup.is_finished() {
-                    awaited.update(&mut self.ws);
-                }
-            }
-            if self.startup.is_finished() {
                 home::settle_in(&mut self.ws);
                 if let Some(question) = self.earlier_edits.next_question(&self.ws) {
                     self.router.overlays.push(question);
@@ -375,17 +369,17 @@ impl App {
             self.router.media.update(&mut self.ws);
             self.terminal_views.follow_output(&mut self.ws);
             self.terminal_views.notify_programs(&mut self.ws);
-            if self.startup.is_finished() {
+            if self.router.startup.is_finished() {
                 self.router.observe_jumps(&self.ws);
             }
-            if !self.router.route_held(&mut self.ws, &self.startup) {
+            if !self.router.advance(&mut self.ws) {
                 return;
             }
         }
     }
 
     fn wait(&self) -> Option<Wait> {
-        self.router.wait(&self.ws, &self.startup)
+        self.router.wait(&self.ws)
     }
 
     fn accept_mouse(&mut self, report: MouseReport, mouse: Option<Mouse>) {
@@ -401,7 +395,8 @@ impl App {
         let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
         if !(is_blank && matches!(input, Input::Mouse(_))) {
             self.lead.note_input();
-            self.router.accept(&mut self.ws, &mut self.startup, input);
+            let result = self.router.accept(&mut self.ws, input);
+            self.router.conclude(&mut self.ws, result);
         }
     }
 
@@ -429,7 +424,7 @@ impl App {
         }
         self.connection.save_views(ws, &message);
         self.router.panel.on_message(&message);
-        self.router.calls.on_message(ws, &message);
+        self.router.running.on_message(ws, &message);
         let focused = Focused::before(ws, &message);
         let watched = editor::rewrites::watch(ws, &message);
         let events = receive(ws, message);
@@ -441,12 +436,12 @@ impl App {
         self.router.terminal.check_echo(ws);
         if !was_attached && ws.session.is_attached() {
             if let Some(shown) = self.excerpt.shown.take() {
-                (ws.focus, self.startup.shown_focus) = (shown.focus, shown.focus);
+                (ws.focus, self.router.startup.shown_focus) = (shown.focus, shown.focus);
                 ws.last_window = shown.focus.and_then(ViewId::window);
                 ws.message = shown.message;
                 // Held clicks were aimed at the excerpt's layout, which a listing would change.
                 if !self.router.gate.is_empty() {
-                    self.startup.opening.directory = None;
+                    self.router.startup.opening.directory = None;
                 }
             }
             ws.refresh();
@@ -503,10 +498,10 @@ impl App {
                 }
                 self.router.overlays.dialogs.on_reply(ws, *request, answer);
                 self.router.media.on_reply(ws, *request, answer);
-                self.startup.on_reply(ws, *request, answer);
+                self.router.startup.on_reply(ws, *request, answer);
                 let trusted = self.router.overlays.trust.on_reply(ws, *request, answer);
                 let next = self.router.completer.on_reply(ws, *request, answer);
-                self.router.route(&mut self.ws, next.or(trusted));
+                self.router.route_late(&mut self.ws, next.or(trusted));
             }
             ClientEvent::Decided {
                 outcome: Err(refusal),
@@ -541,10 +536,10 @@ impl App {
         }
         let overdue = self.overdue.warning(&self.ws, &self.router.commands.engine);
         let is_alarm = overdue.is_some();
-        // A dialog explains its own wait.
+        // A dialog and an `Edit` explain their own waits.
         let held = match self.wait() {
             _ if !self.router.gate.is_announced(self.ws.now) => None,
-            Some(Wait::Dialog) => None,
+            Some(Wait::Dialog | Wait::Edit) => None,
             Some(Wait::Clipboard) => Some("keys wait for the clipboard; Esc cancels".to_owned()),
             Some(Wait::Tool) => Some("keys wait for the tool; Esc cancels".to_owned()),
             _ => Some("keys wait for the window; Esc cancels".to_owned()),
@@ -632,7 +627,8 @@ impl App {
     /// Takes back the request to leave, and tells the user why.
     pub(crate) fn ask_before_leaving(&mut self) {
         self.router.overlays.dialogs.next_session = None;
-        self.router.exit_guard.ask(&mut self.ws, Vec::new());
+        let warning = self.router.exit_guard.ask(&self.ws, Vec::new());
+        self.ws.error(&warning);
     }
 
     pub(crate) fn embeds(&self, grid: &Grid) -> Vec<Embed> {
@@ -698,10 +694,8 @@ impl App {
     pub fn deadline(&self) -> Option<Millis> {
         let deadlines = [
             self.router.deadline(self.ws.now),
-            self.startup.deadline(),
             self.overdue.deadline(self.ws.now),
             self.ws.session.delivery.deadline(),
-            self.ws.session.delivery.direct.busy_until(self.ws.now),
         ];
         deadlines.into_iter().flatten().min()
     }
@@ -753,14 +747,18 @@ impl App {
     /// Clears the last message, unless it explains why attaching failed.
     pub fn hush(&mut self) {
         if self.ws.session.is_attached() {
-            self.ws.message = Status::default();
+            self.ws.unseen = None;
+            self.ws.clear_message();
         }
     }
 
-    /// Returns the last message if it is an error, or says that the user has aborted.
+    /// Returns an error that the user has not seen, or says that the user has aborted.
     #[must_use]
     pub fn complaint(&self) -> Option<String> {
-        self.ws.last_error().or_else(|| awaited::failure(&self.ws))
+        match &self.ws.unseen {
+            Some(Failure::Error(error)) => Some(error.clone()),
+            _ => awaited::failure(&self.ws),
+        }
     }
 
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.
@@ -796,7 +794,7 @@ impl App {
 
     /// Notes that the spool has everything that the daemon has not stored.
     pub(crate) fn on_spooled(&mut self) {
-        self.startup.inheritance.release(&mut self.ws);
+        self.router.startup.inheritance.release(&mut self.ws);
     }
 
     /// Returns the session that the user chose to switch to.

@@ -207,7 +207,7 @@ fn keys_rename_fix_and_navigate() {
 }
 
 #[test]
-fn a_hung_server_delays_no_key_and_its_late_answer_is_dropped() {
+fn a_hung_server_is_reported_and_its_late_answer_is_dropped() {
     let mut editor = with_real(Deadline::Keys, open);
     let (home, ui) = (&editor.home, &mut editor.ui);
     let window = Window::open(home, "a.x");
@@ -219,6 +219,7 @@ fn a_hung_server_delays_no_key_and_its_late_answer_is_dropped() {
     );
     ui.keys(F12);
     wait_text(DEFINITION, || received(home));
+    ui.wait_for("lsp has not answered Def");
     ui.keys("still typing ");
     ui.wait_for("still typing one");
     wait_text("still typing one", || window.text());

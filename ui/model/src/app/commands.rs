@@ -1,28 +1,27 @@
 //! Drives the command engine, and implements `Keys`.
 
+pub(super) mod call;
 pub(super) mod causes;
 pub(super) mod command_list;
 pub(super) mod help;
 pub(super) mod key_help;
 pub(super) mod obstacles;
-pub(super) mod resave;
+pub(super) mod running;
 pub(super) mod settings;
 
 use apex_core::exec::Kind;
-use apex_core::exec::{Effect, Engine, Env, Invocation, JobResult};
-use apex_core::ids::{Millis, ViewId, WindowId};
+use apex_core::exec::{Effect, Engine, Env};
+use apex_core::ids::{ViewId, WindowId};
 use apex_core::replica::{rewriting, windows};
 use apex_core::text::Span;
-use apex_core::timeouts::Deadline;
 
 use super::events;
+use super::failure::Result;
 use super::windows::geometry::catalog::KEYS_WINDOW;
 use super::windows::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
 
-/// How long all input waits for the result of an Edit. After that only its buffer's input does.
-const JOB_WAIT_MS: u64 = 200;
 /// The least height of a window with new output.
 const OUTPUT_ROWS_MIN: u16 = 6;
 const KEYS_ROWS_MIN: u16 = 16;
@@ -33,21 +32,8 @@ pub(super) struct Commands {
     pub(super) is_remote: bool,
     /// Whether the front end runs jobs on other threads. Otherwise they run inline.
     pub(super) has_workers: bool,
-    running_count: usize,
-    /// When the user last started a command.
-    started: Option<Millis>,
-    tally: Tally,
-    /// The views that commands have focused since the last step of the app.
-    pub(super) focused: Vec<ViewId>,
     /// The windows that commands have printed to, until the panel has been told.
     pub(super) printed: Vec<WindowId>,
-}
-
-/// How often commands have focused a window, and how often they have failed.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Tally {
-    pub(super) focused: usize,
-    pub(super) failed: usize,
 }
 
 impl Commands {
@@ -78,26 +64,6 @@ impl Commands {
         effects
     }
 
-    pub(super) fn start(&mut self, ws: &mut Workspace, invocation: Invocation) -> Vec<Effect> {
-        self.started = (self.running_count == 0).then_some(ws.now);
-        self.call(ws, |engine, env| engine.start(env, invocation))
-    }
-
-    pub(super) fn finish_job(&mut self, ws: &mut Workspace, result: JobResult) -> Vec<Effect> {
-        self.running_count -= 1;
-        self.call(ws, |engine, env| engine.job_done(env, result))
-    }
-
-    /// Returns until when input is held back so that it applies to the last command's result.
-    pub(super) fn busy_until(&self, now: Millis) -> Option<Millis> {
-        let end = self.started?.after(Deadline::Keys.scale(JOB_WAIT_MS));
-        (self.running_count > 0 && now < end).then_some(end)
-    }
-
-    pub(super) const fn tally(&self) -> Tally {
-        self.tally
-    }
-
     /// Carries out an effect, or returns it if it belongs to another part.
     pub(super) fn apply(&mut self, ws: &mut Workspace, effect: Effect) -> Option<Effect> {
         match effect {
@@ -110,12 +76,9 @@ impl Commands {
                 ws.effects.push(events::Effect::Probe { probe, paths });
             }
             Effect::Job(job) if self.has_workers => {
-                self.running_count += 1;
                 ws.effects.push(events::Effect::Job(job));
             }
             Effect::Focus { view, rows } => {
-                self.tally.focused += 1;
-                self.focused.push(view);
                 ws.set_focus(view);
                 if let Some(window) = view.window().filter(|_| rows > 0) {
                     uncover_rows(ws, window, rows);
@@ -151,10 +114,7 @@ impl Commands {
             Effect::Message {
                 text,
                 is_error: true,
-            } => {
-                self.tally.failed += 1;
-                ws.error(&text);
-            }
+            } => ws.error(&text),
             other => return Some(other),
         }
         None
@@ -162,27 +122,22 @@ impl Commands {
 }
 
 /// Runs `Keys`: shows the key bindings and commands in a window.
-pub(super) fn show_keys(ws: &mut Workspace, text: &str) {
-    if !ws.require_lead() {
-        return;
-    }
+pub(super) fn show_keys(ws: &mut Workspace, text: &str) -> Result {
+    ws.require_lead()?;
     let known = ws
         .state()
         .buffer_named(KEYS_WINDOW)
         .and_then(|buffer| Some((buffer, windows::window_of_buffer(ws.node(), buffer)?)));
     let node = ws.node_mut();
-    let shown = match known {
+    let window = match known {
         // The window may be from an earlier UI, with other bindings.
         Some((buffer, window)) => rewriting::set_scratch_text(node, buffer, text).map(|()| window),
         None => windows::append_scratch(node, KEYS_WINDOW, text).map(|(_, window)| window),
-    };
-    let window = match shown {
-        Ok(window) => window,
-        Err(error) => return ws.error(&error),
-    };
+    }?;
     let view = ViewId::Body(window);
     ws.set_focus(view);
     ws.set_dot(view, Span::at(0));
     uncover_rows(ws, window, KEYS_ROWS_MIN);
     reveal(ws, view, 0, Reveal::Near);
+    Ok(())
 }

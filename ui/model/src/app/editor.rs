@@ -27,6 +27,7 @@ use apex_core::text::Span;
 
 use self::clipboard::Clipboard;
 use self::history::{History, Step};
+use super::failure::{Failure, Result, fail, miss};
 use super::input::intent::Intent;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
@@ -108,7 +109,7 @@ impl Editor {
         clipboard: &mut Clipboard,
         view: ViewId,
         edit: &Edit,
-    ) -> Option<Intent> {
+    ) -> Result<Option<Intent>> {
         let scope = (view, ws.focus_epoch);
         if self.scope.replace(scope) != Some(scope) {
             self.reset();
@@ -116,7 +117,7 @@ impl Editor {
         self.undo_step
             .take_if(|step| Run::of(edit) != Some(step.run));
         if *edit == Edit::Escape {
-            return self.escape(ws, view);
+            return Ok(self.escape(ws, view));
         }
         // A queue or a macro runs several edits in one event. Only typing does not read the folds.
         if !matches!(edit, Edit::Type(_) | Edit::Newline | Edit::Erase(_)) {
@@ -132,16 +133,19 @@ impl Editor {
             )
         {
             self.typed_from = None;
-            return None;
+            return Ok(None);
         }
-        let cx = ws.editing(view)?;
+        let cx = ws.editing(view).ok_or(Failure::Evident)?;
         let (copied, before) = (copy(&cx, edit), cx.selections().clone());
         let planned = plan(ws, view, &cx, edit, clipboard.clip());
         if let Some(clip) = copied {
             clipboard.copy(clip, &mut ws.effects);
         }
-        match planned? {
-            Ok(plan) if edit.changes_text() => self.change(ws, view, edit, before, plan),
+        let Some(planned) = planned else {
+            return Ok(None);
+        };
+        match planned {
+            Ok(plan) if edit.changes_text() => self.change(ws, view, edit, before, plan)?,
             Ok(plan) => {
                 self.typed_from = None;
                 let head = plan.selections.primary().head;
@@ -151,12 +155,10 @@ impl Editor {
                     reveal(ws, view, head, Reveal::Cursor);
                 }
             }
-            // An edit that has waited must not hide the report of a conflict.
-            Err(_) if ws.last_error().is_some() => {}
-            Err(error) if edit.changes_text() => ws.error(&error),
-            Err(error) => ws.miss(error.to_string()),
+            Err(error) if edit.changes_text() => return fail(error),
+            Err(error) => return miss(error.to_string()),
         }
-        None
+        Ok(None)
     }
 
     fn change(
@@ -166,13 +168,14 @@ impl Editor {
         edit: &Edit,
         before: Selections,
         plan: Plan,
-    ) {
+    ) -> Result {
         let (dot, after) = (before.primary().span(), plan.selections.clone());
         let start = plan.splices.first().map(|splice| splice.at.q0);
         let group = self.undo_group(ws, view, dot);
-        if start.is_none() && after == before || !self.apply_plan(ws, view, plan, group) {
-            return;
+        if start.is_none() && after == before {
+            return Ok(());
         }
+        self.apply_plan(ws, view, plan, group)?;
         self.typed_from = match edit {
             Edit::Change(_) => None,
             Edit::Cut | Edit::Paste { selects: true } => self.typed_from,
@@ -211,6 +214,7 @@ impl Editor {
             _ if self.defers_scrolling => {}
             _ => reveal(ws, view, primary.head, Reveal::Cursor),
         }
+        Ok(())
     }
 
     /// Applies the plan of a completion as an undo step of its own, and returns that.
@@ -219,12 +223,12 @@ impl Editor {
         ws: &mut Workspace,
         view: ViewId,
         plan: Plan,
-    ) -> Option<GroupId> {
+    ) -> Result<GroupId> {
         self.reset();
         let (before, head) = (ws.selections(view), plan.selections.primary().head);
         let group = self.commit(ws, view, before, plan)?;
         reveal(ws, view, head, Reveal::Cursor);
-        Some(group)
+        Ok(group)
     }
 
     /// Applies a plan as a new undo step, or as part of the held one, and returns that step. Undo
@@ -235,12 +239,12 @@ impl Editor {
         view: ViewId,
         before: Selections,
         plan: Plan,
-    ) -> Option<GroupId> {
+    ) -> Result<GroupId> {
         let (after, is_change) = (plan.selections.clone(), !plan.splices.is_empty());
         let group = self
             .held_group(ws, view)
             .unwrap_or_else(|| ws.node_mut().new_group());
-        self.apply_plan(ws, view, plan, group).then_some(())?;
+        self.apply_plan(ws, view, plan, group)?;
         if is_change {
             self.history.record(Step {
                 group,
@@ -249,16 +253,16 @@ impl Editor {
                 after,
             });
         }
-        Some(group)
+        Ok(group)
     }
 
-    fn apply_plan(&self, ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> bool {
+    fn apply_plan(&self, ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> Result {
         let others = rewrites::watch_others(ws, view, &plan.splices);
-        let is_applied = folding::apply(ws, view, plan, group);
+        let applied = folding::apply(ws, view, plan, group);
         for other in others {
             other.finish(ws, &self.history);
         }
-        is_applied
+        applied
     }
 
     /// Returns the held undo step. Another takes its place once any of it has been undone.

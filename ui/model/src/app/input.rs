@@ -2,6 +2,8 @@
 
 pub(super) mod actions;
 pub(super) mod bindings;
+pub(super) mod gate;
 pub(super) mod intent;
 pub(super) mod macros;
+pub(super) mod queue;
 pub(super) mod task;

@@ -16,6 +16,7 @@ use apex_core::ids::Millis;
 
 use super::editor::Editor;
 use super::editor::clipboard::Clipboard;
+use super::failure::Failure;
 use super::input::intent::Intent;
 use super::workspace::Workspace;
 use crate::input::Input;
@@ -53,6 +54,8 @@ pub(super) enum Response {
     Pass,
     /// Another input goes to the layer below.
     Replace(Input),
+    /// It used the input, which has failed.
+    Fail(Failure),
 }
 
 pub(super) trait Overlay: Debug {

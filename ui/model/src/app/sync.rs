@@ -1,7 +1,6 @@
 //! Keeps the user's work safe through start-up, takeovers, disconnects and daemon restarts.
 
 pub(super) mod awaited;
-pub(super) mod calls;
 mod closed;
 pub(super) mod connection;
 pub(super) mod earlier_edits;
@@ -9,7 +8,6 @@ pub(super) mod excerpt;
 pub(super) mod exit;
 pub(super) mod feed;
 pub(super) mod focused;
-pub(super) mod gate;
 pub(super) mod inheritance;
 pub(super) mod lead;
 pub(super) mod overdue;

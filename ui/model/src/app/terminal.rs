@@ -17,6 +17,7 @@ use apex_core::model::term::{Term, mode};
 use apex_core::text::Span;
 
 use self::echo::Echo;
+use super::failure::{Result, fail, miss};
 use super::input::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::key::{Code, Key};
@@ -44,21 +45,23 @@ impl TerminalInput {
     }
 
     /// Sends a key to the focused program.
-    pub(super) fn key(&mut self, ws: &mut Workspace, key: Key) {
+    pub(super) fn key(&mut self, ws: &mut Workspace, key: Key) -> Result {
         let view = ws.command_view();
         let Some((id, term)) = program(ws, view) else {
-            return;
+            return Ok(());
         };
         let bytes = key.encode(term.modes);
         let is_resume = key.ctrl && key.code == Code::Char('g');
         if bytes.is_empty() || (is_resume && ws.session.delivery.resume(id)) {
-            return;
+            return Ok(());
         }
-        if self.write(ws, view, id, &bytes) {
+        let written = self.write(ws, view, id, &bytes);
+        if written.is_ok() && !ws.session.is_offline() {
             self.predict(ws, id, key);
         } else {
             self.echo.end();
         }
+        written
     }
 
     fn predict(&mut self, ws: &Workspace, id: TermId, key: Key) {
@@ -93,7 +96,7 @@ impl TerminalInput {
         view: ViewId,
         edit: Edit,
         clipboard: &str,
-    ) -> Option<Edit> {
+    ) -> Result<Option<Edit>> {
         let text = if matches!(edit, Edit::Paste { .. }) {
             Some(clipboard)
         } else {
@@ -102,46 +105,48 @@ impl TerminalInput {
         if win::is_input_hidden(ws, view)
             && let Some(text) = text.or_else(|| win::erase_key(&edit))
         {
-            win::send(ws, view, text);
-            return None;
+            win::send(ws, view, text)?;
+            return Ok(None);
         }
-        if edit.changes_text() && !win::admits_edit(ws, view) {
-            return None;
+        if edit.changes_text() {
+            win::admit_edit(ws, view)?;
         }
         let Some((id, term)) = ws.terminal(view).filter(|_| edit.changes_text()) else {
-            return Some(edit);
+            return Ok(Some(edit));
         };
         match text {
             Some(text) if term.is_running() => {
-                self.send(ws, view, id, &encode::paste(text, term.modes));
+                self.send(ws, view, id, &encode::paste(text, term.modes))?;
             }
-            Some(_) if term.is_shell() => ws.error(&"the shell has exited; Enter starts a new one"),
-            Some(_) => ws.error(&"the program has exited; Del closes its window"),
-            None if edit == Edit::Cut => return Some(Edit::Copy),
-            None => ws.error(&READ_ONLY),
+            Some(_) if term.is_shell() => {
+                return fail("the shell has exited; Enter starts a new one");
+            }
+            Some(_) => return fail("the program has exited; Del closes its window"),
+            None if edit == Edit::Cut => return Ok(Some(Edit::Copy)),
+            None => return fail(READ_ONLY),
         }
-        None
+        Ok(None)
     }
 
     /// Sends input whose echo cannot be predicted.
-    pub(super) fn send(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) {
+    pub(super) fn send(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        term: TermId,
+        bytes: &[u8],
+    ) -> Result {
         self.echo.end();
-        self.write(ws, view, term, bytes);
+        self.write(ws, view, term, bytes)
     }
 
-    fn write(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) -> bool {
-        if !ws.require_full_ui() {
-            return false;
-        }
+    fn write(&mut self, ws: &mut Workspace, view: ViewId, term: TermId, bytes: &[u8]) -> Result {
+        ws.require_full_ui()?;
         ws.scrolled_back.remove(&view);
         self.last_used = Some(term);
         ws.copying.take_if(|copying| *copying == view);
         ws.session.type_into(term, bytes, ws.now);
-        if let Some(warning) = ws.session.delivery.warning(term) {
-            ws.error(&warning);
-            return false;
-        }
-        !ws.session.is_offline()
+        ws.session.delivery.warning(term).map_or(Ok(()), fail)
     }
 
     /// Runs `Send`: enters the argument, the selection or the clipboard as a line.
@@ -151,30 +156,28 @@ impl TerminalInput {
         view: ViewId,
         argument: &str,
         clipboard: &str,
-    ) -> Option<Intent> {
+    ) -> Result<Option<Intent>> {
         let Some(body) = ws.window_for(view).map(ViewId::Body) else {
-            ws.error(&NO_FOCUS);
-            return None;
+            return fail(NO_FOCUS);
         };
         let selected = selection_to_send(ws, view);
         let Some(text) = [argument, &selected, clipboard]
             .into_iter()
             .find(|text| !text.is_empty())
         else {
-            ws.error(&"nothing to send; select or copy some text first");
-            return None;
+            return fail("nothing to send; select or copy some text first");
         };
         if let Some((term, _)) = program(ws, body) {
-            self.send(ws, body, term, &line_of(text));
-            return None;
+            self.send(ws, body, term, &line_of(text))?;
+            return Ok(None);
         }
         if win::is_input_hidden(ws, body) {
-            win::send(ws, body, &format!("{}\n", text.trim_end_matches('\n')));
-            return None;
+            win::send(ws, body, &format!("{}\n", text.trim_end_matches('\n')))?;
+            return Ok(None);
         }
         ws.set_dot(body, Span::at(ws.end_of(body)));
         let line = format!("{}\n", text.strip_suffix('\n').unwrap_or(text));
-        Some(Intent::Edit(body, Edit::Insert(line)))
+        Ok(Some(Intent::Edit(body, Edit::Insert(line))))
     }
 
     /// Offers a mouse event to the program under the pointer. Returns whether it was used.
@@ -216,8 +219,10 @@ impl TerminalInput {
             }
             _ => return false,
         };
-        if let Some(bytes) = bytes {
-            self.send(ws, view, id, &bytes);
+        if let Some(bytes) = bytes
+            && let Err(failure) = self.send(ws, view, id, &bytes)
+        {
+            ws.report(failure);
         }
         true
     }
@@ -272,9 +277,9 @@ pub(super) fn has_focus(ws: &Workspace) -> bool {
 }
 
 /// Scrolls to the next or previous shell prompt.
-pub(super) fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) {
+pub(super) fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) -> Result {
     let Some((_, term)) = ws.terminal(view) else {
-        return;
+        return Ok(());
     };
     let origin = ws.text(view).map_or(0, |(_, _, shown)| shown.origin);
     let screen = ws.live_origin(view, term);
@@ -289,9 +294,10 @@ pub(super) fn go_to_prompt(ws: &mut Workspace, view: ViewId, is_down: bool) {
         Some(start) => ws.set_origin(view, start.min(screen)),
         None if is_down => ws.set_origin(view, screen),
         None => {
-            ws.info("no earlier prompt found; the shell must mark its prompts with OSC 133");
+            return miss("no earlier prompt found; the shell must mark its prompts with OSC 133");
         }
     }
+    Ok(())
 }
 
 /// Returns the keys that type a text and press Enter.

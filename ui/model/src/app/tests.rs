@@ -82,7 +82,7 @@ use crate::{Model, view};
 
 impl App {
     fn route(&mut self, intent: Option<Intent>) {
-        self.router.route(&mut self.ws, intent);
+        self.router.route_late(&mut self.ws, intent);
     }
 
     fn run(&mut self, view: ViewId, command: &str) {
@@ -418,7 +418,7 @@ impl World {
         let app = &mut self.uis[ui].app;
         let view = app.ws.focus.unwrap();
         app.run(view, &format!("Edit {script}"));
-        app.settle();
+        app.update(self.now, Event::Due);
         self.check_frame(ui);
         self.run();
     }

@@ -97,6 +97,28 @@ pub(super) fn command_for_unbound(ws: &Workspace, input: &Input) -> Option<Inten
     Some(Intent::command(ws.command_view(), name))
 }
 
+/// Returns the line that the user has entered or clicked, and the view in which it runs.
+pub(super) fn command_line(ws: &Workspace, invocation: &Invocation) -> Option<(ViewId, String)> {
+    match invocation {
+        Invocation::Command { view, text } | Invocation::NoShell { view, text } => {
+            Some((*view, text.trim().to_owned()))
+        }
+        Invocation::Execute { view, at, argument } => {
+            let (_, buffer, shown) = ws.text(*view)?;
+            let mut at = exec::search::swept(at.clamped(buffer.text().len()), shown.dot);
+            if at.is_empty() {
+                at = run_at(buffer.text(), at.q0, |c| {
+                    is_word(c) || ".-+/@<>|!".contains(c)
+                });
+            }
+            let argument = argument.as_deref().unwrap_or("");
+            let line = format!("{} {argument}", buffer.text().slice(at));
+            Some((*view, line.trim().to_owned()))
+        }
+        _ => None,
+    }
+}
+
 /// A command line that is meant for a tool.
 #[derive(Clone, Debug)]
 pub(super) struct ToolCommand {
@@ -106,28 +128,12 @@ pub(super) struct ToolCommand {
 
 impl ToolCommand {
     pub(super) fn of(ws: &Workspace, invocation: &Invocation) -> Option<Self> {
-        let (view, line) = match invocation {
-            Invocation::Command { view, text } | Invocation::NoShell { view, text } => {
-                (*view, text.trim().to_owned())
-            }
-            Invocation::Tool { tool, text, .. } => {
-                let (tool, line) = (tool.clone(), text.trim().to_owned());
-                return Some(Self { tool, line }).filter(|it| it.is_offered(ws));
-            }
-            Invocation::Execute { view, at, argument } => {
-                let (_, buffer, shown) = ws.text(*view)?;
-                let mut at = exec::search::swept(at.clamped(buffer.text().len()), shown.dot);
-                if at.is_empty() {
-                    at = run_at(buffer.text(), at.q0, |c| {
-                        is_word(c) || ".-+/@<>|!".contains(c)
-                    });
-                }
-                let argument = argument.as_deref().unwrap_or("");
-                let line = format!("{} {argument}", buffer.text().slice(at));
-                (*view, line.trim().to_owned())
-            }
-            _ => return None,
-        };
+        if let Invocation::Tool { tool, text, .. } = invocation {
+            let tool = tool.clone();
+            let line = text.trim().to_owned();
+            return Some(Self { tool, line }).filter(|it| it.is_offered(ws));
+        }
+        let (view, line) = command_line(ws, invocation)?;
         let word = line.split_whitespace().next()?;
         let tool = if exec::is_tool_command(ws.state(), word) {
             claims::command_tool(ws.state(), word, view)
@@ -146,6 +152,12 @@ impl ToolCommand {
 
     pub(super) fn is_offered(&self, ws: &Workspace) -> bool {
         ws.state().meta().offers(&self.tool, self.name())
+    }
+
+    /// Returns whether later keys are meant for the place that the command goes to.
+    pub(super) fn jumps(&self) -> bool {
+        let names = "Commit Decl Def Impl Log NextConflict NextHunk PrevHunk Status Tree Type";
+        names.split(' ').any(|name| name == self.name())
     }
 
     /// Returns whether the tool has declared that the command opens a prompt or picker.

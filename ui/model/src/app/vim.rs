@@ -2,7 +2,6 @@
 //! command has its turn in the queue of pending input like any edit.
 
 pub(super) mod ex;
-pub(super) mod failure;
 pub(super) mod grammar;
 mod insert;
 mod marks;
@@ -25,14 +24,14 @@ use apex_core::editing::word::is_word;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
 
-use self::failure::{Failure, Result};
 use self::grammar::{Grammar, Parsed, Situation};
 use self::mode::{State, Visual};
 use self::recorder::Recorder;
 use self::scene::{Memory, Next, Parts, Scene};
 use super::editor::Editor;
+use super::failure::{Failure, Result};
 use super::input::bindings::Keyboard;
-use super::input::macros::Step;
+use super::input::queue::Step;
 use super::sync::awaited;
 use super::terminal::win;
 use super::windows::scroll::{Reveal, reveal};

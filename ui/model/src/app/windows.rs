@@ -17,6 +17,7 @@ use apex_core::text::Span;
 use self::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
 
+use super::failure::{Result, miss};
 use crate::input::{Button, Direction};
 use crate::layout::tree::Axis;
 
@@ -88,12 +89,13 @@ pub(super) fn focus_column_tag(ws: &mut Workspace) {
     }
 }
 
-pub(super) fn focus_towards(ws: &mut Workspace, direction: Direction) {
+pub(super) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result {
     if ws.has_panes() {
-        panes::focus_towards(ws, direction);
+        panes::focus_towards(ws, direction)?;
     } else {
         columns::focus_towards(ws, direction);
     }
+    Ok(())
 }
 
 /// Focuses the next visible window, or the first after the last.
@@ -108,16 +110,17 @@ pub(super) fn focus_next(ws: &mut Workspace) {
 }
 
 /// Goes to the next or previous open file.
-pub(super) fn step(ws: &mut Workspace, is_forward: bool) {
+pub(super) fn step(ws: &mut Workspace, is_forward: bool) -> Result {
     match (ws.has_panes(), is_forward) {
-        (true, _) => panes::step(ws, is_forward),
+        (true, _) => panes::step(ws, is_forward)?,
         (false, true) => columns::focus_towards(ws, Direction::Down),
         (false, false) => columns::focus_towards(ws, Direction::Up),
     }
+    Ok(())
 }
 
 /// Returns to the buffer that was used before the current one. With panes, output does not count.
-pub(super) fn show_previous(ws: &mut Workspace) {
+pub(super) fn show_previous(ws: &mut Workspace) -> Result {
     let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
     let (current, panes) = (ws.last_window.and_then(buffer), &ws.geometry.panes);
     let previous = ws.recent.find(|window| {
@@ -130,8 +133,9 @@ pub(super) fn show_previous(ws: &mut Workspace) {
             ws.set_focus(ViewId::Body(window));
             uncover(ws, window);
         }
-        None => step(ws, false),
+        None => step(ws, false)?,
     }
+    Ok(())
 }
 
 /// Makes at least one row of a window's body visible.
@@ -157,35 +161,37 @@ pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     }
 }
 
-pub(super) fn grow_focused(ws: &mut Workspace, button: Button) {
+pub(super) fn grow_focused(ws: &mut Workspace, button: Button) -> Result {
     match ws.focus.and_then(|view| ws.window_for(view)) {
         Some(window) => grow(ws, window, button),
-        None => ws.info(NO_FOCUS),
+        None => miss(NO_FOCUS),
     }
 }
 
 /// Handles a click on a window's box.
-pub(super) fn grow(ws: &mut Workspace, window: WindowId, button: Button) {
+pub(super) fn grow(ws: &mut Workspace, window: WindowId, button: Button) -> Result {
     match button {
-        _ if !ws.has_panes() => columns::grow(ws, window, button),
+        _ if !ws.has_panes() => columns::grow(ws, window, button)?,
         Button::First => panes::resize(ws, window, Axis::Down, true),
         Button::Second | Button::Third => panes::toggle_zoom(ws, window),
     }
+    Ok(())
 }
 
 /// Handles a window's box that was dragged to a cell.
-pub(super) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) {
+pub(super) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) -> Result {
     if ws.has_panes() {
         panes::drop_corner(ws, window, x, y);
     } else {
-        columns::drop_window(ws, window, x, y);
+        columns::drop_window(ws, window, x, y)?;
     }
+    Ok(())
 }
 
-pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) {
+pub(super) fn move_focused(ws: &mut Workspace, direction: Direction) -> Result {
     if ws.has_panes() {
-        panes::swap_towards(ws, direction);
+        panes::swap_towards(ws, direction)
     } else {
-        columns::move_focused(ws, direction);
+        columns::move_focused(ws, direction)
     }
 }

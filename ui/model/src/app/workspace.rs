@@ -24,6 +24,7 @@ use apex_core::text::Span;
 
 use super::commands::causes::Causes;
 use super::events::{Effect, Exit};
+use super::failure::{Failure, Result, fail, miss};
 use super::input::task::Task;
 use super::screen::outlines::Outlines;
 use super::sync::presence::peers::Peers;
@@ -88,10 +89,9 @@ pub(super) struct Workspace {
     pub(super) awaits_lead: bool,
     /// Shown in the top row until the next input.
     pub(super) message: Status,
-    /// The last message about a requested lease. It may have been replaced since.
-    lease_request: Option<Status>,
-    /// The last message from [`Self::miss`]. It may have been replaced since.
-    miss: Option<Status>,
+    shows_lease_request: bool,
+    /// The last failure since the user entered anything.
+    pub(super) unseen: Option<Failure>,
     pub(super) effects: Vec<Effect>,
     pub(super) exit: Option<Exit>,
 }
@@ -125,8 +125,8 @@ impl Workspace {
             is_aborted: false,
             awaits_lead: false,
             message: Status::default(),
-            lease_request: None,
-            miss: None,
+            shows_lease_request: false,
+            unseen: None,
             effects: Vec::new(),
             exit: None,
         }
@@ -300,11 +300,10 @@ impl Workspace {
     }
 
     /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan
-    /// goes into its draft. Returns false after showing an error.
-    pub(super) fn apply(&mut self, view: ViewId, plan: Plan, group: GroupId) -> bool {
+    /// goes into its draft.
+    pub(super) fn apply(&mut self, view: ViewId, plan: Plan, group: GroupId) -> Result {
         let client = &mut self.session.client;
-        let applied = self.pending.apply(client, view, plan, group);
-        applied.map_err(|refusal| self.error(&refusal)).is_ok()
+        self.pending.apply(client, view, plan, group).or_else(fail)
     }
 
     /// Anchors a place in the current text of a view's buffer.
@@ -424,39 +423,36 @@ impl Workspace {
         }
     }
 
-    /// Returns the focused view, or tells the user that there is none.
-    pub(super) fn require_focus(&mut self) -> Option<ViewId> {
-        if self.focus.is_none() {
-            self.info(NO_FOCUS);
-        }
-        self.focus
+    pub(super) fn require_focus(&self) -> Result<ViewId> {
+        self.focus.map_or_else(|| miss(NO_FOCUS), Ok)
     }
 
-    /// Returns whether this UI leads the session. A sharing UI otherwise requests the lead, and the
-    /// router then repeats the key. Any other UI shows an error.
-    pub(super) fn require_lead(&mut self) -> bool {
+    /// Fails unless this UI leads the session. A sharing UI then requests the lead.
+    pub(super) fn require_lead(&mut self) -> Result {
         self.awaits_lead = self.session.client.awaits_lead(&[]);
-        if !self.awaits_lead && !self.session.is_leading() && self.require_full_ui() {
-            self.require_connection();
+        if self.awaits_lead {
+            return Err(Failure::NeedsLead);
         }
-        !self.awaits_lead && self.session.is_leading()
+        if self.session.is_leading() {
+            return Ok(());
+        }
+        self.require_full_ui()?;
+        fail(exec::OFFLINE)
     }
 
-    /// Returns whether this UI is neither watching nor displaced, and shows an error if it is.
-    pub(super) fn require_full_ui(&mut self) -> bool {
-        let can_lead = self.session.client.can_lead();
-        if !can_lead {
-            self.error(&self.session.watching_message());
+    /// Fails if this UI is watching or displaced.
+    pub(super) fn require_full_ui(&self) -> Result {
+        if !self.session.client.can_lead() {
+            return fail(self.session.watching_message());
         }
-        can_lead
+        Ok(())
     }
 
-    /// Returns whether the daemon is connected, and shows an error if not.
-    pub(super) fn require_connection(&mut self) -> bool {
+    pub(super) fn require_connection(&self) -> Result {
         if self.session.is_offline() {
-            self.error(&exec::OFFLINE);
+            return fail(exec::OFFLINE);
         }
-        !self.session.is_offline()
+        Ok(())
     }
 
     /// Updates tags, focus and layout after the session has changed.
@@ -536,46 +532,51 @@ impl Workspace {
         self.exit.get_or_insert(Exit::Leave(farewell.into()));
     }
 
+    /// Turns a failure into a message, which stays until the user enters something more.
+    pub(super) fn report(&mut self, failure: Failure) {
+        if failure != Failure::Evident {
+            self.info(failure.to_string());
+            self.message.is_alarm = matches!(failure, Failure::Error(_));
+            self.unseen = Some(failure);
+        }
+    }
+
+    /// Reports an error that is not the result of an input.
     pub(super) fn error(&mut self, error: &impl Display) {
-        self.message = Status {
-            text: error.to_string(),
-            is_alarm: true,
-        };
+        self.report(Failure::Error(error.to_string()));
+    }
+
+    /// Clears the message, unless it is about a failure that the user cannot have seen.
+    pub(super) fn clear_message(&mut self) {
+        if self.unseen.is_none() {
+            self.message = Status::default();
+        }
+    }
+
+    /// Like [`Self::info`], for news that must not hide an error.
+    pub(super) fn mention(&mut self, text: impl Into<String>) {
+        if !self.message.is_alarm {
+            self.info(text);
+        }
     }
 
     pub(super) fn info(&mut self, text: impl Into<String>) {
+        self.shows_lease_request = false;
         self.message = Status {
             text: text.into(),
             is_alarm: false,
         };
     }
 
-    /// Says that an action found nothing to act on. That is not an error, but it stops a macro.
-    pub(super) fn miss(&mut self, text: impl Into<String>) {
-        self.info(text);
-        self.miss = Some(self.message.clone());
-    }
-
-    /// Returns whether the last input caused an error or a miss.
-    pub(super) fn has_failed(&self) -> bool {
-        self.last_error().is_some() || self.miss.as_ref() == Some(&self.message)
-    }
-
     pub(super) fn show_lease_request(&mut self, leader: AttachmentId, what: &str) {
-        self.info(format!(
-            "asking {} for {what}",
-            self.session.name_of(leader)
-        ));
-        self.lease_request = Some(self.message.clone());
+        let name = self.session.name_of(leader);
+        self.mention(format!("asking {name} for {what}"));
+        self.shows_lease_request = !self.message.is_alarm;
     }
 
     pub(super) fn clear_lease_request(&mut self) {
-        if self.lease_request.take().as_ref() == Some(&self.message) {
+        if std::mem::take(&mut self.shows_lease_request) {
             self.message = Status::default();
         }
-    }
-
-    pub(super) fn last_error(&self) -> Option<String> {
-        (self.message.is_alarm && !self.message.text.is_empty()).then(|| self.message.text.clone())
     }
 }

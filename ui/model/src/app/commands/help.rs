@@ -22,6 +22,7 @@ pub(crate) use self::keys::Configuration;
 use self::markdown::{Document, Style};
 use self::topics::{Destination, OVERVIEW};
 use crate::app::events::Effect;
+use crate::app::failure::{Result, fail, miss};
 use crate::app::windows;
 use crate::app::windows::geometry::catalog::{HELP_WINDOW, is_help};
 use crate::app::windows::scroll::{Reveal, reveal};
@@ -75,10 +76,15 @@ struct Place {
 
 impl Help {
     /// Runs `Help TOPIC`.
-    pub(crate) fn show(&mut self, ws: &mut Workspace, config: Configuration<'_>, topic: &str) {
+    pub(crate) fn show(
+        &mut self,
+        ws: &mut Workspace,
+        config: Configuration<'_>,
+        topic: &str,
+    ) -> Result {
         let (topic, section) = topics::split(if topic.is_empty() { OVERVIEW } else { topic });
         if let Err(nearest) = topics::source(ws, config, topic, 0) {
-            return ws.error(&format!(
+            return fail(format!(
                 "no help for {topic}; try Help {nearest} or Help topics"
             ));
         }
@@ -97,11 +103,11 @@ impl Help {
                 block: heading.map_or(0, |(start, _)| block_at(document, *start)),
                 link: has_link.then_some(0),
             }
-        });
+        })
     }
 
     /// Shows the main keys, or closes the help if it has the focus.
-    pub(crate) fn toggle(&mut self, ws: &mut Workspace, config: Configuration<'_>) {
+    pub(crate) fn toggle(&mut self, ws: &mut Workspace, config: Configuration<'_>) -> Result {
         match focused_window(ws) {
             Some(window) => self.close(ws, window),
             None => self.show(ws, config, OVERVIEW),
@@ -115,14 +121,9 @@ impl Help {
         config: Configuration<'_>,
         topic: &str,
         choose: impl FnOnce(&Document, usize) -> Place,
-    ) {
-        if !ws.require_lead() {
-            return;
-        }
-        let window = match create_window(ws, topic) {
-            Ok(window) => window,
-            Err(error) => return ws.error(&error),
-        };
+    ) -> Result {
+        ws.require_lead()?;
+        let window = create_window(ws, topic)?;
         ws.set_focus(ViewId::Body(window));
         windows::uncover_rows(ws, window, ROWS_MIN);
         ws.arrange();
@@ -134,23 +135,22 @@ impl Help {
         {
             shown.go_to(ws, choose(document, rows));
         }
+        Ok(())
     }
 
-    fn close(&mut self, ws: &mut Workspace, window: WindowId) {
-        if !ws.require_lead() {
-            return;
-        }
+    fn close(&mut self, ws: &mut Workspace, window: WindowId) -> Result {
+        ws.require_lead()?;
         if let Some(view) = self.work.take().filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
         if ws.is_shown_elsewhere(window) && ws.focus.and_then(ViewId::window) != Some(window) {
-            return ws.arrange();
+            ws.arrange();
+            return Ok(());
         }
-        if let Err(error) = close_window(ws.node_mut(), window) {
-            ws.error(&error);
-        }
+        close_window(ws.node_mut(), window)?;
         self.shown = None;
         ws.refresh();
+        Ok(())
     }
 
     /// Follows changes of a visible help window's width, topic and text, and of the bindings.
@@ -190,34 +190,41 @@ impl Help {
         ws: &mut Workspace,
         config: Configuration<'_>,
         edit: &Edit,
-    ) -> bool {
+    ) -> Result<bool> {
         let view = ws.command_view();
         let window = focused_window(ws).filter(|window| view == ViewId::Body(*window));
         let Some(window) = window.filter(|_| !ws.session.is_acme()) else {
-            return false;
+            return Ok(false);
         };
         let at = ws.dot(view).q0;
         let is_back_tab = config.bindings.keymap.actions().iter().any(|action| {
             action.name == "outdent" && matches!(&action.input, Input::Edit(it) if it == edit)
         });
         match edit {
-            Edit::Escape => self.close(ws, window),
-            Edit::Newline if self.has_link(view, at) => self.follow(ws, config, view, at),
+            Edit::Escape => self.close(ws, window)?,
+            Edit::Newline if self.has_link(view, at) => self.follow(ws, config, view, at)?,
             Edit::Newline => self.select_link(ws, view, true),
-            Edit::Erase(Erase::Char) if !ws.require_lead() => {}
-            Edit::Erase(Erase::Char) => match self.history.pop() {
-                Some((topic, place)) => self.open(ws, config, &topic, |_, _| place),
-                None => ws.info("this is the first page; Esc closes the help"),
-            },
+            Edit::Erase(Erase::Char) => {
+                ws.require_lead()?;
+                let Some((topic, place)) = self.history.pop() else {
+                    return miss("this is the first page; Esc closes the help");
+                };
+                self.open(ws, config, &topic, |_, _| place)?;
+            }
             _ if is_back_tab || *edit == Edit::Tab => self.select_link(ws, view, !is_back_tab),
             _ if edit.changes_text() => ws.info(READ_ONLY),
-            _ => return false,
+            _ => return Ok(false),
         }
-        true
+        Ok(true)
     }
 
     /// Follows a link after a plain click has put the cursor on it.
-    pub(crate) fn on_mouse(&mut self, ws: &mut Workspace, config: Configuration<'_>, mouse: Mouse) {
+    pub(crate) fn on_mouse(
+        &mut self,
+        ws: &mut Workspace,
+        config: Configuration<'_>,
+        mouse: Mouse,
+    ) -> Result {
         let view = ws.command_view();
         let dot = ws.dot(view);
         let area = ws.geometry.text_area(view);
@@ -226,8 +233,9 @@ impl Help {
             && area.is_some_and(|area| area.contains(mouse.x, mouse.y))
             && !ws.session.is_acme()
         {
-            self.follow(ws, config, view, dot.q0);
+            self.follow(ws, config, view, dot.q0)?;
         }
+        Ok(())
     }
 
     pub(crate) fn has_link(&self, view: ViewId, at: u64) -> bool {
@@ -241,7 +249,7 @@ impl Help {
         config: Configuration<'_>,
         view: ViewId,
         at: u64,
-    ) {
+    ) -> Result {
         let link = self.document(view).and_then(|document| {
             let link = document.link_at(at)?;
             Destination::parse(&document.links[link]).zip(document.span_of(link))
@@ -250,7 +258,7 @@ impl Help {
             Some((Destination::Topic(topic), span)) => {
                 ws.set_focus(view);
                 ws.set_dot(view, span);
-                self.show(ws, config, &topic);
+                self.show(ws, config, &topic)?;
             }
             Some((Destination::Url(url), _)) => {
                 ws.info(format!("opening {url}"));
@@ -258,6 +266,7 @@ impl Help {
             }
             None => {}
         }
+        Ok(())
     }
 
     fn select_link(&self, ws: &mut Workspace, view: ViewId, is_forward: bool) {

@@ -203,7 +203,7 @@ fn explain(ws: &mut Workspace, view: ViewId, name: &str, failure: Failure) -> Op
             text: failure.error,
         }));
     }
-    ws.miss(match &failure.obstacle {
+    ws.info(match &failure.obstacle {
         Obstacle::FilesUndecided { tool, .. } => {
             format!(
                 "{name} needs access to files; run Trust --files {}",

@@ -1,11 +1,11 @@
 //! Changes the session's settings and opens the user's key bindings.
 
 use apex_config::settings;
-use apex_core::exec::Invocation;
 use apex_core::model::records::Setting;
 use apex_core::protocol::v2::ClientMessage;
 
 use crate::app::events::Effect;
+use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 
@@ -30,14 +30,13 @@ const KEYS_TEMPLATE: &str = r#"# Your key bindings. Saving this file takes effec
 "#;
 
 /// Sets a setting as `apex set` does. An empty value removes it.
-pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) {
+pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
     let value = Some(value).filter(|value| !value.is_empty());
     if let Some(warning) = value.and_then(|value| settings::value_warning(key, value)) {
-        return ws.error(&warning);
+        return fail(warning);
     }
-    if !(ws.require_full_ui() && ws.require_connection()) {
-        return;
-    }
+    ws.require_full_ui()?;
+    ws.require_connection()?;
     let op = Setting::new(key, value.map(Into::into)).into();
     let id = ws
         .session
@@ -50,6 +49,7 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) {
         Some(value) => format!("{key} = {value} in this session"),
         None => format!("{key} follows settings.toml again"),
     });
+    Ok(())
 }
 
 /// Switches between vim keys and the standard ones, in this UI only.
@@ -62,22 +62,19 @@ pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
 }
 
 /// Returns the intent that opens `keys.toml`, which is at `path` on the UI's machine.
-pub(crate) fn open_keys(ws: &mut Workspace, path: Option<&str>, is_remote: bool) -> Option<Intent> {
+pub(crate) fn open_keys(
+    ws: &mut Workspace,
+    path: Option<&str>,
+    is_remote: bool,
+) -> Result<Option<Intent>> {
     let Some(path) = path else {
-        ws.error(&"there is no configuration directory; set HOME and start apex again");
-        return None;
+        return fail("there is no configuration directory; set HOME and start apex again");
     };
     if is_remote {
-        ws.error(&format!(
+        return fail(format!(
             "a remote session cannot open this machine's keys; edit {path} in a local one"
         ));
-        return None;
     }
     ws.effects.push(Effect::CreateKeys(KEYS_TEMPLATE));
-    Some(Intent::Run(Invocation::Open {
-        path: path.into(),
-        address: String::new(),
-        placement: None,
-        is_private: false,
-    }))
+    Ok(Some(Intent::open(path.into(), String::new())))
 }

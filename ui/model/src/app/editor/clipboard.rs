@@ -5,14 +5,12 @@
 //! empties the snarf buffer, so that the paste cannot insert an older copy.
 
 use apex_core::editing::clip::Clip;
-use apex_core::exec;
 use apex_core::ids::{Millis, TermId, ViewId};
 use apex_core::model::term::Term;
 
 use crate::app::events::Effect;
-use crate::app::input::intent::Intent;
+use crate::app::failure::{Result, fail, miss};
 use crate::app::workspace::Workspace;
-use crate::input::Input;
 
 /// The longest text, in bytes, for the primary selection or for a copy through the terminal.
 pub const LEN_MAX: usize = 100_000;
@@ -20,14 +18,6 @@ pub const LEN_MAX: usize = 100_000;
 const READ_WAIT_MS: u64 = 2000;
 const NO_TEXT: &str = "nothing was pasted: the clipboard has no text, or cannot be read";
 const NO_ANSWER: &str = "nothing was pasted: the terminal did not answer; use its own paste key";
-
-/// A paste that waits for the desktop clipboard.
-#[derive(Debug)]
-pub(crate) enum Paste {
-    Key(Input),
-    Chord(Intent),
-    Command(Box<exec::Effect>),
-}
 
 /// How the user's terminal responds to a query for the clipboard.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -65,7 +55,6 @@ pub(crate) struct Clipboard {
     pub(crate) is_fresh: bool,
     terminal: TerminalSupport,
     read: Read,
-    waiting: Vec<Paste>,
 }
 
 impl Clipboard {
@@ -94,15 +83,14 @@ impl Clipboard {
         self.read = Read::Idle;
     }
 
-    /// Returns whether a paste must wait for [`Self::read_for`].
+    /// Returns whether a paste must wait for [`Self::read`].
     pub(crate) fn is_stale(&self, ws: &Workspace) -> bool {
         let asks_terminal = may_ask_terminal(ws) && self.terminal != TerminalSupport::Silent;
         (self.has_program || asks_terminal) && !self.is_fresh
     }
 
-    pub(crate) fn read_for(&mut self, ws: &mut Workspace, paste: Paste) {
+    pub(crate) fn read(&mut self, ws: &mut Workspace) {
         self.request(ws);
-        self.waiting.push(paste);
         let will_answer = self.has_program || self.terminal == TerminalSupport::Answers;
         let deadline = (!will_answer).then(|| ws.now.after(READ_WAIT_MS));
         self.read = Read::Awaited { deadline };
@@ -127,16 +115,12 @@ impl Clipboard {
         }
     }
 
-    /// Takes the waiting pastes once the read has ended.
-    pub(crate) fn take_ready(&mut self, now: Millis) -> Vec<Paste> {
+    /// Gives up on a terminal that has not answered in time.
+    pub(crate) fn expire(&mut self, now: Millis) {
         if self.deadline().is_some_and(|end| end <= now) {
             self.terminal = TerminalSupport::Silent;
             self.fail(NO_ANSWER);
         }
-        if self.is_awaited() {
-            return Vec::new();
-        }
-        std::mem::take(&mut self.waiting)
     }
 
     /// Stops waiting for the desktop, and leaves the waiting pastes nothing to insert.
@@ -147,18 +131,18 @@ impl Clipboard {
         }
     }
 
-    /// Reports a paste that got no text. Call it after the input that waited for that paste,
-    /// which would clear the message.
-    pub(crate) fn report_failure(&mut self, ws: &mut Workspace) {
+    /// Fails once after a paste that got no text.
+    pub(crate) fn take_result(&mut self, ws: &Workspace) -> Result {
         // A cut that is queued before the paste would still give it a text.
         if let Read::Failed(message) = self.read
             && ws.pending.is_shown()
         {
             self.read = Read::Idle;
-            if ws.last_error().is_none() && self.text().is_empty() {
-                ws.error(&message);
+            if self.text().is_empty() {
+                return fail(message);
             }
         }
+        Ok(())
     }
 
     /// Handles the contents of the desktop clipboard.
@@ -203,11 +187,12 @@ impl Clipboard {
         }
     }
 
-    pub(crate) fn accept_offer(&mut self, ws: &mut Workspace) {
+    pub(crate) fn accept_offer(&mut self, ws: &mut Workspace) -> Result {
         match self.offered.take() {
             Some(text) => self.copy(text, &mut ws.effects),
-            None => ws.info("no program has asked to set the clipboard"),
+            None => return miss("no program has asked to set the clipboard"),
         }
+        Ok(())
     }
 }
 

@@ -12,6 +12,7 @@ use apex_core::replica::tag_text::tag_name;
 use apex_core::text::Span;
 use apex_core::text::name;
 
+use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::input::Edit;
@@ -35,12 +36,11 @@ struct Lookup {
 }
 
 impl Completer {
-    pub(crate) fn complete_at_cursor(&mut self, ws: &mut Workspace) {
-        let Some(view) = ws.require_focus() else {
-            return;
-        };
+    pub(crate) fn complete_at_cursor(&mut self, ws: &mut Workspace) -> Result {
+        let view = ws.require_focus()?;
+        ws.require_connection()?;
         let Some((_, buffer, shown)) = ws.text(view) else {
-            return;
+            return Ok(());
         };
         let before = buffer.text().chars_before(shown.dot.q0);
         let reversed: Vec<char> = before
@@ -51,6 +51,7 @@ impl Completer {
             reversed.into_iter().rev().collect(),
             Some((view, shown.dot.q0)),
         );
+        Ok(())
     }
 
     /// Completes the last word of a command line, whose files are in `directory`.
@@ -59,13 +60,14 @@ impl Completer {
         ws: &mut Workspace,
         line: &str,
         directory: String,
-    ) -> Option<Intent> {
+    ) -> Result<Option<Intent>> {
         let typed = name::last_word(line).1.to_string();
         if let Some(candidates) = exec::completions(ws.state(), line) {
-            return Some(Intent::Suggest { typed, candidates });
+            return Ok(Some(Intent::Suggest { typed, candidates }));
         }
+        ws.require_connection()?;
         self.list_in(ws, directory, typed, None);
-        None
+        Ok(None)
     }
 
     fn list(&mut self, ws: &mut Workspace, typed: String, cursor: Option<(ViewId, u64)>) {
@@ -79,9 +81,6 @@ impl Completer {
         typed: String,
         cursor: Option<(ViewId, u64)>,
     ) {
-        if !ws.require_connection() {
-            return;
-        }
         let path = match split_path(&typed).0 {
             "" => ".".into(),
             parent => expand_home(parent, home(ws.state())),

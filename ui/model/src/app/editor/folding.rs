@@ -7,6 +7,7 @@ use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 use unicode_width::UnicodeWidthStr as _;
 
+use crate::app::failure::{Result, miss};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
@@ -16,33 +17,33 @@ use crate::layout::folds::{Fold, line_at, line_count, placeholder, range_from};
 const NO_RANGE: &str = "nothing to fold here; folds come from a tool, such as syntax";
 
 /// Closes the innermost open fold at each cursor.
-pub(crate) fn fold(ws: &mut Workspace) {
-    act(ws, NO_RANGE, close_at_cursors);
+pub(crate) fn fold(ws: &mut Workspace) -> Result {
+    act(ws, NO_RANGE, close_at_cursors)
 }
 
 /// Opens the folds whose headers the selections touch.
-pub(crate) fn unfold(ws: &mut Workspace) {
-    act(ws, "no fold is closed on this line", open_at_selections);
+pub(crate) fn unfold(ws: &mut Workspace) -> Result {
+    act(ws, "no fold is closed on this line", open_at_selections)
 }
 
-pub(crate) fn toggle(ws: &mut Workspace) {
+pub(crate) fn toggle(ws: &mut Workspace) -> Result {
     act(ws, NO_RANGE, |ws, view| {
         open_at_selections(ws, view) || close_at_cursors(ws, view)
-    });
+    })
 }
 
 /// Closes the folds of every level.
-pub(crate) fn fold_all(ws: &mut Workspace) {
+pub(crate) fn fold_all(ws: &mut Workspace) -> Result {
     act(ws, NO_RANGE, |ws, view| {
         let all = folds_touching(ws, view, Span::new(0, u64::MAX));
         close(ws, view, all)
-    });
+    })
 }
 
-pub(crate) fn unfold_all(ws: &mut Workspace) {
+pub(crate) fn unfold_all(ws: &mut Workspace) -> Result {
     act(ws, "no fold is closed in this window", |ws, view| {
         ws.outlines.open(view, |_| true)
-    });
+    })
 }
 
 /// Toggles the fold whose mark or placeholder is pressed. Returns whether there is one.
@@ -62,12 +63,10 @@ pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> bool {
 }
 
 /// Like [`Workspace::apply`], but the folds that a line command keeps whole stay closed.
-pub(crate) fn apply(ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> bool {
+pub(crate) fn apply(ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> Result {
     let kept = kept_folds(ws, view, &plan);
     let note = replacement_note(ws, view, &plan.splices).filter(|_| kept.is_empty());
-    if !ws.apply(view, plan, group) {
-        return false;
-    }
+    ws.apply(view, plan, group)?;
     if let Some(note) = note {
         ws.info(note);
     }
@@ -79,7 +78,7 @@ pub(crate) fn apply(ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId
         ws.outlines.follow(ws.session.node());
         ws.outlines.close(ws.session.node(), view, folds);
     }
-    true
+    Ok(())
 }
 
 /// Returns the first and last lines that the closed folds in a plan's kept lines will have.
@@ -120,17 +119,19 @@ enum Clicked {
 }
 
 /// Changes the folds of the focused window, or says why nothing happened.
-fn act(ws: &mut Workspace, miss: &str, change: impl FnOnce(&mut Workspace, ViewId) -> bool) {
-    let Some(focus) = ws.require_focus() else {
-        return;
-    };
+fn act(
+    ws: &mut Workspace,
+    why: &str,
+    change: impl FnOnce(&mut Workspace, ViewId) -> bool,
+) -> Result {
+    let focus = ws.require_focus()?;
     let view = ws.window_for(focus).map_or(focus, ViewId::Body);
     ws.follow_decorations();
-    if change(ws, view) {
-        reveal(ws, view, ws.selections(view).primary().head, Reveal::Cursor);
-    } else {
-        ws.miss(miss);
+    if !change(ws, view) {
+        return miss(why);
     }
+    reveal(ws, view, ws.selections(view).primary().head, Reveal::Cursor);
+    Ok(())
 }
 
 fn close_at_cursors(ws: &mut Workspace, view: ViewId) -> bool {

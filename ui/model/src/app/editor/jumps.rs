@@ -3,22 +3,19 @@
 //! Jumps are observed, not reported: any move to another line or window that was not made by typing
 //! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
 
-use apex_core::exec::Invocation;
-use apex_core::ids::{BufferId, Millis, ViewId, WindowId};
+use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::windows;
 use apex_core::text::Span;
 
+use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::windows::uncover_rows;
 use crate::app::workspace::Workspace;
 
 const MARK_COUNT_MAX: usize = 100;
-/// How long after entering a window a move is part of the same jump. A file's address is selected
-/// only when it has loaded.
-const ARRIVAL_MS: u64 = 1000;
 const ROWS_MIN: u16 = 3;
 
 #[derive(Debug, Default)]
@@ -26,7 +23,6 @@ pub(crate) struct Jumps {
     back: Vec<Mark>,
     forward: Vec<Mark>,
     here: Option<Mark>,
-    arriving_until: Option<Millis>,
     /// The closed file that is being opened to return to a mark.
     reopening: Option<String>,
 }
@@ -66,10 +62,6 @@ impl Mark {
 }
 
 impl Jumps {
-    pub(crate) const fn on_input(&mut self) {
-        self.arriving_until = None;
-    }
-
     /// Accepts a move within the current window without recording it.
     pub(crate) fn follow(&mut self, ws: &Workspace) {
         if let Some(here) = &mut self.here
@@ -90,16 +82,12 @@ impl Jumps {
         };
         let is_jump = match &self.here {
             Some(here) if here.window == now.window => {
-                here.at.revision() == now.at.revision()
-                    && !here.is_on_line_of(ws, &now)
-                    && self.arriving_until.is_none_or(|end| end < ws.now)
+                here.at.revision() == now.at.revision() && !here.is_on_line_of(ws, &now)
             }
-            _ => {
-                self.arriving_until = Some(ws.now.after(ARRIVAL_MS));
-                self.reopening
-                    .take()
-                    .is_none_or(|path| now.path != Some(path))
-            }
+            _ => self
+                .reopening
+                .take()
+                .is_none_or(|path| now.path != Some(path)),
         };
         if let Some(from) = self.here.replace(now).filter(|_| is_jump) {
             self.forward.clear();
@@ -111,7 +99,7 @@ impl Jumps {
     }
 
     /// Goes back or forward. Returns the intent that opens the file, if it has been closed.
-    pub(crate) fn go(&mut self, ws: &mut Workspace, is_back: bool) -> Option<Intent> {
+    pub(crate) fn go(&mut self, ws: &mut Workspace, is_back: bool) -> Result<Option<Intent>> {
         self.observe(ws);
         let (from, to) = if is_back {
             (&mut self.back, &mut self.forward)
@@ -137,25 +125,16 @@ impl Jumps {
                 ws.arrange();
                 reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
                 to.extend(std::mem::replace(&mut self.here, Mark::at_cursor(ws)));
-                return None;
+                return Ok(None);
             }
             if let Some(path) = mark.path {
                 to.extend(Mark::at_cursor(ws));
                 self.reopening = Some(path.clone());
                 let address = format!("#{}", mark.at.get(ws.node()));
-                return Some(Intent::Run(Invocation::Open {
-                    path,
-                    address,
-                    placement: None,
-                    is_private: false,
-                }));
+                return Ok(Some(Intent::open(path, address)));
             }
         }
-        ws.info(if is_back {
-            "no earlier position"
-        } else {
-            "no later position"
-        });
-        None
+        let which = if is_back { "earlier" } else { "later" };
+        miss(format!("no {which} position"))
     }
 }

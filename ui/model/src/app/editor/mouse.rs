@@ -10,6 +10,7 @@ use apex_core::model::panel::Side;
 use apex_core::text::Span;
 
 use super::clipboard;
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::tools::bundled::DEFINITION;
 use crate::app::tools::starting_tool;
@@ -161,7 +162,7 @@ impl Pointer {
         }
     }
 
-    pub(crate) fn handle(&mut self, ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
+    pub(crate) fn handle(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
         let Mouse { x, y, kind, .. } = mouse;
         let held = self.held.as_ref().map(|(button, _)| *button);
         self.repeat = None;
@@ -174,9 +175,9 @@ impl Pointer {
             MouseKind::Down(button) if held.is_none_or(|held| held == button) => {
                 self.held = Some((button, self.press(ws, button, mouse)));
             }
-            MouseKind::Down(button) => return self.chord(ws, button),
+            MouseKind::Down(button) => return Ok(self.chord(ws, button)),
         }
-        None
+        Ok(None)
     }
 
     fn press(&mut self, ws: &mut Workspace, button: Button, mouse: Mouse) -> Gesture {
@@ -288,9 +289,9 @@ impl Pointer {
         }
     }
 
-    fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
+    fn release(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
         let Mouse { x, y, .. } = mouse;
-        let (button, gesture) = self.held.take()?;
+        let (button, gesture) = self.held.take().ok_or(Failure::Evident)?;
         match gesture {
             Gesture::Sweep {
                 view,
@@ -299,18 +300,18 @@ impl Pointer {
                 argument,
             } => {
                 let at = Span::new(from.min(to), from.max(to));
-                return Some(Intent::Run(match button {
+                return Ok(Some(Intent::Run(match button {
                     Button::First | Button::Second => Invocation::Execute { view, at, argument },
                     Button::Third if mouse.is_shifted => Invocation::LookBack { view, at },
                     Button::Third => Invocation::Look { view, at },
-                }));
+                })));
             }
             Gesture::DragWindow { window, from } if from == (x, y) => {
-                windows::grow(ws, window, button);
+                windows::grow(ws, window, button)?;
             }
-            Gesture::DragWindow { window, .. } => windows::drop_window(ws, window, x, y),
+            Gesture::DragWindow { window, .. } => windows::drop_window(ws, window, x, y)?,
             Gesture::DragColumn { column, from } if from != x => {
-                columns::drop_column(ws, column, x);
+                columns::drop_column(ws, column, x)?;
             }
             Gesture::DragEdge {
                 scroll: Some((view, rows)),
@@ -322,7 +323,7 @@ impl Pointer {
             Gesture::Select { view, .. } => clipboard::set_primary(ws, view),
             _ => {}
         }
-        None
+        Ok(None)
     }
 
     /// Handles a press of one button while another is held.
@@ -364,20 +365,19 @@ impl Pointer {
 }
 
 /// Goes to the definition of the word at a file's cursor. Other windows have locations and links.
-fn follow(ws: &mut Workspace, view: ViewId) -> Option<Intent> {
-    let (_, buffer, shown) = ws.text(view)?;
+fn follow(ws: &Workspace, view: ViewId) -> Result<Option<Intent>> {
+    let (_, buffer, shown) = ws.text(view).ok_or(Failure::Evident)?;
     if buffer.kind() != BufferKind::File {
         let at = shown.dot;
-        return Some(Intent::Run(Invocation::Look { view, at }));
+        return Ok(Some(Intent::Run(Invocation::Look { view, at })));
     }
     // Waiting for the tool would take the keyboard, and the click may have been a slip.
     if let Some(tool) = starting_tool(ws.state(), DEFINITION) {
-        ws.miss(format!(
+        return miss(format!(
             "no definition: {tool} is not running; see `apex tools`"
         ));
-        return None;
     }
-    Some(Intent::command(view, DEFINITION))
+    Ok(Some(Intent::command(view, DEFINITION)))
 }
 
 /// Adds a cursor, or removes the one that is there. The first click in a view only places it.

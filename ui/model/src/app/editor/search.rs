@@ -21,6 +21,7 @@ pub(crate) use self::pattern::Pattern;
 use self::pattern::{SCAN_COUNT_MAX, Syntax};
 pub(crate) use self::replace::MATCH_COUNT_MAX;
 use self::replace::{Replace, ReplaceError};
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::{Context, Overlay, Presence, Response, line};
@@ -84,6 +85,8 @@ enum Stage {
 enum Outcome {
     Keep,
     Close,
+    /// It closes with a message.
+    Ended(Result<String>),
     /// It closes, and the input goes to the window.
     Pass,
     /// It closes, and the pattern of a motion is accepted or not.
@@ -99,10 +102,10 @@ impl Search {
         self.highlighted = None;
     }
 
-    pub(crate) fn open(&mut self, ws: &mut Workspace, is_replace: bool) {
-        let Some(view) = focus_body(ws) else { return };
+    pub(crate) fn open(&mut self, ws: &mut Workspace, is_replace: bool) -> Result {
+        let view = focus_body(ws)?;
         let Some((id, buffer, start)) = ws.text(view) else {
-            return;
+            return Ok(());
         };
         let revision = ws.node().revision(id);
         let text = buffer.text();
@@ -136,6 +139,7 @@ impl Search {
             warning: None,
             has_match: false,
         });
+        Ok(())
     }
 
     fn syntax(&self, ws: &Workspace) -> Syntax {
@@ -156,11 +160,10 @@ impl Search {
     }
 
     /// Selects the next or previous match. Before any search, the query is the text at the cursor.
-    pub(crate) fn step(&mut self, ws: &mut Workspace, is_forward: bool) {
-        let Some(view) = focus_body(ws) else { return };
-        let Some((_, buffer, shown)) = ws.text(view) else {
-            return;
-        };
+    /// Returns the position of the match, in words.
+    pub(crate) fn step(&mut self, ws: &mut Workspace, is_forward: bool) -> Result<String> {
+        let view = focus_body(ws)?;
+        let (_, buffer, shown) = ws.text(view).ok_or(Failure::Evident)?;
         let text = buffer.text();
         let mut dot = shown.dot;
         if self.pattern.is_none() {
@@ -176,10 +179,10 @@ impl Search {
             }
         }
         let Some(pattern) = &self.pattern else {
-            return ws.info("nothing to search for; press Ctrl-F");
+            return miss("nothing to search for; press Ctrl-F");
         };
         let Some(found) = pattern.beside(text, dot, is_forward) else {
-            return ws.miss(format!("no match for {}", pattern.query));
+            return miss(format!("no match for {}", pattern.query));
         };
         let has_wrapped = if is_forward {
             found <= dot
@@ -187,8 +190,8 @@ impl Search {
             found >= dot
         };
         let note = pattern.position(text, found) + if has_wrapped { ", wrapped" } else { "" };
-        ws.info(note);
         self.show(ws, view, found);
+        Ok(note)
     }
 
     fn show(&mut self, ws: &mut Workspace, view: ViewId, found: Span) {
@@ -225,9 +228,12 @@ impl Search {
         };
         match outcome {
             Ok(Outcome::Keep) => self.bar = Some(bar),
-            Ok(Outcome::Close) => {
-                if let Some(warning) = bar.warning.filter(|_| !ws.message.text.is_empty()) {
-                    ws.message.text += &format!("; {warning}");
+            Ok(Outcome::Close) => {}
+            Ok(Outcome::Ended(result)) => {
+                let warning = bar.warning.map(|it| format!("; {it}")).unwrap_or_default();
+                match result {
+                    Ok(note) => ws.info(note + warning.as_str()),
+                    Err(why) => return Response::Fail(Failure::Miss(format!("{why}{warning}"))),
                 }
             }
             Ok(Outcome::Pass) => return Response::Dismiss,
@@ -236,7 +242,7 @@ impl Search {
             }
             Err(error) => {
                 self.deselect(ws, bar.view);
-                ws.error(&error);
+                return Response::Fail(error.to_string().into());
             }
         }
         Response::Keep(None)
@@ -260,8 +266,8 @@ impl Search {
             | Input::Action(Action::NEXT_MATCH | Action::PREVIOUS_MATCH) => {
                 if self.compile(ws, bar) {
                     ws.set_focus(bar.view);
-                    self.step(ws, *input != Input::Action(Action::PREVIOUS_MATCH));
-                    bar.note = std::mem::take(&mut ws.message.text);
+                    let note = self.step(ws, *input != Input::Action(Action::PREVIOUS_MATCH));
+                    bar.note = note.unwrap_or_else(|why| why.to_string());
                     bar.has_match = true;
                 }
             }
@@ -359,11 +365,9 @@ impl Search {
             return Outcome::Keep;
         }
         if bar.has_match {
-            ws.info(bar.note.as_str());
-        } else {
-            self.step(ws, true);
+            return Outcome::Ended(Ok(bar.note.clone()));
         }
-        Outcome::Close
+        Outcome::Ended(self.step(ws, true))
     }
 
     /// Updates the bar's warning for its replacement. Returns false if that is invalid.
@@ -397,9 +401,9 @@ impl Search {
         let matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1);
         let replace = Replace::new(ws, bar.view, matches, bar.line.entry().text.clone())?;
         let Some(first) = replace.current(ws) else {
-            ws.miss(format!("no match for {}", pattern.query));
+            let result = miss(format!("no match for {}", pattern.query));
             self.deselect(ws, bar.view);
-            return Ok(Outcome::Close);
+            return Ok(Outcome::Ended(result));
         };
         self.show(ws, bar.view, first);
         bar.stage = Stage::Confirm(Box::new(replace));
@@ -412,8 +416,8 @@ impl Search {
         ws: &mut Workspace,
         matches: Vec<Span>,
         template: String,
-    ) -> Result<(), String> {
-        self.open(ws, false);
+    ) -> Result {
+        self.open(ws, false)?;
         if let Some((mut bar, first)) = self.bar.take().zip(matches.first()) {
             self.show(ws, bar.view, *first);
             let replace =
@@ -456,8 +460,11 @@ impl Search {
             }
         }
         self.deselect(ws, view);
-        ws.info(replace.summary());
-        Ok(end.unwrap_or(Outcome::Close))
+        if matches!(end, Some(Outcome::Pass)) {
+            ws.info(replace.summary());
+            return Ok(Outcome::Pass);
+        }
+        Ok(Outcome::Ended(Ok(replace.summary())))
     }
 
     /// Returns the matches to highlight in the visible part of a view.
@@ -576,11 +583,10 @@ impl Bar {
     }
 }
 
-fn focus_body(ws: &mut Workspace) -> Option<ViewId> {
-    let body = ws.window_for(ws.command_view()).map(ViewId::Body);
-    match body {
-        Some(view) => ws.set_focus(view),
-        None => ws.info(NO_FOCUS),
-    }
-    body
+fn focus_body(ws: &mut Workspace) -> Result<ViewId> {
+    let Some(window) = ws.window_for(ws.command_view()) else {
+        return miss(NO_FOCUS);
+    };
+    ws.set_focus(ViewId::Body(window));
+    Ok(ViewId::Body(window))
 }

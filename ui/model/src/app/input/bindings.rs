@@ -19,7 +19,6 @@ use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLa
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, VimInput, Word};
 use crate::input::{Definition, Edit, Input, Mouse, MouseKind};
-use crate::view::Status;
 use crate::view::floating::keys::Hint;
 
 /// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
@@ -41,6 +40,8 @@ pub(crate) struct Bindings {
     is_quoting: bool,
     /// Whether the next key is meant for git's menu, even if that has failed to open.
     pub(crate) expects_menu_key: bool,
+    /// The last key, if a tool's keymap has bound it to a command.
+    pub(crate) tool_key: Option<Key>,
 }
 
 /// The receiver of a key, apart from a program in a terminal.
@@ -160,6 +161,7 @@ impl Bindings {
         is_mapped: bool,
     ) -> Press {
         self.paused_at = None;
+        self.tool_key = None;
         let is_for_menu = std::mem::take(&mut self.expects_menu_key);
         let &Input::Key(key) = input else {
             if matches!(to, Keyboard::Vim(Mode::Insert))
@@ -197,7 +199,7 @@ impl Bindings {
         let mut target = match found {
             Some(Lookup::Bound(target)) if typed.is_empty() || !target.is_nothing() => target,
             Some(Lookup::Prefix(keys)) => {
-                ws.message = Status::default();
+                ws.clear_message();
                 let is_prompt = keys[0].alt || keys[0].text() == Some(' ');
                 let waits = matches!(to, Keyboard::Vim(mode) if !is_prompt || mode == Mode::Insert);
                 (self.typed, self.paused_at) = (keys, waits.then(|| ws.now.after(PAUSE_MS)));
@@ -221,11 +223,12 @@ impl Bindings {
                 [Input::Vim(VimInput(Token::Unmapped(_)))]
             ) => {}
             None if typed.is_empty() && target.inputs.len() <= 1 => {
+                self.tool_key = matches!(target.inputs[..], [Input::Tool { .. }]).then_some(key);
                 return Press::Single(target.inputs.pop());
             }
             None => {}
         }
-        ws.message = Status::default();
+        ws.clear_message();
         Press::Used(target.inputs)
     }
 

@@ -5,13 +5,16 @@ use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
+use crate::app::failure::Result;
 use crate::app::workspace::Workspace;
-use crate::input::Edit;
+use crate::input::{Edit, Input};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Intent {
     Edit(ViewId, Edit),
     Run(Invocation),
+    /// Performs what the user has chosen in the palette.
+    Input(Input),
     /// Runs a line from the prompt and adds it to the history.
     Submit(String),
     /// Runs a line from the command line of vim keys.
@@ -37,6 +40,15 @@ impl Intent {
         })
     }
 
+    pub(crate) const fn open(path: String, address: String) -> Self {
+        Self::Run(Invocation::Open {
+            path,
+            address,
+            placement: None,
+            is_private: false,
+        })
+    }
+
     /// Runs a command line that a tool has supplied. In a panel it applies to the row that is
     /// current now, however long it waits.
     pub(crate) fn tool(ws: &Workspace, view: ViewId, tool: &str, line: &str) -> Self {
@@ -54,7 +66,7 @@ impl Intent {
 ///
 /// Unlike the commands of the same name, the clipboard keys act on the focused view only. If
 /// nothing is selected there, they take a body's line, or with the acme preset run the command.
-pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
+pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Result<Option<Intent>> {
     let view = ws.command_view();
     let is_acme = ws.session.is_acme();
     let lacks_selection = ws.selections(view).spans().all(Span::is_empty);
@@ -62,22 +74,24 @@ pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Option<Intent> {
     let edit = match edit {
         Edit::Cut if has_lines => Edit::CopyOrLine { cuts: true },
         Edit::Copy if has_lines => Edit::CopyOrLine { cuts: false },
-        Edit::Cut if is_acme && lacks_selection => return Some(Intent::command(view, "Cut")),
-        Edit::Copy if is_acme && lacks_selection => return Some(Intent::command(view, "Snarf")),
+        Edit::Cut if is_acme && lacks_selection => return Ok(Some(Intent::command(view, "Cut"))),
+        Edit::Copy if is_acme && lacks_selection => {
+            return Ok(Some(Intent::command(view, "Snarf")));
+        }
         Edit::Cut | Edit::Copy if lacks_selection => {
             // The edit is still passed on, because queued keys may yet make a selection.
             ws.info("nothing is selected");
             edit
         }
         Edit::Paste { .. } if is_acme && ws.focus.is_none() => {
-            return Some(Intent::command(view, "Paste"));
+            return Ok(Some(Intent::command(view, "Paste")));
         }
         Edit::Paste { .. } if is_acme => Edit::ACME_PASTE,
-        Edit::Newline if !is_acme && is_listing(ws, view) => return Some(open_entry(ws, view)),
+        Edit::Newline if !is_acme && is_listing(ws, view) => return Ok(Some(open_entry(ws, view))),
         Edit::Tab if is_acme || !matches!(view, ViewId::Body(_)) => Edit::Type("\t".into()),
         edit => edit,
     };
-    Some(Intent::Edit(ws.require_focus()?, edit))
+    Ok(Some(Intent::Edit(ws.require_focus()?, edit)))
 }
 
 pub(crate) fn is_listing(ws: &Workspace, view: ViewId) -> bool {

@@ -5,81 +5,20 @@
 //! command that was chosen. Playing is never recorded, only the steps that it plays, so a macro
 //! cannot call itself. Vim keys record their own macros, and play them and much else here.
 
-use std::rc::Rc;
-
-use apex_core::exec::Invocation;
 use apex_core::ids::{GroupId, Millis, ViewId};
 
-use crate::app::overlay::assist::Choice;
+use super::queue::{Queue, Step};
+use crate::app::failure::{Result, miss};
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
-use crate::input::key::Key;
-use crate::input::vim::command::Command;
-use crate::input::vim::word::Token;
-use crate::input::{Edit, Erase, Input};
+use crate::input::Input;
 
 pub(crate) const STEP_COUNT_MAX: usize = 10_000;
-/// The most macros that can be playing inside one another.
-const DEPTH_MAX: usize = 1000;
 /// The work between two frames. A step costs one for each selection, and [`STEP_COST`].
 const SLICE_COST: usize = 50_000;
 const STEP_COST: usize = 100;
 /// Until then, Esc is taken for a key that was typed ahead, rather than a request to stop.
 const PATIENCE_MS: u64 = 500;
-
-#[derive(Clone, Debug)]
-pub(crate) enum Step {
-    /// An input after the keymap.
-    Input(Input),
-    /// What a key did in the completion menu or a snippet.
-    Assist(Choice),
-    /// The action with this name, or else a command line that must not reach the shell.
-    Named(String),
-    Run(Invocation),
-    /// A key of vim's `:normal`.
-    NormalKey {
-        key: Key,
-        is_mapped: bool,
-    },
-    /// Some steps, a number of times.
-    Repeat(Rc<[Self]>, u64),
-    /// The point from which playing goes on after a failure.
-    Barrier,
-}
-
-impl From<Command> for Step {
-    fn from(command: Command) -> Self {
-        Self::Input(Token::Command(command).into())
-    }
-}
-
-impl Step {
-    /// Returns the step that shows a file.
-    pub(crate) const fn open(path: String, address: String) -> Self {
-        Self::Run(Invocation::Open {
-            path,
-            address,
-            placement: None,
-            is_private: false,
-        })
-    }
-
-    /// Returns whether the step belongs to one edit with others of its kind.
-    const fn is_typing(&self) -> bool {
-        match self {
-            Self::Input(Input::Edit(Edit::Erase(Erase::Char))) | Self::Assist(_) => true,
-            Self::Input(input) => input.is_typing(),
-            _ => false,
-        }
-    }
-
-    pub(crate) const fn changes_text(&self) -> bool {
-        match self {
-            Self::Input(Input::Edit(edit)) => edit.changes_text(),
-            other => matches!(other, Self::Assist(_)),
-        }
-    }
-}
 
 #[derive(Clone, Debug, Default)]
 struct Macro {
@@ -90,57 +29,12 @@ struct Macro {
 
 #[derive(Debug)]
 struct Playback {
-    /// The innermost steps are last.
-    frames: Vec<Frame>,
-    has_failed: bool,
+    has_begun: bool,
     /// The one undo step of all changes.
     group: Option<GroupId>,
     started: Millis,
     /// The work done since the last frame.
     cost: usize,
-}
-
-#[derive(Debug)]
-struct Frame {
-    steps: Rc<[Step]>,
-    next: usize,
-    /// The number of times that they are still to be played, including this one.
-    count: u64,
-}
-
-impl Playback {
-    fn push(&mut self, steps: Rc<[Step]>, count: u64) {
-        if !steps.is_empty() && count > 0 {
-            self.frames.push(Frame {
-                steps,
-                next: 0,
-                count,
-            });
-        }
-    }
-
-    /// Takes the next step. A frame ends with its last step, so a macro that ends by playing itself
-    /// does not get deeper.
-    fn pop(&mut self) -> Option<Step> {
-        let frame = self.frames.last_mut()?;
-        let step = frame.steps[frame.next].clone();
-        frame.next = (frame.next + 1) % frame.steps.len();
-        frame.count -= u64::from(frame.next == 0);
-        self.frames.pop_if(|frame| frame.count == 0);
-        Some(step)
-    }
-
-    /// Drops the steps before the next barrier, or else all.
-    fn unwind(&mut self) {
-        while let Some(frame) = self.frames.last_mut() {
-            let rest = &frame.steps[frame.next..];
-            if let Some(offset) = rest.iter().position(|it| matches!(it, Step::Barrier)) {
-                frame.next += offset;
-                return;
-            }
-            self.frames.pop();
-        }
-    }
 }
 
 #[derive(Debug, Default)]
@@ -213,9 +107,8 @@ impl Macros {
     /// Notes input that cannot be played again, such as a click. `what` names it.
     pub(crate) fn skip(&mut self, ws: &mut Workspace, what: Option<&str>) {
         (self.is_typing, self.is_control) = (false, false);
-        if let Some(what) = what.filter(|_| self.recording.is_some() && ws.message.text.is_empty())
-        {
-            ws.info(format!("{what} is not recorded"));
+        if let Some(what) = what.filter(|_| self.recording.is_some()) {
+            ws.mention(format!("{what} is not recorded"));
         }
     }
 
@@ -230,60 +123,51 @@ impl Macros {
         }
     }
 
-    pub(crate) fn play(&mut self, ws: &mut Workspace) {
+    pub(crate) fn play(&mut self, ws: &mut Workspace, queue: &mut Queue) -> Result {
         let missing = "no macro has been recorded; use record-macro";
-        self.start(ws, self.recorded.clone(), missing);
+        self.start(ws, queue, self.recorded.clone(), missing)
     }
 
-    pub(crate) fn repeat_edit(&mut self, ws: &mut Workspace) {
+    pub(crate) fn repeat_edit(&mut self, ws: &mut Workspace, queue: &mut Queue) -> Result {
         let edit = Macro {
             steps: self.last_edit.clone(),
             has_undo: false,
         };
-        self.start(ws, edit, "there is no edit to repeat");
+        self.start(ws, queue, edit, "there is no edit to repeat")
     }
 
-    fn start(&mut self, ws: &mut Workspace, played: Macro, missing: &str) {
+    fn start(
+        &mut self,
+        ws: &mut Workspace,
+        queue: &mut Queue,
+        played: Macro,
+        missing: &str,
+    ) -> Result {
         (self.is_typing, self.is_control) = (false, true);
         if played.steps.is_empty() {
-            return ws.info(missing);
+            return miss(missing);
         }
-        self.play_first(ws, played.steps);
+        self.play_first(ws, queue, played.steps)?;
         if let Some(playback) = self.playback.as_mut().filter(|_| played.has_undo) {
             playback.group = None;
         }
+        Ok(())
     }
 
     /// Plays steps before any that are being played, and in the same undo step.
-    pub(crate) fn play_first(&mut self, ws: &mut Workspace, steps: Vec<Step>) {
-        let playback = self.playback.get_or_insert_with(|| Playback {
-            frames: Vec::new(),
-            has_failed: false,
+    pub(crate) fn play_first(
+        &mut self,
+        ws: &mut Workspace,
+        queue: &mut Queue,
+        steps: Vec<Step>,
+    ) -> Result {
+        self.playback.get_or_insert_with(|| Playback {
+            has_begun: false,
             group: Some(ws.node_mut().new_group()),
             started: ws.now,
             cost: 0,
         });
-        playback.push(steps.into(), 1);
-        if playback.frames.len() > DEPTH_MAX {
-            playback.frames.clear();
-            ws.error(&format!(
-                "stopped: macros can be nested at most {DEPTH_MAX} deep"
-            ));
-        }
-    }
-
-    /// Notes that the last step has failed, although no message says so.
-    pub(crate) const fn fail(&mut self) {
-        if let Some(playback) = &mut self.playback {
-            playback.has_failed = true;
-        }
-    }
-
-    /// Returns whether any step is left to play.
-    pub(crate) fn has_steps(&self) -> bool {
-        self.playback
-            .as_ref()
-            .is_some_and(|it| !it.frames.is_empty())
+        queue.play(steps)
     }
 
     pub(crate) const fn is_playing(&self) -> bool {
@@ -316,21 +200,18 @@ impl Macros {
         }
     }
 
-    /// Returns the step to play, unless the previous one was the last or has failed.
-    pub(crate) fn next_step(&mut self, ws: &mut Workspace) -> Option<Step> {
-        let playback = self.playback.as_mut()?;
-        if std::mem::take(&mut playback.has_failed) || ws.has_failed() {
-            playback.unwind();
+    /// Call this before each step is played.
+    pub(crate) fn begin_step(&mut self, ws: &mut Workspace) {
+        if let Some(playback) = &mut self.playback {
+            playback.has_begun = true;
+            playback.cost += STEP_COST + ws.selections(ws.command_view()).len();
+            ws.node_mut().share_group(playback.group);
         }
-        let step = loop {
-            match playback.pop()? {
-                Step::Repeat(steps, count) => playback.push(steps, count),
-                step => break step,
-            }
-        };
-        playback.cost += STEP_COST + ws.selections(ws.command_view()).len();
-        ws.node_mut().share_group(playback.group);
-        Some(step)
+    }
+
+    /// Returns whether a step has been played. Whatever runs before that was typed.
+    pub(crate) fn has_begun(&self) -> bool {
+        self.playback.as_ref().is_some_and(|it| it.has_begun)
     }
 
     pub(crate) fn stop(&mut self, ws: &mut Workspace) {

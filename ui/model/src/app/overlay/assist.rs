@@ -27,6 +27,7 @@ use self::stops::Stops;
 use super::dialog::list_motion;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::Editor;
+use crate::app::failure::{Result, fail};
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
@@ -304,13 +305,18 @@ impl Assist {
     ) -> Option<GroupId> {
         let settings = BufferSettings::new(ws.state(), ws.text(view)?.1);
         let (plan, stops) = insert::plan(&settings, &ws.selections(view), insertion, extra)?;
-        let group = editor.complete(ws, view, plan)?;
+        let group = editor.complete(ws, view, plan).ok()?;
         self.stops = Stops::new(ws, view, stops).or(self.stops.take());
         Some(group)
     }
 
     /// Makes a recorded choice again.
-    pub(crate) fn replay(&mut self, ws: &mut Workspace, editor: &mut Editor, choice: Choice) {
+    pub(crate) fn replay(
+        &mut self,
+        ws: &mut Workspace,
+        editor: &mut Editor,
+        choice: Choice,
+    ) -> Result {
         self.follow(ws);
         let is_done = match choice {
             Choice::Insert(insertion) => ws
@@ -321,8 +327,9 @@ impl Assist {
             Choice::Stop(step) => self.go_to_stop(ws, editor, step),
         };
         if !is_done {
-            ws.error(&"stopped: the recorded completion does not apply here");
+            return fail("stopped: the recorded completion does not apply here");
         }
+        Ok(())
     }
 
     fn open_menu(&self, ws: &mut Workspace, caret: Caret, trigger: Option<char>) -> Menu {

@@ -3,7 +3,6 @@
 //! Keys typed ahead of a dialog, or of its items, wait at the input gate, so their effect does
 //! not depend on how fast the tool or the connection is.
 
-mod late;
 mod list;
 mod picker;
 mod preview;
@@ -20,11 +19,11 @@ use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location,
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
 use apex_core::replica::viewer::READ_ONLY;
 
-use self::late::LateAnswers;
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
 use super::{Context, Overlay, Presence, Response};
 use crate::app::commands::settings;
+use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::bindings::Bindings;
 use crate::app::input::intent::Intent;
 use crate::app::screen::themes;
@@ -75,13 +74,10 @@ struct Dialog {
 #[derive(Debug, Default)]
 pub(crate) struct Dialogs {
     open: Option<Dialog>,
-    /// The input that the user chose in the palette, until it is routed.
-    pub(crate) chosen: Option<Input>,
     /// The tool that has been sent the answer to its dialog, until the router has seen that.
     pub(crate) answered: Option<AttachmentId>,
     /// The tool that the user's last input went to. No other may take the keyboard.
     invited: Option<String>,
-    late: LateAnswers,
     /// The session to attach to after leaving this one.
     pub(crate) next_session: Option<String>,
 }
@@ -105,14 +101,8 @@ impl Dialogs {
     }
 
     fn cancel(&mut self, ws: &mut Workspace) {
-        match self.open.take().map(|dialog| dialog.owner) {
-            Some(Owner::Tool { tool, id, .. }) => tools::send(ws, tool, Event::Cancelled(id)),
-            Some(Owner::Expected {
-                command,
-                unsent: None,
-                ..
-            }) => self.late.cancel(command),
-            _ => {}
+        if let Some(Owner::Tool { tool, id, .. }) = self.open.take().map(|dialog| dialog.owner) {
+            tools::send(ws, tool, Event::Cancelled(id));
         }
     }
 
@@ -185,7 +175,7 @@ impl Dialogs {
     }
 
     fn switch_to(&mut self, ws: &mut Workspace, name: &str) {
-        if name != ws.state().meta().label && ws.require_connection() {
+        if name != ws.state().meta().label {
             self.next_session = Some(name.into());
             ws.leave("");
         }
@@ -196,13 +186,12 @@ impl Dialogs {
         &mut self,
         ws: &mut Workspace,
         invocation: Invocation,
-    ) -> Option<Invocation> {
+    ) -> Result<Option<Invocation>> {
         let Some(command) = ToolCommand::of(ws, &invocation) else {
-            return Some(invocation);
+            return Ok(Some(invocation));
         };
         if ws.session.is_viewer() {
-            ws.error(&READ_ONLY);
-            return None;
+            return fail(READ_ONLY);
         }
         if let Invocation::Command { view, .. }
         | Invocation::NoShell { view, .. }
@@ -214,7 +203,7 @@ impl Dialogs {
             // The dialog still opens, to keep the query out of the buffer.
             self.show(ws, &command.line, Shape::Line, Owner::Lost)
                 .abandon("not available in a private buffer; use another window");
-            return None;
+            return Ok(None);
         }
         self.invited = Some(command.tool.clone());
         let is_offered = command.is_offered(ws);
@@ -232,9 +221,8 @@ impl Dialogs {
             let dialog = self.show(ws, &title, Shape::Line, owner);
             dialog.picker.status = status;
             dialog.picker.origin = origin;
-            self.late.on_command();
         }
-        is_offered.then_some(invocation)
+        Ok(is_offered.then_some(invocation))
     }
 
     /// Returns whether input must wait for the dialog or its items.
@@ -297,38 +285,38 @@ impl Dialogs {
     }
 
     /// Does a slice of work, and acts on the user's choice once it is known.
-    pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Option<Intent> {
+    pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
         if ws.session.is_offline() {
             self.disconnect(ws, None);
         }
-        let dialog = self.open.as_mut()?;
+        let Some(dialog) = &mut self.open else {
+            return Ok(None);
+        };
         if let Owner::Expected {
             command, unsent, ..
         } = &mut dialog.owner
         {
-            let invocation = unsent.take_if(|_| command.is_offered(ws))?;
-            if command.opens_dialog(ws) {
-                // Running it opens a new placeholder, which must not count as cancelling this one.
-                self.open = None;
-            }
-            return Some(Intent::Run(invocation));
+            return Ok(unsent.take_if(|_| command.is_offered(ws)).map(Intent::Run));
         }
-        let choice = dialog.picker.advance(ws)?;
-        let Dialog { picker, owner } = self.open.take()?;
+        let Some(choice) = dialog.picker.advance(ws) else {
+            return Ok(None);
+        };
+        let Dialog { picker, owner } = self.open.take().ok_or(Failure::Evident)?;
         let location = picker.location().filter(|_| !choice.is_alternate);
         match owner {
             // Attaching to a session creates it.
             Owner::BuiltIn(_) if picker.creates.is_some() && choice.index.is_none() => {
+                ws.require_connection()?;
                 self.switch_to(ws, choice.query.trim());
             }
-            Owner::BuiltIn(targets) => self.choose(ws, &targets, &choice),
-            Owner::Setting(key) => settings::set(ws, key, choice.query.trim()),
+            Owner::BuiltIn(targets) => return self.choose(ws, &targets, &choice),
+            Owner::Setting(key) => settings::set(ws, key, choice.query.trim())?,
             Owner::Themes => {
-                let name = picker.list.selected_label()?;
-                self.chosen = Some(Input::command(format!("Theme {name}")));
+                let line = picker.list.selected_label().map(|it| format!("Theme {it}"));
+                return Ok(line.map(Input::command).map(Intent::Input));
             }
             Owner::Arguments(name) => {
-                return Some(Intent::Submit(format!("{name} {}", choice.query)));
+                return Ok(Some(Intent::Submit(format!("{name} {}", choice.query))));
             }
             Owner::Tool {
                 tool,
@@ -346,15 +334,20 @@ impl Dialogs {
                 // Keys that follow a location wait for its file instead.
                 self.answered = location.is_none().then_some(tool);
                 tools::send(ws, tool, event);
-                return location.map(open);
+                return Ok(location.map(open));
             }
-            _ if location.is_some() => return location.map(open),
+            _ if location.is_some() => return Ok(location.map(open)),
             owner => self.open = Some(Dialog { picker, owner }),
         }
-        None
+        Ok(None)
     }
 
-    fn choose(&mut self, ws: &mut Workspace, targets: &[Target], choice: &Choice) {
+    fn choose(
+        &mut self,
+        ws: &mut Workspace,
+        targets: &[Target],
+        choice: &Choice,
+    ) -> Result<Option<Intent>> {
         match choice.index.and_then(|index| targets.get(index as usize)) {
             Some(Target::Input {
                 input: Input::Command(name),
@@ -368,18 +361,22 @@ impl Dialogs {
                     Owner::Arguments(name.to_string()),
                 );
             }
-            Some(Target::Input { input, .. }) => self.chosen = Some(input.clone()),
+            Some(Target::Input { input, .. }) => return Ok(Some(Intent::Input(input.clone()))),
             Some(Target::Setting(setting)) => {
                 match setting.next_choice(sources::value_of(ws, setting)) {
-                    Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next),
+                    Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next)?,
                     _ => self.ask_for_setting(ws, setting),
                 }
             }
             Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
-            Some(Target::Window(_)) => ws.error(&"that window has been closed"),
-            Some(Target::Session(name)) => self.switch_to(ws, name),
+            Some(Target::Window(_)) => return fail("that window has been closed"),
+            Some(Target::Session(name)) => {
+                ws.require_connection()?;
+                self.switch_to(ws, name);
+            }
             None => {}
         }
+        Ok(None)
     }
 
     fn ask_for_setting(&mut self, ws: &mut Workspace, setting: &Setting) {
@@ -450,11 +447,10 @@ impl Dialogs {
                 },
                 true,
             ),
-            Update::CommandFinished(name) if self.late.take_finished(&name) => return,
             other => return self.change(ws, tool, other, has_type_ahead),
         };
         let name = tools::name(ws, tool);
-        if self.late.take_dialog(name) || self.invited.as_deref() != Some(name) {
+        if self.invited.as_deref() != Some(name) {
             return tools::send(ws, tool, Event::Cancelled(id));
         }
         self.open
@@ -528,9 +524,23 @@ impl Dialogs {
         }
     }
 
+    /// Closes the placeholder of a command that has finished without opening its dialog.
+    pub(crate) fn on_finished(&mut self, ws: &Workspace, name: &str, has_type_ahead: bool) {
+        let update = Update::CommandFinished(name.into());
+        self.change(ws, AttachmentId::default(), update, has_type_ahead);
+    }
+
+    /// Notes that a command has failed to reach its tool.
+    pub(crate) fn on_refused(&mut self, error: &str) {
+        if let Some(dialog) = &mut self.open
+            && matches!(dialog.owner, Owner::Expected { .. })
+        {
+            dialog.abandon(error);
+        }
+    }
+
     /// Notes that one tool has stopped, or that the connection to all of them was lost.
     pub(crate) fn disconnect(&mut self, ws: &Workspace, stopped: Option<AttachmentId>) {
-        self.late.forget(stopped.map(|id| tools::name(ws, id)));
         let Some(dialog) = &mut self.open else { return };
         let is_affected = match &dialog.owner {
             Owner::Tool { tool, .. } => stopped.is_none_or(|id| id == *tool),
@@ -670,10 +680,5 @@ fn open(location: Location) -> Intent {
         (0, _) => String::new(),
         (line, column) => format!("{line}:{}", column.max(1)),
     };
-    Intent::Run(Invocation::Open {
-        path: location.path,
-        address,
-        placement: None,
-        is_private: false,
-    })
+    Intent::open(location.path, address)
 }

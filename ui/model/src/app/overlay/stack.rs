@@ -9,6 +9,7 @@ use super::dialog::Dialogs;
 use super::trust::TrustPrompt;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::search::Search;
+use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
 use crate::app::terminal::copy::CopyMode;
 use crate::app::workspace::Workspace;
@@ -85,7 +86,7 @@ impl Overlays {
         cx: &mut Context<'_>,
         raw: &Input,
         mut bound: Option<Input>,
-    ) -> Outcome {
+    ) -> Result<Outcome> {
         let fixed: [&mut dyn Overlay; 5] = [
             &mut self.copy_mode,
             &mut self.assist,
@@ -103,12 +104,15 @@ impl Overlays {
                 self.pushed.remove(index);
             }
             match response {
-                Response::Keep(intent) | Response::Close(intent) => return Outcome::Used(intent),
+                Response::Keep(intent) | Response::Close(intent) => {
+                    return Ok(Outcome::Used(intent));
+                }
+                Response::Fail(failure) => return Err(failure),
                 Response::Replace(input) => bound = Some(input),
                 Response::Dismiss | Response::Pass => {}
             }
         }
-        Outcome::Left(bound)
+        Ok(Outcome::Left(bound))
     }
 
     pub(crate) fn suggest(&mut self, typed: &str, candidates: &[String], width: u16) {

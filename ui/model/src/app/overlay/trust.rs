@@ -18,6 +18,7 @@ use apex_core::protocol::v2::{Answer, ErrorMessage};
 use apex_core::text::name::{one_line, quote};
 
 use super::{Context, Overlay, Presence, Response};
+use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::terminal;
 use crate::app::tools::questions;
@@ -173,14 +174,15 @@ impl TrustPrompt {
 
     /// Shows a question again. This action has the keys of the answers, which would otherwise edit
     /// the file when they come too late.
-    pub(crate) fn reopen(&mut self, ws: &mut Workspace) {
+    pub(crate) fn reopen(&mut self, ws: &mut Workspace) -> Result {
         self.asked.clear();
         self.pause_end = None;
         self.question = self.next_question(ws);
         match self.question {
             Some(_) => self.stage = Stage::Appearing(ws.now.after(PAUSE_MS)),
-            None => ws.info("no tool is asking for trust; see Trust --list"),
+            None => return miss("no tool is asking for trust; see Trust --list"),
         }
+        Ok(())
     }
 
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
@@ -210,7 +212,7 @@ impl TrustPrompt {
         let is_welcome = question.command.is_some()
             || self.pause_end.is_none_or(|end| end <= ws.now)
                 && (ws.session.is_leading() || has_appeared)
-                && ws.last_error().is_none()
+                && !ws.message.is_alarm
                 && !terminal::has_focus(ws);
         let can_be_answered = !ws.session.is_offline() || matches!(question.need, Need::Consent(_));
         self.stage = match self.stage {

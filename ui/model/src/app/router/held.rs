@@ -4,40 +4,62 @@ use apex_core::exec::Engine;
 use apex_core::ids::Shard;
 
 use super::Router;
+use crate::app::commands::running::Goal;
 use crate::app::editor::mouse::Pointer;
+use crate::app::failure::Result;
 use crate::app::input::bindings::Keyboard;
+use crate::app::input::gate::{Target, Verdict, Wait};
 use crate::app::input::intent::Intent;
-use crate::app::sync::gate::{Target, Verdict, Wait};
-use crate::app::sync::startup::Startup;
+use crate::app::input::queue::Paste;
+use crate::app::input::task::Task;
 use crate::app::sync::{pending, placeholders};
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::{Action, Edit, Input};
-use crate::view::Status;
+
+const CANCELLED: &str = "the wait was cancelled";
 
 impl Router {
     /// Returns why input cannot be routed now.
-    pub(crate) fn wait(&self, ws: &Workspace, startup: &Startup) -> Option<Wait> {
+    pub(crate) fn wait(&self, ws: &Workspace) -> Option<Wait> {
+        if !self.startup.is_finished() {
+            return Some(Wait::Startup);
+        }
+        if self.overlays.dialogs.is_waiting() {
+            return Some(Wait::Dialog);
+        }
+        if self.clipboard.is_awaited() {
+            return Some(Wait::Clipboard);
+        }
+        if self.gate.has_failed() {
+            return Some(Wait::Failure);
+        }
         let is_busy = ws.awaits_lead
-            || ws.session.delivery.direct.busy_until(ws.now).is_some()
-            || self.is_behind_edits && !ws.pending.is_applied() && !ws.session.is_offline()
-            || self.commands.busy_until(ws.now).is_some();
-        let dialog = self.overlays.dialogs.is_waiting().then_some(Wait::Dialog);
-        let starting = (!startup.is_finished()).then_some(Wait::Startup);
-        let has_dialog = self.overlays.dialogs.is_open();
-        starting
-            .or(dialog)
-            .or(self.clipboard.is_awaited().then_some(Wait::Clipboard))
-            .or(self.gate.wait())
-            .or(pending::has_vim_command(ws).then_some(Wait::Command))
-            .or(self.awaits_text(ws).then_some(Wait::Command))
-            .or(self.calls.wait().filter(|_| !has_dialog))
-            .or(is_busy.then_some(Wait::Brief))
+            || ws.session.delivery.direct.is_busy()
+            || pending::may_move_focus(ws)
+            || self.next_is_early(ws);
+        let running = self.running.wait(&self.commands.engine);
+        let running = running.filter(|wait| *wait != Wait::Edit || !self.overlays.is_modal());
+        running.or(is_busy.then_some(Wait::Command))
     }
 
-    /// Returns whether the next held input is for a file that has yet to arrive.
-    fn awaits_text(&self, ws: &Workspace) -> bool {
-        self.gate.first().is_some_and(|it| self.lacks_text(ws, it))
+    pub(super) fn awaits_edit(&self) -> bool {
+        self.running.wait(&self.commands.engine) == Some(Wait::Edit)
+    }
+
+    fn next_is_early(&self, ws: &Workspace) -> bool {
+        let next = self.gate.queue.typed().next();
+        next.is_some_and(|input| self.is_early(ws, input))
+    }
+
+    /// Returns whether an input must wait for the focused window's text.
+    fn is_early(&self, ws: &Workspace, input: &Input) -> bool {
+        // A control key in `win` bypasses the buffer, and must not overtake what was typed before it.
+        let is_behind_edits = !ws.pending.is_applied()
+            && ws.session.has_company()
+            && !ws.session.is_offline()
+            && matches!(*input, Input::Key(key) if win::control_key(ws, key).is_some());
+        is_behind_edits || self.lacks_text(ws, input)
     }
 
     /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
@@ -86,131 +108,170 @@ impl Router {
     }
 
     /// Gives up on what the held input waits for, so that it cannot take the focus later.
-    fn cancel_wait(&mut self, ws: &mut Workspace, target: Option<Target>) {
+    fn cancel_wait(&mut self, ws: &mut Workspace, wait: Wait) {
+        let holding: Vec<_> = self.running.holding(&self.commands.engine).collect();
+        let queued = ws.pending.tasks().filter_map(|(_, task)| match task {
+            Task::Command(invocation, _) => Some(Goal::of(ws, invocation)),
+            _ => None,
+        });
+        let goals = holding.iter().map(|(_, goal)| *goal).chain(queued);
+        let target = match (wait, goals.last()) {
+            (Wait::Startup, _) => self.startup.abandon(),
+            // Keys for a tool's dialog may be a password.
+            (Wait::Dialog, _) => Target::Program,
+            (_, Some(Goal::Window(target))) => target,
+            _ => Target::at(ws),
+        };
         self.awaited_view = None;
+        ws.awaits_lead = false;
+        ws.session.delivery.direct.awaited = None;
+        self.running.move_on(false);
         self.clipboard.cancel();
         self.resume_paste(ws);
-        self.follow_ups.clear();
-        self.typed_ahead.clear();
-        self.calls.forget(None);
         self.stop_playing(ws);
         pending::cancel_focus_moves(ws);
         self.call_engine(ws, Engine::cancel_focus_moves);
-        ws.info("cancelled");
-        self.gate.refuse(ws, &self.bindings.keymap, target);
+        for (ticket, _) in holding {
+            self.call_engine(ws, |engine, env| engine.cancel_watched(env, ticket));
+        }
+        // An `Edit` says how much of it remains.
+        if wait != Wait::Edit {
+            ws.unseen = None;
+            ws.info("cancelled");
+        }
+        self.gate
+            .refuse(ws, &self.bindings.keymap, target, CANCELLED);
     }
 
-    /// Routes a new input, holds it, or takes it as a request to stop waiting.
-    pub(crate) fn accept(&mut self, ws: &mut Workspace, startup: &mut Startup, input: Input) {
+    /// Presses a new input, holds it, or takes it as a request to stop waiting.
+    pub(crate) fn accept(&mut self, ws: &mut Workspace, input: Input) -> Result {
+        ws.unseen = None;
         // Esc and a letter must not answer the question, whatever the mode is by their turn.
         let may_be_two = matches!(input, Input::Key(key) if key.may_follow_escape)
             && ws.has_vim_keys()
             && !(self.vim.is_idle() && self.gate.is_empty());
         let is_answer = !may_be_two && self.overlays.trust.on_arrival(ws, &input);
         if let Some(invocation) = self.overlays.trust.take_approved() {
-            ws.message = Status::default();
+            ws.clear_message();
             self.commands.engine.approve();
-            self.route(ws, Some(Intent::Run(invocation)));
+            self.route(ws, Some(Intent::Run(invocation)))?;
         }
-        if is_answer || self.interrupts_macro(ws, &input) {
-            return;
+        if is_answer || self.interrupts_macro(ws, &input)? {
+            return Ok(());
         }
         self.rows.on_arrival(ws, &input, self.gate.is_empty());
-        let is_direct = ws.session.has_company()
-            && matches!(input, Input::Key(key) if win::control_key(ws, key).is_some());
-        self.is_behind_edits = is_direct || self.is_behind_edits && !self.gate.is_empty();
-        let is_behind = !self.follow_ups.is_empty()
-            || !self.typed_ahead.is_empty()
-            || self.macros.is_playing()
-            || self.lacks_text(ws, &input);
-        let wait = self.wait(ws, startup).or(is_behind.then_some(Wait::Brief));
+        let is_behind =
+            self.gate.queue.has_steps() || self.macros.is_playing() || self.is_early(ws, &input);
+        let mut wait = self.wait(ws).or(is_behind.then_some(Wait::Brief));
+        // The command line opens during an `Edit`, so that `Kill` can be entered.
+        if wait == Some(Wait::Edit)
+            && !is_behind
+            && self.gate.is_empty()
+            && self.peek(ws, input.clone()) == Some(Input::Action(Action::COMMAND_LINE))
+        {
+            wait = None;
+        }
         if wait == Some(Wait::Clipboard) && self.gate.is_announced(ws.now) {
             // The gate may now drop the release that ends a paste chord.
             self.pointer = Pointer::default();
         }
-        // Keys for a tool's dialog may be a password.
-        let secret = (wait == Some(Wait::Dialog)).then_some(Target::Program);
         match self.gate.admit(ws, &self.bindings.keymap, wait, input) {
             Verdict::Held => {}
             Verdict::Pass(input) => {
-                self.route_typed(ws, &input);
-                if secret.is_some() && !self.overlays.dialogs.is_waiting() {
-                    self.follow_ups.clear();
-                    self.gate.refuse(ws, &self.bindings.keymap, secret);
+                // What the input overtakes would act at the wrong place.
+                self.gate.queue.drop_steps();
+                if let Some(input) = self.note_typed(ws, input) {
+                    self.press(ws, &input)?;
+                }
+                if wait == Some(Wait::Dialog) && !self.overlays.dialogs.is_waiting() {
+                    self.gate
+                        .refuse(ws, &self.bindings.keymap, Target::Program, CANCELLED);
                 }
             }
-            Verdict::Cancel(Some(_)) if wait == Some(Wait::Startup) => ws.leave(""),
-            Verdict::Cancel(input) => {
-                let files = (wait == Some(Wait::Startup)).then(|| startup.abandon());
-                self.cancel_wait(ws, files.or(secret));
+            Verdict::Cancel(Wait::Startup, Some(_)) => ws.leave(""),
+            Verdict::Cancel(wait, input) => {
+                self.cancel_wait(ws, wait);
                 if let Some(input) = input {
-                    self.route_input(ws, &input);
+                    self.press(ws, &input)?;
                 }
             }
         }
+        Ok(())
     }
 
-    /// Routes the next step of a tool's command or of a macro, or else the next held input. Returns
-    /// whether there was one.
-    pub(crate) fn route_held(&mut self, ws: &mut Workspace, startup: &Startup) -> bool {
-        if self.awaited_view.is_some_and(|view| ws.focus != Some(view)) {
-            self.gate.refuse(
-                ws,
-                &self.bindings.keymap,
-                Some(Target::File { is_private: false }),
-            );
+    /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether
+    /// there was one.
+    pub(crate) fn advance(&mut self, ws: &mut Workspace) -> bool {
+        if self
+            .awaited_view
+            .take()
+            .is_some_and(|view| ws.focus != Some(view))
+        {
+            let target = Target::File { is_private: false };
+            self.gate
+                .refuse(ws, &self.bindings.keymap, target, CANCELLED);
         }
-        let is_aimed = self.gate.wait().is_none() && startup.is_finished();
-        self.awaited_view = if is_aimed && self.awaits_text(ws) {
-            ws.focus
-        } else {
-            None
+        let is_aimed =
+            self.running.wait(&self.commands.engine).is_none() && !pending::may_move_focus(ws);
+        if is_aimed && self.wait(ws) == Some(Wait::Command) && self.next_is_early(ws) {
+            self.awaited_view = ws.focus;
+        }
+        let pasted = self.clipboard.take_result(ws);
+        self.conclude_late(ws, pasted, self.macros.has_begun());
+        if self.take_step(ws) || self.play_steps(ws) {
+            return true;
+        }
+        let wait = self
+            .wait(ws)
+            .or(self.macros.is_playing().then_some(Wait::Brief));
+        let Some(input) = self.gate.pop(&self.bindings.keymap, wait) else {
+            // Refused input may have left text to recover.
+            if !ws.pending.is_empty() {
+                self.run_pending(ws);
+            }
+            return false;
         };
-        if self.take_step(ws) {
-            return true;
+        if let Some(input) = self.note_typed(ws, input) {
+            let result = self.press(ws, &input);
+            self.conclude(ws, result);
         }
-        let wait = self.wait(ws, startup);
-        if self.macros.is_playing() && self.play_steps(ws, startup) {
-            return true;
-        }
-        let wait = wait.or(self.macros.is_playing().then_some(Wait::Brief));
-        // What the last key has caused precedes later keys.
-        let caused = || {
-            let chosen = self.overlays.dialogs.chosen.take();
-            chosen.or_else(|| self.follow_ups.pop_front())
-        };
-        let caused = wait.is_none().then(caused).flatten();
-        if let Some(input) = caused {
-            self.route_input(ws, &input);
-            return true;
-        }
-        let typed = wait
-            .is_none()
-            .then(|| self.typed_ahead.pop_front())
-            .flatten();
-        if let Some(input) = typed.or_else(|| self.gate.pop(&self.bindings.keymap, wait)) {
-            self.route_typed(ws, &input);
-            return true;
-        }
-        // Refused input may have left text to recover.
-        if !ws.pending.is_empty() {
-            self.run_pending(ws);
-        }
-        self.clipboard.report_failure(ws);
-        false
+        true
     }
 
-    /// Routes an input that the user has entered, as opposed to one that follows from it.
-    fn route_typed(&mut self, ws: &mut Workspace, input: &Input) {
-        if let Some(keys) = self.keys_in(ws, input) {
-            return keys
-                .into_iter()
-                .rev()
-                .for_each(|key| self.typed_ahead.push_front(key));
+    /// Returns a typed input whose turn has come. One that is several keys is queued as those.
+    fn note_typed(&mut self, ws: &Workspace, input: Input) -> Option<Input> {
+        if let Some(keys) = self.keys_in(ws, &input) {
+            self.gate.queue.retype(keys);
+            return None;
         }
         if self.may_record(ws) {
-            self.vim.recorder.push(input);
+            self.vim.recorder.push(&input);
         }
-        self.route_input(ws, input);
+        Some(input)
+    }
+
+    pub(super) fn await_clipboard(&mut self, ws: &mut Workspace, paste: Paste) {
+        self.clipboard.read(ws);
+        self.gate.queue.push_paste(paste);
+    }
+
+    /// Carries out the pastes that have waited for the desktop clipboard.
+    pub(crate) fn resume_paste(&mut self, ws: &mut Workspace) {
+        self.clipboard.expire(ws.now);
+        self.clipboard.is_fresh = true;
+        while !self.clipboard.is_awaited()
+            && let Some(paste) = self.gate.queue.pop_paste()
+        {
+            let result = match paste {
+                Paste::Key(input) => self.press(ws, &input),
+                Paste::Chord(intent) => self.route(ws, Some(intent)),
+                Paste::Command(effect) => {
+                    self.route_effects(ws, vec![*effect]);
+                    continue;
+                }
+            };
+            self.conclude(ws, result);
+        }
+        self.clipboard.is_fresh = false;
     }
 }

@@ -1,16 +1,20 @@
 //! Takes the steps of tools' commands: selections, actions and changes of mode.
 
-use apex_core::exec::{Effect, Invocation};
+use apex_core::exec::Effect;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::protocol::v2::extension::call::{SelectionList, Step};
 use apex_core::replica::judge::FollowUp;
+use apex_core::replica::private::is_private_name;
 use apex_core::text::edit::Bias;
 
 use super::Router;
+use crate::app::commands::call::{Call, IfHung};
+use crate::app::commands::running::{Goal, Interest, Row};
+use crate::app::failure::{Failure, Result, fail};
+use crate::app::input::gate::Target;
 use crate::app::input::intent::Intent;
-use crate::app::tools;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -20,50 +24,100 @@ impl Router {
     pub(super) fn watch_for_call(&mut self, ws: &mut Workspace, effect: &Effect) {
         if let Effect::Send(ClientMessage::MetaRequest { request, op }) = effect
             && let MetaOp::Exec(exec) = op
+            && let Some(call) = Call::begin(ws, &self.bindings, *request, exec)
         {
-            self.calls.begin(ws, &self.bindings, *request, exec);
+            self.running
+                .calls
+                .push(Row::new(call, self.macros.has_begun()));
         }
     }
 
     /// Takes the next step that is due. Returns whether there was one.
     pub(super) fn take_step(&mut self, ws: &mut Workspace) -> bool {
         if let Some(tool) = self.overlays.dialogs.answered.take() {
-            self.calls.on_answered(tool, ws.now);
+            self.running.on_answered(tool, ws.now);
         }
-        let Some(due) = self.calls.next(ws) else {
+        let Some((index, step)) = self.running.next_step(ws) else {
+            self.report_hung(ws);
             return false;
         };
+        let row = &mut self.running.calls[index];
+        let call = &mut row.command;
+        self.bindings.tools.hung.retain(|tool| *tool != call.tool);
+        if row.interest == Interest::Abandoned {
+            return true;
+        }
+        let is_played = row.is_played;
+        let target = call.target(ws);
+        let before = call.before.clone();
         // After a plain edit at one selection, Undo shows the text that it has restored instead.
-        let keeps_selections = due.step != Step::Finish || due.before.len() > 1;
-        match (due.step, due.target) {
-            (Step::Mode(name), _) => self.bindings.tools.switch(due.tool, name),
-            (Step::Action(name), Some((view, group))) => self.run_action(ws, view, group, &name),
+        let keeps_selections = !matches!(step, Step::Finish | Step::Fail) || before.len() > 1;
+        let mut result = Ok(());
+        match (step, target) {
+            (Step::Fail, _) => result = Err(Failure::Evident),
+            (Step::Finish, _) if row.interest == Interest::Awaited => self
+                .overlays
+                .dialogs
+                .on_finished(ws, call.command.name(), !self.gate.is_empty()),
+            (Step::Mode(name), _) => self.bindings.tools.switch(call.tool, name),
+            (Step::Action(name), Some((view, group))) => {
+                result = self.run_action(ws, view, group, &name);
+            }
             (Step::Select(list), Some((view, _))) => {
                 self.editor.reset();
                 if select(ws, view, &list).is_none() {
-                    self.calls.abandon_body(due.request);
-                    let tool = tools::name(ws, due.tool);
-                    ws.error(&format!(
-                        "{tool}: its selections are out of date; try again"
-                    ));
+                    call.body = None;
+                    let tool = &call.command.tool;
+                    result = fail(format!("{tool}: its selections are out of date; try again"));
                 }
                 self.vim.adopt_selection(ws);
             }
             _ => {}
         }
-        if let Some((view, group)) = due.target
+        self.conclude_late(ws, result, is_played);
+        if let Some((view, group)) = target
             && keeps_selections
             && !self.macros.is_playing()
         {
-            self.editor.enclose(ws, view, group, due.before);
+            self.editor.enclose(ws, view, group, before);
         }
         true
     }
 
-    fn run_action(&mut self, ws: &mut Workspace, view: ViewId, group: GroupId, name: &str) {
+    /// Ends the wait for a hung tool with an error.
+    fn report_hung(&mut self, ws: &mut Workspace) {
+        let Some(call) = self.running.take_hung(ws) else {
+            return;
+        };
+        let cause = format!(
+            "{} has not answered {}",
+            call.command.tool,
+            call.command.name()
+        );
+        self.gate.queue.drop_steps();
+        match call.if_hung {
+            IfHung::Type(Some(key)) => {
+                ws.error(&format!("{cause}; its keys are off until it does"));
+                self.bindings.tools.hung.push(call.tool);
+                self.gate.queue.cause(vec![key.into()]);
+            }
+            IfHung::Refuse if !self.gate.is_empty() => {
+                self.miss_goal(ws, Goal::Window(Target::at(ws)), &cause);
+            }
+            _ => ws.error(&format!("{cause}; it continues in the background")),
+        }
+    }
+
+    fn run_action(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        group: GroupId,
+        name: &str,
+    ) -> Result {
         let action = self.bindings.keymap.action_for_tools(name);
         let Some(Input::Edit(edit)) = action.map(|action| action.input.clone()) else {
-            return ws.error(&format!("this UI does not let tools run {name}"));
+            return fail(format!("this UI does not let tools run {name}"));
         };
         // A macro has an undo step for all that it does.
         let is_own_step = !self.macros.is_playing();
@@ -71,31 +125,26 @@ impl Router {
             ws.node_mut().share_group(Some(group));
         }
         self.editor.end_undo_step();
-        self.route(ws, Some(Intent::Edit(view, edit)));
+        let result = self.route(ws, Some(Intent::Edit(view, edit)));
         self.run_pending(ws);
         self.editor.end_undo_step();
         if is_own_step {
             ws.node_mut().share_group(None);
         }
+        result
     }
 
     /// Makes the keys that wait for a tool's command also wait for what its proposal opens.
     pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
-        let invocation = match follow_up.clone() {
-            _ if self.calls.wait().is_none() => return,
-            FollowUp::Open { path, address } => Invocation::Open {
-                path,
-                address,
-                placement: None,
-                is_private: false,
-            },
-            FollowUp::Look { window, text } => Invocation::Search {
-                view: ViewId::Body(window),
-                text,
-            },
-            FollowUp::Put { .. } | FollowUp::Get(_) => return,
-        };
-        self.gate.expect(ws, &invocation, self.commands.tally());
+        match follow_up {
+            _ if !self.running.awaits_tool() => {}
+            FollowUp::Open { path, .. } => {
+                let is_private = is_private_name(ws.state(), path);
+                self.watch(Goal::Window(Target::File { is_private }));
+            }
+            FollowUp::Look { .. } => self.watch(Goal::Unknown),
+            FollowUp::Put { .. } | FollowUp::Get(_) => {}
+        }
     }
 }
 

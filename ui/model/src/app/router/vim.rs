@@ -7,15 +7,16 @@ use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 
 use super::Router;
-use crate::app::editor::clipboard::Paste;
+use crate::app::failure::{Failure, Result};
 use crate::app::input::bindings::Keyboard;
 use crate::app::input::intent::Intent;
-use crate::app::input::macros::Step;
+use crate::app::input::queue::Paste;
+use crate::app::input::queue::Step;
+use crate::app::input::task::Task;
 use crate::app::overlay::assist::Used;
 use crate::app::overlay::prompt::Prompt;
 use crate::app::sync::pending;
 use crate::app::terminal::{self, copy};
-use crate::app::vim::failure::Failure;
 use crate::app::vim::grammar::Parsed;
 use crate::app::vim::scene::{Next, Parts};
 use crate::app::vim::{Vim, ex};
@@ -77,11 +78,11 @@ impl Router {
 
     /// Returns whether an input is part of Ctrl-\ Ctrl-N in a terminal. The program gets Ctrl-\
     /// only together with another key.
-    pub(super) fn leaves_terminal(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+    pub(super) fn leaves_terminal(&mut self, ws: &mut Workspace, input: &Input) -> Result<bool> {
         let is_second = self.vim.terminal_prefix.take() == Some(ws.focus_epoch);
         let applies = ws.has_vim_keys() && terminal::has_focus(ws) && !self.bindings.is_quoting();
         let Some(Input::Key(key)) = applies.then(|| self.peek(ws, input.clone())).flatten() else {
-            return false;
+            return Ok(false);
         };
         let [first, second] = ['\\', 'n'].map(|c| Key {
             ctrl: true,
@@ -90,29 +91,29 @@ impl Router {
         if !is_second && key.canonical() == first {
             self.vim.terminal_prefix = Some(ws.focus_epoch);
             ws.info(r"Ctrl-N leaves the terminal; any other key is sent after Ctrl-\");
-            return true;
+            return Ok(true);
         }
         if is_second && key.canonical() == second {
             ws.info("i returns to the program");
-            self.overlays.copy_mode.enter(ws);
+            self.overlays.copy_mode.enter(ws)?;
             self.overlays.copy_mode.is_lasting = true;
-            return true;
+            return Ok(true);
         }
         if is_second {
-            self.terminal.key(ws, first);
+            self.terminal.key(ws, first)?;
         }
-        false
+        Ok(false)
     }
 
-    pub(super) fn route_vim(&mut self, ws: &mut Workspace, token: Token) {
+    pub(super) fn route_vim(&mut self, ws: &mut Workspace, token: Token) -> Result {
         match token {
             Token::Word(word) => self.route_word(ws, word),
             Token::Command(command) => self.admit_vim(ws, command),
-            Token::Unmapped(_) => self.follow_with(vec![token.into()]),
+            Token::Unmapped(_) => self.route(ws, Some(Intent::Input(token.into()))),
         }
     }
 
-    fn route_word(&mut self, ws: &mut Workspace, word: Word) {
+    fn route_word(&mut self, ws: &mut Workspace, word: Word) -> Result {
         let (view, is_idle) = (ws.command_view(), self.vim.is_idle());
         let kind = ws.text(view).map(|(_, buffer, _)| buffer.kind());
         let is_copying = copy::is_active(ws);
@@ -147,16 +148,19 @@ impl Router {
                 self.vim.feed(word)
             }
             Word::Act(Act::Escape | Act::Record | Act::Insert(_)) if is_copying && is_idle => {
-                return self.leave_copy_mode(ws);
+                self.leave_copy_mode(ws);
+                return Ok(());
             }
             Word::Enter if is_copying => {
                 return self.route_word(ws, Word::Operator(Operator::Yank));
             }
             Word::Act(Act::Escape) if is_idle && self.is_plain_escape(ws) => {
-                return self.route_edit(ws, Edit::Escape);
+                let intent = self.interpret_edit(ws, Edit::Escape)?;
+                return self.route(ws, intent);
             }
             Word::Enter if is_idle && kind == Some(BufferKind::Directory) => {
-                return self.route_edit(ws, Edit::Newline);
+                let intent = self.interpret_edit(ws, Edit::Newline)?;
+                return self.route(ws, intent);
             }
             Word::Enter if is_idle && kind == Some(BufferKind::Scratch) && !is_form() => {
                 return self.play(ws, vec![Step::Named("look".into())]);
@@ -164,16 +168,16 @@ impl Router {
             Word::Enter => self.vim.feed(Word::Move(Move::NEXT_LINE)),
             word => self.vim.feed(word),
         };
-        self.route_parsed(ws, parsed);
+        self.route_parsed(ws, parsed)
     }
 
     /// Returns to Normal mode after a macro was stopped in the middle of a command.
-    pub(super) fn interrupt_vim(&mut self, ws: &mut Workspace) {
+    pub(super) fn interrupt_vim(&mut self, ws: &mut Workspace) -> Result {
         if ws.has_vim_keys() {
-            self.follow_ups.clear();
             self.vim.stop_repeating();
-            self.route_word(ws, Word::Reset);
+            self.route_word(ws, Word::Reset)?;
         }
+        Ok(())
     }
 
     /// Returns whether Esc has no selections to drop, or else stops a running command.
@@ -188,95 +192,80 @@ impl Router {
         self.overlays.search.clear_highlights();
     }
 
-    pub(super) fn route_parsed(&mut self, ws: &mut Workspace, parsed: Parsed) {
-        match parsed {
-            Parsed::Incomplete if self.vim.is_refusing() => {
-                ws.info(format!("{}; Esc cancels", self.vim.refusal()));
+    pub(super) fn route_parsed(&mut self, ws: &mut Workspace, parsed: Parsed) -> Result {
+        let failure = match parsed {
+            Parsed::Complete(command) => return self.admit_vim(ws, command),
+            Parsed::Incomplete => {
+                if self.vim.is_refusing() {
+                    ws.info(format!("{}; Esc cancels", self.vim.refusal()));
+                }
+                return Ok(());
             }
-            Parsed::Incomplete => {}
-            Parsed::Unsupported => {
-                ws.miss(self.vim.refusal());
-                self.drop_command(ws);
-            }
-            Parsed::Invalid => self.drop_command(ws),
-            Parsed::Complete(command) => self.admit_vim(ws, command),
-        }
-    }
-
-    fn drop_command(&mut self, ws: &mut Workspace) {
-        self.fail_steps();
+            Parsed::Unsupported => Failure::Miss(self.vim.refusal()),
+            Parsed::Invalid => Failure::Evident,
+        };
         if let Some(resume) = self.vim.end_pause() {
-            self.admit_vim(ws, resume);
+            self.admit_vim(ws, resume)?;
         }
+        Err(failure)
     }
 
     /// Goes on with the command that a search is the motion of.
-    pub(super) fn after_search(&mut self, ws: &mut Workspace, is_accepted: bool) {
+    pub(super) fn after_search(&mut self, ws: &mut Workspace, is_accepted: bool) -> Result {
         let word = if is_accepted {
             Word::Move(Move::SearchAgain(Way::Forward))
         } else {
             Word::Unknown
         };
-        self.route_word(ws, word);
+        self.route_word(ws, word)
     }
 
-    pub(super) fn submit_ex(&mut self, ws: &mut Workspace, line: String) {
+    pub(super) fn submit_ex(&mut self, ws: &mut Workspace, line: String) -> Result {
         if !self.macros.is_playing() {
             self.ex_history.add(&line);
             self.vim.on_line(&line);
         }
-        self.admit_vim(ws, Verb::Ex(line).into());
+        self.admit_vim(ws, Verb::Ex(line).into())
     }
 
-    fn admit_vim(&mut self, ws: &mut Workspace, command: Command) {
+    fn admit_vim(&mut self, ws: &mut Workspace, command: Command) -> Result {
         let view = ws.command_view();
         if Vim::reads_clipboard(ws, &command) && self.clipboard.is_stale(ws) {
-            return self
-                .clipboard
-                .read_for(ws, Paste::Key(Token::Command(command).into()));
+            self.await_clipboard(ws, Paste::Key(Token::Command(command).into()));
+        } else if matches!(&command.verb, Verb::Ex(line) if !ex::edits(line)) {
+            // Quitting, for one, must work in a UI that cannot edit.
+            self.run_vim(ws, view, &command)?;
+        } else if let Some(Task::Vim(command)) = pending::admit(ws, view, Task::Vim(command))? {
+            self.run_vim(ws, view, &command)?;
         }
-        // Quitting, for one, must work in a UI that cannot edit.
-        let is_direct = matches!(&command.verb, Verb::Ex(line) if !ex::edits(line));
-        let ready = if is_direct {
-            Some(command)
-        } else {
-            pending::admit_vim(ws, view, command)
-        };
-        if let Some(command) = ready {
-            self.run_vim(ws, view, &command);
-        }
+        Ok(())
     }
 
-    pub(super) fn run_vim(&mut self, ws: &mut Workspace, view: ViewId, command: &Command) {
-        if command.changes_text() {
-            self.resave.cancel();
-        }
+    pub(super) fn run_vim(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        command: &Command,
+    ) -> Result {
         self.vim.update(ws, &mut self.editor);
         let (vim, parts) = self.vim_parts(ws);
         let result = vim.run(parts, view, command);
         if !command.is_jump() {
             self.jumps.follow(ws);
         }
-        match result {
-            Ok(Next::Nothing)
+        match result? {
+            Next::Nothing
                 if matches!(command.verb, Verb::Operate(..))
                     && copy::is_active(ws)
                     && !self.overlays.copy_mode.is_lasting =>
             {
                 self.leave_copy_mode(ws);
             }
-            Ok(Next::Nothing) => {}
-            Ok(Next::Play(steps)) => self.play(ws, steps),
-            Ok(Next::Prompt(text)) => self.overlays.push(Prompt::for_vim(&self.ex_history, &text)),
-            Err(failure) => {
-                match failure {
-                    Failure::Evident => {}
-                    Failure::Miss(text) => ws.miss(text),
-                    Failure::Error(text) => ws.error(&text),
-                }
-                self.fail_steps();
-            }
+            Next::Nothing => {}
+            Next::Play(steps) => self.play(ws, steps)?,
+            Next::Prompt(text) => self.overlays.push(Prompt::for_vim(&self.ex_history, &text)),
         }
+        Ok(())
     }
 
     /// Returns what an ordinary input means to vim keys, if it means something else than usual.
@@ -317,7 +306,12 @@ impl Router {
     }
 
     /// Presses a key of `:normal`, where Space opens no menu and no pair is closed.
-    pub(super) fn play_normal_key(&mut self, ws: &mut Workspace, key: Key, is_mapped: bool) {
+    pub(super) fn play_normal_key(
+        &mut self,
+        ws: &mut Workspace,
+        key: Key,
+        is_mapped: bool,
+    ) -> Result {
         let is_first = !self.bindings.is_in_sequence() && !self.overlays.has_keyboard();
         let keyboard = self.vim.keyboard(ws).filter(|_| is_first);
         let is_typed = |c| !is_mapped || self.peek(ws, key.into()) == Some(Input::typed(c));
@@ -333,11 +327,11 @@ impl Router {
             _ if is_mapped => key.into(),
             _ => Token::Unmapped(key).into(),
         };
-        self.route_input(ws, &input);
+        self.press(ws, &input)
     }
 
     /// Performs the action with this name, or else runs a command of apex or a tool.
-    pub(super) fn run_named(&mut self, ws: &mut Workspace, name: &str) {
+    pub(super) fn run_named(&mut self, ws: &mut Workspace, name: &str) -> Result {
         let action = self
             .bindings
             .keymap
@@ -345,7 +339,7 @@ impl Router {
             .iter()
             .find(|it| it.name == name);
         if let Some(input) = action.map(|it| it.input.clone()) {
-            return self.route_input(ws, &input);
+            return self.press(ws, &input);
         }
         let view = ws.command_view();
         let text = name.to_owned();
@@ -353,7 +347,7 @@ impl Router {
             Some(_) => Invocation::Command { view, text },
             None => Invocation::NoShell { view, text },
         };
-        self.route(ws, Some(Intent::Run(invocation)));
+        self.route(ws, Some(Intent::Run(invocation)))
     }
 
     /// Returns whether the keys that the user types now can be part of a macro. Those for a program

@@ -14,6 +14,7 @@ use apex_core::replica::rewriting;
 use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::text::Span;
 
+use crate::app::failure::Result;
 use crate::app::tools::badge;
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
@@ -121,17 +122,13 @@ impl Notices {
     }
 
     /// Runs `Notices`.
-    pub(crate) fn show(&mut self, ws: &mut Workspace) {
-        if !ws.require_lead() {
-            return;
-        }
+    pub(crate) fn show(&mut self, ws: &mut Workspace) -> Result {
+        ws.require_lead()?;
         if self.all.is_empty() {
-            return ws.info("there are no notices");
+            ws.info("there are no notices");
+            return Ok(());
         }
-        let window = match scratch_window(ws.node_mut(), NOTICES_WINDOW, Placement::LastColumn) {
-            Ok((_, window)) => window,
-            Err(error) => return ws.error(&error),
-        };
+        let (_, window) = scratch_window(ws.node_mut(), NOTICES_WINDOW, Placement::LastColumn)?;
         self.update_window(ws);
         windows::uncover(ws, window);
         let view = ViewId::Body(window);
@@ -139,6 +136,7 @@ impl Notices {
         ws.set_dot(view, Span::at(end));
         reveal(ws, view, end, Reveal::Near);
         self.last_read = self.all.keys().next_back().copied();
+        Ok(())
     }
 
     fn update_window(&self, ws: &mut Workspace) {

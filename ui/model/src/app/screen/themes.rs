@@ -10,6 +10,7 @@ use apex_core::model::records;
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::text::name;
 
+use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::theme::scheme::Scheme;
@@ -104,14 +105,10 @@ impl Themes {
     }
 
     /// Runs `Theme NAME`, which also reloads the theme's file.
-    pub(crate) fn choose(&mut self, ws: &mut Workspace, name: &str) {
-        let scheme = match self.load(name) {
-            Ok(scheme) => scheme,
-            Err(error) => return ws.error(&error),
-        };
-        if !ws.require_full_ui() || !ws.require_connection() {
-            return;
-        }
+    pub(crate) fn choose(&mut self, ws: &mut Workspace, name: &str) -> Result {
+        let scheme = self.load(name).or_else(fail)?;
+        ws.require_full_ui()?;
+        ws.require_connection()?;
         ws.info(match (&scheme.warning, self.required()) {
             (Some(warning), _) => format!("skipped {warning}"),
             (None, Some(_)) => format!("theme {name} needs a terminal with 256 colours"),
@@ -123,6 +120,7 @@ impl Themes {
             scheme: Ok(Arc::new(scheme)),
             request: store(ws, THEME, name),
         });
+        Ok(())
     }
 
     /// Completes the argument of `Theme`, if that is the command in a line.

@@ -7,6 +7,7 @@ use apex_core::model::records::{AWAITED, Setting, UNSAVED_BEFORE_WAIT};
 use apex_core::protocol::v2::ClientMessage;
 
 use crate::app::events::Exit;
+use crate::app::failure::{Result, miss};
 use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -16,7 +17,7 @@ const ABORTED: &str = "the edit was aborted";
 #[derive(Debug, Default)]
 pub(crate) struct Awaited {
     /// The focus before the first file was shown.
-    previous: Option<ViewId>,
+    pub(crate) previous: Option<ViewId>,
     /// The number of the files' windows at the last update.
     open_count: Option<usize>,
     /// The attachment whose record was requested, and the one whose record has arrived. It can
@@ -27,20 +28,9 @@ pub(crate) struct Awaited {
 }
 
 impl Awaited {
-    /// Awaits the files in the views that start-up has focused. Several can arrive in one step.
-    pub(crate) fn note_opened(&mut self, ws: &mut Workspace, focused: &[ViewId]) {
-        for view in focused {
-            // The buffer's name may differ from the argument if the file is open through a link.
-            let buffer = ws.state().buffer_of(*view);
-            ws.awaited.extend(buffer);
-        }
-        if ws.awaited.is_empty() {
-            self.previous = ws.focus;
-        }
-    }
-
-    /// Shows the next file when one is closed, and exits after the last.
-    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+    /// Shows the next file when one is closed, and exits after the last. `error` says why no
+    /// file was opened, in case none was.
+    pub(crate) fn update(&mut self, ws: &mut Workspace, error: &str) {
         if self.is_done {
             return;
         }
@@ -49,7 +39,7 @@ impl Awaited {
         let open: Vec<_> = ws.awaited.iter().flat_map(windows).collect();
         let has_closed_file = ws.awaited.iter().any(|id| windows(id).next().is_none());
         if open.is_empty() || ws.is_aborted && has_closed_file {
-            return self.exit(ws);
+            return self.exit(ws, error);
         }
         let before = self.open_count.replace(open.len());
         if before.is_none_or(|count| open.len() < count) {
@@ -77,16 +67,13 @@ impl Awaited {
         }
     }
 
-    fn exit(&mut self, ws: &mut Workspace) {
+    fn exit(&mut self, ws: &mut Workspace, error: &str) {
         self.is_done = true;
         if let Some(view) = self.previous.filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
         let exit = if ws.awaited.is_empty() {
-            Exit::Fail(
-                ws.last_error()
-                    .unwrap_or_else(|| "the file was not opened".into()),
-            )
+            Exit::Fail(error.into())
         } else {
             Exit::Leave(String::new())
         };
@@ -123,17 +110,19 @@ pub(crate) fn abort(ws: &mut Workspace, buffer: BufferId) {
 }
 
 /// Performs `abort-wait`, which discards nothing.
-pub(crate) fn abort_focused(ws: &mut Workspace) {
+pub(crate) fn abort_focused(ws: &mut Workspace) -> Result {
     if !ws.awaited.is_empty() {
-        return fail(ws);
+        fail(ws);
+        return Ok(());
     }
     let Some(buffer) = focused(ws) else {
-        return ws.info("no program is waiting for this file");
+        return miss("no program is waiting for this file");
     };
-    if ws.require_full_ui() && ws.require_connection() {
-        abort(ws, buffer);
-        ws.info(ABORTED);
-    }
+    ws.require_full_ui()?;
+    ws.require_connection()?;
+    abort(ws, buffer);
+    ws.info(ABORTED);
+    Ok(())
 }
 
 /// Returns whether a buffer has unsaved edits from before a program asked for it.

@@ -7,6 +7,7 @@ use apex_core::replica::viewer::READ_ONLY;
 
 use super::session::Session;
 use crate::app::events::Effect;
+use crate::app::failure::{Result, fail, miss};
 use crate::app::workspace::Workspace;
 use crate::view::Status;
 
@@ -142,13 +143,15 @@ pub(crate) fn on_attach_refused(ws: &mut Workspace, error: &ErrorMessage) {
 }
 
 /// Requests the lead of the session.
-pub(crate) fn take_over(ws: &mut Workspace) {
+pub(crate) fn take_over(ws: &mut Workspace) -> Result {
     if ws.session.is_viewer() {
-        ws.error(&READ_ONLY);
-    } else if ws.session.is_leading() {
-        ws.info("this UI already leads the session");
-    } else if ws.require_connection() {
-        ws.session.outbox.push(Client::take_over(false));
-        ws.show_lease_request(ws.session.client.leader(), "the session");
+        return fail(READ_ONLY);
     }
+    if ws.session.is_leading() {
+        return miss("this UI already leads the session");
+    }
+    ws.require_connection()?;
+    ws.session.outbox.push(Client::take_over(false));
+    ws.show_lease_request(ws.session.client.leader(), "the session");
+    Ok(())
 }

@@ -7,7 +7,7 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{Answer, ClientMessage, Hello, ServerMessage};
 use apex_core::replica::windows;
 
-use super::gate::Gate;
+use crate::app::input::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;

@@ -7,10 +7,11 @@ use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
 use super::awaited;
-use super::gate::Gate;
 use super::pending;
 use super::private_edits;
 use super::recovery::Recovery;
+use crate::app::failure::{Result, fail};
+use crate::app::input::gate::Gate;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]
@@ -36,18 +37,23 @@ impl ExitGuard {
         !self.is_forced && private_edits::unconfirmed(ws).iter().any(is_new)
     }
 
-    /// Shows warnings, after one about any unconfirmed private edits.
-    pub(crate) fn ask(&mut self, ws: &mut Workspace, warnings: Vec<String>) {
+    /// Returns warnings, after one about any unconfirmed private edits.
+    pub(crate) fn ask(&mut self, ws: &Workspace, warnings: Vec<String>) -> String {
         self.warned_edits = private_edits::unconfirmed(ws);
         let all: Vec<_> = unconfirmed_warning(ws)
             .into_iter()
             .chain(warnings)
             .collect();
-        ws.error(&format!("Exit again to quit; {}", all.join("; ")));
+        format!("Exit again to quit; {}", all.join("; "))
     }
 
     /// Exits, unless there are unsaved changes that the user has not been warned about.
-    pub(crate) fn exit(&mut self, ws: &mut Workspace, engine: &mut Engine, recovery: &Recovery) {
+    pub(crate) fn exit(
+        &mut self,
+        ws: &mut Workspace,
+        engine: &mut Engine,
+        recovery: &Recovery,
+    ) -> Result {
         if !ws.awaited.is_empty() && losses(ws, engine, recovery).is_empty() {
             return exit_waiting(ws, engine);
         }
@@ -82,7 +88,7 @@ impl ExitGuard {
                 warnings.insert(0, format!("{count} files are unsaved"));
             }
             warnings.extend((!names.is_empty()).then(|| format!("{state}: {}", list(&names))));
-            return self.ask(ws, warnings);
+            return fail(self.ask(ws, warnings));
         }
         let label = &ws.state().meta().label;
         let message = if ws.session.is_viewer() {
@@ -95,11 +101,12 @@ impl ExitGuard {
             format!("session {label} goes on running; reopen it with `apex --session {label}`")
         };
         ws.leave(message);
+        Ok(())
     }
 }
 
 /// Exits a UI that `--wait` has started. It warns only about the files of that call.
-fn exit_waiting(ws: &mut Workspace, engine: &mut Engine) {
+fn exit_waiting(ws: &mut Workspace, engine: &mut Engine) -> Result {
     let mut is_new = false;
     for (id, buffer) in awaited::unsaved(ws) {
         if engine.saving().all(|saved| saved != (id, buffer.version())) {
@@ -107,9 +114,10 @@ fn exit_waiting(ws: &mut Workspace, engine: &mut Engine) {
         }
     }
     if is_new {
-        return ws.error(&"unsaved changes; save them first, or Exit again to abort");
+        return fail("unsaved changes; save them first, or Exit again to abort");
     }
     ws.leave("");
+    Ok(())
 }
 
 /// Describes what the session may not keep after this UI has exited.

@@ -4,7 +4,7 @@
 use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::protocol::v2::ServerMessage;
 
-use super::gate::{Gate, Target};
+use crate::app::input::gate::{Gate, Target};
 use crate::app::terminal::attention;
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
@@ -41,7 +41,7 @@ impl Focused {
         if ws.text(ViewId::Body(self.window)).is_none() {
             let cause = format!("{} was closed in another UI", self.name);
             ws.info(cause.clone());
-            gate.on_closed(ws.now, self.target, cause);
+            gate.fail(ws.now, self.target, cause);
         }
     }
 }

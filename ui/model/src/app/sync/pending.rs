@@ -1,28 +1,18 @@
 //! Puts edits and commands through the core's queue of pending input, and reports on it.
 
 use apex_core::exec::search::word_at;
-use apex_core::exec::{Invocation, Kind, Ticket, kind_of};
+use apex_core::exec::{Invocation, Kind, kind_of};
 use apex_core::ids::{BufferId, SERVER, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::pending::{Due, Notice, Role, Task as _};
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 
+use crate::app::failure::{Result, fail};
 use crate::app::input::task::Task;
-use crate::app::tools::ToolCommand;
+use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
-use crate::input::Edit;
-use crate::input::vim::command::Command;
 use crate::spool::HeldTexts;
-
-/// A task for the router to carry out.
-#[derive(Debug)]
-pub(crate) enum Ready {
-    Edit(ViewId, Edit),
-    Vim(ViewId, Command),
-    Command(Invocation),
-    Lease(Ticket, Result<(), String>),
-}
 
 /// The user's focus, set aside while a task that has waited is carried out.
 #[derive(Debug)]
@@ -35,25 +25,15 @@ pub(crate) struct Turn {
 
 impl Turn {
     /// Begins the turn of the first task that can have one, and sends the proposals that are due.
-    pub(crate) fn next(ws: &mut Workspace) -> Option<(Self, Option<Ready>)> {
-        let due = ws
-            .pending
-            .next(&mut ws.session.client, &mut ws.session.outbox);
-        show_notices(ws);
-        let interrupted = |why| Err(format!("the command was interrupted: {why}"));
-        let (view, task, lease) = match due? {
-            Due::Ready(view, task) => (Some(view), task, Ok(())),
-            Due::Closed(task) => (None, task, interrupted("its window was closed")),
-            Due::Displaced(task) => (None, task, interrupted("another UI took over")),
+    /// The task has no view if its window was closed or another UI has taken over.
+    pub(crate) fn next(ws: &mut Workspace) -> Option<(Self, Option<ViewId>, Task)> {
+        let session = &mut ws.session;
+        let (view, task) = match ws.pending.next(&mut session.client, &mut session.outbox)? {
+            Due::Ready(view, task) => (Some(view), task),
+            Due::Closed(task) | Due::Displaced(task) => (None, task),
             _ => return None,
         };
-        let ready = match task {
-            Task::Edit(edit) => view.map(|view| Ready::Edit(view, edit)),
-            Task::Vim(command) => view.map(|view| Ready::Vim(view, command)),
-            Task::Command(invocation, clicked) => aim(ws, invocation, clicked).map(Ready::Command),
-            Task::Lease(ticket) => Some(Ready::Lease(ticket, lease)),
-        };
-        Some((Self::new(ws, view), ready))
+        Some((Self::new(ws, view), view, task))
     }
 
     /// Begins a turn for the result of a background job.
@@ -84,67 +64,46 @@ impl Turn {
 }
 
 /// Points a command that has waited at the text that it was meant for.
-fn aim(
-    ws: &mut Workspace,
+pub(crate) fn aim(
+    ws: &Workspace,
     mut invocation: Invocation,
     clicked: Option<Anchor<Span>>,
-) -> Option<Invocation> {
+) -> Result<Invocation> {
     if let Some((view, at)) = target(&mut invocation) {
-        let Some(moved) = clicked.map_or(Some(ws.dot(view)), |at| at.exact(ws.node())) else {
-            ws.error(&"the command was not run: its text changed while it waited");
-            return None;
-        };
-        *at = moved;
+        let moved = clicked.map_or(Some(ws.dot(view)), |at| at.exact(ws.node()));
+        *at = moved.ok_or("the command was not run: its text changed while it waited")?;
     }
-    Some(invocation)
+    Ok(invocation)
 }
 
-/// Returns the edit if it can be applied now. Otherwise queues it or shows why it is refused.
-pub(crate) fn admit_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Option<Edit> {
-    match admit(ws, view, Task::Edit(edit))? {
-        Task::Edit(edit) => Some(edit),
-        _ => None,
-    }
-}
-
-/// Like [`admit_edit`], for a command of vim keys.
-pub(crate) fn admit_vim(ws: &mut Workspace, view: ViewId, command: Command) -> Option<Command> {
-    match admit(ws, view, Task::Vim(command))? {
-        Task::Vim(command) => Some(command),
-        _ => None,
-    }
-}
-
-fn admit(ws: &mut Workspace, view: ViewId, task: Task) -> Option<Task> {
+/// Returns an edit or a command of vim keys if it can be applied now, and otherwise queues it.
+pub(crate) fn admit(ws: &mut Workspace, view: ViewId, task: Task) -> Result<Option<Task>> {
     if !ws.pending.must_wait(&ws.session.client, view, &task) {
-        return ws.text(view).map(|_| task);
+        return Ok(ws.text(view).map(|_| task));
     }
     // A displaced UI can still edit bodies, through proposals.
     let may_propose = matches!(view, ViewId::Body(_)) && !ws.session.is_watcher;
-    if task.role() != Role::Edit || ws.leads_text(view) || may_propose || ws.require_full_ui() {
-        push(ws, view, task);
+    if task.role() == Role::Edit && !ws.leads_text(view) && !may_propose {
+        ws.require_full_ui()?;
     }
-    None
-}
-
-/// Returns whether a command of vim keys is queued.
-pub(crate) fn has_vim_command(ws: &Workspace) -> bool {
-    ws.pending
-        .tasks()
-        .any(|(_, task)| matches!(task, Task::Vim(_)))
+    push(ws, view, task)?;
+    Ok(None)
 }
 
 /// Returns the invocation if it can start now, and otherwise queues it.
-pub(crate) fn admit_command(ws: &mut Workspace, mut invocation: Invocation) -> Option<Invocation> {
+pub(crate) fn admit_command(
+    ws: &mut Workspace,
+    mut invocation: Invocation,
+) -> Result<Option<Invocation>> {
     if is_command(ws, &invocation, Kind::Exit) {
         return admit_exit(ws, invocation);
     }
     // The engine defers such a save until the edits before it have arrived.
     if ws.session.is_offline() && kind(ws, &invocation).saves() {
-        return Some(invocation);
+        return Ok(Some(invocation));
     }
     let Some(source) = ordered_view(ws, &invocation) else {
-        return Some(invocation);
+        return Ok(Some(invocation));
     };
     let view = ws.window_for(source).map_or(source, ViewId::Body);
     let clicked = target(&mut invocation)
@@ -152,35 +111,34 @@ pub(crate) fn admit_command(ws: &mut Workspace, mut invocation: Invocation) -> O
         .and_then(|(of, at)| ws.anchor(of, *at, Gravity::Inward));
     let task = Task::Command(invocation.clone(), clicked);
     if !ws.pending.must_wait(&ws.session.client, view, &task) {
-        return Some(invocation);
+        return Ok(Some(invocation));
     }
-    if ws.require_connection() {
-        push(ws, view, task);
-    }
-    None
+    ws.require_connection()?;
+    push(ws, view, task)?;
+    Ok(None)
 }
 
 /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A second
 /// Exit does not wait.
-fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Option<Invocation> {
+fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Result<Option<Invocation>> {
     let may_wait =
         ws.session.client.can_lead() && !ws.session.is_offline() && !has_command(ws, Kind::Exit);
     let Some(view) = command_views(ws).last().filter(|_| may_wait) else {
-        return Some(invocation);
+        return Ok(Some(invocation));
     };
     let text = "Exit".into();
     push(
         ws,
         view,
         Task::Command(Invocation::Command { view, text }, None),
-    );
+    )?;
     ws.info("exiting after the queued commands; Exit again to quit without them");
-    None
+    Ok(None)
 }
 
-pub(crate) fn push(ws: &mut Workspace, view: ViewId, task: Task) {
+pub(crate) fn push(ws: &mut Workspace, view: ViewId, task: Task) -> Result {
     ws.pending.push(&ws.session.client, view, task);
-    show_notices(ws);
+    take_result(ws)
 }
 
 /// Returns whether a command of this kind is queued.
@@ -217,15 +175,17 @@ pub(crate) fn take_saves(ws: &mut Workspace) -> Vec<Invocation> {
 }
 
 fn moves_focus(ws: &Workspace, task: &Task) -> bool {
-    match task {
-        Task::Command(
-            Invocation::Look { .. } | Invocation::LookBack { .. } | Invocation::Search { .. },
-            _,
-        ) => true,
-        Task::Command(it, _) => kind(ws, it).moves_focus() || ToolCommand::of(ws, it).is_some(),
-        Task::Vim(_) => true,
-        Task::Edit(_) | Task::Lease(_) => false,
-    }
+    let Task::Command(invocation, _) = task else {
+        return matches!(task, Task::Vim(_));
+    };
+    let Some((_, line)) = tools::command_line(ws, invocation) else {
+        return true;
+    };
+    let word = line.split_whitespace().next().unwrap_or_default();
+    kind_of(word).moves_focus()
+        || matches!(word, "Edit" | "Get" | "Set")
+        || line.starts_with([':', '|', '<'])
+        || ToolCommand::of(ws, invocation).is_some()
 }
 
 /// Returns whether any command waits for its turn or for a lease.
@@ -238,47 +198,40 @@ fn command_views(ws: &Workspace) -> impl Iterator<Item = ViewId> {
     tasks.filter_map(|(view, task)| (!matches!(task, Task::Edit(_) | Task::Vim(_))).then_some(view))
 }
 
-/// Gives up on a buffer whose lease was refused. Returns the commands that waited for it.
-pub(crate) fn on_refused(ws: &mut Workspace, buffer: BufferId) -> Vec<Ready> {
-    let Some(tasks) = ws.pending.on_refused(&ws.session.client, buffer) else {
-        return Vec::new();
-    };
-    let leader = ws.session.name_of(ws.session.leader_of(buffer));
-    let error = format!("{leader} did not release this buffer");
-    ws.error(&error);
-    let failed = tasks.into_iter().filter_map(|task| match task {
-        Task::Lease(ticket) => Some(Ready::Lease(ticket, Err(error.clone()))),
-        Task::Edit(_) | Task::Vim(_) | Task::Command(..) => None,
-    });
-    failed.collect()
-}
-
-fn show_notices(ws: &mut Workspace) {
+/// Shows what the queue waits for, and returns the failure of any edit in it.
+pub(crate) fn take_result(ws: &mut Workspace) -> Result {
+    let mut result = Ok(());
     for notice in ws.pending.take_notices() {
-        match notice {
-            Notice::AwaitingLease(buffer) if ws.last_error().is_none() => {
-                match ws.session.leader_of(buffer) {
-                    SERVER => ws.info(
-                        "this file is being read; your edits will be applied when it has loaded",
-                    ),
-                    leader if sharing::shares(ws.state(), leader) => {}
-                    leader => ws.show_lease_request(leader, "this buffer"),
-                }
+        result = match notice {
+            Notice::AwaitingLease(buffer) => {
+                show_leader(ws, buffer);
+                continue;
             }
             Notice::Conflict => {
-                ws.error(&"your edit conflicted with another change; check the text and try again");
+                fail("your edit conflicted with another change; check the text and try again")
             }
             Notice::Recovered => {
-                ws.error(&"your edit conflicted with another change; the text is in +Recovered");
+                fail("your edit conflicted with another change; the text is in +Recovered")
             }
             Notice::Unrecovered(text, refusal) => {
-                ws.error(&format!("cannot add to +Recovered ({refusal}): {text}"));
+                fail(format!("cannot add to +Recovered ({refusal}): {text}"))
             }
             Notice::Full => {
-                ws.error(&"too many queued keystrokes; wait for this buffer's leader to respond");
+                fail("too many queued keystrokes; wait for this buffer's leader to respond")
             }
-            _ => {}
+            _ => continue,
+        };
+    }
+    result
+}
+
+fn show_leader(ws: &mut Workspace, buffer: BufferId) {
+    match ws.session.leader_of(buffer) {
+        SERVER => {
+            ws.mention("this file is being read; your edits will be applied when it has loaded");
         }
+        leader if sharing::shares(ws.state(), leader) => {}
+        leader => ws.show_lease_request(leader, "this buffer"),
     }
 }
 
@@ -300,7 +253,7 @@ pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, wanted: Kind) 
     kind(ws, invocation) == wanted
 }
 
-fn kind(ws: &Workspace, invocation: &Invocation) -> Kind {
+pub(crate) fn kind(ws: &Workspace, invocation: &Invocation) -> Kind {
     let kind = match invocation {
         Invocation::Command { text, .. } => text.split_whitespace().next().map(kind_of),
         Invocation::Execute { view, at, .. } => ws.text(*view).map(|(_, buffer, _)| {

@@ -11,13 +11,11 @@ use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
-use apex_core::replica::sharing;
 use apex_core::replica::windows::{self, Placement};
 
-use super::gate::{Gate, Target};
 use super::inheritance::Inheritance;
-use crate::app::commands::Commands;
 use crate::app::events::Opening;
+use crate::app::input::gate::{Gate, Target};
 use crate::app::windows::uncover;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
@@ -41,8 +39,10 @@ pub(crate) struct Startup {
     opened_count: usize,
     /// The file that gets the focus, if there are several. They can arrive in any order.
     last_path: Option<String>,
-    /// Whether the last file has an address, which is resolved when it has loaded.
-    has_address: bool,
+    /// The number of files that have been shown or have failed.
+    ended_count: usize,
+    has_shown: bool,
+    error: Option<String>,
     deadline: Option<Millis>,
     is_finished: bool,
     pub(crate) inheritance: Inheritance,
@@ -127,7 +127,6 @@ impl Startup {
             self.last_path = (self.opened_count > 0).then(|| file.path.clone());
             self.opened_count += 1;
             has_private_name |= is_private_name(ws.state(), &file.path);
-            self.has_address = !file.address.is_empty();
             invocations.push(Invocation::Open {
                 placement: last_column.filter(|_| is_guide(&file.path)),
                 path: file.path,
@@ -181,17 +180,32 @@ impl Startup {
         }
     }
 
-    /// Ends start-up once the target of the held input is ready or will not appear.
-    pub(crate) fn try_finish(
+    /// Notes the result of opening one of the files.
+    pub(crate) fn on_opened(
         &mut self,
         ws: &mut Workspace,
-        commands: &Commands,
-        gate: &mut Gate,
-        keymap: &Keymap,
+        view: Option<ViewId>,
+        error: Option<&str>,
     ) {
-        let (tally, is_leading) = (commands.tally(), ws.session.client.can_lead());
-        if let Some(window) = self.unwanted.take_if(|_| tally.focused > 0)
-            && (tally.failed < self.opened_count || self.has_address)
+        self.ended_count += 1;
+        self.has_shown |= view.is_some();
+        self.error = error.map(Into::into).or(self.error.take());
+        if self.opening.waits {
+            // The buffer's name may differ from the argument if the file is open through a link.
+            let buffer = view.and_then(|view| ws.state().buffer_of(view));
+            ws.awaited.extend(buffer);
+        }
+    }
+
+    /// Says why no file was shown.
+    pub(crate) fn error(&self) -> &str {
+        self.error.as_deref().unwrap_or("the file was not opened")
+    }
+
+    /// Ends start-up once the target of the held input is ready or will not appear.
+    pub(crate) fn try_finish(&mut self, ws: &mut Workspace, gate: &mut Gate, keymap: &Keymap) {
+        let is_leading = ws.session.client.can_lead();
+        if let Some(window) = self.unwanted.take_if(|_| self.has_shown)
             && ws
                 .focus
                 .and_then(ViewId::window)
@@ -203,30 +217,14 @@ impl Startup {
         if self.is_finished {
             return;
         }
-        // Another UI keeps its buffer until this one types there.
-        let is_shared = |view| {
-            let leader = ws
-                .state()
-                .buffer_of(view)
-                .map(|id| ws.session.leader_of(id));
-            leader.is_some_and(|leader| sharing::shares(ws.state(), leader))
-        };
-        let awaits_address = self.has_address
-            && tally.focused > 0
-            && ws
-                .focus
-                .is_some_and(|view| !ws.leads_text(view) && !is_shared(view));
+        let is_opening = self.ended_count < self.opened_count;
         let is_working = is_leading
             && !ws.session.is_offline()
-            && (ws.awaits_lead
-                || self.home.is_some()
-                || commands.engine.is_opening()
-                || awaits_address);
+            && (ws.awaits_lead || self.home.is_some() || is_opening);
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));
         }
-        let is_ready = (is_leading || ws.session.is_watcher)
-            && tally.focused + tally.failed >= self.opened_count;
+        let is_ready = (is_leading || ws.session.is_watcher) && !is_opening;
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
         if let Some(path) = self.last_path.take_if(|_| self.is_finished)
             && let Some(buffer) = ws.state().buffer_named(&path)
@@ -236,8 +234,8 @@ impl Startup {
             uncover(ws, window);
         }
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
-        if self.is_finished && wanted_files && tally.focused == 0 && !ws.session.is_watcher {
-            gate.refuse(ws, keymap, Some(self.abandon()));
+        if self.is_finished && wanted_files && !self.has_shown && !ws.session.is_watcher {
+            gate.refuse(ws, keymap, self.abandon(), self.error());
         }
     }
 

@@ -120,9 +120,8 @@ pub(super) fn look(ws: &mut Workspace) {
 pub(crate) fn receive(ws: &mut Workspace, event: &ClientEvent) {
     if let Some((id, text)) = ws.activities.receive(event)
         && ws.activities.is_addressed(&ws.session, id)
-        && ws.last_error().is_none()
         && let Some(title) = title_of(ws, id)
     {
-        ws.info(format!("terminal {title}: {text}"));
+        ws.mention(format!("terminal {title}: {text}"));
     }
 }

@@ -4,6 +4,7 @@ use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
 use crate::app::editor::clipboard::Clipboard;
+use crate::app::failure::{Result, miss};
 use crate::app::overlay::{Context, Overlay, Presence, Response};
 use crate::app::workspace::Workspace;
 use crate::input::vim::table;
@@ -26,12 +27,12 @@ pub(crate) fn is_active(ws: &Workspace) -> bool {
 
 impl CopyMode {
     /// Starts on the row of the program's cursor, or at the top of a view that is scrolled back.
-    pub(crate) fn enter(&mut self, ws: &mut Workspace) {
+    pub(crate) fn enter(&mut self, ws: &mut Workspace) -> Result {
         let view = ws
             .window_for(ws.command_view())
             .map_or(ViewId::Top, ViewId::Body);
         let Some(((_, term), (_, _, shown))) = ws.terminal(view).zip(ws.text(view)) else {
-            return ws.info("copy mode works only in a terminal");
+            return miss("copy mode works only in a terminal");
         };
         let line = term.first_line + term.scrollback.len() as u64 + u64::from(term.cursor.0);
         let start = term
@@ -41,6 +42,7 @@ impl CopyMode {
         ws.set_dot(view, Span::at(start.unwrap_or(shown.origin)));
         ws.copying = Some(view);
         *self = Self::default();
+        Ok(())
     }
 
     /// Handles an input in copy mode. Returns what is left for the editor.

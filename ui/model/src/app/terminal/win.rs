@@ -4,6 +4,7 @@ use apex_core::ids::{RequestId, Shard, ViewId, WindowId};
 use apex_core::limits;
 use apex_core::protocol::v2::extension::Request;
 
+use crate::app::failure::{Failure, Result, fail};
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
 use crate::input::{Edit, Erase};
@@ -67,62 +68,51 @@ pub(crate) fn warning(ws: &Workspace, view: ViewId) -> Option<&'static str> {
     })
 }
 
-/// Shows the warning of a stopped view. Returns whether there is one.
-fn warn(ws: &mut Workspace, view: ViewId) -> bool {
-    let Some(text) = warning(ws, view) else {
-        return false;
-    };
-    ws.error(&text);
-    true
-}
-
-/// Returns whether a view's text may be edited. Edits survive a dropped connection, so one must not
+/// Fails unless a view's text may be edited. Edits survive a dropped connection, so one must not
 /// follow a key that might not: the program would run a line that Ctrl-C had cancelled.
-pub(super) fn admits_edit(ws: &mut Workspace, view: ViewId) -> bool {
+pub(super) fn admit_edit(ws: &mut Workspace, view: ViewId) -> Result {
     if let ViewId::Body(window) = view
         && ws.session.delivery.direct.has_unconfirmed(window)
     {
         ws.session.delivery.direct.stop(window);
     }
-    !warn(ws, view)
+    warning(ws, view).map_or(Ok(()), fail)
 }
 
 /// Handles the result of [`control_key`].
-pub(crate) fn press(ws: &mut Workspace, view: ViewId, text: &str) {
+pub(crate) fn press(ws: &mut Workspace, view: ViewId, text: &str) -> Result {
     if text != RESUME {
-        send(ws, view, text);
+        send(ws, view, text)?;
     } else if let Some(window) = view.window() {
         ws.session.delivery.direct.resume(window);
         if is_input_hidden(ws, view) {
-            send(ws, view, ERASE_LINE);
+            send(ws, view, ERASE_LINE)?;
         }
     }
+    Ok(())
 }
 
-pub(super) fn send(ws: &mut Workspace, view: ViewId, text: &str) {
-    let Some(window) = view.window().filter(|_| !warn(ws, view)) else {
-        return;
-    };
-    let Some(id) = request(ws, window, text) else {
-        return ws.session.delivery.direct.stop(window);
-    };
+pub(super) fn send(ws: &mut Workspace, view: ViewId, text: &str) -> Result {
+    warning(ws, view).map_or(Ok(()), fail)?;
+    let window = view.window().ok_or(Failure::Evident)?;
+    let id = request(ws, window, text).inspect_err(|_| ws.session.delivery.direct.stop(window))?;
     ws.session.delivery.direct.on_sent(id, window);
     if !is_input_hidden(ws, view) {
-        ws.session.delivery.direct.await_reply(id, ws.now);
+        ws.session.delivery.direct.awaited = Some(id);
     }
+    Ok(())
 }
 
-/// Queues keys for a window's program, or shows why they cannot be sent.
-fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Option<RequestId> {
+/// Queues keys for a window's program.
+fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Result<RequestId> {
     if text.len() > limits::PIECE_LEN_MAX {
-        ws.error(&"not sent: the text is too long for a password prompt");
-        return None;
+        return fail("not sent: the text is too long for a password prompt");
     }
-    if !ws.require_connection() || !ws.require_full_ui() {
-        return None;
-    }
-    let buffer = ws.state().buffer_of(ViewId::Body(window))?;
-    let after = ws.state().applied(Shard::Buffer(buffer))?;
+    ws.require_connection()?;
+    ws.require_full_ui()?;
+    let buffer = ws.state().buffer_of(ViewId::Body(window));
+    let after = buffer.and_then(|id| ws.state().applied(Shard::Buffer(id)));
+    let after = after.ok_or(Failure::Evident)?;
     let bytes = Keys {
         after,
         text: text.to_owned(),
@@ -133,5 +123,5 @@ fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Option<RequestId
         .extensions
         .push((id, Request::WindowInput { window, bytes }));
     ws.session.checked.insert(id);
-    Some(id)
+    Ok(id)
 }

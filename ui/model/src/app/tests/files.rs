@@ -166,7 +166,7 @@ fn files_of_the_command_line_are_shown_at_their_address() {
         path: "/t/m.rs".into(),
         address: "2".into(),
     };
-    world.uis[0].app.startup.opening.files.push(file);
+    world.uis[0].app.router.startup.opening.files.push(file);
     world.pass(1);
     world.act(0, "key Ctrl-L");
     let view = world.uis[0].app.ws.focus.unwrap();
@@ -327,10 +327,17 @@ fn a_command_about_a_file_that_is_read_is_about_no_other_when_it_was() {
     world.check_hashes();
 }
 
+/// Runs `Del` so that keys do not wait for it, as with a script's.
+fn close_unawaited(world: &mut World) {
+    world.act(0, "key Alt-D");
+    world.uis[0].app.router.running.move_on(false);
+}
+
 #[test]
 fn what_was_typed_into_a_window_that_closes_when_its_file_was_read_is_recovered() {
     let (mut world, [window, _]) = reading("one\ntwo\n");
-    world.act(0, "key Alt-D\ntype cd\npaste ef\nkey Backspace");
+    close_unawaited(&mut world);
+    world.act(0, "type cd\npaste ef\nkey Backspace");
     world.read_on();
     world.act(0, "key Ctrl-L");
     assert!(world.uis[0].app.ws.node().state().window(window).is_none());
@@ -346,7 +353,8 @@ fn what_was_typed_into_a_window_that_closes_while_its_text_stays_is_recovered() 
     let node = world.uis[0].app.ws.node_mut();
     let buffer = node.state().buffer_named("/t/big").unwrap();
     node.new_window(buffer, Placement::Active).unwrap();
-    world.act(0, "key Alt-D\ntype cd");
+    close_unawaited(&mut world);
+    world.act(0, "type cd");
     world.act(0, "b1 f big\ntype x");
     let here = world.uis[0].app.ws.focus;
     world.read_on();
@@ -405,7 +413,7 @@ fn about_to_begin(directory: &str, files: &[&str]) -> World {
         path: (*path).into(),
         address: String::new(),
     };
-    world.uis[0].app.startup.opening = Opening {
+    world.uis[0].app.router.startup.opening = Opening {
         files: files.iter().map(file).collect(),
         directory: Some(directory.into()),
         ..Opening::default()
@@ -428,7 +436,8 @@ fn begin_in_reverse(waits: bool) -> World {
         path: path.into(),
         address: String::new(),
     });
-    world.uis[1].app.startup.opening.files = files.into();
+    world.uis[1].app.router.startup.opening.files = files.into();
+    world.uis[1].app.router.startup.opening.waits = waits;
     world.uis[1].app.awaited = waits.then(Default::default);
     let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
     let mut opens = Vec::new();
@@ -533,7 +542,7 @@ fn a_used_session_also_lists_the_working_directory() {
     let mut world = World::new(80, 24);
     world.disk.insert("/here/".into(), "mine\n".into());
     world.join(80, 24, Takeover::Transfer);
-    world.uis[1].app.startup.opening.directory = Some("/here".into());
+    world.uis[1].app.router.startup.opening.directory = Some("/here".into());
     world.pass(TRANSFER_MS);
     world.act(1, "key Ctrl-L");
     assert!(world.uis[1].app.client().is_leading());

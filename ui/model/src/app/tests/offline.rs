@@ -299,7 +299,7 @@ fn what_is_typed_in_a_tag_is_kept_apart_from_what_the_editor_writes_there() {
 #[test]
 fn what_an_earlier_screen_left_behind_is_shown_once_this_one_leads() {
     let mut world = World::new(80, 24);
-    world.uis[0].app.startup.opening.typed = vec![
+    world.uis[0].app.router.startup.opening.typed = vec![
         ("/t/f".into(), "one".into()),
         ("/t/sub/g".into(), "two".into()),
         ("/t/h".into(), "three".into()),

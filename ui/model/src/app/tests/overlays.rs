@@ -152,40 +152,6 @@ fn a_late_or_unrequested_picker_does_not_take_the_keyboard() {
 }
 
 #[test]
-fn the_answers_to_a_cancelled_command_do_not_reach_the_next_picker() {
-    for opens_picker in [true, false] {
-        let mut rig = Rig::new("|");
-        rig.set("command.Files", "ui1: lists files");
-        rig.act("key Ctrl-P\nkey Esc\nkey Ctrl-P\ntype query");
-        let picker = |title: &str| overlay::Picker {
-            title: title.into(),
-            ..overlay::Picker::default()
-        };
-        if opens_picker {
-            rig.send(Update::Picker(1, picker("first")));
-        }
-        rig.send(Update::CommandFinished("Files".into()));
-        assert!(rig.shows("waiting for the tool"));
-        rig.send(Update::Picker(2, picker("second")));
-        assert!(rig.shows("second") && rig.shows("> query"));
-    }
-}
-
-#[test]
-fn a_cancelled_command_that_is_never_answered_costs_at_most_one_picker() {
-    let mut rig = Rig::new("|");
-    rig.set("command.Files", "ui1: lists files");
-    rig.act("key Ctrl-P");
-    for id in [1, 2] {
-        rig.act("key Esc\nkey Ctrl-P");
-        rig.send(Update::Picker(id, overlay::Picker::default()));
-        rig.send(Update::CommandFinished("Files".into()));
-    }
-    rig.act("type query");
-    assert!(rig.shows("> query"));
-}
-
-#[test]
 fn tab_accepts_the_first_row_of_an_unrequested_menu_except_in_acme() {
     for (preset, expected) in [("", "function|"), ("acme", "fu\t|")] {
         let mut rig = Rig::new("|");
@@ -404,27 +370,6 @@ fn a_picker_says_that_it_is_unavailable_in_a_private_buffer() {
     rig.act("key F8\ntype Private\\n\nkey Ctrl-P\ntype main\\n");
     assert!(rig.shows("> main") && rig.shows("private buffer; use another window; Esc closes"));
     assert_eq!(rig.act("key Esc\ntype x"), "x|");
-}
-
-#[test]
-fn a_save_that_overtakes_a_tool_is_repeated_unless_the_user_has_moved_on() {
-    for (keys, expected) in [
-        ("key Ctrl-S", "tool a"),
-        ("key F8\ntype Putall\\n", "tool a"),
-        ("key Ctrl-S\ntype b", "a"),
-        ("key Ctrl-S\nwait 30000", "a"),
-    ] {
-        let mut rig = Rig::new("a|");
-        rig.set("command.Format", "ui1: formats");
-        rig.act(&format!("key F8\ntype Format\\n\n{keys}"));
-        assert_eq!(rig.world.disk["/t/a.txt"], "a");
-        let node = rig.world.uis[0].app.ws.node_mut();
-        let (group, splice) = (node.new_group(), Splice::new(Span::at(0), "tool "));
-        node.replace(ViewId::Body(rig.window), splice, Span::at(0), group)
-            .unwrap();
-        rig.send(Update::CommandFinished("Format".into()));
-        assert_eq!(rig.world.disk["/t/a.txt"], expected, "{keys}");
-    }
 }
 
 #[test]

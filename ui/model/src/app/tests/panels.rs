@@ -204,7 +204,7 @@ fn a_held_click_keeps_to_its_row() {
     rows.on_arrival(ws, &Input::Mouse(mouse), true);
     tool.edit(&mut world, Span::at(7), "     new\n");
     let app = &mut world.uis[0].app;
-    app.router.route_input(&mut app.ws, &Input::Mouse(mouse));
+    app.router.press(&mut app.ws, &Input::Mouse(mouse)).unwrap();
     world.pass(1);
     assert_eq!(commands(&world), ["Open README"]);
 }

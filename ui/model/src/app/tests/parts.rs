@@ -6,6 +6,7 @@ use crate::app::editor::clipboard::Clipboard;
 use crate::app::editor::complete::Completer;
 use crate::app::editor::find::Find;
 use crate::app::editor::mouse::Pointer;
+use crate::app::input::task::Task;
 use crate::app::overlay::Context;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::stack::{Outcome, Overlays};
@@ -37,7 +38,7 @@ fn the_editor_cuts_and_pastes() {
         Edit::Move(Motion::Start),
         Edit::ACME_PASTE,
     ] {
-        editor.apply(&mut ws, &mut clipboard, view, &edit);
+        editor.apply(&mut ws, &mut clipboard, view, &edit).unwrap();
     }
     assert_eq!(text(&ws, view), "twoone");
     assert!(matches!(&ws.effects[..], [Effect::Copy(text)] if text == "two"));
@@ -57,16 +58,18 @@ fn the_pointer_turns_a_sweep_into_an_invocation() {
     let (mut ws, view) = workspace("make all|");
     let (area, mut pointer) = (ws.geometry.text_area(view).unwrap(), Pointer::default());
     let mut send = |x, kind| {
-        pointer.handle(
-            &mut ws,
-            Mouse {
-                x,
-                y: area.y,
-                kind,
-                is_marked: false,
-                is_shifted: false,
-            },
-        )
+        pointer
+            .handle(
+                &mut ws,
+                Mouse {
+                    x,
+                    y: area.y,
+                    kind,
+                    is_marked: false,
+                    is_shifted: false,
+                },
+            )
+            .unwrap()
     };
     send(area.x, MouseKind::Down(Button::Third));
     send(area.x + 4, MouseKind::Drag);
@@ -94,7 +97,7 @@ fn a_search_ends_when_the_focus_moves() {
 fn the_completer_inserts_the_common_prefix() {
     let (mut ws, view) = workspace("ma|");
     let mut completer = Completer::default();
-    completer.complete_at_cursor(&mut ws);
+    completer.complete_at_cursor(&mut ws).unwrap();
     let Some(ClientMessage::FileRead { request, .. }) = ws.session.outbox.pop() else {
         panic!("no listing was requested")
     };
@@ -117,7 +120,9 @@ fn overlays_take_input_from_the_top_and_paint_in_order() {
         clipboard: &mut Default::default(),
     };
     let mut press = |overlays: &mut Overlays, input: Input| {
-        overlays.handle(&mut cx, &input, Some(input.clone()))
+        overlays
+            .handle(&mut cx, &input, Some(input.clone()))
+            .unwrap()
     };
     let painted = |overlays: &Overlays| {
         let mut grid = Rc::new(Grid::new(Size {
@@ -152,7 +157,11 @@ fn the_queue_holds_saves_behind_keys_but_lets_exit_pass() {
         Edit::Insert("two".into()),
         Edit::Erase(Erase::Word),
     ] {
-        assert_eq!(pending::admit_edit(&mut ws, view, edit), None);
+        assert!(
+            pending::admit(&mut ws, view, Task::Edit(edit))
+                .unwrap()
+                .is_none()
+        );
     }
     assert_eq!(pending::text(&ws), "xtwo");
     for (view, text, passes) in [
@@ -167,7 +176,7 @@ fn the_queue_holds_saves_behind_keys_but_lets_exit_pass() {
                 text: text.into(),
             },
         );
-        assert_eq!(admitted.is_some(), passes, "{text}");
+        assert_eq!(admitted.unwrap().is_some(), passes, "{text}");
     }
 }
 
@@ -189,7 +198,8 @@ fn exit_warns_once() {
     let (mut ws, _) = workspace("unsaved|");
     let (mut guard, mut engine) = (ExitGuard::default(), Engine::default());
     for exits in [false, true] {
-        guard.exit(&mut ws, &mut engine, &Recovery::default());
+        let result = guard.exit(&mut ws, &mut engine, &Recovery::default());
+        assert_eq!(result.is_ok(), exits);
         assert_eq!(ws.exit.is_some(), exits);
     }
 }
@@ -208,14 +218,16 @@ fn listing_notices_marks_them_as_read() {
         },
     );
     assert_eq!(notices.status(80).unwrap().text, "full (F3: Notices)");
-    notices.show(&mut ws);
+    notices.show(&mut ws).unwrap();
     assert_eq!(notices.status(80), None);
 }
 
 #[test]
 fn send_appends_a_line_to_a_window_without_a_program() {
     let (mut ws, view) = workspace("|$ ");
-    let intent = TerminalInput::default().send_line(&mut ws, view, "", "ls");
+    let intent = TerminalInput::default()
+        .send_line(&mut ws, view, "", "ls")
+        .unwrap();
     assert_eq!(
         intent,
         Some(Intent::Edit(view, Edit::Insert("ls\n".into())))
@@ -232,12 +244,14 @@ fn typing_visits_no_hidden_window() {
     world.act(0, "key Alt-F\ntype a");
     let (mut ws, mut editor) = (world.uis.remove(0).model.app.ws, Editor::default());
     let (view, revision) = (ws.command_view(), ws.geometry.revision());
-    editor.apply(
-        &mut ws,
-        &mut Clipboard::default(),
-        view,
-        &Edit::Type("b".into()),
-    );
+    editor
+        .apply(
+            &mut ws,
+            &mut Clipboard::default(),
+            view,
+            &Edit::Type("b".into()),
+        )
+        .unwrap();
     ws.refresh();
     assert_eq!(ws.geometry.revision(), revision);
     assert_eq!(ws.geometry.visible_windows().count(), 1);

@@ -38,10 +38,16 @@ fn starting_on(address: &str) -> World {
     world.disk.insert("/t/g".into(), "one\ntwo\n".into());
     world.is_slow = true;
     world.enter(80, 40, Takeover::Transfer);
-    world.uis[1].app.startup.opening.files.push(FileArgument {
-        path: "/t/g".into(),
-        address: address.into(),
-    });
+    world.uis[1]
+        .app
+        .router
+        .startup
+        .opening
+        .files
+        .push(FileArgument {
+            path: "/t/g".into(),
+            address: address.into(),
+        });
     world
 }
 
@@ -60,7 +66,7 @@ fn keys_typed_at_start_up_reach_the_file_and_its_address() {
 #[test]
 fn keys_for_a_file_that_does_not_open_are_recovered() {
     let mut world = starting_on("");
-    world.uis[1].app.startup.opening.files[0].path = "/forbidden".into();
+    world.uis[1].app.router.startup.opening.files[0].path = "/forbidden".into();
     world.press(1, "words Ctrl-S");
     world.run();
     assert_eq!(world.text_of("/t/").unwrap(), "a.txt\nsub/\n");
@@ -629,4 +635,28 @@ fn a_queued_letter_replaces_the_selection_even_if_it_is_erased_again() {
     }
     world.run();
     assert_eq!(world.text_in(view), "ac");
+}
+
+#[test]
+fn keys_follow_a_line_number_while_another_ui_leads() {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", "|one\ntwo\nthree\n");
+    world.join_sharing(80, 24);
+    world.join_sharing(80, 24);
+    world.act(2, "key Ctrl-End\ntype z");
+    world.press(1, "Ctrl-G 2 Enter End x");
+    world.run();
+    world.pass(1000);
+    assert_eq!(world.text_of("/t/f").unwrap(), "one\ntwox\nthree\nz");
+}
+
+#[test]
+fn a_command_runs_after_a_loading_file_was_closed() {
+    let mut world = starting_on("");
+    world.run();
+    world.press(1, "Alt-D Alt-N x");
+    world.run();
+    world.read_on();
+    assert_eq!(world.text_of("/t/g"), None);
+    assert_eq!(world.shown(1, world.uis[1].app.ws.command_view()), "x|");
 }

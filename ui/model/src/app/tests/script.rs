@@ -235,10 +235,11 @@ fn a_pipe_behind_a_change_reads_what_the_change_left() {
 }
 
 #[test]
-fn typing_goes_on_while_a_command_runs_and_its_output_is_carried_over_it() {
+fn after_a_click_typing_goes_on_beside_a_pipe_whose_output_is_carried_over_it() {
     let mut world = World::new(80, 24);
     let view = ViewId::Body(world.open("/t/f", "one two|"));
     world.edit(0, "1,1x/one/ |slow");
+    world.act(0, "wait 200\npress1 two\nrelease1 two");
     world.act(0, "key Home\ntype >> \nkey End\ntype !");
     assert_eq!(world.shown(0, view), ">> one two!|");
     world.end_slow();
@@ -256,7 +257,8 @@ fn output_for_a_place_that_was_changed_meanwhile_is_refused_with_words() {
     let mut world = World::new(80, 24);
     let view = ViewId::Body(world.open("/t/f", "one «two» three"));
     world.edit(0, "|slow");
-    world.act(0, "key Backspace\ntype 2");
+    world.act(0, "wait 200\npress1 two\nrelease1 two");
+    world.act(0, "key Delete\nkey Delete\nkey Delete\ntype 2");
     world.end_slow();
     assert_eq!(world.shown(0, view), "one 2| three");
     let said = errors(&world);
@@ -265,6 +267,21 @@ fn output_for_a_place_that_was_changed_meanwhile_is_refused_with_words() {
         "Edit: /t/f changed while the command ran; nothing was applied, so try again\n"
     );
     world.check_hashes();
+}
+
+#[test]
+fn no_save_overtakes_a_pipe() {
+    for delay in [0, 300, 60_000] {
+        for save in ["key Ctrl-S", "key F8\ntype Putall\\n", "key F8\nkey Ctrl-S"] {
+            let mut world = World::new(80, 24);
+            world.open("/t/f", "«one»");
+            world.act(0, &format!("key F8\ntype |slow\\n\nwait {delay}\n{save}"));
+            world.act(0, "key End\ntype !");
+            world.end_slow();
+            assert_eq!(world.disk["/t/f"], "ONE", "{delay} {save}");
+            assert_eq!(world.text_of("/t/f").unwrap(), "ONE!");
+        }
+    }
 }
 
 #[test]

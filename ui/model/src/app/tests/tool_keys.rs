@@ -1,5 +1,7 @@
 //! Tools' keymaps, and the keys and steps that follow a tool's command. The test plays the tool.
 
+mod results;
+
 use apex_config::keys::{RESERVED, SHORTCUTS, SPECIAL, TOOL_ACTIONS};
 use apex_core::editing::{Selection, Selections};
 use apex_core::ids::{AttachmentId, ProposalId, Version};
@@ -419,14 +421,14 @@ fn keys_typed_ahead_of_an_output_window_use_its_keymap() {
 }
 
 #[test]
-fn keys_are_released_by_time_a_stopped_tool_or_a_lost_connection() {
+fn keys_are_released_by_a_hung_or_stopped_tool_or_a_lost_connection() {
     for how in ["time", "stop", "offline", "decided"] {
         let mut rig = Rig::new("|");
         rig.keys("F12 x Esc y");
         rig.world.pass(999);
         assert_eq!(rig.shown(), "|");
         match how {
-            "time" => rig.world.pass(1),
+            "time" => rig.world.pass(4001),
             "stop" => drop(rig.send(ToUi::ToolStopped(rig.tool))),
             "offline" => rig.world.lose_connection(0),
             _ => {
@@ -444,8 +446,8 @@ fn a_slow_link_does_not_use_up_the_wait() {
     for input in [key("F12"), Input::typed('x')] {
         rig.world.update(0, Event::Input(input));
     }
-    rig.world.pass(1500);
-    rig.world.pass(999);
+    rig.world.pass(15_000);
+    rig.world.pass(4999);
     assert_eq!(rig.shown(), "|");
     assert_eq!(rig.finish(), "x|");
 }
@@ -545,7 +547,7 @@ fn a_late_forbidden_or_misplaced_step_changes_nothing() {
     assert_eq!(rig.step(None, Step::Action("delete-back".into())), "a|b");
     rig.finish();
     rig.keys("F12 x");
-    rig.world.pass(1000);
+    rig.world.pass(5000);
     assert_eq!(rig.step(None, Step::Action("delete-line".into())), "ax|b");
 }
 

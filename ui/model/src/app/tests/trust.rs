@@ -325,19 +325,6 @@ fn without_a_formatter_format_asks_for_trust_and_then_gives_both_reasons() {
 }
 
 #[test]
-fn a_save_that_overtakes_format_is_repeated_after_fmt() {
-    let mut rig = Rig::new(&["Format", "Fmt"]);
-    rig.act("type a\nkey Alt-=\nkey Ctrl-S");
-    rig.block("Format", Obstacle::Unsupported);
-    let node = rig.world.uis[0].app.ws.node_mut();
-    let (group, splice) = (node.new_group(), Splice::new(Span::at(0), "tool "));
-    node.replace(ViewId::Body(rig.window), splice, Span::at(0), group)
-        .unwrap();
-    rig.send(Update::CommandFinished("Fmt".into()));
-    assert_eq!(rig.world.disk["/t/a.py"], "tool a");
-}
-
-#[test]
 fn a_command_of_a_tool_that_is_not_running_says_why_and_avoids_the_shell() {
     for (state, expected) in [
         ("compiling", "lsp is being compiled"),

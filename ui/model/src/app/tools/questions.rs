@@ -14,6 +14,7 @@ use apex_core::replica::rewriting;
 use apex_core::replica::windows::{self, Placement};
 use apex_core::text::name::one_line;
 
+use crate::app::failure::Result;
 use crate::app::windows::uncover_rows;
 use crate::app::workspace::Workspace;
 
@@ -40,11 +41,13 @@ pub(crate) fn on_meta(ws: &mut Workspace, op: &MetaOp) {
 }
 
 /// Runs `Grants`.
-pub(crate) fn show_grants(ws: &mut Workspace) {
-    if ws.require_lead() && questions(ws).is_empty() {
+pub(crate) fn show_grants(ws: &mut Workspace) -> Result {
+    ws.require_lead()?;
+    if questions(ws).is_empty() {
         ws.info("no tool is waiting for permissions");
     }
     update_questions(ws, GRANTS_WINDOW, &questions(ws), GRANTS_ROWS_MAX);
+    Ok(())
 }
 
 /// Returns the line that reminds the user of unanswered questions.

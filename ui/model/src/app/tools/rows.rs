@@ -10,6 +10,7 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::{Span, Text};
 
 use crate::app::editor::mouse::DOUBLE_CLICK_MS;
+use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
@@ -160,13 +161,13 @@ impl Click {
 }
 
 /// Handles an edit if its view is a panel.
-pub(crate) fn on_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Outcome<Edit> {
+pub(crate) fn on_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Result<Outcome<Edit>> {
     if ws.state().dock_of(view).is_none() {
-        return Outcome::Left(edit);
+        return Ok(Outcome::Left(edit));
     }
     let expander = current(ws, view).map(|(text, row)| panel::outline(text, row).0);
     let is_branch = expander.is_some_and(|it| it != Expander::Leaf);
-    Outcome::Used(match edit {
+    Ok(Outcome::Used(match edit {
         Edit::Newline => expander.and_then(|_| run(ws, view, false)),
         Edit::Type(typed) if typed == " " && is_branch => run(ws, view, true),
         Edit::Move(Motion::Right) if expander == Some(Expander::Collapsed) => run(ws, view, true),
@@ -176,17 +177,17 @@ pub(crate) fn on_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Outcome<E
             None
         }
         Edit::Escape => {
-            leave(ws);
+            leave(ws)?;
             None
         }
-        Edit::Copy | Edit::CopyOrLine { cuts: false } => return Outcome::Left(edit),
+        Edit::Copy | Edit::CopyOrLine { cuts: false } => return Ok(Outcome::Left(edit)),
         edit => {
             if edit.changes_text() {
-                ws.miss("this panel is read-only; Esc returns to the text");
+                return miss("this panel is read-only; Esc returns to the text");
             }
             None
         }
-    })
+    }))
 }
 
 fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
@@ -230,7 +231,7 @@ fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
 }
 
 /// Returns the focus to the text that had it last.
-fn leave(ws: &mut Workspace) {
+fn leave(ws: &mut Workspace) -> Result {
     let is_text = |window| {
         let view = ViewId::Body(window);
         ws.text(view).is_some() && ws.state().dock_of(view).is_none()
@@ -245,8 +246,9 @@ fn leave(ws: &mut Workspace) {
     };
     match window {
         Some(window) => ws.set_focus(ViewId::Body(window)),
-        None => ws.miss("no file is open"),
+        None => return miss("no file is open"),
     }
+    Ok(())
 }
 
 /// Keeps the current row in view unless the user has scrolled away, and the last page full.

@@ -14,12 +14,11 @@ use apex_core::replica::feed::NOT_ARRIVED;
 use self::call::{Call, apex, play};
 pub(super) use self::global::next as next_marked_line;
 use self::line::Line;
-use super::failure::{Failure, Result};
 use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::window;
 use crate::app::editor::search::vim::split;
-use crate::app::input::macros::Step;
+use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
 use crate::input::vim::command::Way;
@@ -38,6 +37,7 @@ enum Work {
     Advice(&'static str),
 }
 
+use crate::app::failure::{Failure, Result};
 use Work::{Action, Advice, Command, Edit, Other};
 
 /// Each name has a `[` after its shortest form.

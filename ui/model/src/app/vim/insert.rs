@@ -12,12 +12,12 @@ use apex_core::replica::anchor::Gravity;
 use apex_core::text::Span;
 use apex_core::text::edit::{Bias, Splice};
 
-use super::failure::{Failure, Result};
 use super::mode::{Afterwards, Insertion, State};
 use super::scene::{Next, Scene};
 use super::{marks, window};
 use crate::app::editor::splices;
-use crate::app::input::macros::Step;
+use crate::app::failure::{Failure, Result};
+use crate::app::input::queue::Step;
 use crate::input::vim::command::{Act, Command, Entrance, Typing, Way};
 use crate::input::{Edit, Erase, Input};
 

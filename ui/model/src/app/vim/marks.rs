@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 
-use super::failure::{Failure, Result};
 use super::spot::Spot;
+use crate::app::failure::{Failure, Result};
 use crate::app::workspace::Workspace;
 
 /// The place before the last jump.

@@ -9,7 +9,7 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::Span;
 
 use super::window;
-use crate::app::input::macros::Step;
+use crate::app::input::queue::Step;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]

@@ -8,12 +8,12 @@ use apex_core::editing::vi::region::{Reach, Region};
 use apex_core::editing::{Context, Selection, Selections};
 use apex_core::text::Span;
 
-use super::failure::{Failure, Result};
 use super::marks;
 use super::scene::{Next, Scene, context};
 use super::window;
 use crate::app::editor;
-use crate::app::input::macros::Step;
+use crate::app::failure::{Failure, Result};
+use crate::app::input::queue::Step;
 use crate::input;
 use crate::input::vim::command::{Command, Move, Textual, Way};
 

@@ -8,11 +8,11 @@ use apex_core::editing::{
     Context, Plan, PlanError, Selection, Selections, comment, reflow, typing,
 };
 
-use super::failure::{Failure, Result};
 use super::mode::Afterwards;
 use super::registers::{self, Cause, UNNAMED};
 use super::scene::{Next, Scene};
 use super::{insert, marks, targets, window};
+use crate::app::failure::{Failure, Result};
 use crate::input::vim::command::{Command, Move, Operator, Target, Verb};
 
 pub(super) fn run(

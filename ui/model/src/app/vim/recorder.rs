@@ -8,9 +8,10 @@ use std::rc::Rc;
 
 use apex_core::editing::clip::{Clip, Shape};
 
-use super::failure::Result;
 use super::registers::Registers;
-use crate::app::input::macros::{STEP_COUNT_MAX, Step};
+use crate::app::failure::Result;
+use crate::app::input::macros::STEP_COUNT_MAX;
+use crate::app::input::queue::Step;
 use crate::input::vim::notation;
 use crate::input::{Edit, Input};
 

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crate::app::failure::Result;
 use apex_core::editing::clip::{Clip, Shape};
-
-use super::failure::Result;
 
 pub(super) const UNNAMED: char = '"';
 const BLACK_HOLE: char = '_';

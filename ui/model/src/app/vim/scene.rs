@@ -11,7 +11,6 @@ use apex_core::ids::{GroupId, ViewId};
 use apex_core::replica::anchor::Anchor;
 use apex_core::text::Span;
 
-use super::failure::{Failure, Result};
 use super::marks::{self, Marks};
 use super::mode::{State, Visual};
 use super::registers::{self, Cause, Registers, UNNAMED};
@@ -19,8 +18,9 @@ use super::undo::EmptySteps;
 use crate::app::editor::Editor;
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::editor::search::Search;
+use crate::app::failure::{Failure, Result};
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
-use crate::app::input::macros::Step;
+use crate::app::input::queue::Step;
 use crate::app::windows::geometry::catalog::is_help;
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::Command;
@@ -240,9 +240,7 @@ impl<'a> Scene<'a> {
                 let (old_len, start) = (self.ws.end_of(self.view), first.at.q0);
                 (start, old_len - last.at.q1)
             });
-        self.editor
-            .commit(self.ws, self.view, before, plan)
-            .ok_or(Failure::Evident)?;
+        self.editor.commit(self.ws, self.view, before, plan)?;
         if let Some((start, rest)) = changed {
             let last = (self.ws.end_of(self.view) - rest)
                 .saturating_sub(1)

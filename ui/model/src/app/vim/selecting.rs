@@ -6,9 +6,9 @@ use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::{self, Purpose, Request};
 use apex_core::text::Span;
 
-use super::failure::{Failure, Result};
 use super::marks;
 use super::scene::Scene;
+use crate::app::failure::{Failure, Result};
 
 /// Selects `count` characters or lines, changes the selection's shape, or leaves the mode.
 pub(super) fn toggle(scene: &mut Scene<'_>, shape: Shape, count: u64) -> Result {

@@ -8,9 +8,9 @@ use apex_core::editing::vi::region::{END_OF_LINE, Reach, Region};
 use apex_core::editing::{Context, Selection, Selections};
 use apex_core::text::Span;
 
-use super::failure::{Failure, Result};
 use super::scene::Scene;
 use super::{moves, window};
+use crate::app::failure::{Failure, Result};
 use crate::input::vim::command::{Command, Operator, Size, Target, Way};
 
 /// A region, or else the place where a failed motion has left its cursor.

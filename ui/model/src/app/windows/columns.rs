@@ -5,6 +5,7 @@ use apex_core::model::entry::LayoutOp;
 
 use super::placement;
 use super::weights::{CELL_WEIGHT, change_layout, set_heights, set_weights, weight};
+use crate::app::failure::{Result, miss};
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Button, Direction};
 use crate::layout::FULL_WEIGHT;
@@ -90,12 +91,10 @@ pub(crate) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
 }
 
 /// Enlarges a window (B1), maximizes it (B2), or hides the rest of its column (B3).
-pub(crate) fn grow(ws: &mut Workspace, window: WindowId, button: Button) {
-    if !ws.require_lead() {
-        return;
-    }
+pub(crate) fn grow(ws: &mut Workspace, window: WindowId, button: Button) -> Result {
+    ws.require_lead()?;
     let Some((column, index, _)) = ws.geometry.screen.window(window) else {
-        return;
+        return Ok(());
     };
     let column = &ws.geometry.screen.columns[column];
     let mut rows: Vec<u16> = column.windows.iter().map(|w| w.area.height).collect();
@@ -122,13 +121,12 @@ pub(crate) fn grow(ws: &mut Workspace, window: WindowId, button: Button) {
         ws.set_focus(ViewId::Body(window));
     }
     set_weights(ws, ids.into_iter().zip(weights).collect());
+    Ok(())
 }
 
 /// Moves a window to where its box was dropped.
-pub(crate) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) {
-    if !ws.require_lead() {
-        return;
-    }
+pub(crate) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) -> Result {
+    ws.require_lead()?;
     let Some(target) = ws
         .geometry
         .screen
@@ -136,7 +134,7 @@ pub(crate) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
         .iter()
         .find(|c| x >= c.area.x && x < c.area.right())
     else {
-        return;
+        return Ok(());
     };
     let column = target.id;
     let y = y.clamp(target.tag.bottom(), target.area.bottom().max(1) - 1);
@@ -189,6 +187,7 @@ pub(crate) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
     weights.push((window, lower));
     set_weights(ws, weights);
     ws.set_focus(ViewId::Body(window));
+    Ok(())
 }
 
 /// Gives a window's rows to its neighbour before it moves to another column.
@@ -215,10 +214,8 @@ fn leave_rows_to_neighbour(ws: &mut Workspace, window: WindowId, target: ColumnI
 }
 
 /// Moves a column to where its box was dropped.
-pub(crate) fn drop_column(ws: &mut Workspace, column: ColumnId, x: u16) {
-    if !ws.require_lead() {
-        return;
-    }
+pub(crate) fn drop_column(ws: &mut Workspace, column: ColumnId, x: u16) -> Result {
+    ws.require_lead()?;
     let mut places: Vec<(ColumnId, u16, u16)> = ws
         .geometry
         .screen
@@ -227,10 +224,10 @@ pub(crate) fn drop_column(ws: &mut Workspace, column: ColumnId, x: u16) {
         .map(|c| (c.id, c.area.x, c.area.width))
         .collect();
     let Some(index) = places.iter().position(|(id, _, _)| *id == column) else {
-        return;
+        return Ok(());
     };
     if places.len() < 2 {
-        return;
+        return Ok(());
     }
     let (_, left, width) = places.remove(index);
     match index.checked_sub(1) {
@@ -256,18 +253,17 @@ pub(crate) fn drop_column(ws: &mut Workspace, column: ColumnId, x: u16) {
         .collect();
     weights.push((column, u32::from(rest) * CELL_WEIGHT));
     change_layout(ws, LayoutOp::ColumnWeights(weights));
+    Ok(())
 }
 
 /// Moves the focused window past its neighbour or into the next column.
-pub(crate) fn move_focused(ws: &mut Workspace, direction: Direction) {
+pub(crate) fn move_focused(ws: &mut Workspace, direction: Direction) -> Result {
     let Some(window) = ws.focus.and_then(ViewId::window) else {
-        return ws.info(NO_FOCUS);
+        return miss(NO_FOCUS);
     };
-    if !ws.require_lead() {
-        return;
-    }
+    ws.require_lead()?;
     let Some((column, index, area)) = ws.geometry.screen.window(window) else {
-        return;
+        return Ok(());
     };
     let columns = &ws.geometry.screen.columns;
     let to = match direction {
@@ -280,7 +276,7 @@ pub(crate) fn move_focused(ws: &mut Workspace, direction: Direction) {
         Direction::Up | Direction::Down | Direction::Left | Direction::Right => None,
     };
     let Some((column, index)) = to else {
-        return ws.info("cannot move further in that direction");
+        return miss("cannot move further in that direction");
     };
     let heights: Vec<_> = columns[column]
         .windows
@@ -304,6 +300,7 @@ pub(crate) fn move_focused(ws: &mut Workspace, direction: Direction) {
             weight,
         },
     );
+    Ok(())
 }
 
 fn target_height(places: &[(WindowId, u16, u16)]) -> u16 {

@@ -24,6 +24,7 @@ use self::formats::{PICTURE_LEN_MAX, is_previewable, picture_type};
 use self::linked::LinkedPictures;
 use super::geometry::catalog::PREVIEW_SUFFIX;
 use crate::app::events::{Effect, Media, Picture};
+use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;
@@ -70,9 +71,9 @@ struct Revision {
 
 impl MediaWindows {
     /// Runs `Preview`, which opens a file's preview beside it, or closes the visible one.
-    pub(crate) fn toggle_preview(&mut self, ws: &mut Workspace, view: ViewId) {
+    pub(crate) fn toggle_preview(&mut self, ws: &mut Workspace, view: ViewId) -> Result {
         if !self.is_supported {
-            return ws.error(&"Preview needs a browser; run `apex web start` to open one");
+            return fail("Preview needs a browser; run `apex web start` to open one");
         }
         let shown = ws
             .window_for(view)
@@ -80,26 +81,22 @@ impl MediaWindows {
         let Some((window, (id, buffer, _))) = shown.filter(|(_, (_, buffer, _))| {
             is_previewable(buffer.name().trim_end_matches(PREVIEW_SUFFIX))
         }) else {
-            return ws.error(&"Preview works only in Markdown files and pictures");
+            return fail("Preview works only in Markdown files and pictures");
         };
         let name = buffer.name().trim_end_matches(PREVIEW_SUFFIX).to_owned() + PREVIEW_SUFFIX;
-        if !ws.require_lead() {
-            return;
-        }
+        ws.require_lead()?;
         self.as_text.insert(id);
         let is_preview = |it: &WindowId| {
             ws.text(ViewId::Body(*it))
                 .is_some_and(|(_, buffer, _)| buffer.name() == name)
         };
         let visible = ws.geometry.visible_windows().find(is_preview);
-        let result = match visible {
+        match visible {
             Some(preview) => windows::close_window(ws.node_mut(), preview),
             None => open_preview(ws, window, &name),
-        };
-        if let Err(error) = result {
-            ws.error(&error);
-        }
+        }?;
         ws.refresh();
+        Ok(())
     }
 
     /// Returns whether an intent may proceed. Text that media hide is neither edited nor executed.

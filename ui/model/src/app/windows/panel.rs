@@ -18,6 +18,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::geometry::catalog::last_component;
 use super::panes;
+use crate::app::failure::{Result, miss};
 use crate::app::screen::status;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::spelled;
@@ -111,7 +112,7 @@ impl Panel {
         ws.arrange();
         let is_running = status::has_running_commands(ws);
         // Tools show their results in windows of their own, and print mostly errors.
-        let is_error = awaits_tool || ws.last_error().is_some();
+        let is_error = awaits_tool || ws.message.is_alarm;
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
         let is_busy = ws.causes.is_own(ws.now);
         let is_default = ws.causes.is_default(&ws.session, ws.now);
@@ -158,15 +159,16 @@ impl Panel {
     }
 
     /// Opens and focuses the panel, or closes it.
-    pub(crate) fn toggle(&self, ws: &mut Workspace) {
+    pub(crate) fn toggle(&self, ws: &mut Workspace) -> Result {
         let outputs = &ws.geometry.panes.catalog.outputs;
         let latest = self.latest.filter(|window| outputs.contains(window));
         match latest.or(outputs.last().copied()) {
-            _ if !ws.has_panes() => ws.info(panes::NO_PANES),
+            _ if !ws.has_panes() => return miss(panes::NO_PANES),
             _ if ws.geometry.panes.shown.visible_panel().is_some() => panes::close_panel(ws),
             Some(window) => ws.set_focus(ViewId::Body(window)),
-            None => ws.info("there is no output to show"),
+            None => return miss("there is no output to show"),
         }
+        Ok(())
     }
 
     /// Scrolls back when the panel opens or grows, so that its text fills it.
@@ -255,7 +257,7 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
         }
     };
     // A failed command has already put its first line there.
-    let is_alarm = ws.last_error().is_some();
+    let is_alarm = ws.message.is_alarm;
     if !text.is_empty() && (!is_alarm || text.starts_with(&ws.relative(&ws.message.text))) {
         ws.info(text);
         ws.message.is_alarm = is_alarm || has_failed;

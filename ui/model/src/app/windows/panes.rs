@@ -6,6 +6,7 @@ use apex_core::model::panel::Side;
 use apex_core::model::records::{PANEL_WIDTHS, PANES};
 use apex_core::replica::windows;
 
+use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::Direction;
@@ -16,45 +17,43 @@ use crate::view;
 pub(crate) const NO_PANES: &str = "this needs panes; set layout to panes in the palette";
 
 /// Splits the active pane. A file is shown twice; any other window gets the last file beside it.
-pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Option<Intent> {
+pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Result<Option<Intent>> {
     if !ws.has_panes() {
         let command = match axis {
             Axis::Right => "Newcol",
             Axis::Down => "Zerox",
         };
-        return Some(Intent::command(ws.command_view(), command));
+        return Ok(Some(Intent::command(ws.command_view(), command)));
     }
     let panes = &ws.geometry.panes;
     let Some((active, area)) = panes.active().and_then(|id| Some((id, area_of(ws, id)?))) else {
-        ws.info(NO_FOCUS);
-        return None;
+        return miss(NO_FOCUS);
     };
     if axis.extent(area).1 < 2 * axis.len_min() || panes.shown.panes().len() >= PANE_COUNT_MAX {
-        ws.error(&"there is no room for another pane; close or resize one");
-        return None;
+        return fail("there is no room for another pane; close or resize one");
     }
     let view = ViewId::Body(active);
-    let kind = ws.text(view)?.1.kind();
+    let kind = ws.text(view).ok_or(Failure::Evident)?.1.kind();
     let can_copy = kind == BufferKind::File && ws.session.client.can_lead();
     if let Some(other) = panes.hidden(&ws.recent).filter(|_| !can_copy) {
         ws.geometry.panes.split(axis, other);
         focus(ws, other);
-        return None;
+        return Ok(None);
     }
     ws.geometry.panes.next_split = Some(axis);
     let is_listing = kind == BufferKind::Directory;
-    Some(Intent::command(
+    Ok(Some(Intent::command(
         view,
         if is_listing { "Newcol" } else { "Zerox" },
-    ))
+    )))
 }
 
 /// Closes the focused pane or the panel. Its window stays open in the background, unless it is a
 /// tool's panel.
-pub(crate) fn close(ws: &mut Workspace) -> Option<Intent> {
+pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
     let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
     if let Some(body) = body.filter(|body| ws.state().dock_of(*body).is_some()) {
-        return (!hide_shared_dock(ws)).then(|| Intent::command(body, "Del"));
+        return Ok((!hide_shared_dock(ws)).then(|| Intent::command(body, "Del")));
     }
     let window = focused(ws)?;
     let shown = &mut ws.geometry.panes.shown;
@@ -66,7 +65,7 @@ pub(crate) fn close(ws: &mut Workspace) -> Option<Intent> {
         }
         _ => ws.info("this is the only pane; Del closes its window"),
     }
-    None
+    Ok(None)
 }
 
 /// Hides the focused panel of a tool, if closing it would take it from another UI. Returns whether
@@ -84,11 +83,11 @@ pub(crate) fn hide_shared_dock(ws: &mut Workspace) -> bool {
     true
 }
 
-pub(crate) fn close_others(ws: &mut Workspace) {
-    if focused(ws).is_some() {
-        ws.geometry.panes.shown.tree = ws.geometry.panes.active().map(Tree::Pane);
-        close_panel(ws);
-    }
+pub(crate) fn close_others(ws: &mut Workspace) -> Result {
+    focused(ws)?;
+    ws.geometry.panes.shown.tree = ws.geometry.panes.active().map(Tree::Pane);
+    close_panel(ws);
+    Ok(())
 }
 
 pub(crate) fn close_panel(ws: &mut Workspace) {
@@ -109,10 +108,9 @@ pub(crate) fn toggle_zoom(ws: &mut Workspace, window: WindowId) {
 }
 
 /// Makes the focused pane larger or smaller along an axis, or along the other if that has no split.
-pub(crate) fn resize_focused(ws: &mut Workspace, axis: Axis, is_larger: bool) {
-    if let Some(window) = focused(ws) {
-        resize(ws, window, axis, is_larger);
-    }
+pub(crate) fn resize_focused(ws: &mut Workspace, axis: Axis, is_larger: bool) -> Result {
+    resize(ws, focused(ws)?, axis, is_larger);
+    Ok(())
 }
 
 pub(crate) fn resize(ws: &mut Workspace, window: WindowId, axis: Axis, is_larger: bool) {
@@ -200,17 +198,18 @@ pub(crate) fn drag_edge(ws: &mut Workspace, side: Side, x: u16) {
 }
 
 /// Focuses the neighbouring pane or the panel. Without one, steps through the open files.
-pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) {
+pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result {
     let window = ws.focus.and_then(ViewId::window);
     match window.map(|window| neighbour(ws, window, direction)) {
         Some(Some(neighbour)) => focus(ws, neighbour),
-        Some(None) => step(ws, matches!(direction, Direction::Right | Direction::Down)),
+        Some(None) => step(ws, matches!(direction, Direction::Right | Direction::Down))?,
         None => ws.focus_active_pane(),
     }
+    Ok(())
 }
 
 /// Shows the next or previous document of the file row that no pane shows.
-pub(crate) fn step(ws: &mut Workspace, is_forward: bool) {
+pub(crate) fn step(ws: &mut Workspace, is_forward: bool) -> Result {
     let panes = &ws.geometry.panes;
     let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
     let mut windows: Vec<_> = panes.catalog.tabs.iter().map(|tab| tab.window).collect();
@@ -224,13 +223,14 @@ pub(crate) fn step(ws: &mut Workspace, is_forward: bool) {
     let shown: Vec<_> = panes.shown.panes().into_iter().map(buffer).collect();
     match windows.into_iter().find(|id| !shown.contains(&buffer(*id))) {
         Some(window) => focus(ws, window),
-        None => ws.miss("no other file is open"),
+        None => return miss("no other file is open"),
     }
+    Ok(())
 }
 
 /// Swaps the focused pane with its neighbour.
-pub(crate) fn swap_towards(ws: &mut Workspace, direction: Direction) {
-    let Some(window) = focused(ws) else { return };
+pub(crate) fn swap_towards(ws: &mut Workspace, direction: Direction) -> Result {
+    let window = focused(ws)?;
     let other = neighbour(ws, window, direction);
     let shown = &mut ws.geometry.panes.shown;
     let other = other.filter(|other| shown.in_pane(*other) && shown.in_pane(window));
@@ -238,6 +238,7 @@ pub(crate) fn swap_towards(ws: &mut Workspace, direction: Direction) {
         Some((tree, other)) => tree.swap(window, other),
         None => ws.info("there is no pane in that direction"),
     }
+    Ok(())
 }
 
 /// Closes the copies that splits no longer show, and stores the arrangement for the next UI.
@@ -282,18 +283,14 @@ fn focus(ws: &mut Workspace, window: WindowId) {
     ws.arrange();
 }
 
-/// Returns the window that an action on panes applies to, or tells the user why there is none.
-fn focused(ws: &mut Workspace) -> Option<WindowId> {
+/// Returns the window that an action on panes applies to.
+fn focused(ws: &Workspace) -> Result<WindowId> {
     if !ws.has_panes() {
-        ws.info(NO_PANES);
-        return None;
+        return miss(NO_PANES);
     }
     let window = ws.focus.and_then(ViewId::window);
     let window = window.or(ws.geometry.panes.active());
-    if window.is_none() {
-        ws.info(NO_FOCUS);
-    }
-    window
+    window.map_or_else(|| miss(NO_FOCUS), Ok)
 }
 
 /// Returns the areas that the windows have when none is zoomed.

@@ -9,6 +9,7 @@ use apex_core::text::Span;
 use super::pattern::{Pattern, Syntax};
 use super::vim::{self, Case};
 use super::{Bar, Outcome, Search, Stage, jump};
+use crate::app::failure::Result;
 use crate::app::overlay::prompt::Prompt;
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::Way;
@@ -25,8 +26,8 @@ impl Search {
         from: u64,
         way: Way,
         is_shown: bool,
-    ) {
-        self.open(ws, false);
+    ) -> Result {
+        self.open(ws, false)?;
         if let Some(bar) = &mut self.bar {
             let from = Some(from).filter(|_| is_shown);
             let previous = self.pattern.clone();
@@ -39,6 +40,7 @@ impl Search {
                 String::new(),
             );
         }
+        Ok(())
     }
 
     /// Returns the last pattern as it was typed.

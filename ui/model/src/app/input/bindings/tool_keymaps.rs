@@ -20,6 +20,8 @@ pub(crate) struct ToolKeymaps {
     all: Vec<ToolKeymap>,
     /// The tool and name of one of `all`.
     mode: Option<(AttachmentId, String)>,
+    /// The tools whose keymaps for windows do not apply, because they have stopped answering.
+    pub(crate) hung: Vec<AttachmentId>,
 }
 
 #[derive(Debug)]
@@ -97,6 +99,7 @@ impl ToolKeymaps {
             Scope::Output(name) => {
                 name == buffer.name() && (is_panel || is_output_of(ws, buffer, it.tool))
             }
+            Scope::Window(_) if self.hung.contains(&it.tool) => false,
             Scope::Window(window) => view == ViewId::Body(*window) && it.covers(buffer),
             _ => self.mode.as_ref().is_some_and(|mode| it.is_mode(mode)) && it.covers(buffer),
         };
@@ -128,7 +131,7 @@ impl ToolKeymaps {
     }
 
     /// Names the tool and its mode, if one applies in the focused view.
-    pub(super) fn mode_label(&self, ws: &Workspace) -> Option<String> {
+    pub(crate) fn mode_label(&self, ws: &Workspace) -> Option<String> {
         let (tool, _) = self.mode.as_ref()?;
         let mode = self.at_focus(ws).into_iter().find_map(ToolKeymap::mode)?;
         Some(format!("{}: {mode}", tools::name(ws, *tool)))
@@ -139,10 +142,6 @@ impl ToolKeymaps {
         let keys = [Key::parse("Ctrl-S").ok()?];
         let mut found = self.at(ws, view).into_iter();
         found.find_map(|it| it.layer.lookup(&keys))?.into_input()
-    }
-
-    pub(crate) fn has_keys_in(&self, ws: &Workspace, view: ViewId, tool: AttachmentId) -> bool {
-        self.at(ws, view).iter().any(|keymap| keymap.tool == tool)
     }
 }
 

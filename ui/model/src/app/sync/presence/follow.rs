@@ -7,6 +7,7 @@ use apex_core::protocol::v2::extension::call::SelectionList;
 use apex_core::protocol::v2::extension::presence::{Participant, Position};
 use apex_core::text::{Span, name};
 
+use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
@@ -30,7 +31,7 @@ struct Place {
 
 impl Follow {
     /// Runs `Follow NAME`. Returns false if there is no name and the user has to pick one.
-    pub(crate) fn start(&mut self, ws: &mut Workspace, name: &str) -> bool {
+    pub(crate) fn start(&mut self, ws: &mut Workspace, name: &str) -> Result<bool> {
         let others = &ws.peers.others;
         let mut candidates: Vec<&Participant> = others.iter().collect();
         if others.iter().any(|it| it.name == name) {
@@ -41,15 +42,15 @@ impl Follow {
             candidates.retain(|it| it.name.starts_with(name));
         }
         match candidates[..] {
-            _ if others.is_empty() => ws.error(&"no other UI is connected to this session"),
+            _ if others.is_empty() => return fail("no other UI is connected to this session"),
             [only] => (ws.peers.following, *self) = (Some(only.id), Self::default()),
-            _ if name.is_empty() => return false,
+            _ if name.is_empty() => return Ok(false),
             _ => {
                 let all = Vec::from_iter(others.iter().map(|it| it.name.as_str())).join(", ");
-                ws.error(&format!("no UI is named {name}; the others are {all}"));
+                return fail(format!("no UI is named {name}; the others are {all}"));
             }
         }
-        true
+        Ok(true)
     }
 
     /// Notes any input, before it is routed.

@@ -3,18 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{Millis, RequestId, WindowId};
+use apex_core::ids::{RequestId, WindowId};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
-use apex_core::timeouts::Deadline;
-
-/// How long later input waits for the confirmation of a control key.
-const CONFIRM_MS: u64 = 2000;
 
 #[derive(Debug, Default)]
 pub(crate) struct DirectInput {
     unconfirmed: BTreeMap<RequestId, WindowId>,
-    /// The last control key, and when later input stops waiting for it.
-    awaited: Option<(RequestId, Millis)>,
+    /// The last control key, whose confirmation later input waits for.
+    pub(crate) awaited: Option<RequestId>,
     stopped: BTreeSet<WindowId>,
 }
 
@@ -23,14 +19,9 @@ impl DirectInput {
         self.unconfirmed.insert(request, window);
     }
 
-    /// Holds later input until a request is confirmed.
-    pub(crate) fn await_reply(&mut self, request: RequestId, now: Millis) {
-        self.awaited = Some((request, now.after(Deadline::Keys.scale(CONFIRM_MS))));
-    }
-
-    pub(crate) fn busy_until(&self, now: Millis) -> Option<Millis> {
-        let (request, end) = self.awaited?;
-        (now < end && self.unconfirmed.contains_key(&request)).then_some(end)
+    pub(crate) fn is_busy(&self) -> bool {
+        self.awaited
+            .is_some_and(|id| self.unconfirmed.contains_key(&id))
     }
 
     pub(crate) fn has_unconfirmed(&self, window: WindowId) -> bool {

@@ -54,6 +54,7 @@ impl Room {
         );
         self.world.uis[ui]
             .app
+            .router
             .startup
             .opening
             .inherit(&Recording::decode(spool));

@@ -110,7 +110,7 @@ impl Reference {
     fn apply(&mut self, plan: Plan) {
         let ws = &mut self.world.uis[0].app.ws;
         let group = ws.node_mut().new_group();
-        assert!(ws.apply(self.view, plan, group));
+        ws.apply(self.view, plan, group).unwrap();
     }
 }
 

@@ -9,8 +9,8 @@ use apex_core::editing::vi::region::Region;
 use apex_core::text::Span;
 
 use super::line::{self, Address, Base};
-use crate::app::input::macros::Step;
-use crate::app::vim::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result};
+use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene, context};
 use crate::app::vim::window;
 use crate::input::Input;

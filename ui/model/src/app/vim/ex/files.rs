@@ -11,9 +11,9 @@ use apex_core::replica::windows::window_of_buffer;
 use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, play};
-use crate::app::input::macros::Step;
+use crate::app::failure::Result;
+use crate::app::input::queue::Step;
 use crate::app::sync::awaited;
-use crate::app::vim::failure::{Failure, Result};
 use crate::app::vim::scene::{Next, Scene, is_panel};
 use crate::app::windows;
 use crate::input::vim::command::{Act, Command, Verb};
@@ -300,10 +300,11 @@ pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
         .filter(|id| awaited::is_awaited(scene.ws, *id))
     {
         Some(id) if awaited::has_earlier_edits(scene.ws, id) => {
-            awaited::abort_focused(scene.ws);
+            awaited::abort_focused(scene.ws)?;
             Ok(Next::Nothing)
         }
-        Some(id) if scene.ws.require_connection() => {
+        Some(id) => {
+            scene.ws.require_connection()?;
             awaited::abort(scene.ws, id);
             let windows = scene.ws.state().windows_of(id).map(ViewId::Body);
             let delete = |view| {
@@ -314,7 +315,6 @@ pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
             };
             Ok(Next::Play(windows.map(delete).collect()))
         }
-        Some(_) => Err(Failure::Evident),
         None => play([discard_all(scene), Command::from(Act::Abort).into()]),
     }
 }

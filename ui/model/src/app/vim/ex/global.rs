@@ -9,8 +9,8 @@ use apex_core::text::Span;
 
 use super::call::{Call, play};
 use crate::app::editor::search::vim::split;
-use crate::app::input::macros::Step;
-use crate::app::vim::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result};
+use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Marked, Next, Scene};
 use crate::input::vim::command::{Act, Command};
 use crate::input::vim::notation;

@@ -9,7 +9,7 @@ use apex_core::text::edit::Splice;
 
 use super::call::{self, Call};
 use super::line;
-use crate::app::vim::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result};
 use crate::app::vim::registers::{self, UNNAMED};
 use crate::app::vim::scene::{Next, Scene};
 use crate::app::vim::{marks, operate};

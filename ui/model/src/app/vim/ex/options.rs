@@ -11,8 +11,8 @@ use apex_core::text::name::one_line;
 
 use super::call::{Call, apex, play};
 use crate::app::commands::settings;
-use crate::app::input::macros::Step;
-use crate::app::vim::failure::Result;
+use crate::app::failure::Result;
+use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene};
 
 /// vim's switches: their names, apex's setting, and its values for on and off.
@@ -80,7 +80,7 @@ fn set_one(scene: &mut Scene<'_>, word: &str) -> Result<Option<Step>> {
             _ => return Err(format!("{word} is not a supported option; see Help vim").into()),
         },
     };
-    settings::set(scene.ws, key, value);
+    settings::set(scene.ws, key, value)?;
     Ok(None)
 }
 

@@ -10,7 +10,7 @@ use super::lines::stay;
 use crate::app::editor::search::vim::{Case, split};
 use crate::app::editor::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::editor::splices;
-use crate::app::vim::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result};
 use crate::app::vim::marks;
 use crate::app::vim::scene::{Next, Scene, Substitution};
 

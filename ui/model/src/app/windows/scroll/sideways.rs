@@ -7,6 +7,7 @@ use apex_core::model::records::Setting;
 use apex_core::text::Text;
 
 use crate::app::commands::settings;
+use crate::app::failure::Result;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::{Flow, Glyph, Wrap, virtual_glyphs};
 
@@ -20,7 +21,7 @@ pub(crate) fn is_possible(ws: &Workspace, view: ViewId) -> bool {
 
 /// Turns wrapping off, or back to the preset's default. A file whose language or project has its
 /// own setting changes alone.
-pub(crate) fn toggle(ws: &mut Workspace) {
+pub(crate) fn toggle(ws: &mut Workspace) -> Result {
     let view = ws
         .focus
         .map_or(ViewId::Top, |it| it.window().map_or(it, ViewId::Body));
@@ -35,8 +36,9 @@ pub(crate) fn toggle(ws: &mut Workspace) {
     if settings.is_some_and(|it| it.has_overrides() && it.specific(WRAP).is_some()) {
         ws.store(view, Setting::new(WRAP, Some(value.into())));
     } else {
-        settings::set(ws, WRAP, value);
+        settings::set(ws, WRAP, value)?;
     }
+    Ok(())
 }
 
 fn wrap(ws: &Workspace, view: ViewId) -> Wrap {

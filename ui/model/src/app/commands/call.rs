@@ -1,0 +1,237 @@
+//! A command that a tool is running for this UI.
+//!
+//! 1. It is over once its last step has been taken, and a step waits for the tool's earlier
+//!    proposals. The keys that follow therefore act on the command's result.
+//! 2. A silent tool counts as hung only once the daemon has answered a ping. A stalled link or a
+//!    suspended UI therefore ends no wait.
+
+use std::collections::VecDeque;
+
+use apex_core::editing::{Selections, claims};
+use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, RequestId, ViewId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{AttachmentKind, BufferKind, Exec};
+use apex_core::model::proposal::Change;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::call::{Origin, SelectionList, Step};
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_core::timeouts::Deadline;
+
+use crate::app::input::bindings::Bindings;
+use crate::app::tools::{self, ToolCommand, channel};
+use crate::app::workspace::Workspace;
+use crate::input::key::Key;
+
+/// How long a tool may be silent while keys wait for it.
+const SILENCE_MS: u64 = 5000;
+
+#[derive(Debug)]
+pub(crate) struct Call {
+    pub(crate) tool: AttachmentId,
+    pub(crate) command: ToolCommand,
+    pub(crate) if_hung: IfHung,
+    /// The body that its steps act on, unless it has none or a step has failed.
+    pub(crate) body: Option<(ViewId, BufferId)>,
+    /// The selections from before its undo step.
+    pub(crate) before: Selections,
+    /// Whether it has yet to open the dialog that it has declared.
+    pub(super) owes_dialog: bool,
+    pub(super) progress: Progress,
+    request: RequestId,
+    /// Each with the proposal that it waits for.
+    steps: VecDeque<(Option<ProposalId>, Step)>,
+    /// The last of the tool's proposals that is known to have taken effect.
+    reached: Option<ProposalId>,
+    undo: Undo,
+}
+
+/// What becomes of the keys that wait for a hung tool.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IfHung {
+    /// They are for its menu or dialog, and wait until the user cancels.
+    Wait,
+    /// They are for its window, its mode or the place that it goes to.
+    Refuse,
+    /// They are for the text, and so is the key that its keymap has taken.
+    Type(Option<Key>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Progress {
+    Sent,
+    SilentSince(Millis),
+    Pinged,
+    Hung,
+    Finished,
+}
+
+/// The undo step that a command's actions join.
+#[derive(Clone, Copy, Debug)]
+enum Undo {
+    Unused,
+    /// The tool has proposed an edit of the body, whose last step was this one before.
+    Proposed(Option<GroupId>),
+    Group(GroupId),
+}
+
+impl Call {
+    /// Notes a command whose entry is about to be sent, and tells its tool about the selections.
+    pub(crate) fn begin(
+        ws: &mut Workspace,
+        bindings: &Bindings,
+        request: RequestId,
+        exec: &Exec,
+    ) -> Option<Self> {
+        let tool = recipient(ws, exec)?;
+        let command = ToolCommand {
+            tool: tools::name(ws, tool).into(),
+            line: exec.text.clone(),
+        };
+        let owes_dialog = command.opens_dialog(ws);
+        let view = exec.view.window().map(ViewId::Body);
+        let body = view.and_then(|view| Some((view, ws.text(view)?)));
+        let is_output = body.is_some_and(|(_, (_, it, _))| it.kind() == BufferKind::Scratch);
+        let if_hung = if bindings.expects_menu_key || owes_dialog {
+            IfHung::Wait
+        } else if is_output || command.jumps() || bindings.tools.mode_label(ws).is_some() {
+            IfHung::Refuse
+        } else {
+            IfHung::Type(bindings.tool_key)
+        };
+        let body = body.filter(|(view, _)| tools::is_open_to(ws, *view, tool));
+        let before = ws.selections(view.unwrap_or(exec.view));
+        let selections =
+            body.and_then(|(_, (id, buffer, _))| SelectionList::new(id, buffer.version(), &before));
+        let body = body.map(|(view, (id, ..))| (view, id));
+        let origin = Origin::new(request, exec, selections);
+        channel::send_ahead(ws, ToTool::Origin(tool, origin));
+        Some(Self {
+            tool,
+            owes_dialog,
+            command,
+            if_hung,
+            body,
+            before,
+            progress: Progress::Sent,
+            request,
+            steps: VecDeque::new(),
+            reached: None,
+            undo: Undo::Unused,
+        })
+    }
+
+    /// Sees each message before the client does.
+    pub(super) fn on_message(&mut self, ws: &Workspace, message: &ServerMessage) {
+        match message {
+            ServerMessage::Reply { request, answer } if *request == self.request => {
+                self.progress = match answer {
+                    Ok(_) => Progress::SilentSince(ws.now),
+                    Err(_) => Progress::Finished,
+                };
+            }
+            ServerMessage::Pong(id)
+                if *id == self.request.raw() && self.progress == Progress::Pinged =>
+            {
+                self.progress = Progress::Hung;
+            }
+            ServerMessage::Propose(proposal) if proposal.author == self.tool => {
+                self.reached = self.reached.max(Some(proposal.id));
+                let edits = |id| {
+                    let mut changes = proposal.changes.iter();
+                    changes.any(|it| matches!(it, Change::Edit { buffer, .. } if *buffer == id))
+                };
+                if let Some((view, _)) = self.body.filter(|(_, id)| edits(*id)) {
+                    self.before = ws.selections(view);
+                    self.undo = Undo::Proposed(self.last_group(ws));
+                    self.progress = Progress::SilentSince(ws.now);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) fn on_channel(&mut self, message: &ToUi) {
+        match message {
+            ToUi::Step {
+                request,
+                after,
+                step,
+            } if *request == self.request => self.steps.push_back((*after, step.clone())),
+            ToUi::Decided(tool, id) if *tool == self.tool => {
+                self.reached = self.reached.max(Some(*id));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn deadline(&self) -> Option<Millis> {
+        match self.progress {
+            Progress::SilentSince(start)
+                if self.if_hung != IfHung::Wait && self.steps.is_empty() =>
+            {
+                Some(start.after(Deadline::Keys.scale(SILENCE_MS)))
+            }
+            _ => None,
+        }
+    }
+
+    /// Pings the daemon if the tool has been silent for too long.
+    pub(super) fn check(&mut self, ws: &mut Workspace) {
+        if self.deadline().is_some_and(|end| end <= ws.now) {
+            self.progress = Progress::Pinged;
+            ws.session
+                .outbox
+                .push(ClientMessage::Ping(self.request.raw()));
+        }
+    }
+
+    /// Returns the next step, if it can be taken.
+    pub(super) fn next_step(&mut self, ws: &Workspace) -> Option<Step> {
+        if let Undo::Proposed(before) = self.undo {
+            let new = self.last_group(ws).filter(|group| Some(*group) != before);
+            self.undo = new.map_or(Undo::Unused, Undo::Group);
+        }
+        let (after, step) = self.steps.front()?;
+        self.progress = Progress::SilentSince(ws.now);
+        // An action that had to be proposed must reach its buffer before the next step.
+        if *after > self.reached || *step != Step::Finish && !ws.pending.is_applied() {
+            return None;
+        }
+        if *step == Step::Finish {
+            self.progress = Progress::Finished;
+        }
+        Some(self.steps.pop_front()?.1)
+    }
+
+    fn last_group(&self, ws: &Workspace) -> Option<GroupId> {
+        ws.state().buffer(self.body?.1).and_then(Buffer::undo_group)
+    }
+
+    /// Returns the view that its steps act on, and their undo step.
+    pub(crate) fn target(&mut self, ws: &mut Workspace) -> Option<(ViewId, GroupId)> {
+        let (view, buffer) = self.body?;
+        if ws.state().buffer_of(view) != Some(buffer) || !tools::is_open_to(ws, view, self.tool) {
+            return None;
+        }
+        let group = match self.undo {
+            Undo::Group(group) => group,
+            Undo::Unused | Undo::Proposed(_) => ws.node_mut().new_group(),
+        };
+        self.undo = Undo::Group(group);
+        Some((view, group))
+    }
+}
+
+/// Returns the tool that will run a command and report on it.
+fn recipient(ws: &Workspace, exec: &Exec) -> Option<AttachmentId> {
+    let (state, features) = (ws.state(), ws.session.client.daemon_features());
+    let is_refused = ws.session.is_watcher || state.is_private(exec.buffer);
+    if exec.is_look || is_refused || !features.has(Feature::CommandSteps) {
+        return None;
+    }
+    let name = claims::command_tool(state, exec.text.split_whitespace().next()?, exec.view)?;
+    let attachments = state.meta().attachments.iter();
+    let named = attachments.filter(|(_, it)| it.kind == AttachmentKind::Tool && it.name == name);
+    named.map(|(id, _)| *id).max()
+}

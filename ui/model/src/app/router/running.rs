@@ -1,0 +1,266 @@
+//! Starts commands, and carries out their effects and results.
+
+use apex_core::exec::{self, Engine, Env, Invocation, Ticket, UiCommand};
+use apex_core::ids::ViewId;
+
+use super::Router;
+use crate::app::commands::running::{Goal, Interest, Row};
+use crate::app::editor;
+use crate::app::events::Effect;
+use crate::app::failure::{Failure, Result, fail};
+use crate::app::input::gate::Target;
+use crate::app::input::intent::Intent;
+use crate::app::input::queue::Paste;
+use crate::app::input::task::Task;
+use crate::app::overlay::dialog;
+use crate::app::overlay::trust::Question;
+use crate::app::sync::pending;
+use crate::app::terminal;
+use crate::app::tools::{self, questions};
+use crate::app::windows::panes;
+use crate::app::workspace::Workspace;
+use crate::input::Edit;
+
+impl Router {
+    /// Starts a command of the user's, or queues it behind the pending edits.
+    pub(super) fn run(&mut self, ws: &mut Workspace, invocation: Invocation) -> Result {
+        if tools::closes_tree(ws, &invocation) {
+            let is_hidden = panes::hide_shared_dock(ws);
+            if is_hidden {
+                return Ok(());
+            }
+        }
+        self.must_settle = true;
+        self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
+        let invocation = self.obstacles.admit(ws, invocation);
+        if let Some(picker) = dialog::built_in(ws, &invocation) {
+            return self.route_ui_command(ws, ws.command_view(), picker);
+        }
+        let Some(invocation) = self.overlays.dialogs.admit(ws, invocation)? else {
+            return Ok(());
+        };
+        let goal = Goal::of(ws, &invocation);
+        match pending::admit_command(ws, invocation) {
+            Ok(Some(invocation)) => self.start(ws, goal, invocation),
+            Ok(None) => {}
+            Err(failure) => {
+                let cause = failure.to_string();
+                ws.report(failure);
+                self.miss_goal(ws, goal, &cause);
+                return Err(Failure::Evident);
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) fn start(&mut self, ws: &mut Workspace, goal: Goal, invocation: Invocation) {
+        self.editor.on_command(ws);
+        self.panel.on_command();
+        self.watch(goal);
+        self.call_engine(ws, |engine, env| engine.start(env, invocation));
+    }
+
+    /// Enters the engine's next command in the table.
+    pub(super) fn watch(&mut self, goal: Goal) {
+        let task = (self.commands.engine.watch_next(), goal);
+        self.running
+            .tasks
+            .push(Row::new(task, self.macros.has_begun()));
+    }
+
+    fn on_ended(
+        &mut self,
+        ws: &mut Workspace,
+        ticket: Ticket,
+        focused: Option<ViewId>,
+        error: Option<&str>,
+    ) {
+        let tasks = &mut self.running.tasks;
+        let Some(row) = tasks.extract_if(.., |row| row.command.0 == ticket).next() else {
+            return;
+        };
+        let cause = error.and_then(|error| error.lines().next());
+        if row.is_played && error.is_some() {
+            self.gate.queue.unwind();
+        }
+        match (row.command.1, cause) {
+            (Goal::Argument, _) => self.startup.on_opened(ws, focused, cause),
+            _ if focused.is_some() || row.interest != Interest::Awaited => {}
+            (goal, Some(cause)) => self.miss_goal(ws, goal, cause),
+            (goal @ Goal::Window(Target::Program), None) => {
+                self.miss_goal(ws, goal, "no terminal was opened");
+            }
+            (_, None) => {}
+        }
+    }
+
+    /// Refuses the keys that were meant for something that a command has failed to show.
+    pub(super) fn miss_goal(&mut self, ws: &mut Workspace, goal: Goal, cause: &str) {
+        let keymap = &self.bindings.keymap;
+        match goal {
+            Goal::Window(target) => {
+                self.gate.queue.unwind();
+                self.gate.refuse(ws, keymap, target, cause);
+                self.gate.fail(ws.now, target, cause.into());
+            }
+            // Running out of locations is routine, so later keys need no pause.
+            Goal::Location if !self.gate.typed(keymap).is_empty() => {
+                self.gate.refuse(ws, keymap, Target::at(ws), cause);
+            }
+            Goal::Tool => self.overlays.dialogs.on_refused(cause),
+            Goal::Location | Goal::Unknown | Goal::Argument => {}
+        }
+    }
+
+    /// Resumes a command that has waited for the lease of a view, unless it has lost that view.
+    pub(super) fn resume_with_lease(
+        &mut self,
+        ws: &mut Workspace,
+        ticket: Ticket,
+        view: Option<ViewId>,
+    ) {
+        let result = match view {
+            Some(_) => Ok(()),
+            None if ws.session.client.can_lead() => Err("its window was closed"),
+            None => Err("another UI took over"),
+        };
+        let result = result.map_err(|why| format!("the command was interrupted: {why}"));
+        self.call_engine(ws, |engine, env| engine.resume(env, ticket, result));
+    }
+
+    pub(crate) fn call_engine(
+        &mut self,
+        ws: &mut Workspace,
+        call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<exec::Effect>,
+    ) {
+        if let Some(term) = self.terminal.take_used() {
+            self.commands.engine.forget_warning(term.text());
+        }
+        if ws.session.is_attached() {
+            let effects = self.commands.call(ws, call);
+            self.route_effects(ws, effects);
+        }
+    }
+
+    pub(crate) fn route_effects(&mut self, ws: &mut Workspace, effects: Vec<exec::Effect>) {
+        for effect in effects {
+            self.watch_for_call(ws, &effect);
+            let Some(effect) = self.commands.apply(ws, effect) else {
+                continue;
+            };
+            match effect {
+                exec::Effect::Job(job) => {
+                    self.call_engine(ws, |engine, env| engine.job_done(env, job.run()));
+                }
+                exec::Effect::AwaitLease { ticket, view, .. } => {
+                    let result = pending::push(ws, view, Task::Lease(ticket));
+                    self.conclude_late(ws, result, false);
+                }
+                exec::Effect::Ended {
+                    ticket,
+                    focused,
+                    result,
+                } => self.on_ended(ws, ticket, focused, result.err().as_deref()),
+                exec::Effect::SelectEach {
+                    view,
+                    version,
+                    spans,
+                } => editor::select_each(ws, view, version, spans),
+                exec::Effect::Stepped {
+                    view,
+                    group,
+                    is_undo,
+                } => {
+                    self.overlays.assist.after_undo(group);
+                    self.macros.after_undo(ws);
+                    self.editor.after_undo(ws, view, group, is_undo);
+                    self.vim.after_undo(ws, view, group);
+                }
+                exec::Effect::Type { view, term, bytes } => {
+                    let result = self.terminal.send(ws, view, term, &bytes);
+                    self.conclude_late(ws, result, self.macros.has_begun());
+                }
+                // Held keys would have closed the question.
+                exec::Effect::Confirm {
+                    line,
+                    danger,
+                    invocation,
+                } if self.gate.is_empty() => {
+                    let question = Question::before_running(line, danger, invocation);
+                    self.overlays.trust.ask(question);
+                }
+                exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
+                exec::Effect::Ui {
+                    view, ref command, ..
+                } if self.clipboard.is_stale(ws) && reads_clipboard(ws, view, command) => {
+                    self.await_clipboard(ws, Paste::Command(Box::new(effect)));
+                }
+                exec::Effect::Ui {
+                    ticket,
+                    view,
+                    command,
+                } => {
+                    let result = self.route_ui_command(ws, view, command);
+                    let result = result.map_err(|failure| failure.to_string());
+                    self.call_engine(ws, |engine, env| engine.resume(env, ticket, result));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn route_ui_command(&mut self, ws: &mut Workspace, view: ViewId, command: UiCommand) -> Result {
+        match command {
+            UiCommand::Cut => self.route(ws, Some(Intent::Edit(view, Edit::Cut)))?,
+            UiCommand::Snarf => self.route(ws, Some(Intent::Edit(view, Edit::Copy)))?,
+            UiCommand::Paste => self.route(ws, Some(Intent::Edit(view, Edit::ACME_PASTE)))?,
+            UiCommand::Send(text) => {
+                let next = self
+                    .terminal
+                    .send_line(ws, view, &text, self.clipboard.text())?;
+                self.route(ws, next)?;
+            }
+            UiCommand::Theme(name) if name.is_empty() => {
+                self.overlays.dialogs.show_themes(ws, self.themes.list());
+            }
+            UiCommand::Theme(name) => self.themes.choose(ws, &name)?,
+            UiCommand::Exit => {
+                self.exit_guard
+                    .exit(ws, &mut self.commands.engine, &self.recovery)?;
+            }
+            UiCommand::Keys => self.show_keys(ws)?,
+            UiCommand::Help(topic) => {
+                let (help, config) = self.help();
+                help.show(ws, config, &topic)?;
+            }
+            UiCommand::Palette => self.overlays.dialogs.show_palette(ws, &self.bindings),
+            UiCommand::Windows => self.overlays.dialogs.show_windows(ws),
+            UiCommand::Sessions(name) => self.overlays.dialogs.show_sessions(ws, &name),
+            UiCommand::Preview => self.media.toggle_preview(ws, view)?,
+            UiCommand::Follow(name) => {
+                let is_chosen = self.follow.start(ws, &name)?;
+                if !is_chosen {
+                    self.overlays.dialogs.show_peers(ws);
+                }
+            }
+            UiCommand::Notices => self.notices.show(ws)?,
+            UiCommand::OpenUrl(url) => {
+                ws.info(format!("opening {url}"));
+                ws.effects.push(Effect::OpenUrl(url));
+            }
+            UiCommand::Grants => questions::show_grants(ws)?,
+            other => return fail(format!("this UI does not support {other:?}")),
+        }
+        Ok(())
+    }
+}
+
+fn reads_clipboard(ws: &Workspace, view: ViewId, command: &UiCommand) -> bool {
+    match command {
+        UiCommand::Paste => true,
+        UiCommand::Send(text) => {
+            text.is_empty() && terminal::selection_to_send(ws, view).is_empty()
+        }
+        _ => false,
+    }
+}

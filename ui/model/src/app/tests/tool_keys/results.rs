@@ -1,0 +1,169 @@
+//! The keys and macros that follow a tool's command when it is slow, fails or hangs.
+
+use apex_core::protocol::v2::extension::overlay::{Obstacle, Picker};
+
+use super::*;
+
+impl Rig {
+    /// Binds F12 to another command.
+    fn with_command(name: &str) -> Self {
+        let mut rig = Self::new("|");
+        rig.set(COMMAND.at(name).set(("t", "does it")));
+        rig.set(TOOL_KEYS.at("t").set(vec![("F12", name)]));
+        rig
+    }
+
+    fn with_picker() -> Self {
+        let mut rig = Self::new("|");
+        rig.world.set("tool.t.overlay-commands", "Go");
+        rig
+    }
+
+    fn open_picker(&mut self, id: u64, title: &str) {
+        let picker = Picker {
+            title: title.into(),
+            ..Picker::default()
+        };
+        self.send(ToUi::Overlay(self.tool, Update::Picker(id, picker)));
+    }
+
+    fn end(&mut self, request: RequestId, name: &str) {
+        self.send(ToUi::Overlay(
+            self.tool,
+            Update::CommandFinished(name.into()),
+        ));
+        self.send(ToUi::Step {
+            request,
+            after: None,
+            step: Step::Finish,
+        });
+    }
+}
+
+#[test]
+fn a_save_waits_for_a_formatter_and_for_the_one_that_replaces_it() {
+    for save in ["key Ctrl-S", "key F8\ntype Putall\\n"] {
+        let mut rig = Rig::with_command("Format");
+        rig.set(COMMAND.at("Fmt").set(("t", "formats")));
+        rig.world
+            .act(0, &format!("type a\nkey F12\n{save}\ntype b\nwait 4000"));
+        let first = rig.origin().request;
+        let blocked = Update::CommandBlocked {
+            name: "Format".into(),
+            error: "no server".into(),
+            obstacle: Obstacle::Unsupported,
+        };
+        rig.send(ToUi::Overlay(rig.tool, blocked));
+        rig.end(first, "Format");
+        rig.world.pass(4000);
+        let list = rig.origin().selections.unwrap();
+        rig.propose(Change::Edit {
+            buffer: list.buffer,
+            base: list.version,
+            splices: vec![Splice::new(Span::at(0), "tool ")],
+        });
+        assert_eq!(rig.step(Some(rig.proposal), Step::Finish), "tool ab|");
+        assert_eq!(rig.world.disk["/t/a.txt"], "tool a");
+    }
+}
+
+#[test]
+fn only_its_own_failure_stops_a_macro_and_typed_keys_go_on() {
+    for (fails, expected) in [(true, "mx|"), (false, "mmx|")] {
+        let mut rig = Rig::new("|");
+        rig.keys("Alt-H q F12 m Alt-H q");
+        rig.finish();
+        rig.keys("Alt-H p x");
+        rig.world.event(0, Event::Failed("unrelated".into()));
+        if fails {
+            rig.step(None, Step::Fail);
+        }
+        assert_eq!(rig.finish(), expected);
+    }
+}
+
+#[test]
+fn a_hung_tools_keys_have_their_usual_meaning_until_it_answers() {
+    let mut rig = Rig::new("|");
+    rig.bind_here(&["Enter=Go"]);
+    rig.keys("Enter a Enter b");
+    rig.world.pass(4999);
+    assert_eq!(rig.shown(), "|");
+    rig.world.pass(1);
+    assert!(rig.world.status(0).starts_with("t has not answered Go"));
+    assert_eq!(rig.keys("Enter"), "\na\nb\n|");
+    assert_eq!(rig.world.status(0), "[t is hung]");
+    rig.step(None, Step::Action("newline".into()));
+    rig.finish();
+    assert_eq!(rig.keys("Enter"), "\na\nb\n|");
+    assert_eq!(rig.commands(), ["Go", "Go"]);
+}
+
+#[test]
+fn keys_for_a_hung_tools_jump_or_mode_are_refused() {
+    for has_mode in [false, true] {
+        let mut rig = Rig::with_command("Def");
+        if has_mode {
+            rig.enter_mode(&["F12=Go", "i=>"]);
+        }
+        rig.keys("F12 i x");
+        rig.world.pass(5000);
+        assert_eq!(rig.keys("y"), "|");
+        assert!(rig.world.status(0).contains("t has not answered"));
+        assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ix"));
+    }
+}
+
+#[test]
+fn a_stalled_link_is_no_hung_tool() {
+    let mut rig = Rig::new("|");
+    rig.keys("F12 x");
+    rig.world.now = rig.world.now.after(60_000);
+    rig.world.update(0, Event::Due);
+    assert_eq!(rig.step(None, Step::Action("newline".into())), "\n|");
+    assert_eq!(rig.finish(), "\nx|");
+}
+
+#[test]
+fn a_command_that_the_daemon_refuses_holds_no_keys() {
+    for (mut rig, expected) in [(Rig::new("|"), "x|"), (Rig::with_picker(), "|")] {
+        rig.world.update(0, Event::Input(key("F12")));
+        rig.world.sent(0);
+        let request = rig.origin().request;
+        let answer = Err(ErrorMessage::new(ErrorCode::Limit, "too many"));
+        rig.world
+            .event(0, Event::Message(ServerMessage::Reply { request, answer }));
+        assert_eq!(rig.keys("x"), expected);
+        assert!(!rig.world.uis[0].app.holds_input());
+    }
+}
+
+#[test]
+fn the_answers_to_a_cancelled_command_do_not_reach_the_next_picker() {
+    for opens_picker in [true, false] {
+        let mut rig = Rig::with_picker();
+        rig.keys("F12");
+        let first = rig.origin().request;
+        rig.keys("Esc F12 q");
+        if opens_picker {
+            rig.open_picker(1, "first");
+        }
+        rig.end(first, "Go");
+        assert!(rig.world.screen_has("waiting for the tool"));
+        rig.open_picker(2, "second");
+        assert!(rig.world.screen_has("second") && rig.world.screen_has("> q"));
+    }
+}
+
+#[test]
+fn a_cancelled_command_that_is_never_answered_costs_at_most_one_picker() {
+    let mut rig = Rig::with_picker();
+    rig.keys("F12");
+    for id in [1, 2] {
+        rig.keys("Esc F12");
+        rig.open_picker(id, "list");
+        rig.end(rig.origin().request, "Go");
+    }
+    rig.keys("q");
+    assert!(rig.world.screen_has("> q"));
+}
