@@ -6,6 +6,8 @@
 
 mod builtins;
 mod call;
+#[doc(hidden)]
+pub mod causes;
 mod consent;
 mod context;
 mod dispatch;
@@ -16,6 +18,8 @@ mod error;
 pub mod escapes;
 mod invocation;
 mod job;
+#[doc(hidden)]
+pub mod keyboard;
 mod kind;
 mod location;
 mod origin;

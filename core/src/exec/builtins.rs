@@ -17,5 +17,6 @@ mod plumbing;
 pub(super) mod reapply;
 pub(super) mod settings;
 pub(super) mod shell;
+pub(super) mod show;
 pub(super) mod tools;
 pub(super) mod windows;

@@ -11,10 +11,12 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
+use super::causes::Background;
 use super::effect::{Effect, Ticket, UiCommand};
 use super::env::{Driver, Env};
 use super::error::{Error, OFFLINE, Result, Severity};
 use super::job::{Job, Value};
+use super::keyboard::Right;
 use super::kind::Kind;
 use super::output::Output;
 use super::question::Question;
@@ -144,11 +146,12 @@ pub(crate) struct Task {
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.
     pub(crate) moves_focus: bool,
+    pub(crate) right: Right,
     /// Whether it runs an `Edit` script or a pipe.
     pub(crate) is_editing: bool,
     /// Set if the driver waits for [`Effect::Ended`].
     ticket: Option<Ticket>,
-    focused: Option<ViewId>,
+    pub(crate) focused: Option<ViewId>,
     pub(crate) monitor: Monitor,
     pub(super) started: Millis,
     pub(super) wait_count: usize,
@@ -260,6 +263,9 @@ impl<'a> Context<'a> {
         task.ticket = ticket;
         task.directory = self.env.directory(view);
         task.started = self.env.now;
+        if let Some(causes) = &self.env.causes {
+            task.right = causes.keyboard.direct();
+        }
         let body = self.env.body(view).ok();
         task.buffer = body.and_then(|body| self.env.state().buffer_of(body));
         task.is_private = task
@@ -520,13 +526,27 @@ impl Context<'_> {
             let message = format!("{} needs a UI; start one with `apex`", self.task().title);
             return Err(Error::alert(message));
         }
+        if !command.takes_keyboard() {
+            self.pass_to_ui(view, command);
+            return Ok(());
+        }
+        self.ask_keyboard(move |cx, is_allowed| {
+            if is_allowed {
+                cx.pass_to_ui(view, command);
+            } else {
+                cx.fail_script("the command did not run");
+            }
+            Ok(())
+        })
+    }
+
+    fn pass_to_ui(&mut self, view: ViewId, command: UiCommand) {
         let ticket = Ticket(self.wait_for_driver(Wait::Driver(Box::new(|_, ()| Ok(())))));
         self.emit(Effect::Ui {
             ticket,
             view,
             command,
         });
-        Ok(())
     }
 
     /// Runs `work` as a cancellable job and continues with its result.
@@ -580,6 +600,10 @@ impl Context<'_> {
             return Err(Error::alert(OFFLINE));
         }
         let id = self.next_request();
+        let right = self.task().right;
+        if let Some(causes) = &mut self.env.causes {
+            causes.keyboard.note_request(right, id);
+        }
         let pending = PendingRequest {
             purpose,
             process: None,
@@ -803,8 +827,61 @@ impl Context<'_> {
         self.propose(vec![Change::Append { name, text }]);
     }
 
-    /// Focuses a view and makes at least `rows` rows of it visible.
+    /// Continues when it is known whether the task may take the keyboard.
+    pub(crate) fn ask_keyboard(&mut self, then: impl ThenWith<bool>) -> Result {
+        let right = self.task().right;
+        let is_known = move |env: &Env<'_>| env.allows(right).is_ok();
+        self.until(self.env.allows(right).err(), is_known, move |cx| {
+            let is_allowed = cx.env.allows(right) == Ok(true);
+            then(cx, is_allowed)
+        })
+    }
+
+    /// Tells a script, but not the user, that its command was denied the keyboard.
+    pub(crate) fn fail_script(&mut self, result: &str) {
+        if self.task().script.is_some() {
+            let message = format!("{result}, because the user is typing; try again later");
+            let error = ErrorMessage::new(ErrorCode::Retry, message);
+            self.task().report.error.get_or_insert(error);
+        }
+    }
+
+    /// Has the UI mention a window that was denied the keyboard.
+    pub(crate) fn leave_in_background(&mut self, view: ViewId, line: Option<u64>) {
+        if let Some((causes, window)) = self.env.causes.as_mut().zip(view.window()) {
+            let since = self.env.now;
+            causes.background = Some(Background {
+                window,
+                line,
+                since,
+            });
+        }
+    }
+
+    /// Logs the user's focus again, after a proposal has moved the session's.
+    pub(crate) fn restore_focus(&mut self) -> Result {
+        let focus = self.env.focus.filter(|it| self.env.buffer(*it).is_ok());
+        if focus.is_some() && self.env.is_leading() {
+            windows::focus(self.env.node_mut(), focus)?;
+        }
+        Ok(())
+    }
+
+    /// Focuses a view and makes at least `rows` rows of it visible, if the task may.
     pub(crate) fn focus(&mut self, view: ViewId, rows: u16) -> Result {
+        if self.env.focus == Some(view) {
+            return self.move_focus(view, rows);
+        }
+        self.ask_keyboard(move |cx, is_allowed| {
+            if is_allowed && cx.env.buffer(view).is_ok() {
+                return cx.move_focus(view, rows);
+            }
+            cx.leave_in_background(view, None);
+            cx.restore_focus()
+        })
+    }
+
+    fn move_focus(&mut self, view: ViewId, rows: u16) -> Result {
         if self.env.is_leading() {
             windows::focus(self.env.node_mut(), Some(view))?;
         }

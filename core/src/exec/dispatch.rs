@@ -7,7 +7,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::builtins::open::{self, Target};
-use super::builtins::{edit, files, history, look, shell, tools};
+use super::builtins::{edit, files, history, look, shell, show, tools};
 use super::call::Call;
 use super::consent;
 use super::context::Context;
@@ -22,11 +22,11 @@ use super::table::{self, Completion};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Exec};
+use crate::model::proposal::Change;
 use crate::replica::judge::FollowUp;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::windows::{self, tags};
 use crate::sam::address::user::is_address;
-use crate::sam::regexp::Dialect;
 use crate::text::Span;
 use crate::text::lines::LineEnding;
 use crate::text::name;
@@ -146,31 +146,27 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
 
 /// Does the part of an accepted proposal that needs the host.
 pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
-    cx.spawn(ViewId::Top, |cx| match follow_up {
+    let causes = cx.env.causes.as_ref();
+    let right = causes.map(|it| it.proposed).unwrap_or_default();
+    cx.spawn(ViewId::Top, |cx| match follow_up.clone() {
         FollowUp::Put {
             buffer,
             version,
             cause,
         } => {
             // If the user has typed since, the next Put saves it.
-            if cx.env.state().buffer(*buffer).map(Buffer::version) != Some(*version) {
+            if cx.env.state().buffer(buffer).map(Buffer::version) != Some(version) {
                 return Ok(());
             }
-            files::write(cx, Save::new(cx.env.state(), *buffer, *cause))
+            files::write(cx, Save::new(cx.env.state(), buffer, cause))
         }
-        FollowUp::Get(buffer) => files::reload(cx, *buffer),
-        FollowUp::Open { path, address } => {
-            let target = Target {
-                dialect: Some(Dialect::Raw),
-                ..Target::at(address)
-            };
-            open::open(cx, "/", path, target)
-        }
-        FollowUp::Look { window, text } => look::look_for_tool(cx, ViewId::Body(*window), text),
+        FollowUp::Get(buffer) => files::reload(cx, buffer),
+        FollowUp::Open { path, address } => show::follow(cx, right, Change::Open { path, address }),
+        FollowUp::Look { window, text } => show::follow(cx, right, Change::Look { window, text }),
     });
 }
 
-/// Reports the commands that seemed to succeed, but reached the daemon after their leases were gone.
+/// Reports commands that seemed to succeed, but reached the daemon after their leases were gone.
 pub(super) fn report_reverted(cx: &mut Context<'_>) {
     let changes = windows::take_reverted(cx.env.node_mut());
     if changes.is_empty() {
@@ -185,6 +181,15 @@ pub(super) fn report_reverted(cx: &mut Context<'_>) {
         cx.print(&message, false);
         Err(Error::alert(message))
     });
+}
+
+/// Follows the other changes that have asked for the keyboard.
+pub(super) fn follow_moves(cx: &mut Context<'_>) {
+    let causes = cx.env.causes.as_mut();
+    let moves = causes.map(|it| core::mem::take(&mut it.moves));
+    for (right, change) in moves.unwrap_or_default() {
+        cx.spawn(ViewId::Top, |cx| show::follow(cx, right, change));
+    }
 }
 
 fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) -> Result {

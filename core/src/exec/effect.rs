@@ -53,6 +53,30 @@ pub enum UiCommand {
     Preview,
 }
 
+impl UiCommand {
+    /// Returns whether it may focus a window or open a dialog.
+    pub(super) const fn takes_keyboard(&self) -> bool {
+        match self {
+            Self::Theme(name) => name.is_empty(),
+            Self::Keys
+            | Self::Grants
+            | Self::Help(_)
+            | Self::Palette
+            | Self::Windows
+            | Self::Sessions(_)
+            | Self::Follow(_)
+            | Self::Preview => true,
+            Self::Cut
+            | Self::Snarf
+            | Self::Paste
+            | Self::Send(_)
+            | Self::Exit
+            | Self::Notices
+            | Self::OpenUrl(_) => false,
+        }
+    }
+}
+
 /// An action for the driver. Effects must be applied in order, before any further input.
 #[derive(Debug)]
 #[non_exhaustive]

@@ -68,7 +68,8 @@ impl Engine {
     #[doc(hidden)]
     #[must_use]
     pub fn holds_keys(&self, ticket: Ticket) -> bool {
-        let Some(task) = self.runtime.tasks.get(&ticket.0) else {
+        let task = self.runtime.tasks.get(&ticket.0);
+        let Some(task) = task.filter(|it| it.right.is_expected()) else {
             return false;
         };
         let mut waits = self
@@ -146,6 +147,7 @@ impl Engine {
     /// Resumes commands that wait for the session to change or for [`Self::deadline`].
     pub fn poll(&mut self, env: Env<'_>) -> Vec<Effect> {
         self.enter(env, |cx| {
+            dispatch::follow_moves(cx);
             show_new_output(cx);
             files::resume_saves(cx);
             dispatch::report_reverted(cx);
@@ -302,7 +304,8 @@ impl Engine {
             let opens = matches!(wait, Wait::Request(it) if it.purpose == Purpose::Open);
             // While it waits for a lease, keys for that buffer queue behind it instead.
             let moves = task.moves_focus && !matches!(wait, Wait::Driver(_));
-            (task.script.is_none() && (opens || moves)).then_some(*id)
+            let is_expected = task.script.is_none() && task.right.is_expected();
+            (is_expected && (opens || moves)).then_some(*id)
         })
     }
 

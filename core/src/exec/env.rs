@@ -5,7 +5,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::causes::Causes;
 use super::error::{Error, OFFLINE, Result};
+use super::keyboard::Right;
 use crate::ids::{BufferId, Millis, SERVER, Shard, TermId, ViewId, WindowId};
 use crate::model::buffer::{Buffer, View};
 use crate::model::state::State;
@@ -47,6 +49,9 @@ pub struct Env<'a> {
     /// Internal: whether text from a file's body needs the user's consent if it could do harm.
     #[doc(hidden)]
     pub asks_first: bool,
+    /// Internal: without it, every command may take the keyboard.
+    #[doc(hidden)]
+    pub causes: Option<&'a mut Causes>,
 }
 
 impl<'a> Env<'a> {
@@ -77,6 +82,7 @@ impl<'a> Env<'a> {
             has_extensions: true,
             last_column_width: u16::MAX,
             asks_first: false,
+            causes: None,
         }
     }
 
@@ -96,6 +102,22 @@ impl<'a> Env<'a> {
 
     pub(super) fn state(&self) -> &State {
         self.node().state()
+    }
+
+    /// Returns whether a right allows taking the keyboard, or else when that will be known.
+    pub(super) fn allows(&self, right: Right) -> Result<bool, Millis> {
+        let causes = self.causes.as_ref();
+        causes.map_or(Ok(true), |it| it.keyboard.allows(right, self.now))
+    }
+
+    /// Returns the right of the script's command that has just arrived.
+    pub(super) fn take_right(&mut self) -> Right {
+        if let Driver::Client(client) = &self.driver
+            && let Some((causes, node)) = self.causes.as_mut().zip(client.node())
+        {
+            return causes.take_right(node);
+        }
+        Right::default()
     }
 
     pub(super) const fn has_ui(&self) -> bool {

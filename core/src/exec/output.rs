@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use super::causes::Writer;
 use super::env::Env;
 use super::origin::Commands;
 use crate::ids::{BufferId, Version, ViewId};
@@ -111,7 +112,12 @@ impl Output {
         unshown.find_map(|run| {
             let id = env.state().buffer_named(&run.window)?;
             let window = windows::window_of_buffer(env.node(), id)?;
-            run.is_shown = env.state().buffer(id).map(Buffer::version) != run.before;
+            let version = env.state().buffer(id).map(Buffer::version);
+            let writer = env.causes.as_ref().and_then(|it| it.writer(&run.window));
+            if writer == Some(Writer::Foreign) {
+                run.before = version;
+            }
+            run.is_shown = version != run.before;
             run.is_shown.then_some(ViewId::Body(window))
         })
     }

@@ -50,6 +50,7 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
     let view = ViewId::Body(window);
     cx.spawn(view, |cx| {
         cx.task().script = Some(id);
+        cx.task().right = cx.env.take_right();
         let (buffer, _) = cx.env.buffer(view)?;
         let run = move |cx: &mut Context<'_>| {
             if !cx.env.is_leading() {

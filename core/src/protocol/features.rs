@@ -78,10 +78,13 @@ pub enum Feature {
     /// Internal: the daemon defers bulk data for a UI that asks for it.
     #[doc(hidden)]
     Feed,
+    /// Internal: the daemon tells UIs which command has caused a proposal or a notice.
+    #[doc(hidden)]
+    Causes,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 25] = [
+const NAMES: [(Feature, &str); 26] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -107,6 +110,7 @@ const NAMES: [(Feature, &str); 25] = [
     (Feature::Heartbeat, "heartbeat"),
     (Feature::Compression, "compression"),
     (Feature::Feed, "feed"),
+    (Feature::Causes, "causes"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -284,6 +284,9 @@ pub enum CommandRequest {
     ToolDetached(ExecId),
     /// From a hosted tool: this command and all earlier ones will not be reported.
     ToolInterrupted(ExecId),
+    /// Internal: from a hosted tool, the command that its next messages serve. There is no reply.
+    #[doc(hidden)]
+    ToolServes(Option<ExecId>),
 }
 
 /// A request to tools, or from a hosted tool about its own resources.

@@ -17,10 +17,13 @@
 //! | `marks` | Do the replicas agree? |
 //!
 //! The coordination of entries, proposals and leases is in this file. The rest is in `connections`,
-//! `deferred`, `handover`, `recovery`, `successors`, `tool_leases`, `requests` and `queries`.
+//! `attribution`, `deferred`, `handover`, `recovery`, `successors`, `tool_leases`, `requests`
+//! and `queries`.
 
 mod attachments;
+mod attribution;
 mod catch_up;
+mod causes;
 mod connections;
 mod deferred;
 mod durability;
@@ -47,6 +50,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use self::attachments::{Attachments, Role};
+use self::causes::Causes;
 use self::durability::Durability;
 use self::leases::{LeaseChange, Leases};
 use self::liveness::Liveness;
@@ -112,6 +116,7 @@ pub struct Authority {
     liveness: Liveness,
     round_trips: RoundTrips,
     proposals: Proposals,
+    causes: Causes,
     mirrors: Mirrors,
     durability: Durability,
     reservations: Reservations,
@@ -157,6 +162,7 @@ impl Authority {
             liveness: Liveness::default(),
             round_trips: RoundTrips::default(),
             proposals: Proposals::default(),
+            causes: Causes::default(),
             mirrors: Mirrors::default(),
             durability: Durability::after(Place::default()),
             reservations: Reservations::new(),
@@ -328,7 +334,7 @@ impl Authority {
                 }
             }
             ClientMessage::MetaRequest { request, op } => {
-                let answer = self.meta_request(from, op);
+                let answer = self.meta_request(from, request, op, out);
                 self.detach_predecessors(now, from, out);
                 let asker = Asker {
                     connection: Some(connection),
@@ -499,6 +505,7 @@ impl Authority {
             atomicity: Atomicity::All,
             changes,
         };
+        self.attribute_proposal(&proposal);
         self.proposals.enqueue(now, proposal);
         self.settle(now, out);
         id
@@ -514,6 +521,7 @@ impl Authority {
         let (id, is_watcher) = (proposal.id, self.is_watcher(author));
         self.mirrors
             .clear_forked_bases(author, &mut proposal.changes);
+        self.attribute_proposal(&proposal);
         if let Some(outcome) = self.proposals.submit(now, author, is_watcher, proposal) {
             self.send_outcome(Origin { author, id }, outcome, out);
         }
@@ -522,7 +530,7 @@ impl Authority {
     fn route(&mut self, now: Millis, queue: Vec<Part>, out: &mut Vec<Output>) {
         let mut blocked = Blocked::default();
         for part in queue {
-            if self.gather(&part) || self.awaits_deferred(&part) {
+            if self.gather_for_cause(&part) || self.gather(&part) || self.awaits_deferred(&part) {
                 blocked.add(&self.node, &part);
                 self.proposals.keep_queued(part);
                 continue;
@@ -543,6 +551,7 @@ impl Authority {
                             self.finish(&part, Err(refusal), out);
                             continue;
                         }
+                        self.announce_part(&part, leader, out);
                         let message = ServerMessage::Propose(self.adapt_to_deferred(leader, &part));
                         out.push(Output::Send(connection, message));
                         self.mirrors.note_sent(leader, part.origin());
@@ -567,6 +576,7 @@ impl Authority {
 
     /// Decides a part whose shards the daemon leads.
     fn decide(&mut self, part: &Part, out: &mut Vec<Output>) {
+        self.announce_part(part, SERVER, out);
         let (outcome, follow_ups) = judge::decide(&mut self.node, part.proposal());
         // The author must have the entries by the time that it gets the outcome.
         self.publish(out);
@@ -608,6 +618,7 @@ impl Authority {
 
     /// Sends an outcome once the journal is synced. A disconnected author gets it when it resends.
     fn send_outcome(&mut self, origin: Origin, outcome: Outcome, out: &mut Vec<Output>) {
+        self.causes.proposals.remove(&origin);
         let Origin { author, id } = origin;
         let output = match self.attachments.connection_of(author) {
             Some(to) => Output::Send(to, ServerMessage::ProposeResult { id, outcome }),

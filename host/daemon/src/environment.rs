@@ -56,6 +56,7 @@ const PROCESS_VARIABLES: &[&str] = &[
     "acmeaddr",
     "samfile",
     "winid",
+    crate::caller::VARIABLE,
     systemd::NOTIFY_VARIABLE,
 ];
 

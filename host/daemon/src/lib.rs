@@ -30,6 +30,9 @@ pub mod project;
 mod locate;
 
 #[doc(hidden)]
+pub mod caller;
+
+#[doc(hidden)]
 pub mod environment;
 
 #[doc(hidden)]

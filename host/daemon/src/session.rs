@@ -6,6 +6,7 @@
 //! session, and its unsaved text is rescued.
 
 mod batching;
+mod callers;
 mod clients;
 mod config;
 mod context;
@@ -39,6 +40,7 @@ use apex_core::replica::authority::{Authority, Output};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, yield_now};
 
+use self::callers::Callers;
 pub(crate) use self::config::{Config, Origin};
 use self::context::Context;
 use self::project_settings::ProjectSettings;
@@ -99,6 +101,7 @@ struct Session {
     processes: Processes,
     terminals: Terminals,
     commands: Commands,
+    callers: Callers,
     tools: Tools,
     presence: Presence,
     viewers: Viewers,
@@ -165,6 +168,7 @@ impl Session {
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             presence,
             viewers: Viewers::default(),
+            callers: Callers::default(),
             waiters: Waiters::new(ctx.state()),
             commands,
             ctx,
@@ -353,6 +357,7 @@ impl Session {
                 plumbing::refresh(ctx, &self.config.settings_path);
                 ctx.clients.connect(connection, peer);
             }
+            Input::Caller(connection, caller) => self.callers.connect(connection, caller),
             Input::Messages(connection, messages) => {
                 self.active_at = now;
                 for message in messages {
@@ -445,9 +450,7 @@ impl Session {
             }
         }
         let ctx = &mut self.ctx;
-        if let ClientMessage::Propose(proposal) = &message {
-            self.commands.before_proposal(ctx, connection, proposal);
-        }
+        self.callers.attribute(ctx, &self.terminals, connection);
         if !self.commands.intercept(ctx, connection, &message) {
             ctx.authority
                 .replicate(now, (connection, secret), message, &mut ctx.out);
@@ -460,6 +463,10 @@ impl Session {
 
     /// Serves a client's request, if its attachment may make it.
     fn admit(&mut self, mut reply: Reply, request: Request) {
+        if let Some(connection) = reply.connection() {
+            self.callers
+                .attribute(&mut self.ctx, &self.terminals, connection);
+        }
         let authority = &self.ctx.authority;
         let Some(from) = reply
             .connection()
@@ -582,6 +589,7 @@ impl Session {
     fn unsubscribe(&mut self, connection: ConnectionId) {
         self.presence.disconnect(&self.ctx, connection);
         self.viewers.disconnect(connection);
+        self.callers.disconnect(connection);
         for (topic, subscriber) in self.ctx.subscriptions.disconnect(connection) {
             if topic == Topic::ToolChannel {
                 self.tools.unsubscribed(subscriber.attachment);
@@ -797,6 +805,7 @@ const fn needs_journal(input: &Input) -> bool {
     match input {
         Input::Request(_, request) => !matches!(request, Request::Inspect(..)),
         Input::Connect(..)
+        | Input::Caller(..)
         | Input::Messages(..)
         | Input::Drained(_)
         | Input::Disconnect(_)

@@ -103,25 +103,11 @@ pub(super) async fn run(
     }
     let directory = apex_client::path::name_of(&context.directory);
     let name = format!("{}/-{name}", directory.trim_end_matches('/'));
-    let name = free_name(following.node().state(), name);
-    let (text, column) = (String::new(), None);
-    let landed = following
-        .propose(vec![Change::Board { name, text, column }])
-        .await?;
-    let made = landed.first().and_then(|l| Some((l.buffer?, l.window?)));
-    let (buffer, window) = made.ok_or(CliError::Unexpected("the request for a window"))?;
+    let (buffer, window) = make_window(&mut following, &name, output).await?;
     // Whoever asked for it types there next.
     let address = String::new();
     let show = Change::Show { buffer, address };
     following.propose(vec![show]).await?;
-    let listen = Request::ListenToWindow(window);
-    if let Err(error) = following.ask_extension("the input request", listen).await {
-        output.line(format_args!(
-            "win: password prompts will not work: {}",
-            error.words()
-        ))?;
-        output.flush()?;
-    }
     command.cwd(&context.directory);
     command.env("TERM", "dumb");
     command.env("winid", window.to_string());
@@ -153,6 +139,35 @@ pub(super) async fn run(
     let freed = freed.and(win.publish_mode(None).await);
     let left = win.following.leave().await;
     attended.and(freed).and(left)
+}
+
+/// Makes a window, and subscribes to its input.
+async fn make_window(
+    following: &mut Following,
+    name: &str,
+    output: &mut Output,
+) -> Result<(BufferId, WindowId), CliError> {
+    loop {
+        // Another `apex win` may choose the same name. Appending nothing leaves its text alone.
+        let name = free_name(following.node().state(), name.into());
+        let text = String::new();
+        let landed = following
+            .propose(vec![Change::Append { name, text }])
+            .await?;
+        let made = landed.first().and_then(|l| Some((l.buffer?, l.window?)));
+        let (buffer, window) = made.ok_or(CliError::Unexpected("the request for a window"))?;
+        let listen = Request::ListenToWindow(window);
+        match following.ask_extension("the input request", listen).await {
+            Ok(_) => {}
+            Err(CliError::Answer(error)) if error.code == ErrorCode::Denied => continue,
+            Err(error) => {
+                let why = error.words();
+                output.line(format_args!("win: password prompts will not work: {why}"))?;
+                output.flush()?;
+            }
+        }
+        return Ok((buffer, window));
+    }
 }
 
 /// Returns a name that no window has: each program has its own.

@@ -178,7 +178,8 @@ impl Step {
         };
         let shown = look::show(cx, &path, target);
         cx.join(move |cx| {
-            let Some(view) = cx.env.focus.filter(|_| cx.task().report.error.is_none()) else {
+            let task = cx.task();
+            let (Some(view), None) = (task.focused, &task.report.error) else {
                 return Ok(());
             };
             reveal_line(cx);

@@ -217,13 +217,24 @@ pub(super) fn locate(
     })
 }
 
+/// Selects a span and scrolls to it, unless that would move the cursor of someone who is typing.
 pub(super) fn reveal(cx: &mut Context<'_>, view: ViewId, at: Span) -> Result {
-    cx.select(view, at)?;
-    cx.emit(Effect::Reveal {
-        view,
-        at: Span::at(at.q0),
-    });
-    Ok(())
+    let revision = cx.env.node().revision(cx.env.buffer(view)?.0);
+    let anchor = Anchor::new(revision, at, Gravity::Left);
+    cx.ask_keyboard(move |cx, is_allowed| {
+        let at = anchor.get(cx.env.node());
+        if !is_allowed && cx.env.focus == Some(view) {
+            let text = cx.env.buffer(view)?.1.text();
+            let line = text.line_of(at.q0.min(text.len())) + 1;
+            cx.leave_in_background(view, Some(line));
+            cx.fail_script("nothing was selected");
+            return Ok(());
+        }
+        cx.select(view, at)?;
+        let at = Span::at(at.q0);
+        cx.emit(Effect::Reveal { view, at });
+        Ok(())
+    })
 }
 
 /// Replaces the part of a window's tag after the bar.

@@ -151,10 +151,13 @@ fn focus_win(cx: &mut Context<'_>, process: ProcessId, known: BTreeSet<WindowId>
         let windows = env.state().windows().map(|(id, _)| id);
         let mut added = windows.filter(|id| !known.contains(id)).map(ViewId::Body);
         added.find(|body| {
-            let name = env.buffer(*body).map_or("", |(_, buffer)| buffer.name());
-            name.rsplit('/')
-                .next()
-                .is_some_and(|it| it.starts_with('-'))
+            let Ok((id, buffer)) = env.buffer(*body) else {
+                return false;
+            };
+            // Another UI may be starting one too.
+            let is_own = env.causes.as_ref().is_none_or(|it| it.shown == Some(id));
+            let name = buffer.name().rsplit('/').next();
+            is_own && name.is_some_and(|it| it.starts_with('-'))
         })
     };
     let is_done = {

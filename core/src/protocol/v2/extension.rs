@@ -6,6 +6,8 @@
 
 pub mod agent;
 pub mod call;
+#[doc(hidden)]
+pub mod cause;
 pub mod channel;
 pub mod exec;
 #[doc(hidden)]

@@ -161,7 +161,7 @@ impl Authority {
         out: &mut Vec<Output>,
     ) {
         if let ClientMessage::MetaRequest { request, op } = message {
-            let answer = self.meta_request(SERVER, op);
+            let answer = self.meta_request(SERVER, request, op, out);
             self.reply(connection, request, answer, out);
         }
     }
@@ -170,13 +170,16 @@ impl Authority {
     pub(super) fn meta_request(
         &mut self,
         from: AttachmentId,
+        request: RequestId,
         mut op: MetaOp,
+        out: &mut Vec<Output>,
     ) -> Result<Answer, ErrorMessage> {
         let is_tool = self.is_tool(from);
         admit(&mut self.node, from, is_tool, &mut op)?;
         if let Err(error) = self.node.append_meta(op.clone()) {
             return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
         }
+        self.attribute_entry(from, request, &op, out);
         if let MetaOp::Setting { key, value } = op {
             // The setting no longer follows the file, even if its value is the same.
             let mark = FROM_FILE.at(&key);

@@ -16,6 +16,7 @@ use apex_core::replica::viewer::ViewerRequest;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::reply::{Peer, Reply};
+use crate::caller::Caller;
 use crate::mailbox::Mailbox;
 
 /// The most inputs from `SessionHandle::send` that wait for one session.
@@ -25,6 +26,8 @@ pub const SESSION_QUEUE_COUNT_MAX: usize = 1024;
 pub enum Input {
     /// A client has connected. Its first message is `Hello`. A hosted tool announces no features.
     Connect(ConnectionId, Peer, Option<Features>),
+    /// A client that has connected descends from one of the session's programs.
+    Caller(ConnectionId, Caller),
     /// The messages of one socket read or one tool call, in order.
     Messages(ConnectionId, Vec<ClientMessage>),
     Request(Reply, Request),

@@ -23,6 +23,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
 
 use super::viewer::Viewer;
+use crate::caller::Caller;
 use crate::channels::daemon::{self, DaemonHandle, IfMissing};
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::send_queue::{Next, SendQueue};
@@ -101,6 +102,7 @@ pub(crate) async fn serve(stream: UnixStream, daemon: DaemonHandle) {
         last_heartbeat: None,
         sharing: None,
         feed: None,
+        caller: None,
         session: None,
         origin: Origin::default(),
     };
@@ -165,6 +167,7 @@ struct Connection {
     sharing: Option<Reply>,
     /// The request by which a remote UI has asked for a feed.
     feed: Option<(Reply, Request)>,
+    caller: Option<Caller>,
     /// Set by `Hello`.
     session: Option<SessionHandle>,
     origin: Origin,
@@ -330,6 +333,9 @@ impl Connection {
         session
             .send(Input::Connect(self.id, peer, Some(features)))
             .await?;
+        if let Some(caller) = self.caller.filter(|it| it.session == session.id) {
+            session.send(Input::Caller(self.id, caller)).await?;
+        }
         if let Some(reply) = self.sharing.take() {
             session.send(Input::Request(reply, Request::Share)).await?;
         }
@@ -345,7 +351,10 @@ impl Connection {
     async fn request(&mut self, id: RequestId, request: Request) {
         let reply = Reply::new(self.id, Peer::Socket(self.queue.clone()), id);
         match request {
-            Request::Login(login) => self.origin.environment = Some(login.into()),
+            Request::Login(login) => {
+                self.caller = Caller::of(&login);
+                self.origin.environment = Some(login.into());
+            }
             Request::Interactive(directory) => {
                 self.origin.directory = Some(project::resolve(&path_of(&directory)));
             }

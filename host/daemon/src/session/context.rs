@@ -9,6 +9,7 @@ use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::{Change, Outcome};
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
+use apex_core::protocol::v2::extension::cause::Cause;
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::authority::{Asker, Authority, Output};
@@ -167,6 +168,18 @@ impl Context {
     pub(super) fn propose_then(&mut self, changes: Vec<Change>, then: Then) {
         let id = self.propose(changes);
         self.proposals.insert(id, then);
+    }
+
+    /// Like [`Self::propose_then`], for the output of a command.
+    pub(super) fn propose_for(&mut self, cause: Option<Cause>, change: Change, then: Then) {
+        self.authority.act_for(SERVER, cause);
+        self.propose_then(vec![change], then);
+        self.authority.act_for(SERVER, None);
+    }
+
+    /// Returns the command of which a request is a part.
+    pub(super) fn cause_of(&self, client: &Reply) -> Option<Cause> {
+        self.authority.cause_of(client.attachment, client.id)
     }
 
     /// Appends a line to a directory's error window, or to its private counterpart.

@@ -29,7 +29,7 @@ pub(crate) struct Launch {
     pub(super) rows: u16,
     arguments: Vec<OsString>,
     directory: OsString,
-    variables: BTreeMap<OsString, OsString>,
+    pub(crate) variables: BTreeMap<OsString, OsString>,
 }
 
 /// The part of a terminal that outlives the daemon.

@@ -16,6 +16,7 @@ mod registrations;
 mod registry;
 mod renewal;
 mod restarts;
+mod serving;
 mod steps;
 mod worker;
 

@@ -30,6 +30,10 @@ pub(super) enum Effect {
     /// Adds to the output of a command.
     Print(u64, String),
     Finish(u64, CommandResult),
+    /// Attributes the effects that follow to a command.
+    Serve(u64),
+    /// Notes that the request with this id will lead to callbacks.
+    Await(u64),
     Follow(Patterns),
     /// Starts the timer with this tag, unless the call has cancelled it again.
     StartTimer(u64, Duration),
@@ -55,6 +59,8 @@ impl Effect {
                 | Self::Bind(_)
                 | Self::Step(..)
                 | Self::Print(..)
+                | Self::Serve(_)
+                | Self::Await(_)
                 | Self::Run(_)
                 | Self::Defer(_)
         );

@@ -280,6 +280,12 @@ impl Guest {
         error
     }
 
+    /// Attributes the next effects of this call to a command.
+    pub(super) fn serve(&mut self, call: u64) {
+        self.effects.pop_if(|it| matches!(it, Effect::Serve(_)));
+        self.effects.push(Effect::Serve(call));
+    }
+
     /// Queues a step for the UI that ran an unfinished command.
     pub(super) fn take_step(&mut self, call: u64, step: Step) -> Result {
         self.calls.count_step(call)?;
@@ -342,7 +348,9 @@ impl Guest {
         self.check_not_answering()?;
         let earlier = self.count_effects(|it| matches!(it, Effect::Run(_) | Effect::Defer(_)));
         check_limit(earlier + 1, REQUEST_COUNT_MAX, "requests in one call")?;
-        self.requests.begin(pending)
+        let id = self.requests.begin(pending)?;
+        self.effects.push(Effect::Await(id));
+        Ok(id)
     }
 
     /// Runs `work` after the call, unless the request is cancelled, and reports its result.

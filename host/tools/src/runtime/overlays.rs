@@ -29,6 +29,8 @@ pub(super) fn next_id() -> u64 {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Dialog {
     pub(super) id: u64,
+    /// The command that opened it.
+    pub(super) call: u64,
     /// `None` for a prompt.
     pub(super) directory: Option<String>,
     pub(super) generation: u64,
@@ -111,8 +113,13 @@ impl Overlays {
         let Some(&Command { ui, .. }) = self.commands.iter().find(|it| it.call == call) else {
             return Err(Code::NotFound.error("this needs a command that was run in a UI"));
         };
-        let (id, mut dialog) = (next_id(), Dialog::default());
-        (dialog.id, dialog.directory) = (id, directory);
+        let id = next_id();
+        let dialog = Dialog {
+            id,
+            call,
+            directory,
+            ..Dialog::default()
+        };
         self.push(Some(ui), update(id))?;
         self.dialogs.insert(ui, dialog);
         Ok(id)

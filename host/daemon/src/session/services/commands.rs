@@ -4,7 +4,6 @@
 //! The engine makes the same requests as a UI's, on a connection that has no attachment.
 
 mod router;
-mod showing;
 mod tool_calls;
 
 use std::collections::BTreeMap;
@@ -13,7 +12,7 @@ use apex_core::exec::{Effect, Engine, Env};
 use apex_core::ids::{ConnectionId, Millis, ProposalId, SERVER, ViewId};
 use apex_core::model::buffer::View;
 use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::{Change, Outcome, Proposal};
+use apex_core::model::proposal::{Change, Outcome};
 use apex_core::protocol::request::{CommandRequest, Request};
 use apex_core::protocol::v2::adapter::{self, NO_REPLY};
 use apex_core::protocol::v2::extension::ClientFrame;
@@ -23,7 +22,6 @@ use apex_core::replica::buffers;
 use apex_core::replica::client::ClientEvent;
 
 use self::router::{Local, Router};
-use self::showing::Showing;
 use crate::channels::reply::{Delivery, Peer, Reply};
 use crate::mailbox::Mailbox;
 use crate::session::context::Context;
@@ -44,7 +42,6 @@ impl Event {
 pub(in crate::session) struct Commands {
     mailbox: Mailbox<Event>,
     router: Router,
-    showing: Showing,
     engine: Engine,
     /// Selections in terminals, which are not part of the replicated state.
     views: BTreeMap<ViewId, View>,
@@ -62,7 +59,6 @@ impl Commands {
             engine: Engine::default(),
             views: BTreeMap::new(),
             connection,
-            showing: Showing::default(),
             requests: Vec::new(),
         }
     }
@@ -108,6 +104,7 @@ impl Commands {
         match request {
             CommandRequest::Run(submission) => router.enqueue(ctx, reply, submission, true),
             CommandRequest::Finished(id, report) => router.finish(ctx, from, id, report),
+            CommandRequest::ToolServes(command) => ctx.authority.serve(from, command),
             report => router.tools.report(ctx, &reply, report),
         }
     }
@@ -150,18 +147,6 @@ impl Commands {
         let submission = Submission { window, text, mode };
         self.router.enqueue(ctx, script, submission, false);
         mode == Mode::Execute
-    }
-
-    /// Returns the lead to the UI whose command a tool's proposal answers.
-    pub(in crate::session) fn before_proposal(
-        &mut self,
-        ctx: &mut Context,
-        from: ConnectionId,
-        proposal: &Proposal,
-    ) {
-        if let Some(author) = ctx.authority.attachment_of(from) {
-            self.showing.prepare(ctx, author, proposal);
-        }
     }
 
     /// Starts and resumes the commands that the latest changes to the session allow.

@@ -15,6 +15,7 @@ use apex_core::model::buffer::errors_name;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::request::ProcessRequest;
+use apex_core::protocol::v2::extension::cause::Cause;
 use apex_core::protocol::v2::extension::shell::BUILD_WINDOW;
 use apex_core::protocol::v2::extension::unsupported;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, PipeOutput, Run};
@@ -27,6 +28,7 @@ use tokio::sync::{Notify, oneshot};
 
 pub(in crate::session) use self::reader::Event;
 use super::launcher::{Launcher, Slot, is_from_private_window};
+use crate::caller::{self, Parent};
 use crate::channels::reply::{Reply, Response};
 use crate::channels::tool_host::ToolHandle;
 use crate::config::OUTPUT_LEN_MAX;
@@ -54,6 +56,7 @@ enum Destination {
 #[derive(Debug)]
 struct Command {
     line: String,
+    cause: Option<Cause>,
     destination: Destination,
     /// The name of the output window, or `None` once a newer build has taken it.
     window: Option<String>,
@@ -151,7 +154,7 @@ impl Processes {
                 command.kill.notify_one();
             }
         }
-        build::reset_window(ctx, window, &run.command);
+        build::reset_window(ctx, reply, window, &run.command);
         self.start(ctx, reply, &run.into(), Destination::Build)
     }
 
@@ -167,7 +170,11 @@ impl Processes {
         if is_private && destination == Destination::Errors {
             destination = Destination::PrivateErrors;
         }
-        let environment = self.launcher.environment(ctx, reply, &job.directory);
+        let mut environment = self.launcher.environment(ctx, reply, &job.directory);
+        let cause = ctx.cause_of(reply);
+        if let Some(parent) = cause.map(Parent::Command) {
+            environment.set(caller::VARIABLE, parent.encode(ctx.authority.session()));
+        }
         let running = process::start_in(job, &environment)
             .map_err(|error| ErrorMessage::new(ErrorCode::System, error.to_string()))?;
         let process = ctx.authority.node_mut().new_process();
@@ -183,6 +190,7 @@ impl Processes {
         let kill = Arc::new(Notify::new());
         let command = Command {
             line: job.command.clone(),
+            cause,
             destination,
             window: Some(destination.window(&job.directory)),
             requester: job.is_answered.then(|| reply.clone()),
@@ -271,7 +279,11 @@ impl Command {
         };
         match self.window.clone().filter(|_| !text.is_empty()) {
             Some(name) => {
-                ctx.propose_then(vec![Change::Append { name, text }], Then::Resume(resume));
+                ctx.propose_for(
+                    self.cause,
+                    Change::Append { name, text },
+                    Then::Resume(resume),
+                );
             }
             None => _ = resume.send(()),
         }

@@ -31,6 +31,7 @@ use self::activity::Activities;
 pub(in crate::session) use self::relay::subscribe;
 use self::seats::Seats;
 use super::launcher::{Launcher, Slot, is_from_private_window};
+use crate::caller::{self, Parent};
 use crate::channels::reply::{Reply, Response};
 use crate::channels::send_queue::SendQueue;
 use crate::mailbox::Mailbox;
@@ -222,6 +223,11 @@ impl Terminals {
         ctx.answer(reply, answer);
     }
 
+    /// Returns the UI that typed in a terminal last.
+    pub(in crate::session) fn typist(&self, term: TermId) -> Option<AttachmentId> {
+        self.open.get(&term)?.typist
+    }
+
     /// Runs a program in a new terminal, for which the requester then makes a window. A shell that
     /// is restarted begins with `old_text`.
     fn open(
@@ -247,6 +253,10 @@ impl Terminals {
             run.directory.clone(),
         )
         .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
+        let parent = Parent::Terminal(term).encode(ctx.authority.session());
+        launch
+            .variables
+            .insert(caller::VARIABLE.into(), parent.into());
         if let Some(frame) = old_text {
             launch.run_directly();
             record_frame(ctx, term, frame);

@@ -112,7 +112,10 @@ impl<'a> Connection<'a> {
                     () = sleep_until(until) => {}
                 }
             }
-            self.config.link.send(self.id, messages).await?;
+            for (command, run) in pending.by_command(messages) {
+                pending.announce(command);
+                self.config.link.send(self.id, run).await?;
+            }
         }
         pending.run_deferred();
         Ok(())

@@ -39,11 +39,19 @@ const SUMMARY_LEN_MAX: usize = 200;
 pub(super) struct PendingRequests {
     pub(super) identity: Arc<Identity>,
     pub(super) outgoing: Vec<ClientMessage>,
+    /// The command that new proposals, notices and requests serve.
+    pub(super) command: Option<u64>,
+    /// The commands that the outgoing messages serve.
+    proposed_for: BTreeMap<ProposalId, u64>,
+    notified_for: BTreeMap<RequestId, u64>,
     last_request: RequestId,
+    /// The command that the session attributes the next message to.
+    announced: Option<u64>,
     /// With the kinds of their changes.
     undecided: BTreeMap<ProposalId, Vec<&'static str>>,
-    /// In order, each with the newest proposal that was undecided when it was queued.
-    deferred: VecDeque<(Option<ProposalId>, Action)>,
+    /// In order, each with the newest proposal that was undecided when it was queued, and
+    /// with its command.
+    deferred: VecDeque<(Option<ProposalId>, Option<u64>, Action)>,
     pub(super) steps: Steps,
     notices: Registrations<NoticeId>,
     rules: Registrations<RuleId>,
@@ -59,7 +67,11 @@ impl PendingRequests {
             trust: TrustGate::new(identity.trust.clone(), Arc::clone(&identity.tool)),
             identity: Arc::new(identity),
             outgoing: Vec::new(),
+            command: None,
+            proposed_for: BTreeMap::new(),
+            notified_for: BTreeMap::new(),
             last_request: RequestId::default(),
+            announced: None,
             undecided: BTreeMap::new(),
             deferred: VecDeque::new(),
             steps: Steps::default(),
@@ -130,13 +142,43 @@ impl PendingRequests {
     /// Queues an action until the proposals made so far are decided.
     pub(super) fn defer(&mut self, action: Action) {
         let newest = self.undecided.keys().next_back().copied();
-        self.deferred.push_back((newest, action));
+        self.deferred.push_back((newest, self.command, action));
+    }
+
+    /// Splits messages into runs that each serve one command, or none.
+    pub(super) fn by_command(
+        &mut self,
+        messages: Vec<ClientMessage>,
+    ) -> Vec<(Option<u64>, Vec<ClientMessage>)> {
+        let mut runs: Vec<(_, Vec<_>)> = Vec::new();
+        for message in messages {
+            let command = match &message {
+                ClientMessage::Propose(proposal) => self.proposed_for.remove(&proposal.id),
+                ClientMessage::MetaRequest { request, .. } => self.notified_for.remove(request),
+                _ => None,
+            };
+            match runs.last_mut() {
+                Some((last, run)) if *last == command => run.push(message),
+                _ => runs.push((command, vec![message])),
+            }
+        }
+        runs
+    }
+
+    /// Tells the session which command the next messages serve.
+    pub(super) fn announce(&mut self, command: Option<u64>) {
+        if self.announced != command && self.identity.port.is_live() {
+            self.announced = command;
+            let serves = CommandRequest::ToolServes(command.map(ExecId::new));
+            self.identity.port.notify(Request::Command(serves));
+        }
     }
 
     pub(super) fn run_deferred(&mut self) {
         let oldest = self.undecided.keys().next().copied();
         let is_ready = |newest| oldest.is_none() || newest < oldest;
-        while let Some((_, action)) = self.deferred.pop_front_if(|(newest, _)| is_ready(*newest)) {
+        while let Some((_, command, action)) = self.deferred.pop_front_if(|it| is_ready(it.0)) {
+            self.announce(command);
             action.run();
         }
         let (channel, me) = (&self.identity.link.channel, self.identity.me);
@@ -253,6 +295,8 @@ impl PendingRequests {
             level,
             text,
         });
+        self.notified_for
+            .extend(self.command.map(|call| (request, call)));
         self.notices.requested(request, number);
     }
 
@@ -345,6 +389,8 @@ impl PendingRequests {
     }
 
     fn send_proposal(&mut self, id: ProposalId, changes: Vec<Change>) {
+        self.proposed_for
+            .extend(self.command.map(|call| (id, call)));
         self.outgoing.push(ClientMessage::Propose(Proposal {
             author: self.identity.me,
             id,

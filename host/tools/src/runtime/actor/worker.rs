@@ -24,6 +24,7 @@ use super::execs::Execs;
 use super::feed::{Attempt, Feed, Step};
 use super::pending::PendingRequests;
 use super::renewal::Usage;
+use super::serving::Serving;
 use crate::log::visible;
 use crate::packages::keys;
 use crate::permissions::capability::Cap;
@@ -66,6 +67,7 @@ pub(super) struct Worker<'w, 'a> {
     command_names: Vec<String>,
     execs: Execs,
     running: RunningCommands,
+    serving: Serving,
     /// Watches the open files, for a tool that may reload them.
     files: Option<Files>,
     usage_at_start: Usage,
@@ -95,6 +97,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             .filter(|(key, _)| key.starts_with(&prefix))
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect();
+        pending.command = None;
         pending.remove_all_rules();
         pending.remove_keymaps(&feed.state);
         status.calls.fetch_add(1, Ordering::Relaxed);
@@ -123,6 +126,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             command_names: commands.into_iter().map(|command| command.name).collect(),
             execs: Execs::default(),
             running: RunningCommands::default(),
+            serving: Serving::default(),
             files: may_reload.then(|| Files::new(&feed.state)),
             usage_at_start: Usage::default(),
             port: config.link.channel.connect(pending.identity.me),
@@ -168,12 +172,17 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Ui(ui, message) => {
                     let guest = self.instance.guest();
                     guest.state.clone_from(&self.feed.state);
+                    let opener = guest.overlays.dialogs.get(&ui).map(|it| it.call);
                     match imports::overlay_event(guest, ui, &message) {
                         Some(overlay::Event::Accepted { request, index, .. }) => {
                             let event = events::completion_accepted(request, index);
                             self.apply(vec![event]).await?;
                         }
-                        Some(event) => self.callback(Callback::Overlay(event)).await?,
+                        Some(event) => {
+                            self.pending.command = opener;
+                            self.callback(Callback::Overlay(event)).await?;
+                            self.pending.command = None;
+                        }
                         None => {}
                     }
                     self.flush_overlays();
@@ -230,7 +239,10 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.save_values().await;
         self.flush_overlays();
         let (guest, pending, mut patterns) = (self.instance.guest(), &mut *self.pending, None);
-        for effect in guest.effects.drain(..) {
+        let served = pending.command;
+        let commands = self.serving.attribute(served, &guest.effects);
+        for (effect, command) in guest.effects.drain(..).zip(commands) {
+            pending.command = command;
             if effect.needs_grant() && self.config.tool.permissions.is_revoked() {
                 continue;
             }
@@ -265,8 +277,10 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::KillChild(id) => guest.children.kill(id),
                 Effect::Run(action) => action.run(),
                 Effect::Defer(action) => pending.defer(action),
+                Effect::Serve(_) | Effect::Await(_) => {}
             }
         }
+        pending.command = served;
         match patterns.and_then(|new| self.subscription.change(new, &self.feed.state)) {
             Some(reset) => Box::pin(self.apply(vec![reset])).await,
             None => Ok(()),
@@ -357,12 +371,15 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.feed.commit(batch.state, batch.upto);
         self.follow_panels().await?;
         while let Some(exec) = self.execs.next_command(&self.feed.state) {
+            self.pending.command = Some(exec.id.raw());
             self.dispatch_command(&exec).await?;
         }
         while let Some((exec, ports)) = self.execs.next_lookup(&self.feed.state) {
+            self.pending.command = Some(exec.id.raw());
             let is_handled = self.offer_lookup(&exec, &ports).await?;
             self.pending.claim(exec.id, is_handled);
         }
+        self.pending.command = None;
         Ok(())
     }
 
@@ -474,7 +491,10 @@ impl<'w, 'a> Worker<'w, 'a> {
     async fn call(&mut self, callback: &Callback) -> Result<(), End> {
         self.enter();
         self.instance.callback(callback).await?;
-        self.commit().await
+        self.pending.command = self.serving.of_callback(callback).or(self.pending.command);
+        self.commit().await?;
+        self.pending.command = None;
+        Ok(())
     }
 
     /// Answers another tool's call, with only the permissions that both have.
@@ -552,6 +572,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         let (origin, state) = (self.port.take_origin(exec), &self.feed.state);
         self.running.begin(exec, origin.as_ref(), state);
         self.instance.guest().calls.begin(exec, origin, state);
+        self.serving.begin(call, exec.asked_by);
         self.instance.guest().requests.begin_command(call);
         let panels = &mut self.instance.guest().panels;
         panels.begin_command(&self.feed.state, exec);
@@ -573,11 +594,14 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.commit().await?;
         let guest = self.instance.guest();
         if !matches!(answer, Ok(false)) {
+            self.serving.end(call);
             guest.requests.output_lens.remove(&call);
             let result = CommandResult::new(guest.end_command(call, answer.err()));
             self.running.finish(call, result, self.pending);
             self.flush_overlays();
         } else if guest.interface == interface::FIRST {
+            // It may never report its end, and would then be served for ever.
+            self.serving.end(call);
             let detached = CommandRequest::ToolDetached(exec.id);
             self.pending.notify_script(detached);
         }

@@ -31,6 +31,10 @@ impl wit::editor::Host for Guest {
         let Some(len) = self.requests.output_lens.get_mut(&call) else {
             return Err(Code::NotFound.error(format!("command {call} is not running")));
         };
+        if text.is_empty() {
+            self.serve(call);
+            return Ok(());
+        }
         check_limit(*len + text.len(), OUTPUT_LEN_MAX, "bytes of output")?;
         *len += text.len();
         let earlier = self.effects.iter_mut().find_map(|effect| match effect {
@@ -39,7 +43,6 @@ impl wit::editor::Host for Guest {
         });
         match earlier {
             Some(earlier) => earlier.push_str(&text),
-            None if text.is_empty() => {}
             None => self.effects.push(Effect::Print(call, text)),
         }
         Ok(())

@@ -45,6 +45,9 @@ impl panels::Host for Guest {
         let panel = self.panels.by_name.entry(name.clone()).or_insert_with(new);
         panel.open(dock);
         let changes = panel.update(&self.state, rows, current.as_deref(), focus.is_some());
+        if let Some(call) = focus {
+            self.serve(call);
+        }
         submit(self, name, changes);
         Ok(())
     }

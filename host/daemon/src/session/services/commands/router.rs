@@ -1,4 +1,4 @@
-//! Routes the commands of scripts to whoever leads the layout, at most once.
+//! Routes the commands of scripts to the UI that caused them or else to the leader, at most once.
 //!
 //! A command waits until the leader is settled and is then handed over exactly once. If its result
 //! cannot be known, the script is told that it was interrupted. It is never sent again.
@@ -12,6 +12,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Exec, MetaOp};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::event::{Event, Topic};
+use apex_core::protocol::v2::extension::cause::{Cause, Subject};
 use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
 use apex_core::replica::node::{Node, NodeError};
@@ -31,6 +32,7 @@ const DISPLACED_MS: u64 = 2_000;
 struct Command {
     script: Reply,
     submission: Submission,
+    cause: Option<Cause>,
     /// Whether the script waits for a report. Older clients only wait for the command to start.
     wants_report: bool,
     /// When to stop waiting for a leader.
@@ -89,6 +91,7 @@ impl Router {
             .now()
             .after(Deadline::Leader.scale(limits::PROPOSAL_WAIT_MS));
         self.queue.push_back(Command {
+            cause: ctx.cause_of(&script),
             script,
             submission,
             wants_report,
@@ -139,7 +142,7 @@ impl Router {
             if !ctx.is_connected(&script) {
                 continue;
             }
-            let started = match self.runner(ctx) {
+            let started = match self.runner(ctx, command.cause) {
                 Some(runner) => self.start(ctx, command, runner),
                 None if ctx.now() < command.deadline => {
                     self.queue.push_front(command);
@@ -194,11 +197,16 @@ impl Router {
         ctx.authority.is_pinged(ui)
     }
 
-    fn runner(&mut self, ctx: &mut Context) -> Option<Runner> {
+    fn runner(&mut self, ctx: &mut Context, cause: Option<Cause>) -> Option<Runner> {
         let leader = ctx.authority.layout_leader()?;
         if leader == SERVER {
             return Some(Runner::Daemon);
         }
+        // The UI that started the script asks for the lead itself.
+        let asker = cause.map(|it| it.ui);
+        let leader = asker
+            .filter(|ui| ctx.authority.can_lead(*ui))
+            .unwrap_or(leader);
         if self.is_in_doubt(ctx, leader) {
             return None;
         }
@@ -233,6 +241,7 @@ impl Router {
             && let Some(tool) = self.tools.provider(ctx, &submission)
         {
             let id = log(ctx.authority.node_mut(), script.attachment, &submission)?;
+            ctx.authority.note_command(id, command.cause);
             self.tools.calls.insert(id, Call { script, tool, mode });
             ctx.settle();
             return Ok(None);
@@ -271,6 +280,10 @@ impl Router {
         let Some(ui) = ui else {
             return Ok(Some(Local::Run(self.last_id, submission)));
         };
+        if let Some(cause) = command.cause {
+            ctx.authority
+                .announce(ui.attachment, cause, Subject::Next, &mut ctx.out);
+        }
         ctx.emit(&ui, Event::RunCommand(self.last_id, submission));
         Ok(None)
     }

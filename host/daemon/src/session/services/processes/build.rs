@@ -4,6 +4,7 @@ use apex_core::model::proposal::Change;
 use apex_core::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
 
+use crate::channels::reply::Reply;
 use crate::session::context::{Context, Then};
 use crate::storage::files::path_of;
 
@@ -46,7 +47,7 @@ pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, Err
 }
 
 /// Replaces the previous build's output with the new command line.
-pub(super) fn reset_window(ctx: &mut Context, name: String, command: &str) {
+pub(super) fn reset_window(ctx: &mut Context, client: &Reply, name: String, command: &str) {
     // Appending to an emptied window leaves its cursor at the end, where it follows the output.
     let clear = Change::Board {
         name: name.clone(),
@@ -55,7 +56,11 @@ pub(super) fn reset_window(ctx: &mut Context, name: String, command: &str) {
     };
     let text = format!("$ {command}\n");
     for change in [clear, Change::Append { name, text }] {
-        ctx.propose_then(vec![change], Then::Log("the start of a build"));
+        ctx.propose_for(
+            ctx.cause_of(client),
+            change,
+            Then::Log("the start of a build"),
+        );
     }
 }
 

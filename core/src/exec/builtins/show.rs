@@ -1,0 +1,61 @@
+//! Follows the proposals that ask for the keyboard.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::look;
+use super::open::{self, ROWS_MIN, Target};
+use crate::exec::context::Context;
+use crate::exec::effect::Effect;
+use crate::exec::error::Result;
+use crate::exec::keyboard::Right;
+use crate::ids::{BufferId, ViewId};
+use crate::model::proposal::Change;
+use crate::replica::windows;
+use crate::sam::regexp::Dialect;
+use crate::text::Span;
+
+/// Goes where an accepted change leads, if the task may.
+pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Result {
+    cx.task().right = right;
+    // The UI that has caused it gets the change too.
+    if right == Right::Foreign {
+        return cx.restore_focus();
+    }
+    cx.with_lead(Vec::new(), move |cx| match change {
+        Change::Open { path, address } => {
+            let target = Target {
+                dialect: Some(Dialect::Raw),
+                ..Target::at(address)
+            };
+            open::open(cx, "/", &path, target)
+        }
+        Change::Look { window, text } => look::look_for_tool(cx, ViewId::Body(window), &text),
+        Change::Show { buffer, address } => show(cx, buffer, address),
+        _ => {
+            let docking = change.docking();
+            let panel = docking.and_then(|it| cx.env.state().buffer_named(it.name));
+            panel.map_or(Ok(()), |buffer| show(cx, buffer, String::new()))
+        }
+    })
+}
+
+fn show(cx: &mut Context<'_>, buffer: BufferId, address: String) -> Result {
+    let Some(window) = windows::window_of_buffer(cx.env.node(), buffer) else {
+        return Ok(());
+    };
+    let view = ViewId::Body(window);
+    cx.focus(view, ROWS_MIN)?;
+    if !address.is_empty() {
+        return cx.after_load(buffer, move |cx| {
+            open::select_address(cx, view, address, Dialect::Raw)
+        });
+    }
+    cx.ask_keyboard(move |cx, is_allowed| {
+        if is_allowed {
+            let at = Span::at(cx.env.dot(view).q0);
+            cx.emit(Effect::Reveal { view, at });
+        }
+        Ok(())
+    })
+}
