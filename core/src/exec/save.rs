@@ -16,6 +16,8 @@ pub(crate) struct Save {
     pub(super) cause: SaveCause,
     /// Whether it has had to wait for a connection.
     pub(super) is_deferred: bool,
+    /// How often the daemon has refused it because the lease had moved.
+    pub(super) fenced_count: u8,
     /// The latest version that was sent without an answer. It may have been written.
     pub(super) unanswered: Option<Version>,
     /// The file as the user knew it.
@@ -32,6 +34,7 @@ impl Save {
             is_forced: false,
             cause,
             is_deferred: false,
+            fenced_count: 0,
             unanswered: None,
             digest: found.and_then(Buffer::saved).map(|saved| saved.digest),
         }
@@ -55,7 +58,8 @@ impl Save {
     /// Returns whether it must not be carried out, because the file was reloaded or saved by
     /// someone else while it waited. The daemon notices any other change to the file.
     pub(super) fn is_outdated(&self, buffer: &Buffer) -> bool {
-        let is_guarded = self.is_deferred && !self.is_forced && self.path.is_none();
+        let has_waited = self.is_deferred || self.fenced_count > 0;
+        let is_guarded = has_waited && !self.is_forced && self.path.is_none();
         is_guarded
             && buffer.saved().is_some_and(|saved| {
                 let is_own =

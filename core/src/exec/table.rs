@@ -188,7 +188,7 @@ const COMMANDS: &[Command] = &[
         .help("show or convert the file's line endings")
         .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"]))
         .for_tools(ToolAccess::Propose),
-    Command::new("Exit", |cx, call| cx.in_ui(call.view, UiCommand::Exit))
+    Command::new("Exit", files::exit)
         .help("quit the UI and leave the session running")
         .immediate()
         .kind(Kind::Exit),

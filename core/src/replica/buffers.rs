@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::ids::{BufferId, GroupId, ViewId};
+use crate::ids::{BufferId, GroupId, Version, ViewId};
 use crate::limits;
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, Dot, SaveCause, Saved};
@@ -180,4 +180,13 @@ pub fn restore_private(
         node.append_buffer(id, BufferOp::Name { name, group })?;
     }
     Ok(id)
+}
+
+/// Returns whether all changes to a buffer after a version are known to be other attachments'.
+pub(crate) fn is_untouched_since(node: &Node, id: BufferId, version: Version) -> bool {
+    let Some((changes, recent)) = node.changes_since(id, version).zip(node.recent.get(&id)) else {
+        return false;
+    };
+    let mut latest = recent.authorship(node.version_of(id)).take(changes.len());
+    !node.has_draft(id) && latest.all(|(_, is_own)| !is_own)
 }

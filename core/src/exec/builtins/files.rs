@@ -1,13 +1,17 @@
 //! Saving and reloading files, and the diff that is shown when a file has changed on disk.
 
+mod exit;
+
 use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+pub(crate) use self::exit::exit;
 use super::shell;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
+use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::kind::Kind;
 use crate::exec::path::resolve;
@@ -23,11 +27,16 @@ use crate::replica::windows::{self, Placement};
 use crate::text::Span;
 use crate::text::name::{list, quote, unquote};
 
+/// How often a save is repeated that has reached the daemon after its lease was taken away.
+const FENCED_COUNT_MAX: u8 = 3;
+
 pub(crate) fn put(cx: &mut Context<'_>, call: &Call) -> Result {
+    exit::guard(cx);
     put_window(cx, call.view, &unquote(&call.argument), false)
 }
 
 pub(crate) fn force_put(cx: &mut Context<'_>, call: &Call) -> Result {
+    exit::guard(cx);
     put_window(cx, call.view, &unquote(&call.argument), true)
 }
 
@@ -57,6 +66,7 @@ pub(super) fn put_window(
 }
 
 pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
+    exit::guard(cx);
     if !must_defer(cx) {
         cx.env.require_lead()?;
     }
@@ -103,6 +113,7 @@ pub(crate) fn resume_saves(cx: &mut Context<'_>) {
     cx.spawn(ViewId::Top, |cx| {
         cx.task().kind = Kind::SaveAll;
         cx.join(move |cx| {
+            exit::note_save(cx);
             report_resumed(cx, &names);
             Ok(())
         });
@@ -193,6 +204,11 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
                 defer(cx, save);
                 return Ok(());
             }
+            Err(error) if error.code == ErrorCode::Fenced && may_repeat(&cx.env, &save) => {
+                save.fenced_count += 1;
+                let is_ready = move |env: &Env<'_>| env.is_offline() || !env.lacks_edits(buffer);
+                return cx.until(None, is_ready, |cx| resume(cx, save));
+            }
             Err(error) => error,
         };
         report_beside(cx, buffer);
@@ -204,6 +220,13 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         }
         Err(error.into())
     })
+}
+
+fn may_repeat(env: &Env<'_>, save: &Save) -> bool {
+    env.has_ui()
+        && env.can_lead()
+        && save.cause != SaveCause::Tool
+        && save.fenced_count < FENCED_COUNT_MAX
 }
 
 /// Reloads a window's file, after one warning if it is modified and not `is_forced`.

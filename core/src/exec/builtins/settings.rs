@@ -89,6 +89,8 @@ pub(crate) fn indent(cx: &mut Context<'_>, call: &Call) -> Result {
                 key: indent::AUTOMATIC.into(),
                 value: Some(call.argument.to_lowercase()),
             };
+            // The next key depends on it.
+            cx.task().moves_focus = true;
             cx.request(|request| ClientMessage::MetaRequest { request, op })
         }
         unit if Indent::parse(unit).is_some() => set(cx, body, indent::SETTING, unit.into()),

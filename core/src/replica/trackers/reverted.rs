@@ -10,7 +10,7 @@ use alloc::string::String;
 
 use crate::ids::{AttachmentId, Seq, Shard, ViewId, WindowId};
 use crate::log::{Log, Record};
-use crate::model::entry::{BufferOp, LayoutOp, Op, WindowOp};
+use crate::model::entry::{BufferKind, BufferOp, LayoutOp, Op, WindowOp};
 use crate::model::records::{self, Owner, Scope, Store as _};
 use crate::model::state::State;
 
@@ -33,7 +33,10 @@ fn describe(record: &Record, old: &State, new: &State) -> Option<String> {
             Some(format!("closing {}", name_of(new, *window)?))
         }
         (Op::Layout(LayoutOp::WindowAdd { window, .. }), _) if new.window(*window).is_none() => {
-            Some(format!("opening a window on {}", name_of(old, *window)?))
+            // The editor opens output windows by itself.
+            let body = old.buffer(old.buffer_of(ViewId::Body(*window))?)?;
+            let name = name_of(old, *window)?;
+            (body.kind() != BufferKind::Scratch).then(|| format!("opening a window on {name}"))
         }
         (
             Op::Layout(

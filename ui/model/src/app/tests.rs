@@ -44,6 +44,7 @@ mod screens;
 mod script;
 mod search;
 mod sharing;
+mod slow;
 mod snippets;
 mod terminals;
 mod themes;

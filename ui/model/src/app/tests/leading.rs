@@ -256,6 +256,7 @@ fn what_was_typed_behind_a_put_is_warned_about() {
     world.update(0, Event::Input(Input::command("Put")));
     type_unheard(&mut world, 0, "y");
     world.update(0, Event::Input(Input::command("Exit")));
+    world.run();
     assert_eq!(world.uis[0].left, None);
     assert_eq!(
         world.status(0),

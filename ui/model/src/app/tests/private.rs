@@ -80,6 +80,10 @@ fn leaving_with_unconfirmed_private_edits_asks_first() {
             world.act(ui, script);
             assert!(world.uis[ui].is_at_risk(), "{case}");
             assert!(!String::from_utf8_lossy(&world.uis[ui].spool).contains('§'));
+            if link == "silent" && script.ends_with("Ctrl-S") {
+                world.act(ui, "key Ctrl-Q");
+                assert!(world.status(ui).starts_with("exiting after the save"));
+            }
             world.act(ui, "key Ctrl-Q\nwait 2000");
             world.update(ui, Event::Due);
             assert_eq!(world.uis[ui].left, None, "{case}");

@@ -1,0 +1,176 @@
+//! Slow links and slow tools give the usual results later, or an error.
+
+use apex_core::limits::{IDLE_MS, TRANSFER_MS};
+use apex_core::model::entry::AttachmentKind;
+use apex_core::model::plumb::{ANSWER_MS, CLAIM_MS, DECLINED_MS};
+use apex_core::model::records::{ANSWERS_OFFERS, CLAIM};
+
+use super::*;
+
+const TOOL: ConnectionId = ConnectionId::new(100);
+
+fn request_as_tool(world: &mut World, op: MetaOp) {
+    let request = RequestId::new(1);
+    world.receive(TOOL, ClientMessage::MetaRequest { request, op });
+    world.run();
+}
+
+/// Returns a session in which a tool has been offered a shell command.
+fn offered(always_answers: bool) -> World {
+    let mut world = World::new(120, 24);
+    let window = world.open("/t/f", "|");
+    let mut hello = ui_hello(
+        SessionName::Label("main".into()),
+        "t".into(),
+        Takeover::Watch,
+    );
+    hello.kind = AttachmentKind::Tool;
+    world.receive(TOOL, ClientMessage::Hello(hello));
+    let tool = world.authority.attachment_of(TOOL).unwrap();
+    if always_answers {
+        request_as_tool(&mut world, ANSWERS_OFFERS.at(tool).set("").into());
+    }
+    request_as_tool(&mut world, CLAIM.at(window).set(("t", "port")).into());
+    world.input(0, Input::command("make"));
+    world
+}
+
+#[test]
+fn the_shell_runs_only_what_a_slow_tool_declines() {
+    for (ms, run_count) in [(1, 0), (DECLINED_MS, 1)] {
+        let mut world = offered(true);
+        world.pass(ANSWER_MS - 1);
+        assert_eq!(world.ran, []);
+        let exec = world.authority.node().state().meta().execs[0].id;
+        let by = world.authority.attachment_of(TOOL).unwrap();
+        request_as_tool(&mut world, MetaOp::Claim { exec, by, ms });
+        world.pass(ANSWER_MS);
+        assert_eq!(world.ran.len(), run_count);
+    }
+}
+
+#[test]
+fn a_tool_that_is_silent_or_stops_fails_the_command() {
+    let mut world = offered(true);
+    world.pass(ANSWER_MS);
+    assert!(world.status(0).starts_with("t has not answered in 10 s"));
+    world.input(0, Input::command("make"));
+    world.receive(TOOL, ClientMessage::Detach);
+    world.run();
+    assert!(world.status(0).starts_with("t has stopped"));
+    assert_eq!(world.ran, []);
+}
+
+#[test]
+fn the_silence_of_a_client_that_never_declines_is_a_refusal() {
+    let mut world = offered(false);
+    assert_eq!(world.ran, []);
+    world.pass(CLAIM_MS);
+    assert_eq!(world.ran.len(), 1);
+}
+
+/// Lets the second UI answer what it has been sent, after 600 ms. The first one types meanwhile.
+fn round_trip(world: &mut World) {
+    world.act(0, "type z");
+    world.pass(600);
+    for message in std::mem::take(&mut world.uis[1].from_daemon) {
+        world.update(1, Event::Message(message));
+    }
+    for message in world.sent(1) {
+        world.tell_daemon(1, message);
+    }
+    world.report_activities(1);
+    world.run();
+}
+
+#[test]
+fn a_distant_ui_saves_and_exits_beside_a_typist_without_a_new_snapshot() {
+    for command in ["Put", "Putall"] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", "|\n");
+        world.authority.measure_round_trips();
+        let size = world.uis[0].app.ws.geometry.size;
+        world.add_ui(size, Takeover::Transfer, true);
+        world.uis[1].is_frozen = true;
+        (0..10).for_each(|_| round_trip(&mut world));
+        world.act(1, "key Ctrl-End\ntype far");
+        world.input(1, Input::command(command));
+        world.act(1, "key Ctrl-Q");
+        for _ in 0..15 {
+            round_trip(&mut world);
+            assert!(!world.uis[1].from_daemon.contains(&ServerMessage::Anew));
+        }
+        assert!(world.disk["/t/f"].ends_with("z\nfar"), "{:?}", world.disk);
+        assert!(world.uis[1].left.is_some(), "{}", world.status(1));
+    }
+}
+
+/// Returns a session whose first UI is stalled in `/t/f`, and does not know that it has lost it.
+fn overtaken() -> World {
+    let mut world = World::new(120, 24);
+    world.open("/t/f", "|\n");
+    world.act(0, "key Ctrl-S");
+    world.pass(IDLE_MS);
+    world.uis[0].is_frozen = true;
+    world.join_sharing(120, 24);
+    world.pass(TRANSFER_MS);
+    world
+}
+
+fn thaw(world: &mut World) {
+    world.uis[0].is_frozen = false;
+    world.run();
+}
+
+#[test]
+fn a_save_that_arrives_after_its_lease_was_taken_is_repeated() {
+    let mut world = overtaken();
+    world.act(0, "type late\nkey Ctrl-S\nkey Ctrl-Q");
+    thaw(&mut world);
+    assert_eq!(world.disk["/t/f"], "late\n");
+    assert!(world.uis[0].left.is_some(), "{}", world.status(0));
+}
+
+#[test]
+fn a_command_that_arrives_after_its_lease_was_taken_is_reported() {
+    for (command, change) in [
+        ("Del", "closing"),
+        ("Zerox", "opening a window on"),
+        ("Tab 3", "setting tab in"),
+    ] {
+        let mut world = overtaken();
+        world.input(0, Input::command(command));
+        thaw(&mut world);
+        let expected = format!("reached apexd too late, so do it again: {change} /t/f\n");
+        assert_eq!(world.text_of("/t/+Errors"), Some(expected));
+    }
+}
+
+#[test]
+fn exit_waits_for_a_save_and_fails_with_it() {
+    for (on_disk, has_left) in [("", true), ("other", false)] {
+        let mut world = World::new(120, 24);
+        world.open("/t/f", "|");
+        world.disk.insert("/t/f".into(), on_disk.into());
+        world.uis[0].is_frozen = true;
+        world.act(0, "type x\nkey Ctrl-S\nkey Ctrl-Q");
+        world.pass(60_000);
+        assert!(world.uis[0].left.is_none());
+        thaw(&mut world);
+        assert_eq!(world.uis[0].left.is_some(), has_left);
+        assert!(has_left || world.status(0).starts_with("not exiting: "));
+    }
+}
+
+#[test]
+fn a_second_exit_does_not_wait_for_the_save() {
+    let mut world = World::new(120, 24);
+    world.open("/t/f", "|");
+    world.uis[0].is_frozen = true;
+    world.act(0, "type x\nkey Ctrl-S\nkey Ctrl-Q\nkey Ctrl-Q");
+    world.pass(60_000);
+    world.update(0, Event::Due);
+    world.sent(0);
+    let message = world.uis[0].left.as_ref().unwrap();
+    assert!(message.contains("has not confirmed the save"), "{message}");
+}
