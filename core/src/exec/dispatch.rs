@@ -166,7 +166,7 @@ pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
     });
 }
 
-/// Reports commands that seemed to succeed, but reached the daemon after their leases were gone.
+/// Reports commands that seemed to succeed, but reached the daemon without their leases.
 pub(super) fn report_reverted(cx: &mut Context<'_>) {
     let changes = windows::take_reverted(cx.env.node_mut());
     if changes.is_empty() {

@@ -164,7 +164,7 @@ fn lines_typed_while_output_passes_a_stalled_ui_reach_the_program() {
         let home = with_real(Deadline::Leader, Home::new);
         let _daemon = home.daemon();
         let proxy = Proxy::new(&home);
-        let script = "echo begin; read l; until [ -e $HOME/go ]; do sleep 0.05; done; \
+        let script = "echo begin; read l; until [ -e $HOME/files/go ]; do sleep 0.05; done; \
                       printf '\\nlate> '; read a; read b; echo \"got [$a] [$b]\"; cat";
         let mut pty = start_through(&home, &proxy, script);
         pty.wait_for("begin");
