@@ -37,6 +37,8 @@ pub mod rewriting;
 
 mod strokes;
 
+mod transcripts;
+
 mod projection;
 
 #[doc(hidden)]

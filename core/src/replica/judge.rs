@@ -24,9 +24,9 @@ use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::{self, Direction, formats};
 use crate::replica::windows::{self, Placement, panels, tags};
-use crate::replica::{buffers, rewriting};
+use crate::replica::{buffers, rewriting, transcripts};
 use crate::text::Span;
-use crate::text::edit::{self, Composition, Splice};
+use crate::text::edit::{self, Composition};
 
 /// Work outside the logs that a leader does after it has applied a proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -233,6 +233,10 @@ fn apply_changes(
         let most = limits::CHANGE_COUNT_MAX;
         return Err(Refusal::Refused(alloc::format!("more than {most} changes")));
     }
+    if let Some((id, output)) = transcripts::output_of(node, proposal) {
+        transcripts::insert(node, id, output).map_err(refused)?;
+        return Ok((places_of(node, proposal), Vec::new()));
+    }
     let versions = versions_before(node, proposal);
     let group = group_of(node, proposal);
     if !strokes::apply(node, proposal, group)? {
@@ -327,26 +331,13 @@ fn apply_edits(node: &mut Node, proposal: &Proposal, group: GroupId) -> Result<(
         return Err(refusal);
     }
     for (id, splices) in rebased {
-        let cursors = cursors_after_output(node, id, &splices);
+        let cursors = transcripts::cursors_after_output(node, id, &splices);
         rewriting::append_proposed(node, id, splices, group)?;
         for (view, at) in cursors {
             buffers::select(node, view, at).map_err(refused)?;
         }
     }
     Ok(())
-}
-
-/// Returns the new places of the cursors at which an edit adds output to a transcript.
-fn cursors_after_output(node: &Node, id: BufferId, splices: &[Splice]) -> Vec<(ViewId, Span)> {
-    let Some((buffer, output)) = node.state().buffer(id).zip(splices.first()) else {
-        return Vec::new();
-    };
-    if !output.at.is_empty() || !node.state().is_transcript(id) {
-        return Vec::new();
-    }
-    let after = Span::at(output.at.q0 + output.count());
-    let views = buffer.views().filter(|(_, it)| it.dot == output.at);
-    views.map(|(view, _)| (view, after)).collect()
 }
 
 /// Applies one change. The proposal's edits have been applied already.

@@ -335,7 +335,13 @@ impl Win {
         let at = Span::at(self.output_at);
         let changes = if at.q0 == buffer.text().len() {
             let (name, text) = (buffer.name().to_string(), text.to_owned());
-            vec![Change::Append { name, text }]
+            // The empty edit tells the leader which end is meant, in case the user types meanwhile.
+            let version = Change::Edit {
+                buffer: self.buffer,
+                base: buffer.version(),
+                splices: Vec::new(),
+            };
+            vec![version, Change::Append { name, text }]
         } else {
             let behind = Span::at(at.q0 + text.chars().count() as u64);
             let select = self.cursor_at(buffer, at, behind);
