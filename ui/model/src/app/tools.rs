@@ -1,6 +1,5 @@
 //! What the session's settings say about tools' overlays, and how to reach them.
 
-pub(super) mod bundled;
 pub(super) mod channel;
 pub(super) mod gutter;
 pub(super) mod highlighting;
@@ -8,6 +7,7 @@ pub(super) mod questions;
 pub(super) mod rows;
 pub(super) mod viewports;
 
+use apex_config::commands::{self, Effect};
 use apex_core::editing::claims;
 use apex_core::exec::search::{is_word, run_at};
 use apex_core::exec::{self, Invocation};
@@ -23,6 +23,7 @@ use super::input::intent::Intent;
 use super::terminal::win;
 use super::workspace::Workspace;
 use crate::input::Input;
+use crate::input::key::Key;
 
 pub(super) fn send(ws: &mut Workspace, tool: AttachmentId, event: Event) {
     channel::send(&mut ws.session, ToTool::Overlay(tool, event));
@@ -86,13 +87,14 @@ pub(super) fn starting_tool<'a>(state: &'a State, name: &str) -> Option<&'a str>
                 .then_some(tool)
         })
         // Users of acme may have scripts with these names.
-        .or_else(|| bundled::tool_of(name).filter(|_| !preset::is_acme(state)))
+        .or_else(|| commands::bundled_tool(name).filter(|_| !preset::is_acme(state)))
 }
 
 /// Returns the command of an unbound key that a bundled tool would bind if it were running.
 pub(super) fn command_for_unbound(ws: &Workspace, input: &Input) -> Option<Intent> {
     let Input::Key(key) = input else { return None };
-    let name = bundled::command_for(*key)?;
+    let (_, name) =
+        commands::bundled_keys().find(|(it, _)| Key::parse(it) == Ok(key.canonical()))?;
     starting_tool(ws.state(), name)?;
     Some(Intent::command(ws.command_view(), name))
 }
@@ -117,6 +119,14 @@ pub(super) fn command_line(ws: &Workspace, invocation: &Invocation) -> Option<(V
         }
         _ => None,
     }
+}
+
+/// Returns the command that a Ctrl-click runs.
+pub(super) fn definition_command(ws: &Workspace) -> Option<String> {
+    let found = commands::find(ws.state().meta(), |it| {
+        it.effect == Some(Effect::Definition)
+    });
+    found.map(|(name, _)| name)
 }
 
 /// A command line that is meant for a tool.
@@ -155,9 +165,17 @@ impl ToolCommand {
     }
 
     /// Returns whether later keys are meant for the place that the command goes to.
-    pub(super) fn jumps(&self) -> bool {
-        let names = "Commit Decl Def Impl Log NextConflict NextHunk PrevHunk Status Tree Type";
-        names.split(' ').any(|name| name == self.name())
+    pub(super) fn jumps(&self, ws: &Workspace) -> bool {
+        self.effect(ws).is_some_and(|it| it != Effect::Menu)
+    }
+
+    fn effect(&self, ws: &Workspace) -> Option<Effect> {
+        commands::effect(ws.state().meta(), &self.tool, self.name())
+    }
+
+    /// Returns whether it has this effect and no arguments.
+    fn is_bare(&self, ws: &Workspace, effect: Effect) -> bool {
+        self.line == self.name() && self.effect(ws) == Some(effect)
     }
 
     /// Returns whether the tool has declared that the command opens a prompt or picker.
@@ -169,17 +187,17 @@ impl ToolCommand {
     }
 }
 
-/// Returns whether an invocation asks the file tree, which has the focus, to close.
-pub(super) fn closes_tree(ws: &Workspace, invocation: &Invocation) -> bool {
+/// Returns whether an invocation asks a tool's panel, which has the focus, to close.
+pub(super) fn closes_panel(ws: &Workspace, invocation: &Invocation) -> bool {
     let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
     let dock = body.and_then(|view| ws.state().dock_of(view));
     dock.is_some_and(|dock| {
         ToolCommand::of(ws, invocation)
-            .is_some_and(|it| it.line == bundled::TREE && it.tool == dock.tool)
+            .is_some_and(|it| it.is_bare(ws, Effect::Panel) && it.tool == dock.tool)
     })
 }
 
-/// Returns whether an invocation opens git's menu.
+/// Returns whether an invocation opens a tool's menu.
 pub(super) fn opens_menu(ws: &Workspace, invocation: &Invocation) -> bool {
-    ToolCommand::of(ws, invocation).is_some_and(|it| it.line == bundled::GIT)
+    ToolCommand::of(ws, invocation).is_some_and(|it| it.is_bare(ws, Effect::Menu))
 }

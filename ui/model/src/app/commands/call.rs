@@ -94,7 +94,7 @@ impl Call {
         let is_output = body.is_some_and(|(_, (_, it, _))| it.kind() == BufferKind::Scratch);
         let if_hung = if bindings.expects_menu_key || owes_dialog {
             IfHung::Wait
-        } else if is_output || command.jumps() || bindings.tools.mode_label(ws).is_some() {
+        } else if is_output || command.jumps(ws) || bindings.tools.mode_label(ws).is_some() {
             IfHung::Refuse
         } else {
             IfHung::Type(bindings.tool_key)

@@ -1,14 +1,15 @@
 //! Decides what follows when a tool cannot run the user's command: a question about trust, another
-//! formatter, or an error.
+//! tool's fallback, or an error.
 
-use apex_core::exec::{self, Invocation};
+use apex_config::commands;
+use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
 use apex_core::text::name::quote;
 
 use crate::app::overlay::trust::{Command, Need, Question};
 use crate::app::tools::ToolCommand;
-use crate::app::tools::bundled::{FMT, FORMAT};
+
 use crate::app::workspace::Workspace;
 
 #[derive(Debug)]
@@ -33,25 +34,31 @@ struct Attempt {
     view: ViewId,
     /// Whether there has been no input since.
     is_current: bool,
-    /// Why no language server formats the file. `Fmt` then runs in place of the command.
-    server: Option<Failure>,
-    /// The command line for that.
-    fmt_line: String,
+    /// What runs in place of the command if that cannot. It has no fallback of its own.
+    fallback: Option<ToolCommand>,
+    /// Why the command could not run, once it has been handed over.
+    first_failure: Option<Failure>,
 }
 
 impl Attempt {
     fn awaits(&self, name: &str) -> bool {
-        match self.server {
-            Some(_) => name == FMT,
-            None => name == self.command.name,
+        match (&self.first_failure, &self.fallback) {
+            (Some(_), Some(fallback)) => name == fallback.name(),
+            _ => name == self.command.name,
         }
     }
 
-    fn fmt(&self) -> Invocation {
-        Invocation::Command {
+    fn has_fallback(&self, ws: &Workspace, may_wait: bool) -> bool {
+        let is_usable = |it: &ToolCommand| may_wait || it.is_offered(ws);
+        self.first_failure.is_none() && self.fallback.as_ref().is_some_and(is_usable)
+    }
+
+    fn hand_over(&mut self, failure: Failure) -> Option<Invocation> {
+        self.first_failure = Some(failure);
+        Some(Invocation::Command {
             view: self.view,
-            text: self.fmt_line.clone(),
-        }
+            text: self.fallback.as_ref()?.line.clone(),
+        })
     }
 }
 
@@ -82,9 +89,6 @@ impl Obstacles {
         if self.is_handed_to(command.name()) {
             return invocation;
         }
-        let skips_server = command.name() == FORMAT
-            && !command.is_offered(ws)
-            && exec::is_tool_command(ws.state(), FMT);
         let attempt = self.attempt.insert(Attempt {
             command: Command {
                 name: command.name().into(),
@@ -92,17 +96,17 @@ impl Obstacles {
             },
             view,
             is_current: true,
-            fmt_line: fmt_line(ws, view, &command.line),
-            server: skips_server.then(|| Failure {
-                error: format!("{} is not running (see `apex tools`)", command.tool),
-                obstacle: Obstacle::Unsupported,
-            }),
+            fallback: fallback(ws, view, &command),
+            first_failure: None,
         });
-        if skips_server {
-            attempt.fmt()
-        } else {
-            invocation
+        if command.is_offered(ws) || !attempt.has_fallback(ws, false) {
+            return invocation;
         }
+        let failure = Failure {
+            error: format!("{} is not running (see `apex tools`)", command.tool),
+            obstacle: Obstacle::Unsupported,
+        };
+        attempt.hand_over(failure).unwrap_or(invocation)
     }
 
     pub(crate) fn on_finished(&mut self, name: &str) {
@@ -113,7 +117,7 @@ impl Obstacles {
 
     fn is_handed_to(&self, name: &str) -> bool {
         let attempt = self.attempt.as_ref();
-        attempt.is_some_and(|attempt| attempt.server.is_some() && attempt.awaits(name))
+        attempt.is_some_and(|attempt| attempt.first_failure.is_some() && attempt.awaits(name))
     }
 
     /// Handles the failure of the command `name`.
@@ -123,20 +127,23 @@ impl Obstacles {
         name: &str,
         failure: Failure,
     ) -> Option<Remedy> {
-        // The user has repeated the key, and `Fmt` is already at work.
-        if name == FORMAT && self.is_handed_to(FMT) {
+        // The user has repeated the key, and the fallback is already at work.
+        let is_repeated = |it: &Attempt| it.command.name == name && it.first_failure.is_some();
+        if self.attempt.as_ref().is_some_and(is_repeated) {
             return None;
         }
-        let Some(mut attempt) = self.attempt.take_if(|attempt| attempt.awaits(name)) else {
+        let Some(attempt) = self.attempt.take_if(|attempt| attempt.awaits(name)) else {
             let view = ws.command_view();
             return explain(ws, view, name, failure);
         };
-        if name == FORMAT && should_try_fmt(ws, &attempt, &failure) {
-            attempt.server = Some(failure);
-            return Some(Remedy::HandOver(self.attempt.insert(attempt).fmt()));
+        // Waiting for a tool takes the keyboard, so it is the last resort.
+        let may_wait = attempt.is_current && failure.obstacle == Obstacle::Unsupported;
+        if attempt.has_fallback(ws, may_wait) {
+            let attempt = self.attempt.insert(attempt);
+            return attempt.hand_over(failure).map(Remedy::HandOver);
         }
-        let failure = match attempt.server {
-            Some(server) if failure.obstacle == Obstacle::Unsupported => combine(server, &failure),
+        let failure = match attempt.first_failure {
+            Some(first) if failure.obstacle == Obstacle::Unsupported => combine(first, &failure),
             _ => failure,
         };
         let (root, need) = match failure.obstacle {
@@ -159,38 +166,36 @@ impl Obstacles {
     }
 }
 
-/// Returns the `Fmt` command for what a `Format` command asks for. It names the selected lines,
-/// because the selection may be gone by the time that the language server has declined.
-fn fmt_line(ws: &Workspace, view: ViewId, format_line: &str) -> String {
-    let arguments = format_line.strip_prefix(FORMAT).unwrap_or_default();
+/// Returns the declared fallback of a command. It may name the selected lines, because the
+/// selection can be gone by the time that the first tool has declined.
+fn fallback(ws: &Workspace, view: ViewId, command: &ToolCommand) -> Option<ToolCommand> {
+    let (name, declared) = commands::find(ws.state().meta(), |it| {
+        it.fallback_for.as_deref() == Some(command.name())
+    })?;
+    let arguments = command.line.strip_prefix(command.name())?;
     let body = view.window().map_or(view, ViewId::Body);
     let at = ws.dot(body);
     let is_range = match arguments.trim() {
         "" => !at.is_empty(),
         word => word == "selection",
     };
-    match ws.text(body) {
-        Some((_, buffer, _)) if is_range && ws.pending.is_applied() => {
+    let text = match ws.text(body) {
+        Some((_, buffer, _)) if declared.takes_lines && is_range && ws.pending.is_applied() => {
             let first = buffer.text().line_of(at.q0) + 1;
             let last = buffer.text().line_of(at.q1 - u64::from(!at.is_empty())) + 1;
-            format!("{FMT} {first},{last}")
+            format!("{name} {first},{last}")
         }
-        _ => format!("{FMT}{arguments}"),
-    }
+        _ => format!("{name}{arguments}"),
+    };
+    ToolCommand::of(ws, &Invocation::Command { view, text })
 }
 
-fn should_try_fmt(ws: &Workspace, attempt: &Attempt, failure: &Failure) -> bool {
-    // Waiting for a tool takes the keyboard, so it is the last resort.
-    let may_wait = attempt.is_current && failure.obstacle == Obstacle::Unsupported;
-    ToolCommand::of(ws, &attempt.fmt()).is_some_and(|fmt| may_wait || fmt.is_offered(ws))
-}
-
-/// Returns the failure of both ways to format a file. Trust may still make the server work.
-fn combine(server: Failure, fmt: &Failure) -> Failure {
-    match server.obstacle {
-        Obstacle::Undecided { .. } => server,
+/// Returns the failure of a command and its fallback. Trust may still make the first work.
+fn combine(first: Failure, second: &Failure) -> Failure {
+    match first.obstacle {
+        Obstacle::Undecided { .. } => first,
         _ => Failure {
-            error: format!("{}; {}", fmt.error, server.error),
+            error: format!("{}; {}", second.error, first.error),
             obstacle: Obstacle::Unsupported,
         },
     }

@@ -12,8 +12,8 @@ use apex_core::text::Span;
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::intent::Intent;
-use crate::app::tools::bundled::DEFINITION;
-use crate::app::tools::starting_tool;
+
+use crate::app::tools::{definition_command, starting_tool};
 use crate::app::windows::scroll::{scroll_rows, scroll_to_part, sideways};
 use crate::app::windows::{self, columns, panes};
 use crate::app::workspace::Workspace;
@@ -371,13 +371,14 @@ fn follow(ws: &Workspace, view: ViewId) -> Result<Option<Intent>> {
         let at = shown.dot;
         return Ok(Some(Intent::Run(Invocation::Look { view, at })));
     }
+    let name = definition_command(ws).ok_or(Failure::Evident)?;
     // Waiting for the tool would take the keyboard, and the click may have been a slip.
-    if let Some(tool) = starting_tool(ws.state(), DEFINITION) {
+    if let Some(tool) = starting_tool(ws.state(), &name) {
         return miss(format!(
             "no definition: {tool} is not running; see `apex tools`"
         ));
     }
-    Ok(Some(Intent::command(view, DEFINITION)))
+    Ok(Some(Intent::command(view, &name)))
 }
 
 /// Adds a cursor, or removes the one that is there. The first click in a view only places it.

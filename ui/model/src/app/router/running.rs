@@ -24,7 +24,7 @@ use crate::input::Edit;
 impl Router {
     /// Starts a command of the user's, or queues it behind the pending edits.
     pub(super) fn run(&mut self, ws: &mut Workspace, invocation: Invocation) -> Result {
-        if tools::closes_tree(ws, &invocation) {
+        if tools::closes_panel(ws, &invocation) {
             let is_hidden = panes::hide_shared_dock(ws);
             if is_hidden {
                 return Ok(());
