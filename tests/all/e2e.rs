@@ -7,6 +7,7 @@
 )]
 
 mod addresses;
+mod causes;
 mod clipboard;
 mod close;
 mod commands;

@@ -833,6 +833,10 @@ impl Context<'_> {
         let is_known = move |env: &Env<'_>| env.allows(right).is_ok();
         self.until(self.env.allows(right).err(), is_known, move |cx| {
             let is_allowed = cx.env.allows(right) == Ok(true);
+            if is_allowed && let Right::InPause(input, _) = right {
+                // Keys that wait for the file from now on are meant for its address.
+                cx.task().right = Right::Asked(input);
+            }
             then(cx, is_allowed)
         })
     }

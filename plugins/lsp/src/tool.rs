@@ -104,7 +104,7 @@ impl Tool for Lsp {
             self.workspace.servers().to_vec(),
         );
         tasks::spawn(async move {
-            let result = match context.call.name() {
+            let work = async { match context.call.name() {
                 "Actions" => actions::run(&context).await,
                 "Callees" => calls::run(&context, Direction::Outgoing).await,
                 "Callers" => calls::run(&context, Direction::Incoming).await,
@@ -121,8 +121,8 @@ impl Tool for Lsp {
                 "Symbols" | "AllSymbols" => symbols::run(&context).await,
                 "Type" => find(&context, GotoTypeDefinition::METHOD, "type definition").await,
                 name => Err(Error::failed(format!("{name} cannot be used in a pipe"))),
-            };
-            context.call.finish(result);
+            } };
+context.call.finish(context.serve(work).await);
             Ok(())
         });
         Ok(Progress::Pending)

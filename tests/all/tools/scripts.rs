@@ -1,5 +1,6 @@
 //! One-file tools: their life in the plugin directory, their errors, and the SDK.
 
+mod causes;
 mod docs;
 mod safety;
 

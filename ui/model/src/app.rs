@@ -423,7 +423,8 @@ impl App {
             return;
         }
         self.connection.save_views(ws, &message);
-        self.router.panel.on_message(&message);
+        ws.causes.keyboard.has_queue =
+            !self.router.gate.is_empty() || self.router.macros.is_playing();
         self.router.running.on_message(ws, &message);
         let focused = Focused::before(ws, &message);
         let watched = editor::rewrites::watch(ws, &message);

@@ -74,9 +74,6 @@ pub async fn run(context: &Context, direction: Direction) -> Result {
     let server = context.server(PREPARE).await?;
     let params = |at: apex_sdk::Span| position_params(server, &context.document, at.q0);
     let reply = context.ask(server, PREPARE, Need::AnyResult, params).await;
-    if context.is_stale() {
-        return Ok(());
-    }
     let items: Option<Vec<Value>> = server.parse(&reply?.json)?;
     let roots = Vec::from_iter(items.into_iter().flatten().filter_map(Function::new));
     if roots.is_empty() {

@@ -1,11 +1,13 @@
 //! One invocation of a command in a source file.
 
+use std::future::poll_fn;
+use std::pin::pin;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use apex_sdk::overlays::{self, Popup};
 use apex_sdk::{
-    Call, Error, ErrorKind, Level, Mirror, Result, Span, WindowId, desk, highlighting, session,
+    Call, Error, ErrorKind, Level, Mirror, Result, Span, desk, highlighting,
 };
 use serde_json::{Value, json};
 
@@ -27,7 +29,6 @@ pub struct Context {
     pub servers: Vec<Rc<Server>>,
     /// The text when the command ran.
     pub base: Mirror,
-    focus: WindowId,
 }
 
 pub struct Reply {
@@ -49,7 +50,6 @@ impl Context {
             base: document.current(),
             document,
             servers,
-            focus: session::focus(),
         }
     }
 
@@ -106,16 +106,17 @@ impl Context {
         })
     }
 
-    /// Returns whether the user has moved on, so that a jump or popup would be a surprise.
-    pub fn is_stale(&self) -> bool {
-        let selection = session::selection_of(self.call.window, 0);
-        self.call.is_interactive()
-            && (self.document.version() != self.base.version()
-                || session::focus() != self.focus
-                || !selection.is_ok_and(|now| now.at == self.call.body_selection))
-    }
+    /// Runs `work` on behalf of the command. The host cannot tell which command a server answers.
+pub async fn serve<T>(&self, work: impl Future<Output = T>) -> T {
+let mut work = pin!(work);
+poll_fn(|task| {
+// This fails only after the command has finished.
+self.call.print("").ok();
+work.as_mut().poll(task)
+}).await
+}
 
-    /// Shows text beside the cursor, or prints it for a script.
+/// Shows text beside the cursor, or prints it for a script.
     pub fn show(&self, text: &str) -> Result {
         self.show_prose(&text.to_owned().into())
     }

@@ -16,9 +16,6 @@ pub async fn run(context: &Context) -> Result {
         position_params(server, &context.document, at.q0)
     });
     let answers = answers.await;
-    if context.is_stale() {
-        return Ok(());
-    }
     let mut parts = Vec::new();
     for server in &context.servers {
         let at = server

@@ -26,11 +26,7 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
         }
         params
     });
-    let answer = answer.await;
-    if context.is_stale() {
-        return Ok(());
-    }
-    let (server, reply) = answer?;
+    let (server, reply) = answer.await?;
     let list = List::<Location>::parse(&reply.json).map_err(|error| server.invalid(&error))?;
     let found = list.items.iter().take(PLACE_COUNT_MAX);
     let found = found.filter_map(|found| Some((uri::to_path(&found.uri)?, found.range.start)));

@@ -2,9 +2,9 @@
 
 use std::fs;
 
+use apex_tests::harness::Editor;
 use apex_tests::harness::agent::Agent;
 use apex_tests::harness::deadlines::{Deadline, with_real};
-use apex_tests::harness::{Editor, Peer};
 use serde_json::json;
 
 use super::scripted::{self, HOVER, RENAME, edit, edits, on, publish, range, received, send, uri};
@@ -207,7 +207,7 @@ fn keys_rename_fix_and_navigate() {
 }
 
 #[test]
-fn a_hung_server_is_reported_and_its_late_answer_is_dropped() {
+fn a_hung_server_is_reported_and_its_late_answer_is_not_followed() {
     let mut editor = with_real(Deadline::Keys, open);
     let (home, ui) = (&editor.home, &mut editor.ui);
     let window = Window::open(home, "a.x");
@@ -225,6 +225,9 @@ fn a_hung_server_is_reported_and_its_late_answer_is_dropped() {
     wait_text("still typing one", || window.text());
     window.exec("Lsp");
     fs::write(home.path().join("gate"), "").unwrap();
+    ui.wait_for("b.x is open in the background");
+    ui.keys("here ");
+    ui.wait_for("still typing here one");
 
     let progress = |value| json!({"method": "$/progress", "params": {"token": 1, "value": value}});
     send(
@@ -238,5 +241,4 @@ fn a_hung_server_is_reported_and_its_late_answer_is_dropped() {
     ui.wait_for("no diagnostics yet");
     send(&window, &[progress(json!({"kind": "end"}))]);
     ui.wait_gone("Indexing");
-    assert!(Peer::follow(home).buffer(&path(home, "b.x")).is_none());
 }

@@ -1,7 +1,6 @@
 //! Drives the command engine, and implements `Keys`.
 
 pub(super) mod call;
-pub(super) mod causes;
 pub(super) mod command_list;
 pub(super) mod help;
 pub(super) mod key_help;
@@ -46,6 +45,7 @@ impl Commands {
         let asks_first = !ws.session.is_acme();
         let mut env = Env::client(&mut ws.session.client, ws.now);
         env.asks_first = asks_first;
+        env.causes = Some(&mut ws.causes);
         env.focus = ws.focus;
         env.selected = ws.selected;
         env.last_window = ws.last_window;

@@ -9,6 +9,7 @@ use std::rc::Rc;
 use apex_config::settings;
 use apex_core::editing::{Context, Plan, Selections};
 use apex_core::exec;
+use apex_core::exec::causes::Causes;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::records::{Record, Setting};
@@ -22,7 +23,6 @@ use apex_core::replica::pending::Pending;
 use apex_core::replica::windows::{self, tags};
 use apex_core::text::Span;
 
-use super::commands::causes::Causes;
 use super::events::{Effect, Exit};
 use super::failure::{Failure, Result, fail, miss};
 use super::input::task::Task;

@@ -15,7 +15,8 @@ use crate::app::input::task::Task;
 use crate::app::sync::{pending, placeholders};
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
-use crate::input::{Action, Edit, Input};
+use crate::input::key::Code;
+use crate::input::{Action, Edit, Input, MouseKind};
 
 const CANCELLED: &str = "the wait was cancelled";
 
@@ -126,6 +127,7 @@ impl Router {
         ws.awaits_lead = false;
         ws.session.delivery.direct.awaited = None;
         self.running.move_on(false);
+        ws.causes.keyboard.note_input(ws.now, false);
         self.clipboard.cancel();
         self.resume_paste(ws);
         self.stop_playing(ws);
@@ -176,7 +178,7 @@ impl Router {
             self.pointer = Pointer::default();
         }
         match self.gate.admit(ws, &self.bindings.keymap, wait, input) {
-            Verdict::Held => {}
+            Verdict::Held => ws.causes.keyboard.has_queue = true,
             Verdict::Pass(input) => {
                 // What the input overtakes would act at the wrong place.
                 self.gate.queue.drop_steps();
@@ -239,10 +241,16 @@ impl Router {
     }
 
     /// Returns a typed input whose turn has come. One that is several keys is queued as those.
-    fn note_typed(&mut self, ws: &Workspace, input: Input) -> Option<Input> {
+    fn note_typed(&mut self, ws: &mut Workspace, input: Input) -> Option<Input> {
         if let Some(keys) = self.keys_in(ws, &input) {
             self.gate.queue.retype(keys);
             return None;
+        }
+        if !matches!(input, Input::Mouse(mouse) if !matches!(mouse.kind, MouseKind::Down(_))) {
+            let has_program = |view| ws.terminal(view).is_some() || win::has_program(ws, view);
+            let is_enter = matches!(input, Input::Key(key) if key.code == Code::Enter);
+            let runs_program = is_enter && ws.focus.is_some_and(has_program);
+            ws.causes.keyboard.note_input(ws.now, runs_program);
         }
         if self.may_record(ws) {
             self.vim.recorder.push(&input);

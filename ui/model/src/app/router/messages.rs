@@ -88,7 +88,6 @@ impl Router {
     }
 
     pub(crate) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
-        ws.causes.on_meta(&ws.session, ws.now, op);
         self.notices.on_meta(ws, op);
         self.panel.on_meta(ws, op);
         questions::on_meta(ws, op);

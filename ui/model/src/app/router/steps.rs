@@ -36,6 +36,7 @@ impl Router {
     pub(super) fn take_step(&mut self, ws: &mut Workspace) -> bool {
         if let Some(tool) = self.overlays.dialogs.answered.take() {
             self.running.on_answered(tool, ws.now);
+            ws.causes.keyboard.note_answer();
         }
         let Some((index, step)) = self.running.next_step(ws) else {
             self.report_hung(ws);

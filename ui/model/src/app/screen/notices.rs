@@ -60,10 +60,10 @@ impl Notices {
             } => {
                 self.add(*notice, ws.state().meta(), *owner, *level, text);
                 let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
-                let is_addressed =
-                    ws.causes.is_own(ws.now) || ws.causes.is_default(&ws.session, ws.now);
+                let is_own = ws.causes.is_own_notice(*notice);
+                let is_addressed = is_own.unwrap_or(is_alarm || ws.session.is_default_ui());
                 if let Some(notice) = self.all.get_mut(notice) {
-                    notice.is_foreign = !is_alarm && !is_addressed;
+                    notice.is_foreign = !is_addressed;
                 }
                 self.update_window(ws);
             }

@@ -13,6 +13,9 @@ use crate::app::tools::questions;
 use crate::app::workspace::Workspace;
 use crate::view::Status;
 
+/// How long the top row mentions a window that was not given the focus.
+const BACKGROUND_MS: u64 = 10_000;
+
 /// The status, and the part of it that can be clicked.
 pub(crate) struct StatusLine {
     pub(crate) status: Status,
@@ -35,13 +38,27 @@ pub(crate) fn line(
         status,
         commands: String::new(),
     };
-    if let Some(mut status) = urgent_status(ws, warning, progress) {
+    let place = background_status(ws);
+    let has_place = place.is_some();
+    let notice = match (place, notices.status(ws.geometry.size.width)) {
+        (Some(place), Some(notice)) => Some(Status {
+            text: format!("{place} | {}", notice.text),
+            ..notice
+        }),
+        (place, notice) => notice.or(place.map(plain)),
+    };
+    // The title of a terminal must not hide the notices of its programs.
+    let focus = if notice.is_some() && terminal::has_focus(ws) {
+        None
+    } else {
+        focus_status(ws)
+    };
+    if let Some(mut status) = urgent_status(ws, warning, progress).or(focus.map(plain)) {
         if let Some(hint) = hint.filter(|_| !status.is_alarm) {
             status.text = format!("{} | {hint}", status.text);
         }
         return alone(status);
     }
-    let notice = notices.status(ws.geometry.size.width);
     let notice = notice
         .filter(|it| it.is_alarm || hint.is_none())
         .or(hint.map(plain));
@@ -52,7 +69,7 @@ pub(crate) fn line(
         .map(plain);
     let commands = running_commands(ws);
     let status = match (notice, annotation.or_else(|| annotation_status(ws))) {
-        (Some(notice), _) if notice.is_alarm => return alone(notice),
+        (Some(notice), _) if notice.is_alarm || has_place => return alone(notice),
         (_, Some(annotation)) => return alone(annotation),
         (Some(notice), None) if commands.is_empty() => notice,
         (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),
@@ -109,7 +126,23 @@ fn urgent_status(
             "hidden input: keys go directly to the program".into(),
         ));
     }
-    focus_status(ws).map(plain)
+    None
+}
+
+fn background_status(ws: &Workspace) -> Option<String> {
+    let place = ws
+        .causes
+        .background
+        .filter(|it| ws.now < it.since.after(BACKGROUND_MS))?;
+    let view = ViewId::Body(place.window);
+    let name = ws.relative(ws.state().shown_name(ws.text(view)?.0));
+    match place.line {
+        Some(line) => Some(format!(
+            "did not go to {name}:{line}, because you had moved on"
+        )),
+        None if ws.focus == Some(view) => None,
+        None => Some(format!("{name} is open in the background")),
+    }
 }
 
 fn selection_count(ws: &Workspace) -> Option<String> {
@@ -119,7 +152,7 @@ fn selection_count(ws: &Workspace) -> Option<String> {
 
 /// Describes the focused view if it is a terminal or a buffer that this UI does not lead.
 fn focus_status(ws: &Workspace) -> Option<String> {
-    let view = ws.focus?;
+    let view = ws.focus.filter(|_| !ws.session.is_viewer())?;
     if let Some((_, term)) = ws.terminal(view) {
         return Some(terminal::status(ws, term));
     }

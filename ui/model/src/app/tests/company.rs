@@ -116,6 +116,8 @@ fn output_opens_the_panel_only_for_the_ui_that_ran_the_command() {
     };
     world.authority.node_mut().append_meta(start).unwrap();
     take_turn(&mut world, 1, "type x");
+    let cause = world.authority.cause_of(owner, RequestId::default());
+    world.authority.act_for(SERVER, cause);
     for round in 0..3 {
         let (name, text) = ("/t/+Errors".into(), format!("round {round}\n").repeat(20));
         world.propose(vec![Change::Append { name, text }]);

@@ -237,7 +237,14 @@ fn keys_for_a_file_that_has_not_arrived_never_land_in_another() {
         .buffer_named("/t/short")
         .unwrap();
     let address = String::new();
+    let focus = world.uis[REMOTE].app.ws.focus;
+    world.pass(1000);
     world.propose(vec![Change::Show { buffer, address }]);
+    let ws = &mut world.uis[REMOTE].app.ws;
+    assert_eq!(ws.focus, focus);
+    let window = ws.state().windows_of(buffer).next().unwrap();
+    ws.set_focus(ViewId::Body(window));
+    world.event(REMOTE, Event::Due);
     assert_eq!(world.text_of("/t/short").unwrap(), "one");
     assert!(world.text_of("/t/+Recovered").unwrap().contains("stray"));
 }
@@ -288,6 +295,7 @@ fn a_script_selects_an_address_once_the_file_has_arrived() {
         .buffer_named("/t/long")
         .unwrap();
     let address = "#1,#3".into();
+    world.pass(1000);
     world.propose(vec![Change::Show { buffer, address }]);
     world.act(REMOTE, "type -");
     world.free_link();

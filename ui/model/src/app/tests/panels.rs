@@ -56,6 +56,8 @@ impl Tool {
         let (name, text, column) = (docking.name.into(), text.into(), None);
         let dock = Change::dock(top, Version::default(), docking);
         self.propose(world, vec![Change::Board { name, text, column }, dock]);
+        // No command has asked for the panel, so the focus waits for a pause.
+        world.pass(1000);
     }
 
     fn edit(&mut self, world: &mut World, at: Span, text: &str) {

@@ -45,6 +45,7 @@ fn look_uses_the_extended_syntax_and_a_tool_uses_sam_syntax() {
     world.act(0, "b3 f:/");
     assert_eq!(world.shown(0, view), "«A1» d");
     let (path, address) = ("/t/f".into(), r"/\d/".into());
+    world.pass(1000);
     world.propose(vec![Change::Open { path, address }]);
     assert_eq!(world.shown(0, view), "A1 «d»");
 }

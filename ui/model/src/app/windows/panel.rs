@@ -7,11 +7,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use apex_core::exec::causes::Writer;
 use apex_core::ids::{ProcessId, Version, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::ServerMessage;
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
@@ -32,8 +31,6 @@ const MESSAGE_COUNT_MAX: u64 = 1024;
 pub(crate) struct Panel {
     /// `None` until the first update, which opens nothing.
     outputs: Option<BTreeMap<WindowId, Output>>,
-    /// The names of the windows that tools have rewritten since the last update.
-    rewritten: Vec<String>,
     /// The window in the panel and its height, at the last update.
     shown: Option<(WindowId, u16)>,
     /// The window that toggling the panel shows.
@@ -63,21 +60,9 @@ struct Output {
     is_dismissed: bool,
     /// Whether the unseen text is that of the user's command, and has only been a message so far.
     is_result: bool,
-    /// Whether a command of this UI has written it, and may write more.
-    is_own: bool,
 }
 
 impl Panel {
-    pub(crate) fn on_message(&mut self, message: &ServerMessage) {
-        if let ServerMessage::Propose(proposal) = message {
-            let names = proposal.changes.iter().filter_map(|change| match change {
-                Change::Board { name, .. } => Some(name.clone()),
-                _ => None,
-            });
-            self.rewritten.extend(names);
-        }
-    }
-
     pub(crate) const fn on_command(&mut self) {
         self.command = Progress::Succeeded;
     }
@@ -104,18 +89,16 @@ impl Panel {
     /// Reacts to new output. `printed` are the windows that the user's commands have written, and
     /// `awaits_tool` is whether the user's last input ran a tool's command.
     pub(crate) fn update(&mut self, ws: &mut Workspace, printed: &[WindowId], awaits_tool: bool) {
-        let rewritten = std::mem::take(&mut self.rewritten);
         let before = self.outputs.take();
         if !ws.has_panes() {
-            return;
+            return ws.causes.forget_written(ws.session.node());
         }
         ws.arrange();
         let is_running = status::has_running_commands(ws);
         // Tools show their results in windows of their own, and print mostly errors.
         let is_error = awaits_tool || ws.message.is_alarm;
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
-        let is_busy = ws.causes.is_own(ws.now);
-        let is_default = ws.causes.is_default(&ws.session, ws.now);
+        let is_default = ws.session.is_default_ui();
         let mut outputs = BTreeMap::new();
         let mut news = Vec::new();
         for &window in &ws.geometry.panes.catalog.outputs {
@@ -123,8 +106,10 @@ impl Panel {
                 continue;
             };
             let known = before.as_ref().map(|all| all.get(&window).copied());
+            let writer = ws.causes.writer(buffer.name());
             let is_requested = printed.contains(&window)
-                || awaits_tool && rewritten.iter().any(|name| name == buffer.name());
+                || writer == Some(Writer::Answer)
+                || awaits_tool && writer == Some(Writer::Update);
             let mut output = match known {
                 None if !is_requested => Output::seen(buffer),
                 known => known.flatten().unwrap_or_default(),
@@ -139,8 +124,8 @@ impl Panel {
             let is_new = matches!(known, Some(None));
             let has_news = output.advance(buffer, is_requested);
             let is_wanted = output.is_result && has_succeeded;
-            output.is_own = is_requested || output.is_own && is_busy;
-            let is_addressed = is_default || output.is_own || is_busy && awaits_tool;
+            let is_addressed =
+                is_requested || writer.map_or(is_default, |it| it != Writer::Foreign);
             if is_wanted || is_addressed && (has_news || is_new && !is_errors_name(buffer.name())) {
                 news.push((window, Some(output.unseen).filter(|_| !is_wanted)));
             }
@@ -151,6 +136,7 @@ impl Panel {
             outputs.insert(window, output);
         }
         self.outputs = Some(outputs);
+        ws.causes.forget_written(ws.session.node());
         for (window, from) in news {
             self.latest = Some(window);
             announce(ws, window, from, self.command == Progress::Failed);
