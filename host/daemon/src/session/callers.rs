@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{AttachmentId, ConnectionId, RequestId, Shard, ViewId, WindowId};
+use apex_core::ids::{AttachmentId, ConnectionId, RequestId, ViewId, WindowId};
 use apex_core::model::records::WIN_INPUT;
 use apex_core::protocol::v2::extension::cause::Cause;
 
@@ -31,11 +31,10 @@ impl Callers {
         let Some(client) = client.filter(|id| ctx.authority.is_tool(*id)) else {
             return;
         };
-        let typed_by = |ui| Cause::new(ui, RequestId::default());
         let cause = match caller.parent {
-            Parent::Terminal(term) => terminals.typist(term).map(typed_by),
+            Parent::Terminal(term) => terminals.cause(term),
             Parent::Command(cause) => match caller.window.and_then(|id| win_typist(ctx, id)) {
-                Some(ui) if ui != cause.ui => Some(typed_by(ui)),
+                Some(ui) if ui != cause.ui => Some(Cause::new(ui, RequestId::default())),
                 _ => Some(cause),
             },
         };
@@ -43,10 +42,12 @@ impl Callers {
     }
 }
 
-/// Returns the UI that holds the text of a window in which `apex win` runs.
+/// Returns the UI that typed last in a window in which `apex win` runs.
 fn win_typist(ctx: &Context, window: WindowId) -> Option<AttachmentId> {
     WIN_INPUT.at(window).get(ctx.state().meta())?;
     let body = ctx.state().buffer_of(ViewId::Body(window))?;
-    let lease = ctx.authority.node().log().lease(Shard::Buffer(body))?;
-    ctx.authority.shares(lease.holder).then_some(lease.holder)
+    // The lease says nothing, because it follows the lead.
+    let groups = ctx.state().buffer(body)?.undo_groups();
+    let mut authors = groups.map(|group| AttachmentId::issuer_of(group.id().raw()));
+    authors.find(|id| ctx.authority.shares(*id))
 }

@@ -13,10 +13,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::ids::{AttachmentId, ConnectionId, Millis, Place, ProcessId, Shard, TermId};
+use apex_core::ids::{
+    AttachmentId, ConnectionId, Millis, Place, ProcessId, RequestId, Shard, TermId,
+};
 use apex_core::model::entry::{MetaOp, TermOp};
 use apex_core::model::term::Frame;
 use apex_core::protocol::request::TerminalRequest;
+use apex_core::protocol::v2::extension::cause::Cause;
 use apex_core::protocol::v2::extension::terminal::{Activity, Input};
 use apex_core::protocol::v2::extension::unsupported;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
@@ -106,6 +109,8 @@ struct Handle {
     seats: Seats,
     /// The UI that typed last, among those that are present.
     typist: Option<AttachmentId>,
+    /// The command that opened it.
+    opener: Option<Cause>,
     /// When to stop waiting for the requester to make a window, or `None` once there was one.
     awaits_window_until: Option<Millis>,
     /// `None` once the program has exited.
@@ -223,9 +228,14 @@ impl Terminals {
         ctx.answer(reply, answer);
     }
 
-    /// Returns the UI that typed in a terminal last.
-    pub(in crate::session) fn typist(&self, term: TermId) -> Option<AttachmentId> {
-        self.open.get(&term)?.typist
+    /// Returns the cause of what a terminal's programs do. They act for the UI that typed last.
+    pub(in crate::session) fn cause(&self, term: TermId) -> Option<Cause> {
+        let handle = self.open.get(&term)?;
+        let opener = handle.opener.map(|it| it.ui);
+        match handle.typist {
+            Some(ui) if Some(ui) != opener => Some(Cause::new(ui, RequestId::default())),
+            _ => handle.opener,
+        }
     }
 
     /// Runs a program in a new terminal, for which the requester then makes a window. A shell that
@@ -271,6 +281,9 @@ impl Terminals {
         });
         self.spawn_task(ctx, term, terminal);
         ctx.settle();
+        if let Some(handle) = self.open.get_mut(&term) {
+            handle.opener = ctx.cause_of(reply);
+        }
         self.on_typing(ctx, reply.attachment, term);
         keys.put(run.input.as_bytes()).map_err(failed)?;
         Ok(Answer::Opened {
@@ -311,6 +324,7 @@ impl Terminals {
             route: None,
             seats: Seats::default(),
             typist: None,
+            opener: None,
             awaits_window_until: Some(ctx.now().after(FIRST_WINDOW_MS)),
             slot: Some(self.launcher.slot()),
         };
