@@ -136,3 +136,14 @@ fn ui_parts_know_neither_the_dispatcher_nor_the_terminal() {
         }
     }
 }
+
+#[test]
+fn the_app_names_no_field_of_the_router() {
+    for source in product_code("ui/model/src/app.rs") {
+        let text: String = source.text.split_whitespace().collect();
+        for rest in text.split("self.router.").skip(1) {
+            let after = rest.trim_start_matches(|c: char| c.is_alphanumeric() || c == '_');
+            assert!(after.starts_with('('), "router.{rest:.30}");
+        }
+    }
+}

@@ -1,5 +1,5 @@
-//! The editor. [`App`] handles events from the front end and the daemon, and passes input to the
-//! router. Both delegate to parts, which own their state and do the work.
+//! The editor. [`App`] owns the connection and the frames, and passes events to the router. The
+//! router delegates to parts, which own their state and do the work.
 //!
 //! Front ends reach it only through [`crate::Model`], which calls its methods in the right order.
 
@@ -9,6 +9,7 @@ mod events;
 mod failure;
 mod input;
 mod overlay;
+mod part;
 mod router;
 mod screen;
 mod sync;
@@ -21,57 +22,40 @@ mod workspace;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use apex_core::exec::Kind;
-use apex_core::exec::{self, Engine, JobResult};
-use apex_core::ids::{Millis, RequestId, Shard, ViewId};
+use apex_core::exec;
+use apex_core::ids::{Millis, RequestId};
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::Op;
 use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::replica::client::{Client, ClientEvent};
 
 pub use self::commands::key_help::key_table;
-use self::commands::running::Goal;
 pub use self::editor::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
 use self::failure::Failure;
 use self::input::actions;
 pub use self::input::actions::default_keymap;
 use self::input::bindings::Bindings;
-use self::input::bindings::tool_keymaps::ToolKeymaps;
-use self::input::gate::Wait;
 use self::router::Router;
 pub use self::screen::regions::Region;
 use self::screen::render::{Layers, Renderer};
 use self::screen::{regions, themes};
-use self::sync::awaited::{self, Awaited};
+use self::sync::awaited;
 use self::sync::connection::{self, Connection};
-use self::sync::earlier_edits::EarlierEdits;
 use self::sync::excerpt::Excerpt;
-use self::sync::exit;
 use self::sync::feed::Feed;
-use self::sync::focused::Focused;
-use self::sync::lead::Lead;
-use self::sync::overdue::Overdue;
-use self::sync::pending::{self, Turn};
-use self::sync::placeholders;
+use self::sync::pending;
 use self::sync::presence;
-use self::sync::receive::receive;
-use self::sync::recovery;
 pub use self::sync::startup::fresh_window;
 use self::terminal::delivery::Transport;
 use self::terminal::outer::Outer;
-use self::terminal::views::TerminalViews;
 use self::tools::channel::{self, Channel};
-use self::tools::questions;
 use self::tools::viewports::Viewports;
 pub use self::windows::geometry::catalog::STDIN_WINDOW;
 pub use self::windows::media::Embed;
-use self::windows::scroll::AutoScroll;
-use self::windows::{home, placement};
 use self::workspace::Workspace;
-use crate::input::{Edit, Input, Mouse, MouseReport};
+use crate::input::Input;
 use crate::layout::Size;
 use crate::spool::HeldTexts;
 use crate::theme::Theme;
@@ -98,18 +82,12 @@ pub struct App {
     ws: Workspace,
     router: Router,
     channel: Channel,
-    terminal_views: TerminalViews,
     outer: Outer,
-    auto_scroll: AutoScroll,
     renderer: Renderer,
     viewports: Viewports,
     excerpt: Excerpt,
-    awaited: Option<Awaited>,
-    earlier_edits: EarlierEdits,
     connection: Connection,
     feed: Feed,
-    lead: Lead,
-    overdue: Overdue,
     deferred: Deferred,
 }
 
@@ -121,30 +99,25 @@ impl App {
         let vim_keys = opening.vim_keys.or(bindings.keymap.has_vim_keys());
         let mut ws = Workspace::new(hello, size);
         ws.session.delivery.next_stream = seed;
-        (ws.peers.name, ws.own_vim_keys) = (opening.name.take(), vim_keys);
+        ws.peers.name = opening.name.take();
+        ws.own_vim_keys = vim_keys;
         Self {
             ws,
-            awaited: opening.waits.then(Awaited::default),
-            earlier_edits: EarlierEdits::default(),
             router: Router::new(opening, bindings, actions::functions()),
             channel: Channel::default(),
-            terminal_views: TerminalViews::default(),
             outer: Outer::default(),
-            auto_scroll: AutoScroll::default(),
             renderer: Renderer::default(),
             viewports: Viewports::default(),
             excerpt: Excerpt::default(),
             connection: Connection::Up,
             feed: Feed::default(),
-            lead: Lead::default(),
-            overdue: Overdue::default(),
             deferred: Deferred::Nothing,
         }
     }
 
     /// Leaves long computations to [`Effect::Job`]. By default they run inside [`Self::update`].
     pub const fn use_workers(&mut self) {
-        self.router.commands.has_workers = true;
+        self.router.use_workers();
     }
 
     /// Handles an event.
@@ -153,68 +126,38 @@ impl App {
         if let Event::Mouse(report, None) = event {
             return self.router.hover(&mut self.ws, report);
         }
-        let is_typing = self.is_typing(&event);
+        let is_typing = self.router.is_typing(&self.ws, &event);
         if !is_typing {
             self.run_deferred();
         }
         let ws = &mut self.ws;
+        // Before the first frame, a click has no meaning.
+        let is_blank = !ws.session.is_attached() && self.excerpt.shown.is_none();
         match event {
-            Event::Input(input) => self.accept_input(input),
-            Event::SideWheel { x, y, columns } => editor::mouse::side_wheel(ws, x, y, columns),
-            Event::Mouse(report, mouse) => self.accept_mouse(report, mouse),
-            Event::Resize(size) => ws.geometry.size = size,
-            Event::Foreground(has_focus) => {
-                self.terminal_views.is_in_background = !has_focus;
-                if has_focus {
-                    self.router.clipboard.request(ws);
-                }
-            }
+            Event::Input(Input::Mouse(_)) | Event::Mouse(..) if is_blank => {}
             Event::Message(message) => self.route_message(message),
             Event::Lost(why) if ws.session.is_attached() => {
                 self.connection.lose(ws, why);
-                self.router.call_engine(&mut self.ws, Engine::disconnected);
-                for save in pending::take_saves(&mut self.ws) {
-                    self.router
-                        .call_engine(&mut self.ws, |engine, env| engine.start(env, save));
-                }
+                self.router.on_disconnected(ws);
             }
             Event::Lost(why) => {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
             Event::Connected(features) => self.connect(features),
-            Event::Quit => self.router.exit_guard.force(ws),
             Event::Fatal(why) => self.end(why),
-            Event::Surroundings(surroundings) => self.router.themes.configure(surroundings),
-            Event::Keys(file) => self.router.reload_keys(ws, &file),
-            Event::ClipboardProgram(is_present) => self.router.clipboard.set_program(is_present),
-            Event::JobDone(result) => self.finish_job(result),
-            Event::SpoolFailed(error) => ws.error(&recovery::spool_error(&error)),
-            Event::Kept(dump) => self.router.recovery.report_divergence(ws, dump),
-            Event::Clipboard(text) => self.router.clipboard.receive(text),
-            Event::Failed(error) => ws.error(&error),
-            Event::Probed { probe, found } => {
-                self.router
-                    .call_engine(&mut self.ws, |engine, env| engine.probed(env, probe, found));
-            }
             Event::Rest => {
                 for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {
                     self.route_client_event(&event);
                 }
             }
-            Event::Due => self.router.on_deadline(ws),
+            event => self.router.handle(ws, event),
         }
-        if is_typing && !self.ws.pending.is_shown() {
-            self.router.run_pending(&mut self.ws);
-        }
-        if is_typing && self.ws.pending.is_shown() && self.router.gate.is_empty() {
-            self.terminal_views.follow_output(&mut self.ws);
+        if is_typing && self.router.show_typing(&mut self.ws) {
             self.deferred = Deferred::Settle;
         } else {
             self.settle();
         }
-        let wait = self.wait();
-        self.router.gate.observe(&self.ws, wait);
-        self.overdue.update(&self.ws, &self.router.commands.engine);
+        self.router.time_waits(&self.ws);
         self.ws.follow_decorations();
     }
 
@@ -231,7 +174,7 @@ impl App {
             let share = Effect::Request(RequestId::default(), Request::Share);
             ws.effects.push(share);
         }
-        self.feed.connect(features, &self.router.startup.opening);
+        self.feed.connect(features, self.router.opening());
         if ws.session.is_attached() {
             let hello = self.rejoin();
             let inventory = self.inventory();
@@ -239,27 +182,19 @@ impl App {
             return self.ws.effects.push(Effect::Send(hello));
         }
         // Files would change the screen that an excerpt shows.
-        if self.router.startup.opening.files.is_empty()
+        if self.router.opening().files.is_empty()
             && let Some((id, request)) = self.excerpt.request(ws)
         {
             ws.effects.push(Effect::Request(id, request));
         }
-        let inventory = self.feed.inventory(ws, &self.router.startup.opening);
+        let inventory = self.feed.inventory(ws, self.router.opening());
         ws.effects.extend(inventory);
         ws.effects.push(Effect::Send(ws.session.client.hello()));
     }
 
     /// Returns the request that precedes one for a snapshot.
     pub(crate) fn inventory(&mut self) -> Option<Effect> {
-        self.feed
-            .inventory(&mut self.ws, &self.router.startup.opening)
-    }
-
-    fn finish_job(&mut self, result: JobResult) {
-        let turn = Turn::for_job(&mut self.ws);
-        self.router
-            .call_engine(&mut self.ws, |engine, env| engine.job_done(env, result));
-        turn.end(&mut self.ws);
+        self.feed.inventory(&mut self.ws, self.router.opening())
     }
 
     /// Takes what the front end must do.
@@ -274,28 +209,6 @@ impl App {
 
     pub(crate) const fn has_excerpt(&self) -> bool {
         self.excerpt.shown.is_some()
-    }
-
-    /// Returns whether an event is typing in a body, or terminal output. These are painted before
-    /// tags and layout are updated.
-    fn is_typing(&self, event: &Event) -> bool {
-        self.wait().is_none()
-            && !self.router.overlays.has_keyboard()
-            && match event {
-                Event::Input(input) => match self.router.peek(&self.ws, input.clone()) {
-                    Some(Input::Key(_)) => self.has_program(),
-                    Some(Input::Edit(
-                        Edit::Type(_) | Edit::Newline | Edit::Tab | Edit::Erase(_),
-                    )) => {
-                        matches!(self.ws.focus, Some(ViewId::Body(_)))
-                    }
-                    _ => false,
-                },
-                Event::Message(ServerMessage::Entries(records)) => records
-                    .iter()
-                    .all(|(shard, _)| matches!(shard, Shard::Term(_))),
-                _ => false,
-            }
     }
 
     fn run_deferred(&mut self) {
@@ -316,88 +229,11 @@ impl App {
         if !self.ws.session.is_attached() {
             self.excerpt.arrange(&self.ws);
             if let Some(shown) = &mut self.excerpt.shown {
-                self.router.themes.update(shown);
+                self.router.update_theme(shown);
             }
             return self.ws.arrange();
         }
-        loop {
-            self.lead
-                .update(&mut self.ws, !self.router.startup.is_finished());
-            home::store(&mut self.ws);
-            self.router.resume_paste(&mut self.ws);
-            self.router.recovery.restore(&mut self.ws);
-            for open in self.router.startup.advance(&mut self.ws) {
-                if let Some(awaited) = &mut self.awaited {
-                    awaited.previous = self.ws.focus;
-                }
-                self.router.start(&mut self.ws, Goal::Argument, open);
-            }
-            self.router.advance_floating(&mut self.ws);
-            self.router.run_pending(&mut self.ws);
-            self.router.call_engine(&mut self.ws, Engine::poll);
-            self.router.run_pending(&mut self.ws);
-            self.ws.refresh();
-            self.router.startup.try_finish(
-                &mut self.ws,
-                &mut self.router.gate,
-                &self.router.bindings.keymap,
-            );
-            if self.router.startup.is_finished() {
-                if let Some(awaited) = &mut self.awaited {
-                    awaited.update(&mut self.ws, self.router.startup.error());
-                }
-                home::settle_in(&mut self.ws);
-                if let Some(question) = self.earlier_edits.next_question(&self.ws) {
-                    self.router.overlays.push(question);
-                }
-            }
-            self.router.themes.update(&mut self.ws);
-            let selected = self.router.overlays.dialogs.selected_theme();
-            self.router.themes.preview(&mut self.ws, selected);
-            // Windows do not move under a pressed button.
-            if self.router.pointer.is_idle() {
-                placement::update(
-                    &mut self.ws,
-                    self.router.commands.engine.is_busy_with(Kind::Layout),
-                );
-            }
-            self.router.update_windows(&mut self.ws);
-            self.router.follow.update(&mut self.ws);
-            self.router.update_help(&mut self.ws);
-            self.auto_scroll.update(&mut self.ws);
-            self.router.rows.update(&mut self.ws);
-            self.router.media.update(&mut self.ws);
-            self.terminal_views.follow_output(&mut self.ws);
-            self.terminal_views.notify_programs(&mut self.ws);
-            if self.router.startup.is_finished() {
-                self.router.observe_jumps(&self.ws);
-            }
-            if !self.router.advance(&mut self.ws) {
-                return;
-            }
-        }
-    }
-
-    fn wait(&self) -> Option<Wait> {
-        self.router.wait(&self.ws)
-    }
-
-    fn accept_mouse(&mut self, report: MouseReport, mouse: Option<Mouse>) {
-        self.router.terminal.reported = Some(report);
-        if let Some(mouse) = mouse {
-            self.accept_input(Input::Mouse(mouse));
-        }
-        self.router.terminal.reported = None;
-    }
-
-    fn accept_input(&mut self, input: Input) {
-        // Before the first frame, a click has no meaning.
-        let is_blank = !self.ws.session.is_attached() && self.excerpt.shown.is_none();
-        if !(is_blank && matches!(input, Input::Mouse(_))) {
-            self.lead.note_input();
-            let result = self.router.accept(&mut self.ws, input);
-            self.router.conclude(&mut self.ws, result);
-        }
+        self.router.settle(&mut self.ws);
     }
 
     fn route_message(&mut self, message: ServerMessage) {
@@ -410,12 +246,7 @@ impl App {
         }
         self.feed.observe(&message);
         let was_attached = ws.session.is_attached();
-        if was_attached && let ServerMessage::Copied { term, text } = message {
-            return self.router.clipboard.offer(ws, term, text);
-        }
-        self.router
-            .recovery
-            .before_message(ws, &self.connection, &message);
+        self.router.before_message(ws, &self.connection, &message);
         if let Some(error) = self.connection.rejection(&message) {
             if let Some(why) = connection::on_rejected(ws, error) {
                 self.end(why);
@@ -423,30 +254,10 @@ impl App {
             return;
         }
         self.connection.save_views(ws, &message);
-        ws.causes.keyboard.has_queue =
-            !self.router.gate.is_empty() || self.router.macros.is_playing();
-        self.router.running.on_message(ws, &message);
-        let focused = Focused::before(ws, &message);
-        let watched = editor::rewrites::watch(ws, &message);
-        let events = receive(ws, message);
-        self.router.editor.after_message(ws, watched);
-        if let Some(focused) = focused {
-            focused.report_if_closed(ws, &mut self.router.gate);
-        }
-        self.router.recovery.after_message(ws, &events);
-        self.router.terminal.check_echo(ws);
+        let events = self.router.receive(ws, message);
         if !was_attached && ws.session.is_attached() {
-            if let Some(shown) = self.excerpt.shown.take() {
-                (ws.focus, self.router.startup.shown_focus) = (shown.focus, shown.focus);
-                ws.last_window = shown.focus.and_then(ViewId::window);
-                ws.message = shown.message;
-                // Held clicks were aimed at the excerpt's layout, which a listing would change.
-                if !self.router.gate.is_empty() {
-                    self.router.startup.opening.directory = None;
-                }
-            }
-            ws.refresh();
-            self.router.clipboard.request(ws);
+            self.router
+                .on_attached(ws, self.excerpt.shown.take().as_deref());
         }
         for event in &events {
             self.route_client_event(event);
@@ -466,61 +277,11 @@ impl App {
             self.router.route_channel(ws, received);
         }
         match event {
-            _ if self.router.commands.engine.owns(event) => {}
-            ClientEvent::Welcome | ClientEvent::Resumed => {
-                self.connection = Connection::Up;
-                ws.session.claim_attachments();
-                ws.pending.on_reconnect();
-                ws.clear_lease_request();
-                if matches!(event, ClientEvent::Welcome) {
-                    self.router.editor.end_undo_step();
-                    self.router.notices.load(ws.state().meta());
-                    questions::update_all(ws);
-                    self.router.bindings.load_tools(ws);
-                }
-            }
-            ClientEvent::Entries(records) => {
-                let mut has_keymaps = false;
-                for record in records {
-                    if let Op::Meta(op) = &record.entry.op {
-                        self.router.route_meta(&mut self.ws, op);
-                        has_keymaps |= ToolKeymaps::depend_on(op);
-                    }
-                }
-                if has_keymaps {
-                    self.router.bindings.load_tools(&self.ws);
-                }
-            }
-            ClientEvent::Reply { request, answer } => {
-                if ws.session.checked.remove(request)
-                    && let Err(error) = answer
-                {
-                    ws.error(&error.message);
-                }
-                self.router.overlays.dialogs.on_reply(ws, *request, answer);
-                self.router.media.on_reply(ws, *request, answer);
-                self.router.startup.on_reply(ws, *request, answer);
-                let trusted = self.router.overlays.trust.on_reply(ws, *request, answer);
-                let next = self.router.completer.on_reply(ws, *request, answer);
-                self.router.route_late(&mut self.ws, next.or(trusted));
-            }
-            ClientEvent::Decided {
-                outcome: Err(refusal),
-                ..
-            } => ws.error(refusal),
-            ClientEvent::LeadershipChanged => ws.clear_lease_request(),
-            ClientEvent::Recovered(text) => ws.info(text),
-            ClientEvent::Diverged(divergence) => {
-                self.feed.has_diverged = true;
-                recovery::dump_divergence(ws, divergence);
-            }
-            ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
-            ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
-            ClientEvent::FollowUp(follow_up) => self.router.expect_follow_up(ws, follow_up),
-            ClientEvent::Decided { .. } | ClientEvent::Overtaken { .. } => {}
+            ClientEvent::Welcome | ClientEvent::Resumed => self.connection = Connection::Up,
+            ClientEvent::Diverged(_) => self.feed.has_diverged = true,
+            _ => {}
         }
-        self.router
-            .call_engine(&mut self.ws, |engine, env| engine.handle(env, event));
+        self.router.route_event(ws, event);
     }
 
     fn end(&mut self, why: String) {
@@ -529,55 +290,27 @@ impl App {
     }
 
     pub(crate) fn status(&self) -> Status {
-        if self.excerpt.shown.is_some() && !self.router.gate.is_empty() {
+        if self.excerpt.shown.is_some() && self.holds_input() {
             return Status {
                 text: "attaching; your input is queued".into(),
                 is_alarm: false,
             };
         }
-        let overdue = self.overdue.warning(&self.ws, &self.router.commands.engine);
-        let is_alarm = overdue.is_some();
-        // A dialog and an `Edit` explain their own waits.
-        let held = match self.wait() {
-            _ if !self.router.gate.is_announced(self.ws.now) => None,
-            Some(Wait::Dialog | Wait::Edit) => None,
-            Some(Wait::Clipboard) => Some("keys wait for the clipboard; Esc cancels".to_owned()),
-            Some(Wait::Tool) => Some("keys wait for the tool; Esc cancels".to_owned()),
-            _ => Some("keys wait for the window; Esc cancels".to_owned()),
-        };
-        let text = match (overdue, held) {
-            (Some(overdue), Some(_)) => Some(format!("{overdue}; Esc cancels")),
-            (overdue, held) => overdue.or(held),
-        };
-        if let Some(text) = text.filter(|_| !self.ws.message.is_alarm) {
-            return Status { text, is_alarm };
-        }
         let offline = self.connection.status(|| pending::text(&self.ws));
-        self.router.status(&self.ws, offline).status
+        self.router.status(&self.ws, offline)
     }
 
     fn paint(&self, is_incremental: bool) -> Frame {
-        let matches = self.router.overlays.search.matches(&self.ws);
-        let layers = Layers {
-            matches: matches
-                .as_ref()
-                .map(|(view, spans)| (*view, spans.as_slice())),
-            status: self.status(),
-            sweep: self.router.pointer.sweep(),
-            echo: self.router.terminal.echo.shown(),
-            modal: self.router.modal(&self.ws),
-        };
-        let ws = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
-        self.renderer.paint(ws, &layers, is_incremental)
+        let shown = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
+        let paint = |layers: &Layers<'_>| self.renderer.paint(shown, layers, is_incremental);
+        self.router.with_layers(&self.ws, self.status(), paint)
     }
 
     /// Paints the screen from scratch.
     #[must_use]
     pub fn grid(&self) -> Grid {
         let mut grid = self.paint(false).grid;
-        self.router.media.paint(&self.ws, &mut grid);
-        placeholders::paint(&self.ws, &mut grid);
-        self.router.overlays.paint(&self.ws, &mut grid);
+        self.router.paint_over(&self.ws, &mut grid);
         Rc::unwrap_or_clone(grid)
     }
 
@@ -588,9 +321,7 @@ impl App {
         }
         let frame = self.paint(true);
         let mut grid = self.renderer.present(&mut self.ws, frame);
-        self.router.media.paint(&self.ws, &mut grid);
-        placeholders::paint(&self.ws, &mut grid);
-        self.router.overlays.paint(&self.ws, &mut grid);
+        self.router.paint_over(&self.ws, &mut grid);
         grid
     }
 
@@ -599,11 +330,11 @@ impl App {
     }
 
     pub(crate) const fn awaits_clipboard(&self) -> bool {
-        self.router.clipboard.is_awaited()
+        self.router.awaits_clipboard()
     }
 
     pub(crate) fn holds_input(&self) -> bool {
-        !self.router.gate.is_empty()
+        self.router.holds_input()
     }
 
     pub(crate) fn is_settled(&self) -> bool {
@@ -611,29 +342,20 @@ impl App {
     }
 
     pub(crate) fn is_at_risk(&self) -> bool {
-        let router = &self.router;
-        self.ws.session.is_attached()
-            && exit::is_at_risk(
-                &self.ws,
-                &router.commands.engine,
-                &router.gate,
-                &router.recovery,
-            )
+        self.router.is_at_risk(&self.ws)
     }
 
     pub(crate) fn must_ask_before_leaving(&self) -> bool {
-        self.router.exit_guard.must_ask(&self.ws)
+        self.router.must_ask_before_leaving(&self.ws)
     }
 
     /// Takes back the request to leave, and tells the user why.
     pub(crate) fn ask_before_leaving(&mut self) {
-        self.router.overlays.dialogs.next_session = None;
-        let warning = self.router.exit_guard.ask(&self.ws, Vec::new());
-        self.ws.error(&warning);
+        self.router.ask_before_leaving(&mut self.ws);
     }
 
     pub(crate) fn embeds(&self, grid: &Grid) -> Vec<Embed> {
-        self.router.media.embeds(&self.ws, grid)
+        self.router.embeds(&self.ws, grid)
     }
 
     /// Takes the changes to the front end's title and mouse mode.
@@ -652,7 +374,7 @@ impl App {
 
     /// Returns whether the predicted terminal echo has changed since the last call.
     pub fn take_expected(&mut self) -> bool {
-        self.router.terminal.echo.take_changed()
+        self.router.take_expected()
     }
 
     /// Returns the session's theme.
@@ -663,13 +385,13 @@ impl App {
 
     /// Returns the loaded theme, once the session is attached.
     pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
-        self.router.themes.scheme()
+        self.router.scheme()
     }
 
     /// Returns whether keys go to a program in a terminal window.
     #[must_use]
     pub fn has_program(&self) -> bool {
-        !self.router.overlays.has_keyboard() && terminal::has_focus(&self.ws)
+        self.router.has_program(&self.ws)
     }
 
     /// Returns whether an event only sends a key to a program, and so needs no repaint.
@@ -677,7 +399,7 @@ impl App {
     pub fn is_for_program(&self, event: &Event) -> bool {
         matches!(event, Event::Input(Input::Key(_)))
             && self.has_program()
-            && self.is_typing(event)
+            && self.router.is_typing(&self.ws, event)
             && self.ws.message == Status::default()
             && !self.ws.session.is_offline()
             && !self.ws.session.delivery.has_stopped()
@@ -693,12 +415,7 @@ impl App {
     /// Returns when the front end should send [`Event::Due`].
     #[must_use]
     pub fn deadline(&self) -> Option<Millis> {
-        let deadlines = [
-            self.router.deadline(self.ws.now),
-            self.overdue.deadline(self.ws.now),
-            self.ws.session.delivery.deadline(),
-        ];
-        deadlines.into_iter().flatten().min()
+        self.router.deadline(&self.ws)
     }
 
     /// Returns the protocol client.
@@ -719,8 +436,8 @@ impl App {
             self.viewports.report(&mut self.ws, frame);
             presence::report(&mut self.ws, frame);
         }
-        self.lead.report(&mut self.ws);
-        self.feed.report(&mut self.ws, &self.router.commands.engine);
+        self.router.before_flush(&mut self.ws);
+        self.feed.report(&mut self.ws, self.router.engine());
         self.connection.flush(&mut self.ws.session)
     }
 
@@ -765,26 +482,13 @@ impl App {
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.
     #[must_use]
     pub fn is_owing(&self) -> bool {
-        self.ws.session.is_attached()
-            && !self.ws.session.is_offline()
-            && (self.client().is_inheriting()
-                || exit::has_unconfirmed(&self.ws, &self.router.commands.engine, &self.router.gate))
+        self.router.is_owing(&self.ws)
     }
 
     /// Describes the edits and saves that are not confirmed.
     #[must_use]
     pub fn owed(&self) -> Option<String> {
-        let report = exit::report(
-            &self.ws,
-            &self.router.commands.engine,
-            &self.router.gate,
-            &self.router.recovery,
-        )?;
-        let typed = self
-            .excerpt
-            .report(&self.router.gate, &self.router.bindings.keymap);
-        let lines: Vec<_> = [report].into_iter().chain(typed).collect();
-        Some(lines.join("\n"))
+        self.router.owed(&self.ws, &self.excerpt)
     }
 
     /// Returns the queued text by buffer, except private text.
@@ -795,16 +499,16 @@ impl App {
 
     /// Notes that the spool has everything that the daemon has not stored.
     pub(crate) fn on_spooled(&mut self) {
-        self.router.startup.inheritance.release(&mut self.ws);
+        self.router.on_spooled(&mut self.ws);
     }
 
     /// Returns the session that the user chose to switch to.
     pub(crate) fn next_session(&self) -> Option<String> {
-        self.router.overlays.dialogs.next_session.clone()
+        self.router.next_session()
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
-        self.router.recovery.sole_copies()
+        self.router.sole_copies()
     }
 }
 

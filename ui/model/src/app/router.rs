@@ -1,9 +1,12 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
+mod events;
 mod functions;
 mod held;
 mod messages;
+mod parts;
 mod playing;
+mod reports;
 mod running;
 mod steps;
 mod vim;
@@ -11,25 +14,23 @@ mod vim_line;
 
 use std::collections::BTreeMap;
 
-use apex_core::editing::clip::Shape;
 use apex_core::exec::{Engine, Invocation, Kind, kind_of};
-use apex_core::ids::{Millis, ViewId};
+use apex_core::ids::ViewId;
 
 use super::commands::Commands;
 use super::commands::help::{Configuration, Help};
 use super::commands::obstacles::Obstacles;
 use super::commands::running::{Goal, Running};
-use super::editor::Editor;
 use super::editor::clipboard::Clipboard;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
-use super::editor::folding;
 use super::editor::jumps::Jumps;
 use super::editor::mouse::Pointer;
+use super::editor::{Editor, folding};
 use super::events::Opening;
 use super::failure::{Failure, Result};
 use super::input::bindings::{Bindings, Keyboard, Press};
-use super::input::gate::{Gate, Wait};
+use super::input::gate::Gate;
 use super::input::intent::{Intent, focused_edit};
 use super::input::macros::Macros;
 use super::input::queue::{Paste, Step};
@@ -42,29 +43,36 @@ use super::overlay::stack::{Outcome, Overlays};
 use super::screen::notices::Notices;
 use super::screen::themes::Themes;
 use super::screen::{file_row, status};
-use super::sync::awaited;
+use super::sync::awaited::Awaited;
+use super::sync::earlier_edits::EarlierEdits;
 use super::sync::exit::ExitGuard;
-use super::sync::pending::{self, Turn};
-use super::sync::presence;
-use super::sync::presence::follow::{self, Follow};
+use super::sync::lead::Lead;
+use super::sync::overdue::Overdue;
+use super::sync::pending;
+use super::sync::pending::Turn;
+use super::sync::presence::follow;
+use super::sync::presence::follow::Follow;
 use super::sync::recovery::Recovery;
 use super::sync::startup::Startup;
-use super::terminal::{self, TerminalInput, attention, win};
-use super::tools::rows::{self, Rows};
-use super::tools::{self, gutter};
+use super::terminal::views::TerminalViews;
+use super::terminal::{TerminalInput, win};
+use super::tools::rows::Rows;
+use super::tools::{gutter, rows};
 use super::vim::Vim;
 use super::windows::media::MediaWindows;
-use super::windows::panel::{self, Panel};
+use super::windows::panel;
+use super::windows::panel::Panel;
 use super::windows::recent_files::RecentFiles;
-use super::windows::{self, panes};
+use super::windows::scroll::AutoScroll;
 use super::workspace::Workspace;
+use super::{terminal, tools, windows};
 use crate::input::vim::word::{Token, VimInput};
-use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind, MouseReport};
+use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 
 /// The function of an action.
 pub(super) type Function = fn(&mut Router, &mut Workspace) -> Result;
 
-/// Owns the parts that input can reach.
+/// Owns the parts. Only the table of actions names them from outside.
 #[derive(Debug, Default)]
 pub(super) struct Router {
     pub(super) bindings: Bindings,
@@ -76,30 +84,36 @@ pub(super) struct Router {
     pub(super) macros: Macros,
     pub(super) vim: Vim,
     pub(super) media: MediaWindows,
-    pub(super) editor: Editor,
+    editor: Editor,
     pub(super) pointer: Pointer,
     find: Find,
     help: Help,
     jumps: Jumps,
-    pub(super) completer: Completer,
+    completer: Completer,
     pub(super) clipboard: Clipboard,
     pub(super) overlays: Overlays,
     history: History,
     ex_history: History,
     pub(super) commands: Commands,
-    pub(super) terminal: TerminalInput,
-    pub(super) notices: Notices,
-    pub(super) themes: Themes,
+    terminal: TerminalInput,
+    notices: Notices,
+    themes: Themes,
     pub(super) gate: Gate,
     pub(super) running: Running,
     pub(super) startup: Startup,
-    pub(super) recovery: Recovery,
+    recovery: Recovery,
     pub(super) panel: Panel,
     pub(super) rows: Rows,
-    pub(super) follow: Follow,
+    follow: Follow,
     recent_files: RecentFiles,
     obstacles: Obstacles,
-    pub(super) exit_guard: ExitGuard,
+    exit_guard: ExitGuard,
+    pub(super) awaited: Option<Awaited>,
+    earlier_edits: EarlierEdits,
+    lead: Lead,
+    overdue: Overdue,
+    auto_scroll: AutoScroll,
+    terminal_views: TerminalViews,
 }
 
 impl Router {
@@ -111,6 +125,7 @@ impl Router {
         let mut router = Self {
             bindings,
             functions: functions.collect(),
+            awaited: opening.waits.then(Awaited::default),
             ..Self::default()
         };
         router.overlays.assist.library = Library::new(&opening.snippets);
@@ -126,62 +141,6 @@ impl Router {
     pub(super) fn peek(&self, ws: &Workspace, input: Input) -> Option<Input> {
         let to = self.keyboard(ws, &input);
         self.bindings.peek(ws, input, to)
-    }
-
-    /// Returns the text for the top row. `offline` describes a lost connection.
-    pub(super) fn status(&self, ws: &Workspace, offline: Option<String>) -> status::StatusLine {
-        let warning = offline.or_else(|| self.recovery.warning());
-        let progress = self.commands.engine.progress(ws.now);
-        // It offers Esc, which is still taken for a key that was typed ahead.
-        let is_early = || self.wait(ws) == Some(Wait::Edit) && !self.gate.is_announced(ws.now);
-        let progress = progress.filter(|_| !is_early());
-        let hung = self.bindings.tools.hung.first();
-        let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
-        let is_block = self.vim.selected_shape() == Some(Shape::Block);
-        let hint = awaited::hint(ws, &self.bindings);
-        let mut line = status::line(ws, &self.notices, warning, progress, hint, is_block);
-        let (marked, mode) = (attention::summary(ws), self.bindings.mode(ws));
-        for state in mode
-            .as_deref()
-            .into_iter()
-            .chain(self.macros.state(ws.now))
-            .chain(self.vim.recording().as_deref())
-            .chain(marked.as_deref())
-            .chain(hung.as_deref())
-            .chain(presence::summary(ws).as_deref())
-            .chain(ws.session.is_viewer().then_some("read-only"))
-        {
-            line.status.text = format!("{} [{state}]", line.status.text)
-                .trim_start()
-                .into();
-        }
-        line
-    }
-
-    /// Returns when the parts have work to do without any input.
-    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
-        let deadlines = [
-            self.commands.engine.deadline(),
-            self.startup.deadline(),
-            self.overlays.deadline(now),
-            self.macros.deadline(now),
-            self.bindings.deadline(),
-            self.gate.deadline(now),
-            self.running.deadline(),
-            self.clipboard.deadline(),
-            self.pointer.deadline(),
-            self.terminal.echo.deadline(),
-        ];
-        deadlines.into_iter().flatten().min()
-    }
-
-    pub(super) fn on_deadline(&mut self, ws: &mut Workspace) {
-        self.macros.resume();
-        if let Some(press) = self.bindings.on_deadline(ws, self.vim.keyboard(ws)) {
-            self.continue_sequence(press);
-        }
-        self.terminal.echo.expire(ws.now);
-        self.pointer.tick(ws);
     }
 
     /// Carries out the pending edits and commands whose turn has come.
@@ -313,27 +272,6 @@ impl Router {
         })
     }
 
-    pub(super) fn update_help(&mut self, ws: &mut Workspace) {
-        let (help, config) = self.help();
-        help.update(ws, config);
-    }
-
-    pub(super) fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {
-        if self.bindings.is_in_sequence() {
-            self.overlays.pop();
-        }
-        let chosen = self.bindings.keymap.has_vim_keys();
-        self.bindings.reload(file);
-        if self.bindings.keymap.has_vim_keys() != chosen {
-            ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
-        }
-        self.bindings.load_tools(ws);
-        match self.first_problem() {
-            Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
-            _ => ws.info("keys.toml was reloaded"),
-        }
-    }
-
     /// Offers an input to the overlays, to vim keys and then to the focused window. The keymap has
     /// turned `raw` into `bound`.
     fn dispatch(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) -> Result {
@@ -347,8 +285,7 @@ impl Router {
                 // A search or a jump moves the cursor, even if it later comes back.
                 self.editor.end_undo_step();
             }
-            self.follow.before_input(ws);
-            self.obstacles.on_input();
+            self.parts().for_each(|part| part.before_input(ws));
         }
         let was_searching = self.overlays.search.is_open();
         let mut cx = Context {
@@ -445,12 +382,6 @@ impl Router {
         Ok(None)
     }
 
-    pub(super) fn hover(&self, ws: &mut Workspace, report: MouseReport) {
-        if ws.session.is_attached() && !self.overlays.has_keyboard() {
-            terminal::mouse::hover(ws, report);
-        }
-    }
-
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
         if self.pointer.is_idle() && self.terminal.mouse(ws, mouse) {
             return Ok(());
@@ -463,7 +394,7 @@ impl Router {
             return Ok(());
         }
         if self.pointer.is_idle() && mouse.y == 0 && matches!(mouse.kind, MouseKind::Down(_)) {
-            let line = self.status(ws, None);
+            let line = self.status_line(ws, None);
             let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
             if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
                 return self.route(ws, Some(kill));
@@ -493,18 +424,6 @@ impl Router {
             self.vim.adopt_selection(ws);
         }
         self.route(ws, intent)
-    }
-
-    /// Lets the panes, the panel and the recent files follow the session.
-    pub(super) fn update_windows(&mut self, ws: &mut Workspace) {
-        let printed = std::mem::take(&mut self.commands.printed);
-        self.panel
-            .update(ws, &printed, self.overlays.dialogs.awaits_tool());
-        panes::update(ws);
-        if !self.overlays.has_keyboard() {
-            self.vim.update(ws, &mut self.editor);
-        }
-        self.recent_files.update(ws);
     }
 
     /// Carries out what a part has asked for.
@@ -598,17 +517,5 @@ impl Router {
             self.vim.adopt_selection(ws);
         }
         self.route(ws, next)
-    }
-
-    pub(super) fn advance_floating(&mut self, ws: &mut Workspace) {
-        let intent = self.overlays.dialogs.advance(ws);
-        let result = intent.and_then(|intent| self.route(ws, intent));
-        self.conclude(ws, result);
-        if self.overlays.assist.advance(ws) {
-            let result = self.completer.complete_at_cursor(ws);
-            self.conclude_late(ws, result, false);
-        }
-        let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
-        self.overlays.trust.advance(ws, is_busy);
     }
 }

@@ -57,9 +57,10 @@ mod windows;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use apex_core::exec::Invocation;
+use apex_core::exec::{Engine, Invocation, Kind};
 use apex_core::ids::{
-    BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, WindowId,
+    BufferId, ConnectionId, Incarnation, ProcessId, SERVER, Secret, SessionId, Shard, ViewId,
+    WindowId,
 };
 use apex_core::model::entry::BufferKind;
 use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
@@ -77,9 +78,10 @@ use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
 use super::input::intent::Intent;
+use super::windows::home;
 use super::*;
 use crate::input::key::Key;
-use crate::input::{Button, MouseKind};
+use crate::input::{Button, Edit, Mouse, MouseKind, MouseReport};
 use crate::{Model, view};
 
 impl App {

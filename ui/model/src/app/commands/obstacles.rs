@@ -10,6 +10,7 @@ use apex_core::text::name::quote;
 use crate::app::overlay::trust::{Command, Need, Question};
 use crate::app::tools::ToolCommand;
 
+use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug)]
@@ -68,12 +69,6 @@ pub(crate) struct Obstacles {
 }
 
 impl Obstacles {
-    pub(crate) const fn on_input(&mut self) {
-        if let Some(attempt) = &mut self.attempt {
-            attempt.is_current = false;
-        }
-    }
-
     /// Notes a command, and returns the one to run.
     pub(crate) fn admit(&mut self, ws: &Workspace, invocation: Invocation) -> Invocation {
         let (Invocation::Command { view, .. }
@@ -163,6 +158,14 @@ impl Obstacles {
             need,
             command,
         }))
+    }
+}
+
+impl Part for Obstacles {
+    fn before_input(&mut self, _ws: &Workspace) {
+        if let Some(attempt) = &mut self.attempt {
+            attempt.is_current = false;
+        }
     }
 }
 

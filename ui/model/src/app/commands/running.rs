@@ -11,6 +11,7 @@ use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
 use crate::app::input::gate::{Target, Wait};
+use crate::app::part::Part;
 use crate::app::sync::pending;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
@@ -89,11 +90,6 @@ impl Running {
         }
     }
 
-    pub(crate) fn deadline(&self) -> Option<Millis> {
-        let awaited = self.calls.iter().filter_map(Row::awaited);
-        awaited.take(1).find_map(Call::deadline)
-    }
-
     /// Stops waiting, because an input takes effect. Tools' commands outlast the input to dialogs.
     pub(crate) fn move_on(&mut self, has_dialog: bool) {
         for row in &mut self.tasks {
@@ -115,8 +111,8 @@ impl Running {
         self.calls.iter_mut().for_each(|row| row.is_played = false);
     }
 
-    /// Notes a tool's new dialog. Returns whether it belongs to a command before the latest. A dialog
-    /// does not name its command, but a tool answers commands in order.
+    /// Notes a tool's new dialog. Returns whether it belongs to a command before the latest. A
+    /// dialog does not name its command, but a tool answers commands in order.
     pub(crate) fn on_dialog(&mut self, tool: AttachmentId) -> bool {
         let mut calls = self.calls.iter_mut().filter(|row| row.command.tool == tool);
         let owing = calls.find(|row| row.command.owes_dialog);
@@ -165,6 +161,13 @@ impl Running {
         }
         row.interest = Interest::Released;
         Some(&row.command)
+    }
+}
+
+impl Part for Running {
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        let awaited = self.calls.iter().filter_map(Row::awaited);
+        awaited.take(1).find_map(Call::deadline)
     }
 }
 

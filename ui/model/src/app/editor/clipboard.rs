@@ -10,6 +10,7 @@ use apex_core::model::term::Term;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};
+use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
 /// The longest text, in bytes, for the primary selection or for a copy through the terminal.
@@ -108,16 +109,9 @@ impl Clipboard {
         matches!(self.read, Read::Awaited { .. })
     }
 
-    pub(crate) const fn deadline(&self) -> Option<Millis> {
-        match self.read {
-            Read::Awaited { deadline } => deadline,
-            Read::Idle | Read::Failed(_) => None,
-        }
-    }
-
     /// Gives up on a terminal that has not answered in time.
     pub(crate) fn expire(&mut self, now: Millis) {
-        if self.deadline().is_some_and(|end| end <= now) {
+        if self.deadline(now).is_some_and(|end| end <= now) {
             self.terminal = TerminalSupport::Silent;
             self.fail(NO_ANSWER);
         }
@@ -193,6 +187,15 @@ impl Clipboard {
             None => return miss("no program has asked to set the clipboard"),
         }
         Ok(())
+    }
+}
+
+impl Part for Clipboard {
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        match self.read {
+            Read::Awaited { deadline } => deadline,
+            Read::Idle | Read::Failed(_) => None,
+        }
     }
 }
 

@@ -7,13 +7,14 @@ use apex_core::exec::path::{expand_home, home};
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::{RequestId, ViewId};
 use apex_core::model::entry::BufferKind;
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::tag_text::tag_name;
 use apex_core::text::Span;
 use apex_core::text::name;
 
 use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
+use crate::app::part::{Part, Reply};
 use crate::app::workspace::Workspace;
 use crate::input::Edit;
 
@@ -97,17 +98,11 @@ impl Completer {
             listing: String::new(),
         });
     }
+}
 
-    pub(crate) fn on_reply(
-        &mut self,
-        ws: &mut Workspace,
-        request: RequestId,
-        answer: &Result<Answer, ErrorMessage>,
-    ) -> Option<Intent> {
-        let lookup = self
-            .lookup
-            .as_mut()
-            .filter(|lookup| lookup.request == request)?;
+impl Part for Completer {
+    fn on_reply(&mut self, ws: &mut Workspace, id: RequestId, answer: &Reply) -> Option<Intent> {
+        let lookup = self.lookup.as_mut().filter(|lookup| lookup.request == id)?;
         // Punctuation such as `“` may be part of the name, or only in front of it.
         let shorter = lookup.cursor.and(lookup.typed.split_once(is_name_symbol));
         match (answer, shorter) {

@@ -13,6 +13,7 @@ use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::intent::Intent;
 
+use crate::app::part::Part;
 use crate::app::tools::{definition_command, starting_tool};
 use crate::app::windows::scroll::{scroll_rows, scroll_to_part, sideways};
 use crate::app::windows::{self, columns, panes};
@@ -117,10 +118,6 @@ impl Pointer {
             at: Span::new(from.min(to), from.max(to)),
             mark,
         })
-    }
-
-    pub(crate) fn deadline(&self) -> Option<Millis> {
-        self.repeat.map(|(due, _)| due)
     }
 
     /// Continues scrolling while a button is held.
@@ -361,6 +358,12 @@ impl Pointer {
             _ => {}
         }
         None
+    }
+}
+
+impl Part for Pointer {
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        self.repeat.map(|(due, _)| due)
     }
 }
 

@@ -10,6 +10,7 @@ use apex_core::model::state::State;
 use self::tool_keymaps::ToolKeymaps;
 use super::intent::is_listing;
 use crate::app::overlay::next_keys::NextKeys;
+use crate::app::part::Part;
 use crate::app::terminal::{self, win};
 use crate::app::tools;
 use crate::app::windows::geometry::catalog::is_help;
@@ -118,10 +119,6 @@ impl Bindings {
 
     pub(crate) fn cancel_sequence(&mut self) {
         (self.typed, self.paused_at) = Default::default();
-    }
-
-    pub(crate) const fn deadline(&self) -> Option<Millis> {
-        self.paused_at
     }
 
     /// Handles a pause in a sequence of vim keys.
@@ -399,6 +396,12 @@ impl Bindings {
             false => Scope::Editor(None),
         };
         self.keymap.bindings(scope, &tools).cloned().collect()
+    }
+}
+
+impl Part for Bindings {
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        self.paused_at
     }
 }
 

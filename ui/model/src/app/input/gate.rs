@@ -8,6 +8,7 @@ use apex_core::exec::Kind;
 use apex_core::ids::Millis;
 
 use super::queue::Queue;
+use crate::app::part::Part;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
@@ -238,8 +239,10 @@ impl Gate {
         self.since
             .is_some_and(|since| since.after(self.quiet_ms) <= now)
     }
+}
 
-    pub(crate) fn deadline(&self, now: Millis) -> Option<Millis> {
+impl Part for Gate {
+    fn deadline(&self, now: Millis) -> Option<Millis> {
         match &self.failed {
             Some(failed) => Some(failed.until),
             None => Some(self.since?.after(self.quiet_ms)).filter(|at| now < *at),

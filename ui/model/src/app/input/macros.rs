@@ -9,6 +9,7 @@ use apex_core::ids::{GroupId, Millis, ViewId};
 
 use super::queue::{Queue, Step};
 use crate::app::failure::{Result, miss};
+use crate::app::part::Part;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -186,14 +187,6 @@ impl Macros {
         playback.is_some_and(|playback| playback.cost >= SLICE_COST)
     }
 
-    pub(crate) fn deadline(&self, now: Millis) -> Option<Millis> {
-        let slow = self.playback.as_ref()?.started.after(PATIENCE_MS);
-        if self.is_paused() {
-            return Some(now);
-        }
-        Some(slow).filter(|slow| now < *slow)
-    }
-
     pub(crate) const fn resume(&mut self) {
         if let Some(playback) = &mut self.playback {
             playback.cost = 0;
@@ -217,5 +210,15 @@ impl Macros {
     pub(crate) fn stop(&mut self, ws: &mut Workspace) {
         (self.playback, self.is_typing) = (None, false);
         ws.node_mut().share_group(None);
+    }
+}
+
+impl Part for Macros {
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        let slow = self.playback.as_ref()?.started.after(PATIENCE_MS);
+        if self.is_paused() {
+            return Some(now);
+        }
+        Some(slow).filter(|slow| now < *slow)
     }
 }

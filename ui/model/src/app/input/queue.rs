@@ -1,7 +1,7 @@
 //! The one queue of input that has not been interpreted yet.
 //!
-//! Typed input joins it at the back. Whatever an input causes or plays joins it at the front, and so
-//! precedes later keys. A failure drops those steps, but never what was typed.
+//! Typed input joins it at the back. Whatever an input causes or plays joins it at the front, and
+//! so precedes later keys. A failure drops those steps, but never what was typed.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -126,8 +126,8 @@ impl Queue {
         }
     }
 
-    /// Takes the next step that was caused or played. A macro leaves the queue with its last step, so
-    /// one that ends by playing itself does not get deeper.
+    /// Takes the next step that was caused or played. A macro leaves the queue with its last step,
+    /// so one that ends by playing itself does not get deeper.
     pub(crate) fn pop_step(&mut self) -> Option<Step> {
         loop {
             match self.pop_caused_or_played()? {

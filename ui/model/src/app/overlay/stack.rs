@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::Millis;
+use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
 use super::dialog::Dialogs;
@@ -11,6 +11,7 @@ use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::search::Search;
 use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
+use crate::app::part::{Part, Reply};
 use crate::app::terminal::copy::CopyMode;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -132,8 +133,15 @@ impl Overlays {
             }
         }
     }
+}
 
-    pub(crate) fn deadline(&self, now: Millis) -> Option<Millis> {
+impl Part for Overlays {
+    fn deadline(&self, now: Millis) -> Option<Millis> {
         self.layers().filter_map(|layer| layer.deadline(now)).min()
+    }
+
+    fn on_reply(&mut self, ws: &mut Workspace, id: RequestId, answer: &Reply) -> Option<Intent> {
+        self.dialogs.on_reply(ws, id, answer);
+        self.trust.on_reply(ws, id, answer)
     }
 }

@@ -55,7 +55,7 @@ impl Router {
 
     /// Returns whether an input must wait for the focused window's text.
     fn is_early(&self, ws: &Workspace, input: &Input) -> bool {
-        // A control key in `win` bypasses the buffer, and must not overtake what was typed before it.
+        // A control key in `win` bypasses the buffer, and must not overtake earlier typing.
         let is_behind_edits = !ws.pending.is_applied()
             && ws.session.has_company()
             && !ws.session.is_offline()

@@ -1,21 +1,142 @@
 //! Routes what the daemon and the tools report to the parts.
 
-use apex_core::ids::{AttachmentId, Shard};
-use apex_core::model::entry::MetaOp;
+use apex_core::exec::Engine;
+use apex_core::ids::{AttachmentId, Shard, ViewId};
+use apex_core::model::entry::{MetaOp, Op};
+use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::{Event, Update};
+use apex_core::replica::client::ClientEvent;
 
 use super::Router;
 use crate::app::commands::obstacles::{Failure, Remedy};
+use crate::app::editor;
 use crate::app::failure::fail;
+use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::intent::Intent;
 use crate::app::input::task::Task;
+use crate::app::part::Part as _;
+use crate::app::sync::connection::Connection;
+use crate::app::sync::focused::Focused;
+use crate::app::sync::receive::receive;
+use crate::app::sync::{connection, pending, recovery};
+use crate::app::tools;
 use crate::app::tools::channel::Received;
-use crate::app::tools::{self, questions};
+use crate::app::tools::questions;
 use crate::app::windows::scroll;
 use crate::app::workspace::Workspace;
 
 impl Router {
+    pub(crate) fn before_message(
+        &mut self,
+        ws: &Workspace,
+        connection: &Connection,
+        message: &ServerMessage,
+    ) {
+        self.recovery.before_message(ws, connection, message);
+    }
+
+    /// Passes a message to the client, and returns the client's events.
+    pub(crate) fn receive(
+        &mut self,
+        ws: &mut Workspace,
+        message: ServerMessage,
+    ) -> Vec<ClientEvent> {
+        if ws.session.is_attached()
+            && let ServerMessage::Copied { term, text } = message
+        {
+            self.clipboard.offer(ws, term, text);
+            return Vec::new();
+        }
+        ws.causes.keyboard.has_queue = !self.gate.is_empty() || self.macros.is_playing();
+        self.running.on_message(ws, &message);
+        let focused = Focused::before(ws, &message);
+        let watched = editor::rewrites::watch(ws, &message);
+        let events = receive(ws, message);
+        self.editor.after_message(ws, watched);
+        if let Some(focused) = focused {
+            focused.report_if_closed(ws, &mut self.gate);
+        }
+        self.recovery.after_message(ws, &events);
+        self.terminal.check_echo(ws);
+        events
+    }
+
+    /// Continues from the excerpt that was shown until the session arrived, if there was one.
+    pub(crate) fn on_attached(&mut self, ws: &mut Workspace, shown: Option<&Workspace>) {
+        if let Some(shown) = shown {
+            self.startup.shown_focus = shown.focus;
+            ws.focus = shown.focus;
+            ws.last_window = shown.focus.and_then(ViewId::window);
+            ws.message = shown.message.clone();
+            // Held clicks were aimed at the excerpt's layout, which a listing would change.
+            if !self.gate.is_empty() {
+                self.startup.opening.directory = None;
+            }
+        }
+        ws.refresh();
+        self.clipboard.request(ws);
+    }
+
+    pub(crate) fn on_disconnected(&mut self, ws: &mut Workspace) {
+        self.call_engine(ws, Engine::disconnected);
+        for save in pending::take_saves(ws) {
+            self.call_engine(ws, |engine, env| engine.start(env, save));
+        }
+    }
+
+    pub(crate) fn route_event(&mut self, ws: &mut Workspace, event: &ClientEvent) {
+        match event {
+            _ if self.commands.engine.owns(event) => {}
+            ClientEvent::Welcome | ClientEvent::Resumed => {
+                ws.session.claim_attachments();
+                ws.pending.on_reconnect();
+                ws.clear_lease_request();
+                if matches!(event, ClientEvent::Welcome) {
+                    self.editor.end_undo_step();
+                    self.notices.load(ws.state().meta());
+                    questions::update_all(ws);
+                    self.bindings.load_tools(ws);
+                }
+            }
+            ClientEvent::Entries(records) => {
+                let mut has_keymaps = false;
+                for record in records {
+                    if let Op::Meta(op) = &record.entry.op {
+                        self.route_meta(ws, op);
+                        has_keymaps |= ToolKeymaps::depend_on(op);
+                    }
+                }
+                if has_keymaps {
+                    self.bindings.load_tools(ws);
+                }
+            }
+            ClientEvent::Reply { request, answer } => {
+                if ws.session.checked.remove(request)
+                    && let Err(error) = answer
+                {
+                    ws.error(&error.message);
+                }
+                let intent = self
+                    .parts()
+                    .find_map(|it| it.on_reply(ws, *request, answer));
+                self.route_late(ws, intent);
+            }
+            ClientEvent::Decided {
+                outcome: Err(refusal),
+                ..
+            } => ws.error(refusal),
+            ClientEvent::LeadershipChanged => ws.clear_lease_request(),
+            ClientEvent::Recovered(text) => ws.info(text),
+            ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
+            ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
+            ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
+            ClientEvent::FollowUp(follow_up) => self.expect_follow_up(ws, follow_up),
+            ClientEvent::Decided { .. } | ClientEvent::Overtaken { .. } => {}
+        }
+        self.call_engine(ws, |engine, env| engine.handle(env, event));
+    }
+
     /// Follows up on the end of a tool's command.
     fn route_result(&mut self, ws: &mut Workspace, tool: AttachmentId, update: &Update) {
         let next = match update {
@@ -33,7 +154,7 @@ impl Router {
                     obstacle: obstacle.clone(),
                 };
                 if !self.gate.is_empty() {
-                    self.obstacles.on_input();
+                    self.obstacles.before_input(ws);
                 }
                 let remedy = self.obstacles.on_blocked(ws, name, failure);
                 let is_played = self.running.calls.iter().any(|row| row.is_played);
@@ -87,9 +208,8 @@ impl Router {
         self.overlays.dialogs.disconnect(ws, stopped);
     }
 
-    pub(crate) fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
-        self.notices.on_meta(ws, op);
-        self.panel.on_meta(ws, op);
+    fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
+        self.parts().for_each(|part| part.on_meta(ws, op));
         questions::on_meta(ws, op);
         if let MetaOp::LeaseRefuse {
             shard: Shard::Buffer(buffer),

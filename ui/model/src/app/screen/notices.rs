@@ -15,6 +15,7 @@ use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::text::Span;
 
 use crate::app::failure::Result;
+use crate::app::part::Part;
 use crate::app::tools::badge;
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
@@ -47,28 +48,6 @@ impl Notices {
     pub(crate) fn load(&mut self, meta: &Meta) {
         for (id, notice) in &meta.notices {
             self.add(*id, meta, notice.owner, notice.level, &notice.text);
-        }
-    }
-
-    pub(crate) fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
-        match op {
-            MetaOp::Notify {
-                notice,
-                owner,
-                level,
-                text,
-            } => {
-                self.add(*notice, ws.state().meta(), *owner, *level, text);
-                let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
-                let is_own = ws.causes.is_own_notice(*notice);
-                let is_addressed = is_own.unwrap_or(is_alarm || ws.session.is_default_ui());
-                if let Some(notice) = self.all.get_mut(notice) {
-                    notice.is_foreign = !is_addressed;
-                }
-                self.update_window(ws);
-            }
-            MetaOp::NotifyClear(notice) => drop(self.all.remove(notice)),
-            _ => {}
         }
     }
 
@@ -148,6 +127,30 @@ impl Notices {
             if let Err(error) = rewriting::set_scratch_text(ws.node_mut(), buffer, &text) {
                 ws.error(&error);
             }
+        }
+    }
+}
+
+impl Part for Notices {
+    fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
+        match op {
+            MetaOp::Notify {
+                notice,
+                owner,
+                level,
+                text,
+            } => {
+                self.add(*notice, ws.state().meta(), *owner, *level, text);
+                let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
+                let is_own = ws.causes.is_own_notice(*notice);
+                let is_addressed = is_own.unwrap_or(is_alarm || ws.session.is_default_ui());
+                if let Some(notice) = self.all.get_mut(notice) {
+                    notice.is_foreign = !is_addressed;
+                }
+                self.update_window(ws);
+            }
+            MetaOp::NotifyClear(notice) => drop(self.all.remove(notice)),
+            _ => {}
         }
     }
 }

@@ -4,6 +4,7 @@ use apex_core::exec::Engine;
 use apex_core::ids::Millis;
 
 use super::pending;
+use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
 /// How long a wait goes unreported. It is longer than the time that save hooks may take.
@@ -23,13 +24,6 @@ impl Overdue {
         self.since = (is_waiting && !ws.session.is_offline()).then(|| self.since.unwrap_or(ws.now));
     }
 
-    /// Returns when the report appears or its count of seconds changes.
-    pub(crate) fn deadline(&self, now: Millis) -> Option<Millis> {
-        let since = self.since?;
-        let next_second = (now.raw().saturating_sub(since.raw()) / 1000 + 1) * 1000;
-        Some(since.after(next_second.max(QUIET_MS)))
-    }
-
     pub(crate) fn warning(&self, ws: &Workspace, engine: &Engine) -> Option<String> {
         let since = self.since.filter(|at| at.after(QUIET_MS) <= ws.now)?;
         let seconds = (ws.now.raw() - since.raw()) / 1000;
@@ -44,5 +38,14 @@ impl Overdue {
             [] => "a command has not finished".into(),
         };
         Some(format!("{what}; waiting {seconds} s for apexd"))
+    }
+}
+
+impl Part for Overdue {
+    /// Returns when the report appears or its count of seconds changes.
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        let since = self.since?;
+        let next_second = (now.raw().saturating_sub(since.raw()) / 1000 + 1) * 1000;
+        Some(since.after(next_second.max(QUIET_MS)))
     }
 }

@@ -8,7 +8,7 @@ use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::node::{Node, NodeError};
 use apex_core::replica::private::is_private_name;
 use apex_core::replica::windows::{self, Placement};
@@ -16,6 +16,8 @@ use apex_core::replica::windows::{self, Placement};
 use super::inheritance::Inheritance;
 use crate::app::events::Opening;
 use crate::app::input::gate::{Gate, Target};
+use crate::app::input::intent::Intent;
+use crate::app::part::{Part, Reply};
 use crate::app::windows::uncover;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
@@ -67,10 +69,6 @@ impl Startup {
 
     pub(crate) const fn is_finished(&self) -> bool {
         self.is_finished
-    }
-
-    pub(crate) fn deadline(&self) -> Option<Millis> {
-        self.deadline.filter(|_| !self.is_finished)
     }
 
     /// Stops waiting for the files, and returns what the held input was meant for.
@@ -238,13 +236,15 @@ impl Startup {
             gate.refuse(ws, keymap, self.abandon(), self.error());
         }
     }
+}
 
-    pub(crate) fn on_reply(
+impl Part for Startup {
+    fn on_reply(
         &mut self,
         ws: &mut Workspace,
         request: RequestId,
-        answer: &Result<Answer, ErrorMessage>,
-    ) {
+        answer: &Reply,
+    ) -> Option<Intent> {
         if let Some((_, directory)) = self.project.take_if(|(id, _)| *id == request)
             && let Ok(Answer::Lines(lines)) = answer
             && let Some(root) = lines.first()
@@ -261,6 +261,11 @@ impl Startup {
             (Some(_), Err(error)) => ws.error(&error.message),
             _ => {}
         }
+        None
+    }
+
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        self.deadline.filter(|_| !self.is_finished)
     }
 }
 

@@ -10,6 +10,7 @@ use apex_core::text::Span;
 
 use super::{attention, pan};
 use crate::app::events::Effect;
+use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]
@@ -72,7 +73,7 @@ impl TerminalViews {
     }
 
     /// Tells programs about changes to their window size and focus.
-    pub(crate) fn notify_programs(&mut self, ws: &mut Workspace) {
+    fn notify_programs(&mut self, ws: &mut Workspace) {
         if ws.session.client.can_lead() && !ws.session.is_offline() {
             self.resize(ws);
             self.report_focus(ws);
@@ -136,6 +137,13 @@ impl TerminalViews {
                 ws.session.type_into(term, report, ws.now);
             }
         }
+    }
+}
+
+impl Part for TerminalViews {
+    fn settle(&mut self, ws: &mut Workspace) {
+        self.follow_output(ws);
+        self.notify_programs(ws);
     }
 }
 

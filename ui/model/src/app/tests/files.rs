@@ -438,7 +438,7 @@ fn begin_in_reverse(waits: bool) -> World {
     });
     world.uis[1].app.router.startup.opening.files = files.into();
     world.uis[1].app.router.startup.opening.waits = waits;
-    world.uis[1].app.awaited = waits.then(Default::default);
+    world.uis[1].app.router.awaited = waits.then(Default::default);
     let is_open = |message: &mut ClientMessage| matches!(message, ClientMessage::FileOpen { .. });
     let mut opens = Vec::new();
     for ui in [0, 1].repeat(20) {

@@ -10,6 +10,7 @@ use crate::app::input::task::Task;
 use crate::app::overlay::Context;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::stack::{Outcome, Overlays};
+use crate::app::part::Part as _;
 use crate::app::screen::notices::Notices;
 use crate::app::sync::exit::ExitGuard;
 use crate::app::sync::pending;

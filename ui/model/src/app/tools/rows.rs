@@ -12,6 +12,7 @@ use apex_core::text::{Span, Text};
 use crate::app::editor::mouse::DOUBLE_CLICK_MS;
 use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
+use crate::app::part::Part;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
@@ -121,9 +122,11 @@ impl Rows {
         self.last_click = Some(click);
         run(ws, view, is_toggle)
     }
+}
 
+impl Part for Rows {
     /// Scrolls the visible panels after their rows, current row or size have changed.
-    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+    fn settle(&mut self, ws: &mut Workspace) {
         let views = ws.geometry.visible_windows().map(ViewId::Body);
         let panels = views.filter(|view| ws.state().dock_of(*view).is_some());
         // Scrolling would stop a watcher from following the leader.

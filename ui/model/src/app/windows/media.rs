@@ -15,7 +15,6 @@ use apex_core::exec::Invocation;
 use apex_core::ids::{BufferId, RequestId, Version, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
-use apex_core::protocol::v2::{Answer, ErrorMessage};
 use apex_core::replica::node::NodeError;
 use apex_core::replica::rewriting;
 use apex_core::replica::windows::{self, Placement};
@@ -26,6 +25,7 @@ use super::geometry::catalog::PREVIEW_SUFFIX;
 use crate::app::events::{Effect, Media, Picture};
 use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
+use crate::app::part::{Part, Reply};
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX};
@@ -127,46 +127,6 @@ impl MediaWindows {
         false
     }
 
-    /// Sends the media that have appeared, changed or disappeared.
-    pub(crate) fn update(&mut self, ws: &mut Workspace) {
-        if !self.is_supported || !ws.session.is_attached() {
-            return;
-        }
-        let mut old = std::mem::take(&mut self.sent);
-        let mut changes = Vec::new();
-        for window in ws.geometry.visible_windows() {
-            let Some((id, buffer)) = self.source(ws, window) else {
-                continue;
-            };
-            let revision = Revision::new(id, buffer);
-            if old.remove(&window).as_ref() != Some(&revision) {
-                let media = if ws.state().awaits_text(id) {
-                    Media::Message("Loading…".into())
-                } else {
-                    media_of(buffer)
-                };
-                self.linked.follow(window, buffer.name(), &media);
-                changes.push(Effect::Media(window, media));
-            }
-            self.sent.insert(window, revision);
-        }
-        for window in old.into_keys() {
-            self.linked.forget(window);
-            changes.push(Effect::Media(window, Media::Gone));
-        }
-        ws.effects.extend(changes);
-        self.linked.request_next(ws);
-    }
-
-    pub(crate) fn on_reply(
-        &mut self,
-        ws: &mut Workspace,
-        request: RequestId,
-        answer: &Result<Answer, ErrorMessage>,
-    ) {
-        self.linked.on_reply(ws, request, answer);
-    }
-
     /// Blanks the bodies that show media. Overlays are painted after this.
     pub(crate) fn paint(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
         for (_, area) in self.areas(ws) {
@@ -227,6 +187,44 @@ impl MediaWindows {
             && !self.as_text.contains(&id)
             && state.buffer_named(&format!("{}{PREVIEW_SUFFIX}", buffer.name())).is_none();
         is_picture.then_some((id, buffer))
+    }
+}
+
+impl Part for MediaWindows {
+    /// Sends the media that have appeared, changed or disappeared.
+    fn settle(&mut self, ws: &mut Workspace) {
+        if !self.is_supported || !ws.session.is_attached() {
+            return;
+        }
+        let mut old = std::mem::take(&mut self.sent);
+        let mut changes = Vec::new();
+        for window in ws.geometry.visible_windows() {
+            let Some((id, buffer)) = self.source(ws, window) else {
+                continue;
+            };
+            let revision = Revision::new(id, buffer);
+            if old.remove(&window).as_ref() != Some(&revision) {
+                let media = if ws.state().awaits_text(id) {
+                    Media::Message("Loading…".into())
+                } else {
+                    media_of(buffer)
+                };
+                self.linked.follow(window, buffer.name(), &media);
+                changes.push(Effect::Media(window, media));
+            }
+            self.sent.insert(window, revision);
+        }
+        for window in old.into_keys() {
+            self.linked.forget(window);
+            changes.push(Effect::Media(window, Media::Gone));
+        }
+        ws.effects.extend(changes);
+        self.linked.request_next(ws);
+    }
+
+    fn on_reply(&mut self, ws: &mut Workspace, id: RequestId, answer: &Reply) -> Option<Intent> {
+        self.linked.on_reply(ws, id, answer);
+        None
     }
 }
 

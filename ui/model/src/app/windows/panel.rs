@@ -18,6 +18,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::geometry::catalog::last_component;
 use super::panes;
 use crate::app::failure::{Result, miss};
+use crate::app::part::Part;
 use crate::app::screen::status;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::spelled;
@@ -65,25 +66,6 @@ struct Output {
 impl Panel {
     pub(crate) const fn on_command(&mut self) {
         self.command = Progress::Succeeded;
-    }
-
-    pub(crate) fn on_meta(&mut self, ws: &Workspace, op: &MetaOp) {
-        let is_other_ui = |id| {
-            ws.session.has_company()
-                && id != ws.node().attachment()
-                && sharing::shares(ws.state(), id)
-        };
-        self.command = match op {
-            MetaOp::ProcStart { process, owner, .. } if is_other_ui(*owner) => {
-                self.foreign.insert(*process);
-                return;
-            }
-            MetaOp::ProcExit { process, .. } if self.foreign.remove(process) => return,
-            MetaOp::ProcStart { .. } => Progress::Running,
-            MetaOp::ProcExit { code: 0, .. } => Progress::Succeeded,
-            MetaOp::ProcExit { .. } => Progress::Failed,
-            _ => return,
-        };
     }
 
     /// Reacts to new output. `printed` are the windows that the user's commands have written, and
@@ -175,6 +157,27 @@ impl Panel {
             let last_page = flow.scroll(text, flow.row_start(text, text.len()), rows);
             ws.set_origin(view, old.origin.min(last_page));
         }
+    }
+}
+
+impl Part for Panel {
+    fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
+        let is_other_ui = |id| {
+            ws.session.has_company()
+                && id != ws.node().attachment()
+                && sharing::shares(ws.state(), id)
+        };
+        self.command = match op {
+            MetaOp::ProcStart { process, owner, .. } if is_other_ui(*owner) => {
+                self.foreign.insert(*process);
+                return;
+            }
+            MetaOp::ProcExit { process, .. } if self.foreign.remove(process) => return,
+            MetaOp::ProcStart { .. } => Progress::Running,
+            MetaOp::ProcExit { code: 0, .. } => Progress::Succeeded,
+            MetaOp::ProcExit { .. } => Progress::Failed,
+            _ => return,
+        };
     }
 }
 

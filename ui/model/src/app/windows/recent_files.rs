@@ -6,6 +6,7 @@ use apex_core::model::records::RECENT_FILES;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::replica::private::is_private_name;
 
+use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
 const COUNT_MAX: usize = 50;
@@ -18,8 +19,27 @@ pub(crate) struct RecentFiles {
 }
 
 impl RecentFiles {
+    /// Returns the rows of the picker, with the current file last.
+    pub(crate) fn items(&self, ws: &Workspace) -> Vec<Item> {
+        let current = ws.last_window.and_then(|window| public_path(ws, window));
+        let mut paths: Vec<_> = self.paths.iter().flatten().collect();
+        paths.sort_by_key(|path| Some(*path) == current.as_ref());
+        let item = |path: &String| Item {
+            label: ws.relative(path),
+            detail: String::new(),
+            location: Some(Location {
+                path: path.clone(),
+                line: 0,
+                column: 0,
+            }),
+        };
+        paths.into_iter().map(item).collect()
+    }
+}
+
+impl Part for RecentFiles {
     /// Notes the focused file. The list is stored only when a file joins it, to keep the log short.
-    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+    fn settle(&mut self, ws: &mut Workspace) {
         let paths = self.paths.get_or_insert_with(|| {
             let stored = ws.text(ViewId::Top).and_then(|top| RECENT_FILES.get(top.1));
             let lines = stored.unwrap_or_default().lines();
@@ -38,23 +58,6 @@ impl RecentFiles {
         if is_new {
             ws.store_in_top_row(&RECENT_FILES, Some(&paths.join("\n")));
         }
-    }
-
-    /// Returns the rows of the picker, with the current file last.
-    pub(crate) fn items(&self, ws: &Workspace) -> Vec<Item> {
-        let current = ws.last_window.and_then(|window| public_path(ws, window));
-        let mut paths: Vec<_> = self.paths.iter().flatten().collect();
-        paths.sort_by_key(|path| Some(*path) == current.as_ref());
-        let item = |path: &String| Item {
-            label: ws.relative(path),
-            detail: String::new(),
-            location: Some(Location {
-                path: path.clone(),
-                line: 0,
-                column: 0,
-            }),
-        };
-        paths.into_iter().map(item).collect()
     }
 }
 

@@ -10,6 +10,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
 use super::geometry::catalog::is_help;
+use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;
 use crate::layout::folds::hides;
@@ -43,31 +44,6 @@ pub(crate) struct AutoScroll {
 }
 
 impl AutoScroll {
-    pub(crate) fn update(&mut self, ws: &mut Workspace) {
-        let views: Vec<_> = ws.geometry.visible_windows().map(ViewId::Body).collect();
-        for view in views {
-            if let Some((_, buffer, shown)) = ws.text(view)
-                && buffer.kind() == BufferKind::Scratch
-                && ws.terminal(view).is_none()
-                && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
-            {
-                let version = buffer.version();
-                let end = buffer.text().len();
-                let before = self.seen.insert(view, (version, area, end));
-                let was_at_end =
-                    before.is_some_and(|(.., len)| shown.dot == Span::at(len) && len < end);
-                if was_at_end && follows_output(ws, view) {
-                    ws.set_dot(view, Span::at(end));
-                }
-                if before != Some((version, area, end)) && ws.dot(view) == Span::at(end) {
-                    reveal(ws, view, end, Reveal::Near);
-                }
-            }
-        }
-        sideways::forget_unused(ws);
-        self.follow_focus(ws);
-    }
-
     fn follow_focus(&mut self, ws: &mut Workspace) {
         let Some(view) = ws.focus.and_then(ViewId::window).map(ViewId::Body) else {
             return;
@@ -94,6 +70,33 @@ impl AutoScroll {
         {
             reveal(ws, view, shown.dot.q0, Reveal::Near);
         }
+    }
+}
+
+impl Part for AutoScroll {
+    fn settle(&mut self, ws: &mut Workspace) {
+        let views: Vec<_> = ws.geometry.visible_windows().map(ViewId::Body).collect();
+        for view in views {
+            if let Some((_, buffer, shown)) = ws.text(view)
+                && buffer.kind() == BufferKind::Scratch
+                && ws.terminal(view).is_none()
+                && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
+            {
+                let version = buffer.version();
+                let end = buffer.text().len();
+                let before = self.seen.insert(view, (version, area, end));
+                let was_at_end =
+                    before.is_some_and(|(.., len)| shown.dot == Span::at(len) && len < end);
+                if was_at_end && follows_output(ws, view) {
+                    ws.set_dot(view, Span::at(end));
+                }
+                if before != Some((version, area, end)) && ws.dot(view) == Span::at(end) {
+                    reveal(ws, view, end, Reveal::Near);
+                }
+            }
+        }
+        sideways::forget_unused(ws);
+        self.follow_focus(ws);
     }
 }
 

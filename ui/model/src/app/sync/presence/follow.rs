@@ -9,6 +9,7 @@ use apex_core::text::{Span, name};
 
 use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
+use crate::app::part::Part;
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
@@ -52,16 +53,18 @@ impl Follow {
         }
         Ok(true)
     }
+}
 
+impl Part for Follow {
     /// Notes any input, before it is routed.
-    pub(crate) fn before_input(&mut self, ws: &Workspace) {
+    fn before_input(&mut self, ws: &Workspace) {
         if ws.peers.following.is_some() {
             self.before = focused(ws);
         }
     }
 
     /// Stops following if the user has moved, and otherwise catches up with the other UI.
-    pub(crate) fn update(&mut self, ws: &mut Workspace) {
+    fn settle(&mut self, ws: &mut Workspace) {
         if ws.peers.following.is_none() {
             return;
         }

@@ -1,0 +1,135 @@
+//! Routes the front end's events to the parts.
+
+use apex_core::ids::{Shard, ViewId};
+use apex_core::protocol::v2::ServerMessage;
+
+use super::Router;
+use crate::app::editor;
+use crate::app::events::Event;
+use crate::app::sync::pending::Turn;
+use crate::app::sync::recovery;
+use crate::app::terminal;
+use crate::app::workspace::Workspace;
+use crate::input::{Edit, Input, MouseReport};
+
+impl Router {
+    /// Handles an event that is not about the connection.
+    pub(crate) fn handle(&mut self, ws: &mut Workspace, event: Event) {
+        match event {
+            Event::Input(input) => {
+                self.lead.note_input();
+                let result = self.accept(ws, input);
+                self.conclude(ws, result);
+            }
+            Event::Mouse(report, Some(mouse)) => {
+                self.terminal.reported = Some(report);
+                self.handle(ws, Event::Input(Input::Mouse(mouse)));
+                self.terminal.reported = None;
+            }
+            Event::SideWheel { x, y, columns } => editor::mouse::side_wheel(ws, x, y, columns),
+            Event::Resize(size) => ws.geometry.size = size,
+            Event::Foreground(has_focus) => {
+                self.terminal_views.is_in_background = !has_focus;
+                if has_focus {
+                    self.clipboard.request(ws);
+                }
+            }
+            Event::Quit => self.exit_guard.force(ws),
+            Event::Surroundings(surroundings) => self.themes.configure(surroundings),
+            Event::Keys(file) => self.reload_keys(ws, &file),
+            Event::ClipboardProgram(is_present) => self.clipboard.set_program(is_present),
+            Event::Clipboard(text) => self.clipboard.receive(text),
+            Event::JobDone(result) => {
+                let turn = Turn::for_job(ws);
+                self.call_engine(ws, |engine, env| engine.job_done(env, result));
+                turn.end(ws);
+            }
+            Event::Probed { probe, found } => {
+                self.call_engine(ws, |engine, env| engine.probed(env, probe, found));
+            }
+            Event::SpoolFailed(error) => ws.error(&recovery::spool_error(&error)),
+            Event::Kept(dump) => self.recovery.report_divergence(ws, dump),
+            Event::Failed(error) => ws.error(&error),
+            Event::Due => {
+                self.macros.resume();
+                if let Some(press) = self.bindings.on_deadline(ws, self.vim.keyboard(ws)) {
+                    self.continue_sequence(press);
+                }
+                self.terminal.echo.expire(ws.now);
+                self.pointer.tick(ws);
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns whether an event is typing in a body, or terminal output. These are painted before
+    /// tags and layout are updated.
+    pub(crate) fn is_typing(&self, ws: &Workspace, event: &Event) -> bool {
+        self.wait(ws).is_none()
+            && !self.overlays.has_keyboard()
+            && match event {
+                Event::Input(input) => match self.peek(ws, input.clone()) {
+                    Some(Input::Key(_)) => self.has_program(ws),
+                    Some(Input::Edit(
+                        Edit::Type(_) | Edit::Newline | Edit::Tab | Edit::Erase(_),
+                    )) => {
+                        matches!(ws.focus, Some(ViewId::Body(_)))
+                    }
+                    _ => false,
+                },
+                Event::Message(ServerMessage::Entries(records)) => records
+                    .iter()
+                    .all(|(shard, _)| matches!(shard, Shard::Term(_))),
+                _ => false,
+            }
+    }
+
+    /// Makes typing visible. Returns whether all other work can wait until it has been painted.
+    pub(crate) fn show_typing(&mut self, ws: &mut Workspace) -> bool {
+        if !ws.pending.is_shown() {
+            self.run_pending(ws);
+        }
+        self.terminal_views.follow_output(ws);
+        ws.pending.is_shown() && self.gate.is_empty()
+    }
+
+    /// Notes how long input and commands have waited, after each event.
+    pub(crate) fn time_waits(&mut self, ws: &Workspace) {
+        self.gate.observe(ws, self.wait(ws));
+        self.overdue.update(ws, &self.commands.engine);
+    }
+
+    pub(crate) const fn use_workers(&mut self) {
+        self.commands.has_workers = true;
+    }
+
+    pub(crate) fn on_spooled(&mut self, ws: &mut Workspace) {
+        self.startup.inheritance.release(ws);
+    }
+
+    pub(crate) fn before_flush(&mut self, ws: &mut Workspace) {
+        self.lead.report(ws);
+    }
+
+    pub(crate) fn hover(&self, ws: &mut Workspace, report: MouseReport) {
+        if ws.session.is_attached() && !self.overlays.has_keyboard() {
+            terminal::mouse::hover(ws, report);
+        }
+    }
+
+    fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {
+        if self.bindings.is_in_sequence() {
+            self.overlays.pop();
+        }
+        let chosen = self.bindings.keymap.has_vim_keys();
+        self.bindings.reload(file);
+        if self.bindings.keymap.has_vim_keys() != chosen {
+            ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
+        }
+        self.bindings.load_tools(ws);
+        match self.first_problem() {
+            Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
+            _ => ws.info("keys.toml was reloaded"),
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! The order in which the parts do their work.
+
+use apex_core::exec::{Engine, Kind};
+use apex_core::ids::Millis;
+
+use super::Router;
+use crate::app::commands::running::Goal;
+use crate::app::part::Part;
+use crate::app::windows::{home, panes, placement};
+use crate::app::workspace::Workspace;
+
+/// The one list of parts, as shared or mutable references.
+macro_rules! parts {
+    ($($router:tt)+) => {
+        [
+            // These hold input or await replies, and do not depend on each other.
+            $($router)+.startup,
+            $($router)+.gate,
+            $($router)+.running,
+            $($router)+.obstacles,
+            $($router)+.overdue,
+            $($router)+.macros,
+            $($router)+.bindings,
+            $($router)+.clipboard,
+            $($router)+.pointer,
+            $($router)+.overlays,
+            $($router)+.completer,
+            // A notice can write to a window in the panel.
+            $($router)+.notices,
+            $($router)+.panel,
+            // It notes the file that the user has chosen, before following moves the focus.
+            $($router)+.recent_files,
+            // It can show another window, and the rest work on the visible ones.
+            $($router)+.follow,
+            $($router)+.auto_scroll,
+            // A tool's panel has its own rule for scrolling, which overrides the general one.
+            $($router)+.rows,
+            // These tell the front end and programs about the final layout.
+            $($router)+.media,
+            $($router)+.terminal_views,
+        ]
+    };
+}
+
+impl Router {
+    pub(super) fn parts(&mut self) -> impl Iterator<Item = &mut dyn Part> {
+        let parts: [&mut dyn Part; _] = parts!(&mut self);
+        parts.into_iter()
+    }
+
+    /// Returns when there is work to do without any input.
+    pub(crate) fn deadline(&self, ws: &Workspace) -> Option<Millis> {
+        let parts: [&dyn Part; _] = parts!(&self);
+        let others = [
+            self.commands.engine.deadline(),
+            self.terminal.echo.deadline(),
+            ws.session.delivery.deadline(),
+        ];
+        let deadlines = parts.into_iter().map(|part| part.deadline(ws.now));
+        deadlines.chain(others).flatten().min()
+    }
+
+    /// Catches up with the session, and again after each queued input.
+    pub(crate) fn settle(&mut self, ws: &mut Workspace) {
+        loop {
+            self.finish_work(ws);
+            self.place_windows(ws);
+            self.parts().for_each(|part| part.settle(ws));
+            let (help, config) = self.help();
+            help.update(ws, config);
+            if self.startup.is_finished() {
+                self.observe_jumps(ws);
+            }
+            if !self.advance(ws) {
+                return;
+            }
+        }
+    }
+
+    /// Goes on with whatever can change texts or open windows.
+    fn finish_work(&mut self, ws: &mut Workspace) {
+        // All that follows asks whether this UI leads.
+        self.lead.update(ws, !self.startup.is_finished());
+        home::store(ws);
+        self.resume_paste(ws);
+        self.recovery.restore(ws);
+        for open in self.startup.advance(ws) {
+            if let Some(awaited) = &mut self.awaited {
+                awaited.previous = ws.focus;
+            }
+            self.start(ws, Goal::Argument, open);
+        }
+        self.advance_floating(ws);
+        // A command can wait for pending edits, and later edits for that command.
+        self.run_pending(ws);
+        self.call_engine(ws, Engine::poll);
+        self.run_pending(ws);
+        ws.refresh();
+        self.startup
+            .try_finish(ws, &mut self.gate, &self.bindings.keymap);
+    }
+
+    fn place_windows(&mut self, ws: &mut Workspace) {
+        if self.startup.is_finished() {
+            if let Some(awaited) = &mut self.awaited {
+                awaited.update(ws, self.startup.error());
+            }
+            home::settle_in(ws);
+            if let Some(question) = self.earlier_edits.next_question(ws) {
+                self.overlays.push(question);
+            }
+        }
+        self.update_theme(ws);
+        // Windows do not move under a pressed button.
+        if self.pointer.is_idle() {
+            placement::update(ws, self.commands.engine.is_busy_with(Kind::Layout));
+        }
+        let printed = std::mem::take(&mut self.commands.printed);
+        self.panel
+            .update(ws, &printed, self.overlays.dialogs.awaits_tool());
+        panes::update(ws);
+        if !self.overlays.has_keyboard() {
+            self.vim.update(ws, &mut self.editor);
+        }
+    }
+
+    pub(crate) fn update_theme(&mut self, ws: &mut Workspace) {
+        self.themes.update(ws);
+        let selected = self.overlays.dialogs.selected_theme();
+        self.themes.preview(ws, selected);
+    }
+
+    fn advance_floating(&mut self, ws: &mut Workspace) {
+        let intent = self.overlays.dialogs.advance(ws);
+        let result = intent.and_then(|intent| self.route(ws, intent));
+        self.conclude(ws, result);
+        if self.overlays.assist.advance(ws) {
+            let result = self.completer.complete_at_cursor(ws);
+            self.conclude_late(ws, result, false);
+        }
+        let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
+        self.overlays.trust.advance(ws, is_busy);
+    }
+}

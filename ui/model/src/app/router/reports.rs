@@ -1,0 +1,172 @@
+//! Reports the state of the parts for frames and for exiting.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use apex_core::editing::clip::Shape;
+use apex_core::exec::Engine;
+use apex_core::model::buffer::Buffer;
+
+use super::Router;
+use crate::app::events::Opening;
+use crate::app::input::gate::Wait;
+use crate::app::screen::render::Layers;
+use crate::app::screen::status;
+use crate::app::sync::excerpt::Excerpt;
+use crate::app::sync::{awaited, exit, placeholders, presence};
+use crate::app::terminal::attention;
+use crate::app::windows::media::Embed;
+use crate::app::workspace::Workspace;
+use crate::app::{terminal, tools};
+use crate::theme::scheme::Scheme;
+use crate::view::grid::Grid;
+use crate::view::{Frame, Status};
+
+impl Router {
+    /// Returns the text for the top row. `offline` describes a lost connection.
+    pub(crate) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
+        let overdue = self.overdue.warning(ws, &self.commands.engine);
+        let is_alarm = overdue.is_some();
+        // A dialog and an `Edit` explain their own waits.
+        let held = match self.wait(ws) {
+            _ if !self.gate.is_announced(ws.now) => None,
+            Some(Wait::Dialog | Wait::Edit) => None,
+            Some(Wait::Clipboard) => Some("keys wait for the clipboard; Esc cancels".to_owned()),
+            Some(Wait::Tool) => Some("keys wait for the tool; Esc cancels".to_owned()),
+            _ => Some("keys wait for the window; Esc cancels".to_owned()),
+        };
+        let text = match (overdue, held) {
+            (Some(overdue), Some(_)) => Some(format!("{overdue}; Esc cancels")),
+            (overdue, held) => overdue.or(held),
+        };
+        if let Some(text) = text.filter(|_| !ws.message.is_alarm) {
+            return Status { text, is_alarm };
+        }
+        self.status_line(ws, offline).status
+    }
+
+    pub(super) fn status_line(
+        &self,
+        ws: &Workspace,
+        offline: Option<String>,
+    ) -> status::StatusLine {
+        let warning = offline.or_else(|| self.recovery.warning());
+        let progress = self.commands.engine.progress(ws.now);
+        // It offers Esc, which is still taken for a key that was typed ahead.
+        let is_early = || self.wait(ws) == Some(Wait::Edit) && !self.gate.is_announced(ws.now);
+        let progress = progress.filter(|_| !is_early());
+        let hung = self.bindings.tools.hung.first();
+        let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
+        let is_block = self.vim.selected_shape() == Some(Shape::Block);
+        let hint = awaited::hint(ws, &self.bindings);
+        let mut line = status::line(ws, &self.notices, warning, progress, hint, is_block);
+        let (marked, mode) = (attention::summary(ws), self.bindings.mode(ws));
+        for state in mode
+            .as_deref()
+            .into_iter()
+            .chain(self.macros.state(ws.now))
+            .chain(self.vim.recording().as_deref())
+            .chain(marked.as_deref())
+            .chain(hung.as_deref())
+            .chain(presence::summary(ws).as_deref())
+            .chain(ws.session.is_viewer().then_some("read-only"))
+        {
+            line.status.text = format!("{} [{state}]", line.status.text)
+                .trim_start()
+                .into();
+        }
+        line
+    }
+
+    pub(crate) fn with_layers(
+        &self,
+        ws: &Workspace,
+        status: Status,
+        paint: impl FnOnce(&Layers<'_>) -> Frame,
+    ) -> Frame {
+        let matches = self.overlays.search.matches(ws);
+        paint(&Layers {
+            matches: matches.as_ref().map(|(view, spans)| (*view, &spans[..])),
+            status,
+            sweep: self.pointer.sweep(),
+            echo: self.terminal.echo.shown(),
+            modal: self.modal(ws),
+        })
+    }
+
+    /// Paints what covers the windows' text.
+    pub(crate) fn paint_over(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
+        self.media.paint(ws, grid);
+        placeholders::paint(ws, grid);
+        self.overlays.paint(ws, grid);
+    }
+
+    pub(crate) const fn opening(&self) -> &Opening {
+        &self.startup.opening
+    }
+
+    pub(crate) const fn engine(&self) -> &Engine {
+        &self.commands.engine
+    }
+
+    pub(crate) const fn awaits_clipboard(&self) -> bool {
+        self.clipboard.is_awaited()
+    }
+
+    pub(crate) fn holds_input(&self) -> bool {
+        !self.gate.is_empty()
+    }
+
+    pub(crate) fn is_at_risk(&self, ws: &Workspace) -> bool {
+        ws.session.is_attached()
+            && exit::is_at_risk(ws, &self.commands.engine, &self.gate, &self.recovery)
+    }
+
+    pub(crate) fn must_ask_before_leaving(&self, ws: &Workspace) -> bool {
+        self.exit_guard.must_ask(ws)
+    }
+
+    pub(crate) fn ask_before_leaving(&mut self, ws: &mut Workspace) {
+        self.overlays.dialogs.next_session = None;
+        let warning = self.exit_guard.ask(ws, Vec::new());
+        ws.error(&warning);
+    }
+
+    pub(crate) fn embeds(&self, ws: &Workspace, grid: &Grid) -> Vec<Embed> {
+        self.media.embeds(ws, grid)
+    }
+
+    pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
+        self.themes.scheme()
+    }
+
+    pub(crate) fn next_session(&self) -> Option<String> {
+        self.overlays.dialogs.next_session.clone()
+    }
+
+    pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
+        self.recovery.sole_copies()
+    }
+
+    pub(crate) fn take_expected(&mut self) -> bool {
+        self.terminal.echo.take_changed()
+    }
+
+    pub(crate) fn has_program(&self, ws: &Workspace) -> bool {
+        !self.overlays.has_keyboard() && terminal::has_focus(ws)
+    }
+
+    pub(crate) fn is_owing(&self, ws: &Workspace) -> bool {
+        ws.session.is_attached()
+            && !ws.session.is_offline()
+            && (ws.session.client.is_inheriting()
+                || exit::has_unconfirmed(ws, &self.commands.engine, &self.gate))
+    }
+
+    pub(crate) fn owed(&self, ws: &Workspace, excerpt: &Excerpt) -> Option<String> {
+        let report = exit::report(ws, &self.commands.engine, &self.gate, &self.recovery)?;
+        let typed = excerpt.report(&self.gate, &self.bindings.keymap);
+        let lines: Vec<_> = [report].into_iter().chain(typed).collect();
+        Some(lines.join("\n"))
+    }
+}
