@@ -237,6 +237,9 @@ fn a_hung_server_is_reported_and_its_late_answer_is_not_followed() {
         )],
     );
     ui.wait_for("[Indexing 40%]");
+    let mut cleared = publish(window.home, "");
+    cleared["params"]["diagnostics"] = json!([]);
+    send(&window, &[cleared]);
     ui.keys("\x1bQ");
     ui.wait_for("no diagnostics yet");
     send(&window, &[progress(json!({"kind": "end"}))]);
