@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::attachments::Role;
 use super::proposals::Part;
+use super::round_trips::PROBE;
 use super::turns::Turn;
 use super::{Authority, Output};
 use crate::canary::{self, InputCanary};
@@ -127,21 +128,13 @@ impl Authority {
     }
 
     /// Sends a message that changes nothing, and that every client answers.
-    fn send_empty_proposal(
-        &mut self,
-        ui: AttachmentId,
-        out: &mut Vec<Output>,
-    ) -> Option<ProposalId> {
-        let connection = self.connection_of(ui)?;
-        let id = self.node.new_proposal();
-        let proposal = Proposal {
-            author: SERVER,
-            id,
-            atomicity: Atomicity::Each,
-            changes: Vec::new(),
-        };
-        out.push(Output::Send(connection, ServerMessage::Propose(proposal)));
-        Some(id)
+    fn send_empty_proposal(&mut self, ui: AttachmentId, out: &mut Vec<Output>) {
+        if let Some(connection) = self.connection_of(ui) {
+            out.push(Output::Send(
+                connection,
+                empty_proposal(self.node.new_proposal()),
+            ));
+        }
     }
 
     /// Continues to measure the round trip of a connection that has just sent a message.
@@ -150,9 +143,8 @@ impl Authority {
         let Some(ui) = self.attachment_of(from).filter(is_due) else {
             return;
         };
-        if let Some(id) = self.send_empty_proposal(ui, out) {
-            self.round_trips.note_probe(now, ui, id);
-        }
+        out.push(Output::Send(from, empty_proposal(PROBE)));
+        self.round_trips.note_probe(now, ui);
     }
 }
 
@@ -288,4 +280,13 @@ impl Authority {
             self.change_leases(now, |leases| leases.revoke_all(now, ui));
         }
     }
+}
+
+const fn empty_proposal(id: ProposalId) -> ServerMessage {
+    ServerMessage::Propose(Proposal {
+        author: SERVER,
+        id,
+        atomicity: Atomicity::Each,
+        changes: Vec::new(),
+    })
 }

@@ -10,6 +10,8 @@ use crate::ids::{AttachmentId, Millis, ProposalId};
 use crate::limits;
 use crate::timeouts::Deadline;
 
+/// The id of every probe. Allocating one would make the ids of buffers depend on timing.
+pub(super) const PROBE: ProposalId = ProposalId::new(0);
 const PROBE_COUNT: u8 = 3;
 /// The round trips that a UI may take on top of [`limits::TRANSFER_MS`].
 const TRIP_COUNT: u64 = 3;
@@ -27,8 +29,8 @@ pub(super) struct RoundTrips {
 struct Link {
     trip_ms: u64,
     answer_count: u8,
-    /// The unanswered probe, and when it was sent.
-    probe: Option<(ProposalId, Millis)>,
+    /// When the unanswered probe was sent.
+    probe: Option<Millis>,
 }
 
 impl RoundTrips {
@@ -51,8 +53,8 @@ impl RoundTrips {
         link.is_some_and(|it| it.probe.is_none() && it.answer_count < PROBE_COUNT)
     }
 
-    pub(super) fn note_probe(&mut self, now: Millis, ui: AttachmentId, id: ProposalId) {
-        self.links.entry(ui).or_default().probe = Some((id, now));
+    pub(super) fn note_probe(&mut self, now: Millis, ui: AttachmentId) {
+        self.links.entry(ui).or_default().probe = Some(now);
     }
 
     /// Notes that a UI has decided on a proposal, which may be a probe.
@@ -60,7 +62,7 @@ impl RoundTrips {
         let Some(link) = self.links.get_mut(&ui) else {
             return;
         };
-        let Some((_, sent)) = link.probe.take_if(|(probe, _)| *probe == id) else {
+        let Some(sent) = link.probe.take_if(|_| id == PROBE) else {
             return;
         };
         let trip_ms = now.raw().saturating_sub(sent.raw());
@@ -83,7 +85,6 @@ mod tests {
     #[test]
     fn the_fastest_answer_of_the_latest_measurement_counts() {
         let ui = AttachmentId::new(1);
-        let id = ProposalId::new(1);
         let mut trips = RoundTrips {
             is_enabled: true,
             ..RoundTrips::default()
@@ -96,8 +97,8 @@ mod tests {
             trips.measure(ui);
             for ms in samples {
                 assert!(trips.needs_probe(ui));
-                trips.note_probe(Millis::new(0), ui, id);
-                trips.note_answer(Millis::new(ms), ui, id);
+                trips.note_probe(Millis::new(0), ui);
+                trips.note_answer(Millis::new(ms), ui, PROBE);
             }
             assert!(!trips.needs_probe(ui));
             assert_eq!(trips.patience_ms(ui), expected);
