@@ -87,6 +87,8 @@ pub(super) struct Workspace {
     pub(super) is_aborted: bool,
     /// Whether input waits for the lead, which this UI has to request.
     pub(super) awaits_lead: bool,
+    /// A buffer that is awaited together with the lead.
+    pub(super) awaited_lease: Option<Shard>,
     /// Shown in the top row until the next input.
     pub(super) message: Status,
     shows_lease_request: bool,
@@ -124,6 +126,7 @@ impl Workspace {
             awaited: BTreeSet::new(),
             is_aborted: false,
             awaits_lead: false,
+            awaited_lease: None,
             message: Status::default(),
             shows_lease_request: false,
             unseen: None,
@@ -429,7 +432,16 @@ impl Workspace {
 
     /// Fails unless this UI leads the session. A sharing UI then requests the lead.
     pub(super) fn require_lead(&mut self) -> Result {
-        self.awaits_lead = self.session.client.awaits_lead(&[]);
+        self.require_lead_with(None)
+    }
+
+    /// Like [`Self::require_lead`], and also takes a buffer from another sharing UI.
+    pub(super) fn require_lead_with(&mut self, buffer: Option<BufferId>) -> Result {
+        self.awaited_lease = buffer.map(Shard::Buffer);
+        self.awaits_lead = self
+            .session
+            .client
+            .awaits_lead(self.awaited_lease.as_slice());
         if self.awaits_lead {
             return Err(Failure::NeedsLead);
         }

@@ -42,6 +42,7 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
         .session
         .request(|request| ClientMessage::MetaRequest { request, op });
     ws.session.checked.insert(id);
+    ws.session.awaited = Some(id);
     if key == settings::KEYS {
         ws.own_vim_keys = None;
     }

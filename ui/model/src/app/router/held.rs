@@ -36,7 +36,10 @@ impl Router {
             return Some(Wait::Failure);
         }
         let is_busy = ws.awaits_lead
-            || ws.session.delivery.direct.is_busy()
+            || ws
+                .session
+                .awaited
+                .is_some_and(|id| ws.session.checked.contains(&id))
             || pending::may_move_focus(ws)
             || self.next_is_early(ws);
         let running = self.running.wait(&self.commands.engine);
@@ -125,7 +128,7 @@ impl Router {
         };
         self.awaited_view = None;
         ws.awaits_lead = false;
-        ws.session.delivery.direct.awaited = None;
+        ws.session.awaited = None;
         self.running.move_on(false);
         ws.causes.keyboard.note_input(ws.now, false);
         self.clipboard.cancel();

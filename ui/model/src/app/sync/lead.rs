@@ -26,9 +26,10 @@ impl Lead {
         let (is_leading, is_sharing) = (client.is_leading(), client.is_sharing());
         // A watcher that has taken over stays a full UI.
         ws.session.is_watcher &= !is_sharing;
-        ws.awaits_lead = (ws.awaits_lead || is_starting) && client.awaits_lead(&[]);
+        let lease = ws.awaited_lease.as_slice();
+        ws.awaits_lead = (ws.awaits_lead || is_starting) && client.awaits_lead(lease);
         if ws.awaits_lead {
-            let request = client.request_leases(&[Shard::Layout]);
+            let request = client.request_leases(&[&[Shard::Layout], lease].concat());
             ws.session.outbox.extend(request);
         }
         let is_new = !std::mem::replace(&mut self.was_leading, is_leading) && is_leading;

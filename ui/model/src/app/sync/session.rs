@@ -21,6 +21,8 @@ pub(crate) struct Session {
     pub(crate) extensions: Vec<(RequestId, Request)>,
     /// Requests whose reply matters only if it is an error, which is then shown.
     pub(crate) checked: BTreeSet<RequestId>,
+    /// One of them that later input waits for, such as a setting.
+    pub(crate) awaited: Option<RequestId>,
     pub(crate) delivery: Delivery,
     /// Whether the UI attached with `--watch`, or is a viewer.
     pub(crate) is_watcher: bool,
@@ -37,6 +39,7 @@ impl Session {
             extensions: Vec::new(),
             delivery: Delivery::default(),
             checked: BTreeSet::new(),
+            awaited: None,
             attachments: BTreeSet::new(),
         }
     }

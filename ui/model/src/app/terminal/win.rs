@@ -98,7 +98,7 @@ pub(super) fn send(ws: &mut Workspace, view: ViewId, text: &str) -> Result {
     let id = request(ws, window, text).inspect_err(|_| ws.session.delivery.direct.stop(window))?;
     ws.session.delivery.direct.on_sent(id, window);
     if !is_input_hidden(ws, view) {
-        ws.session.delivery.direct.awaited = Some(id);
+        ws.session.awaited = Some(id);
     }
     Ok(())
 }

@@ -174,3 +174,25 @@ fn a_second_exit_does_not_wait_for_the_save() {
     let message = world.uis[0].left.as_ref().unwrap();
     assert!(message.contains("has not confirmed the save"), "{message}");
 }
+
+#[test]
+fn a_setting_applies_to_the_next_key() {
+    let line = "word ".repeat(40);
+    for is_buffers_own in [false, true] {
+        let mut world = World::new(80, 24);
+        let window = world.open("/t/f", &format!("|{line}\nend"));
+        if is_buffers_own {
+            world.set("language.python.wrap", "words");
+            world.input(0, Input::command("Language python"));
+        }
+        world.join_sharing(80, 24);
+        world.act(1, "key Ctrl-S");
+        world.uis[0].is_frozen = true;
+        world.keys("Alt-H z Down x");
+        thaw(&mut world);
+        assert_eq!(
+            world.shown(0, ViewId::Body(window)),
+            format!("{line}\nx|end")
+        );
+    }
+}

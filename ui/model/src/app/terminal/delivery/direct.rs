@@ -9,19 +9,12 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 #[derive(Debug, Default)]
 pub(crate) struct DirectInput {
     unconfirmed: BTreeMap<RequestId, WindowId>,
-    /// The last control key, whose confirmation later input waits for.
-    pub(crate) awaited: Option<RequestId>,
     stopped: BTreeSet<WindowId>,
 }
 
 impl DirectInput {
     pub(crate) fn on_sent(&mut self, request: RequestId, window: WindowId) {
         self.unconfirmed.insert(request, window);
-    }
-
-    pub(crate) fn is_busy(&self) -> bool {
-        self.awaited
-            .is_some_and(|id| self.unconfirmed.contains_key(&id))
     }
 
     pub(crate) fn has_unconfirmed(&self, window: WindowId) -> bool {

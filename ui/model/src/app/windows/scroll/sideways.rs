@@ -34,6 +34,7 @@ pub(crate) fn toggle(ws: &mut Workspace) -> Result {
         .text(view)
         .map(|(_, it, _)| BufferSettings::new(ws.state(), it));
     if settings.is_some_and(|it| it.has_overrides() && it.specific(WRAP).is_some()) {
+        ws.require_lead_with(ws.state().buffer_of(view))?;
         ws.store(view, Setting::new(WRAP, Some(value.into())));
     } else {
         settings::set(ws, WRAP, value)?;
