@@ -12,7 +12,7 @@ use apex_core::model::entry::{
     BufferKind, BufferOp, Exec, LayoutOp, MetaOp, Op, SaveCause, TermLine, TermOp,
 };
 use apex_core::model::preset;
-use apex_core::model::records::{PROJECT_SETTING, TOOL_LANGUAGES};
+use apex_core::model::records::{ANSWERS_OFFERS, PROJECT_SETTING, TOOL_LANGUAGES};
 use apex_core::model::state::State;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -366,6 +366,8 @@ fn opened(buffer: BufferId, window: WindowId, is_open: bool) -> Event {
 
 fn meta_event(op: &MetaOp, state: &State) -> Option<Event> {
     Some(match op {
+        // This record is between the host and UIs.
+        MetaOp::Setting { key, .. } if ANSWERS_OFFERS.parameter(key).is_some() => return None,
         MetaOp::Setting { key, value } => {
             Event::Setting((key.clone(), value.clone().unwrap_or_default()))
         }
