@@ -32,8 +32,6 @@ pub(crate) struct Conflict {
     pub(crate) current: String,
     /// The lines as the user had them.
     pub(crate) yours: String,
-    /// The part of `yours` that the edits left out had inserted. A block does not have it.
-    pub(crate) typed: String,
 }
 
 impl Conflict {

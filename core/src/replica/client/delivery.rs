@@ -311,7 +311,8 @@ impl Delivery {
         };
         patch.repack();
         let known = retrace::changes_since(&patch.base, shown);
-        let mut merged = merge(&patch, shown.text(), known, node.state.shown_name(id));
+        let name = node.state.shown_name(id);
+        let mut merged = merge(&patch, shown.text(), known, name, shown.kind());
         projection::renew_groups(node, &mut merged.strokes);
         for stroke in merged.strokes {
             let group = stroke.joining.group;

@@ -90,11 +90,9 @@ impl Recoveries {
     }
 
     pub(super) fn add_conflicts(&mut self, state: &State, target: &Target, conflicts: &[Conflict]) {
-        let describe = |conflict: &Conflict| match target.kind {
-            // The rest of the line is still in the tag.
-            BufferKind::Tag => conflict.typed.clone(),
-            _ if target.is_addressable() => conflict.to_string(),
-            _ => conflict.yours.clone(),
+        let describe = |conflict: &Conflict| match target.is_addressable() {
+            true => conflict.to_string(),
+            false => conflict.yours.clone(),
         };
         let blocks: Vec<String> = conflicts.iter().map(describe).collect();
         self.add_text(state, target, blocks.join("\n"));

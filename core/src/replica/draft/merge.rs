@@ -10,6 +10,7 @@ use core::ops::Range;
 use super::patch::Patch;
 use super::stroke::{self, Stroke};
 use crate::canary::{self, InputCanary};
+use crate::model::entry::BufferKind;
 use crate::text::conflict::Conflict;
 use crate::text::diff::cautious;
 use crate::text::edit::{self, Bias, Mapping, Splice};
@@ -57,6 +58,7 @@ pub(in crate::replica) fn merge(
     now: &Text,
     known: Option<Vec<Splice>>,
     name: &str,
+    kind: BufferKind,
 ) -> Merged {
     let base = &patch.base;
     let sides = Sides {
@@ -102,15 +104,17 @@ pub(in crate::replica) fn merge(
             map(region.at.q0, Bias::Left),
             map(region.at.q1, Bias::Right),
         );
-        let refused = region
-            .ours
-            .clone()
-            .filter(|it| verdicts[*it] == Verdict::Conflict);
-        let typed: Vec<&str> = refused.map(|it| sides.ours[it].text.as_str()).collect();
-        Conflict {
-            typed: typed.join(" "),
-            ..describe(name, &merged, at, &sides.our_text(region))
+        let mut conflict = describe(name, &merged, at, &sides.our_text(region));
+        if kind == BufferKind::Tag {
+            // The rest of its one line is still there.
+            let refused = region
+                .ours
+                .clone()
+                .filter(|it| verdicts[*it] == Verdict::Conflict);
+            conflict.yours =
+                Vec::from_iter(refused.map(|it| sides.ours[it].text.as_str())).join(" ");
         }
+        conflict
     });
     Merged {
         conflicts: conflicts.filter(|it| it.current != it.yours).collect(),
@@ -243,7 +247,6 @@ fn describe(name: &str, text: &Text, at: Span, yours: &str) -> Conflict {
         line: line + 1,
         current: from(line, at.q1),
         yours: from(line, at.q0) + yours,
-        typed: String::new(),
     }
 }
 

@@ -7,6 +7,7 @@ use super::locate::locate;
 use super::merge::merge;
 use super::patch::Patch;
 use super::stroke::Stroke;
+use crate::model::entry::BufferKind;
 use crate::text::edit::Splice;
 use crate::text::{self, Span, Text};
 
@@ -33,7 +34,7 @@ fn check(ours: &str, theirs: &str, expected: &str, conflicts: &[(u64, &str, &str
     assert_eq!(patch.base, other.base, "{ours:?}");
     for known in [Some(other.strokes[0].splices.clone()), None] {
         let case = format!("{ours:?} with {theirs:?}, known: {}", known.is_some());
-        let merged = merge(&patch, &other.edited(), known, "/f");
+        let merged = merge(&patch, &other.edited(), known, "/f", BufferKind::File);
         let result = Patch {
             base: other.edited(),
             strokes: merged.strokes,

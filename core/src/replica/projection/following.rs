@@ -248,12 +248,13 @@ fn catch_up(
         whole.finish()
     });
     let known = known.or_else(|| retrace::changes_since(&patch.base, buffer));
+    let name = node.state.shown_name(id);
     let Merged {
         mut strokes,
         withdrawn,
         incoming,
         conflicts,
-    } = merge(patch, &logged, known, node.state.shown_name(id));
+    } = merge(patch, &logged, known, name, buffer.kind());
     renew_groups(node, &mut strokes);
     let mut patch = Patch {
         base: logged,

@@ -1,7 +1,6 @@
 //! Reads conflicts back from `+Recovered`, and computes the edits that resolve one.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
@@ -84,7 +83,6 @@ impl Block {
                 line: number.trim().parse().ok()?,
                 current: between(start, middle)?,
                 yours: yours.unwrap_or_default(),
-                typed: String::new(),
             },
             at: Span::new(place.q0, text.line_start(end.line + 1)),
             heading: if has_heading { above.q0 } else { place.q0 },
@@ -166,7 +164,6 @@ mod tests {
             line: 3,
             current: current.into(),
             yours: yours.into(),
-            typed: String::new(),
         }
     }
 
