@@ -49,6 +49,7 @@ mod slow;
 mod snippets;
 mod terminals;
 mod themes;
+mod timing;
 mod tool_keys;
 mod trust;
 mod undo;
@@ -165,6 +166,8 @@ pub(super) struct World {
     slow: Vec<(Asker, String)>,
     /// The requests that only a real daemon can serve.
     unserved: Vec<Request>,
+    /// The messages for connections other than the UIs'.
+    to_tools: Vec<ServerMessage>,
 }
 
 impl World {
@@ -195,6 +198,7 @@ impl World {
             piped: Vec::new(),
             slow: Vec::new(),
             unserved: Vec::new(),
+            to_tools: Vec::new(),
         };
         world.join_sharing(width, height);
         world
@@ -341,6 +345,8 @@ impl World {
             }
             ui.link.note(&message);
             ui.from_daemon.push_back(message);
+        } else {
+            self.to_tools.push(message);
         }
     }
 
