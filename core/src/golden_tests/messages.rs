@@ -754,7 +754,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with presence", read("with presence")),
         ("with the heartbeat", read("with the heartbeat")),
         ("with compression", read("with compression")),
-        ("with the feed", Features::ALL),
+        ("with the feed", read("with the feed")),
+        ("with causes", Features::ALL),
     ];
     check_lines(
         file,
