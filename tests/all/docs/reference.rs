@@ -202,7 +202,10 @@ fn the_example_manifest_and_key_bindings_are_valid() {
         let (_, example) = page.rsplit_once("```toml\n").unwrap();
         example.split_once("```").unwrap().0.to_owned()
     };
-    let manifest = Manifest::parse(&last_example("docs/writing-tools.md")).unwrap();
+    let page = read("docs/writing-tools.md");
+    let parts = page.split("```toml\n").skip(1);
+    let whole: String = parts.map(|it| it.split_once("```").unwrap().0).collect();
+    let manifest = Manifest::parse(&whole).unwrap();
     assert_eq!(manifest.wants.len(), 2);
     let mut keymap = default_keymap();
     for example in read("docs/key-bindings.md").rsplit("```toml\n") {
