@@ -274,6 +274,10 @@ mod tests {
         }
         let (orphans, words) = Orphan::find(&dir);
         assert!(orphans.is_empty() && words.is_empty(), "all are locked");
+        // Closing is not enough while another test's child process is between fork and exec.
+        for (_, file) in &written {
+            file.unlock().unwrap();
+        }
         let paths: Vec<PathBuf> = written.into_iter().map(|(path, _)| path).collect();
         let (mut orphans, words) = Orphan::find(&dir);
         orphans.sort_by_key(Orphan::buffers);
