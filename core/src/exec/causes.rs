@@ -161,7 +161,13 @@ impl Causes {
 
     fn admit(&mut self, node: &Node, focus: Option<ViewId>, now: Millis, proposal: &mut Proposal) {
         if proposal.changes.iter().any(moves_focus) {
-            self.proposed = self.take_right(node);
+            // Whoever runs `apex open` outside the session expects the focus as soon as it returns.
+            let is_outside = self.next.is_none() && node.is_command(proposal.author);
+            self.proposed = if is_outside && !self.keyboard.has_queue {
+                self.keyboard.direct()
+            } else {
+                self.take_right(node)
+            };
         }
         let is_allowed = self.keyboard.allows(self.proposed, now) == Ok(true);
         for change in &mut proposal.changes {

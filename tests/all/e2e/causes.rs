@@ -79,6 +79,17 @@ fn a_program_acts_for_the_ui_that_started_it() {
 }
 
 #[test]
+fn keys_that_follow_an_outside_open_go_to_its_file() {
+    let mut pair = Pair::new();
+    pair.asker.keys("one");
+    pair.wait_end("a.txt", "one");
+    let path = pair.home.files().join("c.txt");
+    pair.home.ok(&["open", path.to_str().unwrap()]);
+    pair.asker.keys("the ");
+    pair.wait_end("c.txt", "the third file");
+}
+
+#[test]
 fn a_shell_acts_for_the_ui_that_typed_in_it() {
     for (shell, command, shown) in [
         ("Term", "apex open c.txt", "third file"),
