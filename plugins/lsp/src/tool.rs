@@ -104,25 +104,27 @@ impl Tool for Lsp {
             self.workspace.servers().to_vec(),
         );
         tasks::spawn(async move {
-            let work = async { match context.call.name() {
-                "Actions" => actions::run(&context).await,
-                "Callees" => calls::run(&context, Direction::Outgoing).await,
-                "Callers" => calls::run(&context, Direction::Incoming).await,
-                "Completions" => completion::list(&context).await,
-                "Decl" => find(&context, GotoDeclaration::METHOD, "declaration").await,
-                "Def" => find(&context, GotoDefinition::METHOD, "definition").await,
-                "Diagnostics" => diagnostics::run(&context, &servers).await,
-                "Format" => format::run(&context).await,
-                "Hover" => hover::run(&context).await,
-                "Impl" => find(&context, GotoImplementation::METHOD, "implementations").await,
-                "Refs" => find(&context, References::METHOD, "references").await,
-                "Rename" => rename::run(&context).await,
-                "Signature" => signatures.run(&context).await,
-                "Symbols" | "AllSymbols" => symbols::run(&context).await,
-                "Type" => find(&context, GotoTypeDefinition::METHOD, "type definition").await,
-                name => Err(Error::failed(format!("{name} cannot be used in a pipe"))),
-            } };
-context.call.finish(context.serve(work).await);
+            let work = async {
+                match context.call.name() {
+                    "Actions" => actions::run(&context).await,
+                    "Callees" => calls::run(&context, Direction::Outgoing).await,
+                    "Callers" => calls::run(&context, Direction::Incoming).await,
+                    "Completions" => completion::list(&context).await,
+                    "Decl" => find(&context, GotoDeclaration::METHOD, "declaration").await,
+                    "Def" => find(&context, GotoDefinition::METHOD, "definition").await,
+                    "Diagnostics" => diagnostics::run(&context, &servers).await,
+                    "Format" => format::run(&context).await,
+                    "Hover" => hover::run(&context).await,
+                    "Impl" => find(&context, GotoImplementation::METHOD, "implementations").await,
+                    "Refs" => find(&context, References::METHOD, "references").await,
+                    "Rename" => rename::run(&context).await,
+                    "Signature" => signatures.run(&context).await,
+                    "Symbols" | "AllSymbols" => symbols::run(&context).await,
+                    "Type" => find(&context, GotoTypeDefinition::METHOD, "type definition").await,
+                    name => Err(Error::failed(format!("{name} cannot be used in a pipe"))),
+                }
+            };
+            context.call.finish(context.serve(work).await);
             Ok(())
         });
         Ok(Progress::Pending)

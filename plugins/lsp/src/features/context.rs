@@ -6,9 +6,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use apex_sdk::overlays::{self, Popup};
-use apex_sdk::{
-    Call, Error, ErrorKind, Level, Mirror, Result, Span, desk, highlighting,
-};
+use apex_sdk::{Call, Error, ErrorKind, Level, Mirror, Result, Span, desk, highlighting};
 use serde_json::{Value, json};
 
 use crate::document::Document;
@@ -107,16 +105,17 @@ impl Context {
     }
 
     /// Runs `work` on behalf of the command. The host cannot tell which command a server answers.
-pub async fn serve<T>(&self, work: impl Future<Output = T>) -> T {
-let mut work = pin!(work);
-poll_fn(|task| {
-// This fails only after the command has finished.
-self.call.print("").ok();
-work.as_mut().poll(task)
-}).await
-}
+    pub async fn serve<T>(&self, work: impl Future<Output = T>) -> T {
+        let mut work = pin!(work);
+        poll_fn(|task| {
+            // This fails only after the command has finished.
+            self.call.print("").ok();
+            work.as_mut().poll(task)
+        })
+        .await
+    }
 
-/// Shows text beside the cursor, or prints it for a script.
+    /// Shows text beside the cursor, or prints it for a script.
     pub fn show(&self, text: &str) -> Result {
         self.show_prose(&text.to_owned().into())
     }
