@@ -506,7 +506,7 @@ impl Authority {
             changes,
         };
         self.attribute_proposal(&proposal);
-        self.proposals.enqueue(now, proposal);
+        self.proposals.enqueue(now, proposal, 0);
         self.settle(now, out);
         id
     }
@@ -522,7 +522,11 @@ impl Authority {
         self.mirrors
             .clear_forked_bases(author, &mut proposal.changes);
         self.attribute_proposal(&proposal);
-        if let Some(outcome) = self.proposals.submit(now, author, is_watcher, proposal) {
+        let slack_ms = self.slack_ms(&proposal);
+        let outcome = self
+            .proposals
+            .submit(now, author, is_watcher, proposal, slack_ms);
+        if let Some(outcome) = outcome {
             self.send_outcome(Origin { author, id }, outcome, out);
         }
     }

@@ -9,6 +9,7 @@ use super::proposals::Part;
 use super::{Authority, Output};
 use crate::editing::claims;
 use crate::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
+use crate::limits::GRACE_UI_MS;
 use crate::model::entry::{BufferKind, Exec, MetaOp};
 use crate::model::plumb::DECLINED_MS;
 use crate::model::proposal::{Change, Proposal};
@@ -84,6 +85,15 @@ impl Authority {
             let proposals = &mut self.causes.proposals;
             proposals.retain(|origin, _| self.node.is_attached(origin.author));
             proposals.insert(proposal.origin(), cause);
+        }
+    }
+
+    /// Returns how much longer than usual a proposal may wait. The answer to a user's command
+    /// outlasts a stall, because that user's next keys depend on it.
+    pub(super) fn slack_ms(&self, proposal: &Proposal) -> u64 {
+        match self.live(self.causes.proposals.get(&proposal.origin())) {
+            Some(cause) if cause.is_answer => GRACE_UI_MS,
+            _ => self.round_trips.slack_ms(),
         }
     }
 

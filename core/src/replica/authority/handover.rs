@@ -27,10 +27,16 @@ impl Authority {
         self.attachments.offer_sharing(connection);
     }
 
-    /// Internal: gives the sharing UIs that connect from now on more time if their links are slow.
+    /// Internal: gives the sharing UIs more time if their links are slow.
     #[doc(hidden)]
-    pub const fn measure_round_trips(&mut self) {
+    pub fn measure_round_trips(&mut self) {
+        if self.round_trips.is_enabled {
+            return;
+        }
         self.round_trips.is_enabled = true;
+        for ui in sharing::uis(self.node.state()) {
+            self.round_trips.measure(ui);
+        }
     }
 
     /// Notes that the user of a sharing UI has acted, in the focused buffer if there is one.

@@ -89,6 +89,7 @@ impl Proposals {
         from: AttachmentId,
         is_watcher: bool,
         proposal: Proposal,
+        slack_ms: u64,
     ) -> Option<Outcome> {
         let (author, id) = (from, proposal.id);
         let origin = Origin { author, id };
@@ -106,7 +107,7 @@ impl Proposals {
         } else if self.queue.len() >= limits::PROPOSAL_QUEUE_COUNT_MAX {
             Refusal::Retry("too many proposals are pending".into())
         } else {
-            self.enqueue(now, proposal);
+            self.enqueue(now, proposal, slack_ms);
             return None;
         };
         let outcome = Err(refusal);
@@ -115,13 +116,13 @@ impl Proposals {
     }
 
     /// Queues a proposal that is known to be new and permitted.
-    pub(super) fn enqueue(&mut self, now: Millis, proposal: Proposal) {
+    pub(super) fn enqueue(&mut self, now: Millis, proposal: Proposal, slack_ms: u64) {
         let pending = Pending {
             outcomes: Parts::new(proposal.changes.len()),
             awaits_resend: false,
         };
         self.pending.insert(proposal.origin(), pending);
-        self.queue.push(Part::new(now, proposal));
+        self.queue.push(Part::new(now, proposal, slack_ms));
     }
 
     /// Takes the queue for routing. Each part must return through [`Self::keep_queued`],

@@ -1,10 +1,11 @@
 //! Measures how far away each sharing UI is, so that a slow link is not taken for a frozen UI.
 //!
 //! A measurement is a few empty proposals in a row, which every released client answers. The
-//! fastest answer counts, because a download or a stall says nothing about the link. A UI is
+//! second slowest answer counts, because one download or stall says nothing about the link. A UI is
 //! measured when it connects, and again after each missed deadline, in case its link is slower now.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Millis, ProposalId};
 use crate::limits;
@@ -12,12 +13,11 @@ use crate::timeouts::Deadline;
 
 /// The id of every probe. Allocating one would make the ids of buffers depend on timing.
 pub(super) const PROBE: ProposalId = ProposalId::new(0);
-const PROBE_COUNT: u8 = 3;
+const PROBE_COUNT: usize = 5;
 /// The round trips that a UI may take on top of [`limits::TRANSFER_MS`].
 const TRIP_COUNT: u64 = 3;
-const PATIENCE_MS_MAX: u64 = 4_000;
-// A script's proposal must outlast a frozen leader.
-const _: () = assert!(PATIENCE_MS_MAX < limits::PROPOSAL_WAIT_MS);
+/// The longest round trip that is believed.
+const TRIP_MS_MAX: u64 = 3_000;
 
 #[derive(Debug, Default)]
 pub(super) struct RoundTrips {
@@ -28,7 +28,8 @@ pub(super) struct RoundTrips {
 #[derive(Debug, Default)]
 struct Link {
     trip_ms: u64,
-    answer_count: u8,
+    /// The round trips of the current measurement, in ascending order.
+    samples: Vec<u64>,
     /// When the unanswered probe was sent.
     probe: Option<Millis>,
 }
@@ -37,20 +38,26 @@ impl RoundTrips {
     /// Returns how long a connected attachment may keep others waiting.
     pub(super) fn patience_ms(&self, id: AttachmentId) -> u64 {
         let trip_ms = self.links.get(&id).map_or(0, |link| link.trip_ms);
-        Deadline::Leader.scale(PATIENCE_MS_MAX.min(limits::TRANSFER_MS + TRIP_COUNT * trip_ms))
+        Deadline::Leader.scale(limits::TRANSFER_MS + TRIP_COUNT * trip_ms)
+    }
+
+    /// Returns how much longer a proposal can take on these links, if each UI has a turn first.
+    pub(super) fn slack_ms(&self) -> u64 {
+        let trips_ms: u64 = self.links.values().map(|link| link.trip_ms).sum();
+        Deadline::Leader.scale(TRIP_COUNT * trips_ms)
     }
 
     /// Starts a measurement. The last result applies until the first answer.
     pub(super) fn measure(&mut self, ui: AttachmentId) {
         if self.is_enabled {
             let link = self.links.entry(ui).or_default();
-            link.answer_count = 0;
+            link.samples.clear();
         }
     }
 
     pub(super) fn needs_probe(&self, ui: AttachmentId) -> bool {
         let link = self.links.get(&ui);
-        link.is_some_and(|it| it.probe.is_none() && it.answer_count < PROBE_COUNT)
+        link.is_some_and(|it| it.probe.is_none() && it.samples.len() < PROBE_COUNT)
     }
 
     pub(super) fn note_probe(&mut self, now: Millis, ui: AttachmentId) {
@@ -66,10 +73,9 @@ impl RoundTrips {
             return;
         };
         let trip_ms = now.raw().saturating_sub(sent.raw());
-        if link.answer_count == 0 || trip_ms < link.trip_ms {
-            link.trip_ms = trip_ms;
-        }
-        link.answer_count += 1;
+        link.samples.push(trip_ms.min(TRIP_MS_MAX));
+        link.samples.sort_unstable();
+        link.trip_ms = link.samples[link.samples.len().saturating_sub(2)];
     }
 
     /// Forgets a connection that has ended.
@@ -83,16 +89,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_fastest_answer_of_the_latest_measurement_counts() {
+    fn the_second_slowest_answer_of_the_latest_measurement_counts() {
         let ui = AttachmentId::new(1);
         let mut trips = RoundTrips {
             is_enabled: true,
             ..RoundTrips::default()
         };
         for (samples, expected) in [
-            ([9000, 0, 70], 500),
-            ([700, 600, 9000], 2300),
-            ([9000; 3], 4000),
+            ([9000, 0, 0, 0, 0], 500),
+            ([700, 600, 9000, 20, 600], 2600),
+            ([9000; 5], 9500),
         ] {
             trips.measure(ui);
             for ms in samples {

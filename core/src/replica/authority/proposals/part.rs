@@ -45,18 +45,21 @@ pub(in crate::replica::authority) struct Part {
     stage: Stage,
     /// When the author stops waiting. The daemon waits for its own proposals indefinitely.
     deadline: Option<Millis>,
+    /// How much longer it waits in each stage, because of slow links or a waiting user.
+    slack_ms: u64,
     /// The shards that its changes have targeted since it was sent.
     targets: BTreeSet<Shard>,
 }
 
 /// The transitions.
 impl Part {
-    pub(super) fn new(now: Millis, proposal: Proposal) -> Self {
+    pub(super) fn new(now: Millis, proposal: Proposal, slack_ms: u64) -> Self {
         let mut part = Self {
             proposal,
             positions: None,
             stage: Stage::Queued,
             deadline: None,
+            slack_ms,
             targets: BTreeSet::new(),
         };
         part.enter(
@@ -110,7 +113,7 @@ impl Part {
 
     fn enter(&mut self, stage: Stage, deadline: Millis) {
         self.stage = stage;
-        self.deadline = (self.proposal.author != SERVER).then_some(deadline);
+        self.deadline = (self.proposal.author != SERVER).then_some(deadline.after(self.slack_ms));
     }
 }
 

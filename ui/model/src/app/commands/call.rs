@@ -133,7 +133,16 @@ impl Call {
             ServerMessage::Pong(id)
                 if *id == self.request.raw() && self.progress == Progress::Pinged =>
             {
-                self.progress = Progress::Hung;
+                // The tool may be waiting for a proposal, and that for a lease.
+                let log = ws.node().log();
+                let is_moving = log
+                    .shards()
+                    .any(|it| log.lease(it).is_some_and(|it| it.pending.is_some()));
+                self.progress = if is_moving {
+                    Progress::SilentSince(ws.now)
+                } else {
+                    Progress::Hung
+                };
             }
             ServerMessage::Propose(proposal) if proposal.author == self.tool => {
                 self.reached = self.reached.max(Some(proposal.id));
