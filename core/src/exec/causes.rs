@@ -110,6 +110,12 @@ impl Causes {
         (notice == id).then_some(is_own)
     }
 
+    /// Returns the change that the engine will follow first when it is polled.
+    #[must_use]
+    pub fn next_move(&self) -> Option<&Change> {
+        self.moves.first().map(|(_, change)| change)
+    }
+
     /// Returns who is writing to a window, or `None` if no UI has caused it.
     #[must_use]
     pub fn writer(&self, window: &str) -> Option<Writer> {

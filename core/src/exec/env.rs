@@ -17,7 +17,7 @@ use crate::replica::authority::{Authority, Output};
 use crate::replica::client::Client;
 use crate::replica::feed::NOT_ARRIVED;
 use crate::replica::node::Node;
-use crate::replica::windows;
+use crate::replica::{sharing, windows};
 use crate::sam::regexp::Dialect;
 use crate::text::Span;
 
@@ -133,6 +133,16 @@ impl<'a> Env<'a> {
         self.is_offline()
             || self.node().has_draft(buffer)
             || matches!(&self.driver, Driver::Client(client) if client.is_recovering())
+    }
+
+    /// Returns whether another UI may have taken a shard before this one's changes arrived.
+    pub(super) fn may_be_overtaken(&self, shard: Shard) -> bool {
+        let Driver::Client(client) = &self.driver else {
+            return false;
+        };
+        client.is_sharing()
+            && sharing::uis(self.state()).nth(1).is_some()
+            && client.is_ahead_in(shard)
     }
 
     /// Returns whether the UI was started only to watch.

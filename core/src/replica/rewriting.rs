@@ -10,7 +10,8 @@ use crate::model::proposal::Refusal;
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::windows::panels;
-use crate::text::edit::{self, Splice};
+use crate::text::Span;
+use crate::text::edit::{self, Mapping, Splice};
 
 /// The changes to one buffer, computed on one of its versions.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -95,6 +96,32 @@ pub(crate) fn carried_part(
     let is_shown = |dot: &Dot| buffer.is_some_and(|buffer| buffer.view(dot.view).is_some());
     let dot = part.dot.filter(|dot| is_newest && is_shown(dot));
     Ok((id, splices, dot))
+}
+
+/// Rebases one buffer's changes together with the selection that they leave.
+pub(crate) fn with_carried_dot(node: &Node, part: Rewrite) -> Result<Rewrite, Refusal> {
+    let splices = node.rebase(part.buffer, part.base, part.splices.clone())?;
+    let since = node.changes_since(part.buffer, part.base);
+    let Some(since) = since.filter(|_| splices.len() == part.splices.len()) else {
+        return Ok(part);
+    };
+    let old = Mapping::new(&part.splices);
+    let new = Mapping::new(&splices);
+    let carry = |q| match old.source(q) {
+        Ok((index, offset)) => new.inserted(index).q0 + offset,
+        Err(q) => new.carry(since.iter().fold(q, |q, it| Mapping::new(it).carry(q))),
+    };
+    let dot = part.dot.map(|Dot { view, at }| {
+        let start = carry(at.q0);
+        let at = Span::new(start, carry(at.q1).max(start));
+        Dot { view, at }
+    });
+    Ok(Rewrite {
+        buffer: part.buffer,
+        base: node.version_of(part.buffer),
+        splices,
+        dot,
+    })
 }
 
 /// Appends a proposal's splices, which have already been rebased.

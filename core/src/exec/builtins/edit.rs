@@ -21,6 +21,7 @@ use super::{files, tools};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
+use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{Shard, ViewId};
@@ -87,7 +88,17 @@ pub(crate) fn shell_command(
             let program = line.split_whitespace().next().unwrap_or_default();
             cx.task().title = format!("{sign}{program}");
             let commands = Vec::from_iter(Command::shell(sign, &line));
-            start(cx, view, commands, variables, None)
+            cx.task().is_editing = true;
+            // The daemon reads the input from its own copy of the buffer.
+            let buffer = cx.task().buffer;
+            let is_in_step = move |env: &Env<'_>| {
+                let is_ahead =
+                    |id| env.may_be_overtaken(Shard::Buffer(id)) || env.node().has_draft(id);
+                env.is_offline() || !buffer.is_some_and(is_ahead)
+            };
+            cx.until(None, is_in_step, move |cx| {
+                start(cx, view, commands, variables, None)
+            })
         }
         _ => shell::run(cx, &line, variables),
     }
@@ -133,6 +144,7 @@ fn start(
 enum Next {
     Compute,
     Fetch(Source),
+    Lease(Shard),
     /// The replies to its requests and proposals.
     Replies,
     Finished,
@@ -182,6 +194,9 @@ fn resume(cx: &mut Context<'_>, mut script: Script, result: Result) -> Result {
     match result.and_then(|()| advance(cx, &mut script)) {
         Ok(Next::Compute) => compute(cx, script),
         Ok(Next::Fetch(source)) => return fetch(cx, script, source),
+        Ok(Next::Lease(shard)) => {
+            return cx.with_lead(vec![shard], |cx| resume(cx, script, Ok(())));
+        }
         Ok(Next::Replies) => cx.join(|cx| {
             if cx.task().report.error.is_some() {
                 return Ok(());
@@ -208,10 +223,14 @@ fn resume(cx: &mut Context<'_>, mut script: Script, result: Result) -> Result {
 
 fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
     let is_computed = script.outcome.is_none() && script.commands.is_empty();
-    if (is_computed || !script.requests.is_empty() || script.pipes_own_changes())
-        && commit::commit(cx, script)?
-    {
-        return Ok(Next::Replies);
+    if is_computed || !script.requests.is_empty() || script.pipes_own_changes() {
+        if let Some(shard) = commit::missing_lease(cx, script) {
+            return Ok(Next::Lease(shard));
+        }
+        let is_proposed = commit::commit(cx, script)?;
+        if is_proposed {
+            return Ok(Next::Replies);
+        }
     }
     if !script.requests.is_empty() {
         requests::serve_next(cx, script);

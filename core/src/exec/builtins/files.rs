@@ -196,7 +196,12 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
     };
     cx.ask(Purpose::Put(buffer, version), message, move |cx, reply| {
         let mut error = match reply.answer {
-            Ok(_) if is_own => return close_diff(cx, buffer),
+            Ok(_) if is_own => {
+                if save.fenced_count > 0 {
+                    cx.status(format!("saved late, with any edits since: {}", save.name));
+                }
+                return close_diff(cx, buffer);
+            }
             Ok(_) => return Ok(()),
             // A tool asks for one version only.
             Err(_) if must_defer(cx) && cause != SaveCause::Tool => {

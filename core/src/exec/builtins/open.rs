@@ -9,9 +9,10 @@ use super::settings;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose, Reply, ThenWith};
 use crate::exec::effect::Effect;
+use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
-use crate::ids::{BufferId, ViewId, WindowId};
+use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
 use crate::protocol::features::Feature;
@@ -159,6 +160,27 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
     };
     let view = ViewId::Body(window);
     cx.focus(view, ROWS_MIN)?;
+    if cx.task().created != Some(window) {
+        return go_to_address(cx, view, target);
+    }
+    // Keys must not go to a window that the daemon rejects because the lead has moved.
+    let is_decided = |env: &Env<'_>| !env.may_be_overtaken(Shard::Layout);
+    let name = cx.env.name(buffer).to_owned();
+    cx.until(None, is_decided, move |cx| {
+        if cx.env.buffer(view).is_ok() {
+            go_to_address(cx, view, target)
+        } else if cx.env.state().buffer(buffer).is_some() {
+            show(cx, buffer, target)
+        } else {
+            Err(Error::alert(format!(
+                "{name} was closed in another UI; open it again"
+            )))
+        }
+    })
+}
+
+fn go_to_address(cx: &mut Context<'_>, view: ViewId, target: Target) -> Result {
+    let (buffer, _) = cx.env.buffer(view)?;
     cx.task().moves_focus = !target.address.is_empty() || target.awaits_load;
     if target.address.is_empty() && !target.awaits_load && cx.task().script.is_none() {
         return Ok(());

@@ -5,12 +5,13 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::script::Script;
+use super::script::{Draft, Script};
 use crate::exec::context::{Applied, Context};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::ids::{BufferId, GroupId};
+use crate::exec::keyboard::Right;
+use crate::ids::{BufferId, GroupId, Shard};
 use crate::limits::PROPOSAL_LEN_MAX;
 use crate::model::buffer::Buffer;
 use crate::model::entry::Dot;
@@ -19,6 +20,22 @@ use crate::replica::rewriting::{self, Rewrite};
 
 /// An upper bound on the encoded size of a splice without its text.
 const SPLICE_LEN: usize = 16;
+
+/// Returns the lease to wait for, so that the user's next keys act at the script's selection.
+pub(super) fn missing_lease(cx: &mut Context<'_>, script: &Script) -> Option<Shard> {
+    let shard = Shard::Buffer(script.drafts[script.current?].buffer);
+    (is_awaited(cx) && cx.env.awaits_lead(&[shard])).then_some(shard)
+}
+
+/// Returns whether the user has run the script, and has done nothing since.
+fn is_awaited(cx: &mut Context<'_>) -> bool {
+    let Right::Direct(input) = cx.task().right else {
+        return false;
+    };
+    cx.env.causes.is_some()
+        && cx.task().script.is_none()
+        && cx.env.allows(Right::Asked(input)) == Ok(true)
+}
 
 /// Commits the drafts. Returns whether some were proposed to other leaders and await a decision.
 pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> {
@@ -29,14 +46,27 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
         if draft.splices.is_empty() && file.dot == draft.dot {
             continue;
         }
-        let (buffer, view, at) = (draft.buffer, draft.view, file.dot);
-        let is_stale = cx.env.buffer(view)?.1.version() != draft.base;
-        draft.dot = at;
-        if script.current == Some(index) && !is_stale {
+        let Draft { buffer, view, .. } = *draft;
+        let version = cx.env.buffer(view)?.1.version();
+        let is_stale = version != draft.base;
+        draft.dot = file.dot;
+        let mut part = Rewrite {
+            buffer,
+            base: draft.base,
+            splices: mem::take(&mut draft.splices),
+            dot: Some(Dot { view, at: file.dot }),
+        };
+        if is_stale && is_awaited(cx) && can_append(&cx.env, buffer) {
+            let carried = rewriting::with_carried_dot(cx.env.node(), part.clone());
+            // A conflict is reported below, together with those of the other buffers.
+            part = carried.unwrap_or(part);
+        }
+        let at = part.dot.map_or(file.dot, |dot| dot.at);
+        if script.current == Some(index) && part.base == version {
             reveal = Some(Effect::Reveal { view, at });
         }
-        if draft.splices.is_empty() {
-            if !is_stale || !cx.env.leads(buffer) {
+        if part.splices.is_empty() {
+            if part.base == version || !cx.env.leads(buffer) {
                 cx.select(view, at)?;
             }
             continue;
@@ -49,12 +79,6 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
         }
         script.is_rebased |= is_stale;
         edited.push(index);
-        let part = Rewrite {
-            buffer,
-            base: draft.base,
-            splices: mem::take(&mut draft.splices),
-            dot: Some(Dot { view, at }),
-        };
         if can_append(&cx.env, buffer) {
             local.push(part);
         } else {

@@ -93,6 +93,7 @@ impl Router {
         self.advance_floating(ws);
         // A command can wait for pending edits, and later edits for that command.
         self.run_pending(ws);
+        self.expect_move(ws);
         self.call_engine(ws, Engine::poll);
         self.run_pending(ws);
         ws.refresh();

@@ -3,6 +3,7 @@
 use apex_core::exec::Effect;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ClientMessage;
 use apex_core::protocol::v2::extension::call::{SelectionList, Step};
 use apex_core::replica::judge::FollowUp;
@@ -139,14 +140,25 @@ impl Router {
     pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
         match follow_up {
             _ if !self.running.awaits_tool() => {}
-            FollowUp::Open { path, .. } => {
-                let is_private = is_private_name(ws.state(), path);
-                self.watch(Goal::Window(Target::File { is_private }));
-            }
+            FollowUp::Open { path, .. } => self.watch(goal_of_opening(ws, path)),
             FollowUp::Look { .. } => self.watch(Goal::Unknown),
             FollowUp::Put { .. } | FollowUp::Get(_) => {}
         }
     }
+
+    /// Does the same for a window that is shown, and for a proposal that another UI has decided on.
+    pub(super) fn expect_move(&mut self, ws: &Workspace) {
+        match ws.causes.next_move().filter(|_| self.running.awaits_tool()) {
+            Some(Change::Open { path, .. }) => self.watch(goal_of_opening(ws, path)),
+            Some(_) => self.watch(Goal::Unknown),
+            None => {}
+        }
+    }
+}
+
+fn goal_of_opening(ws: &Workspace, path: &str) -> Goal {
+    let is_private = is_private_name(ws.state(), path);
+    Goal::Window(Target::File { is_private })
 }
 
 /// Sets selections from an earlier version. Returns `None` if the changes since then are unknown.

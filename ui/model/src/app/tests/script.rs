@@ -8,8 +8,12 @@ impl World {
         let node = self.authority.node();
         let input = pipe.input.map_or_else(String::new, |input| {
             let buffer = node.state().buffer(input.buffer).unwrap();
-            assert_eq!(buffer.version(), input.version);
-            buffer.text().slice(input.at)
+            let part = vec![Splice::new(input.at, "")];
+            let carried = node.carry(input.buffer, input.version, part).unwrap();
+            carried
+                .iter()
+                .map(|it| buffer.text().slice(it.at))
+                .collect()
         });
         self.piped.push((pipe.command.clone(), input.clone()));
         self.reply(asker, Answer::Started(ProcessId::new(1)));
