@@ -10,6 +10,9 @@ pub mod keys;
 #[doc(hidden)]
 pub mod commands;
 
+#[doc(hidden)]
+pub mod presets;
+
 pub mod statements;
 
 pub mod servers;

@@ -45,7 +45,7 @@ pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
 pub use self::table::{
-    Command, Completion, commands, completions, find, help, is_tool_command, kind_of,
+    Command, Completion, commands, completions, directs_keys, find, help, is_tool_command, kind_of,
     sets_variables,
 };
 

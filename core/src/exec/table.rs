@@ -57,6 +57,8 @@ pub struct Command {
     /// The capability that a tool needs to execute it.
     pub tool_access: ToolAccess,
     kind: Kind,
+    /// Whether it sets the selection at which later keys act.
+    moves_cursor: bool,
     pub(super) risks: &'static [Risk],
     /// Whether it runs without waiting for a long command in the same buffer.
     pub(super) is_immediate: bool,
@@ -73,6 +75,7 @@ impl Command {
             completion: Completion::None,
             tool_access: ToolAccess::Denied,
             kind: Kind::Other,
+            moves_cursor: false,
             risks: &[],
             is_immediate: false,
             run,
@@ -102,6 +105,13 @@ impl Command {
     const fn for_tools(self, tool_access: ToolAccess) -> Self {
         Self {
             tool_access,
+            ..self
+        }
+    }
+
+    const fn moving_cursor(self) -> Self {
+        Self {
+            moves_cursor: true,
             ..self
         }
     }
@@ -166,6 +176,7 @@ const COMMANDS: &[Command] = &[
         .taking("[FILE]", Completion::Files),
     Command::new("Edit", edit::edit)
         .help("run editing commands, such as ,s/old/new/g")
+        .moving_cursor()
         .risks(&[Risk::AnyText, Risk::Program])
         .taking("SCRIPT", Completion::Shell),
     Command::new("Encoding", settings::encoding)
@@ -205,6 +216,7 @@ const COMMANDS: &[Command] = &[
         .taking("[on|off]", Completion::Words(&["on", "off"])),
     Command::new("Get", edit::get)
         .help("reload the file, or load FILE into this window")
+        .moving_cursor()
         .risks(&[Risk::OwnText])
         .taking("[FILE]", Completion::Files),
     Command::new("Grant", permissions::grant)
@@ -409,6 +421,16 @@ pub fn find(name: &str) -> Option<&'static Command> {
 #[must_use]
 pub fn kind_of(name: &str) -> Kind {
     find(name).map_or(Kind::Other, |command| command.kind)
+}
+
+/// Internal: returns whether a built-in command, an address or a pipe may move the focus or the
+/// cursor, so that later keys must wait for it.
+#[doc(hidden)]
+#[must_use]
+pub fn directs_keys(line: &str) -> bool {
+    let command = line.split_whitespace().next().and_then(find);
+    line.starts_with([':', '|', '<'])
+        || command.is_some_and(|it| it.moves_cursor || it.kind.moves_focus())
 }
 
 /// Returns whether a command line sets variables. Its text must then stay out of the journal.

@@ -33,7 +33,6 @@ use apex_core::replica::client::{Client, ClientEvent};
 pub use self::commands::key_help::key_table;
 pub use self::editor::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
-use self::failure::Failure;
 use self::input::actions;
 pub use self::input::actions::default_keymap;
 use self::input::bindings::Bindings;
@@ -466,6 +465,7 @@ impl App {
     pub fn hush(&mut self) {
         if self.ws.session.is_attached() {
             self.ws.unseen = None;
+            self.ws.own_error = None;
             self.ws.clear_message();
         }
     }
@@ -473,10 +473,14 @@ impl App {
     /// Returns an error that the user has not seen, or says that the user has aborted.
     #[must_use]
     pub fn complaint(&self) -> Option<String> {
-        match &self.ws.unseen {
-            Some(Failure::Error(error)) => Some(error.clone()),
-            _ => awaited::failure(&self.ws),
-        }
+        let error = self.ws.unseen_error().cloned();
+        error.or_else(|| awaited::failure(&self.ws))
+    }
+
+    /// Returns why exiting is a failure: the user's work is unconfirmed, has failed or was aborted.
+    pub(crate) fn exit_problem(&self) -> Option<String> {
+        let problem = self.owed().or_else(|| self.ws.own_error.clone());
+        problem.or_else(|| awaited::failure(&self.ws))
     }
 
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.

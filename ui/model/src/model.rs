@@ -277,7 +277,7 @@ impl Model {
                 return Step::Paint;
             }
             Exit::Leave(farewell) => {
-                let problem = self.app.owed().or_else(|| self.app.complaint());
+                let problem = self.app.exit_problem();
                 self.effects
                     .extend(self.app.leave().into_iter().map(Effect::Send));
                 (problem, farewell.clone(), Some(*deadline))

@@ -75,7 +75,9 @@ pub(crate) fn put_all(cx: &mut Context<'_>, _: &Call) -> Result {
     let files: Vec<BufferId> = all
         .filter(|id| cx.env.node().shown(*id).is_some_and(is_wanted))
         .collect();
-    cx.status(format!("saving {} files", files.len()));
+    if files.is_empty() {
+        cx.status("no file needs saving");
+    }
     for id in files {
         let save = Save::new(cx.env.state(), id, SaveCause::PutAll);
         let body = windows::window_of_buffer(cx.env.node(), id).map(ViewId::Body);

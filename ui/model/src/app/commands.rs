@@ -58,7 +58,18 @@ impl Commands {
             .columns
             .last()
             .map_or(u16::MAX, |column| column.area.width);
+        let save_count = self.engine.saving().count();
         let effects = call(&mut self.engine, env);
+        // Exiting waits for a save, but not for the rest of its command.
+        if self.engine.saving().count() < save_count {
+            for effect in &effects {
+                if let Effect::Message { text, is_error } = effect
+                    && *is_error
+                {
+                    ws.own_error = Some(text.clone());
+                }
+            }
+        }
         ws.pending.views.update(ws.session.node());
         ws.pending.set_busy(self.engine.computing());
         effects
@@ -107,14 +118,8 @@ impl Commands {
                 ws.refresh();
                 ws.selected = ws.selected.filter(|view| ws.text(*view).is_some());
             }
-            Effect::Message {
-                text,
-                is_error: false,
-            } => ws.info(text),
-            Effect::Message {
-                text,
-                is_error: true,
-            } => ws.error(&text),
+            Effect::Message { text, is_error } if is_error => ws.error(&text),
+            Effect::Message { text, .. } => ws.info(text),
             other => return Some(other),
         }
         None

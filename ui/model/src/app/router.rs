@@ -81,6 +81,8 @@ pub(super) struct Router {
     awaited_view: Option<ViewId>,
     /// Whether the last step that was played may have changed more than a text and its selections.
     must_settle: bool,
+    /// Whether the rest of a binding depends on the latest command.
+    is_binding_waiting: bool,
     pub(super) macros: Macros,
     pub(super) vim: Vim,
     pub(super) media: MediaWindows,

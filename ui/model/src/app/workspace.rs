@@ -89,11 +89,13 @@ pub(super) struct Workspace {
     pub(super) awaits_lead: bool,
     /// A buffer that is awaited together with the lead.
     pub(super) awaited_lease: Option<Shard>,
-    /// Shown in the top row until the next input.
+    /// Shown in the top row until the next input. Only painting may read it.
     pub(super) message: Status,
     shows_lease_request: bool,
     /// The last failure since the user entered anything.
     pub(super) unseen: Option<Failure>,
+    /// The last error of this UI's own input, commands or edits. One during exit is its status.
+    pub(super) own_error: Option<String>,
     pub(super) effects: Vec<Effect>,
     pub(super) exit: Option<Exit>,
 }
@@ -130,6 +132,7 @@ impl Workspace {
             message: Status::default(),
             shows_lease_request: false,
             unseen: None,
+            own_error: None,
             effects: Vec::new(),
             exit: None,
         }
@@ -544,8 +547,24 @@ impl Workspace {
         self.exit.get_or_insert(Exit::Leave(farewell.into()));
     }
 
-    /// Turns a failure into a message, which stays until the user enters something more.
+    /// Reports that this UI's own work has failed.
     pub(super) fn report(&mut self, failure: Failure) {
+        if let Failure::Error(error) = &failure {
+            self.own_error = Some(error.clone());
+        }
+        self.show(failure);
+    }
+
+    /// Returns the error that has occurred since the user entered anything.
+    pub(super) fn unseen_error(&self) -> Option<&String> {
+        match &self.unseen {
+            Some(Failure::Error(error)) => Some(error),
+            _ => None,
+        }
+    }
+
+    /// Turns a failure into a message, which stays until the user enters something more.
+    fn show(&mut self, failure: Failure) {
         if failure != Failure::Evident {
             self.info(failure.to_string());
             self.message.is_alarm = matches!(failure, Failure::Error(_));
@@ -555,7 +574,7 @@ impl Workspace {
 
     /// Reports an error that is not the result of an input.
     pub(super) fn error(&mut self, error: &impl Display) {
-        self.report(Failure::Error(error.to_string()));
+        self.show(Failure::Error(error.to_string()));
     }
 
     /// Clears the message, unless it is about a failure that the user cannot have seen.

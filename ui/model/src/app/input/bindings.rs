@@ -186,7 +186,7 @@ impl Bindings {
         if is_for_menu && to != Keyboard::Overlay && self.tools.mode_label(ws).is_none() {
             self.tools.set_mode(None);
             if key.text().is_some() {
-                ws.info("the key was ignored, because git's menu is not available here");
+                ws.info("the key was ignored, because the menu is not available here");
                 return Press::Used(Vec::new());
             }
         }

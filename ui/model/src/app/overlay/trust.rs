@@ -212,7 +212,7 @@ impl TrustPrompt {
         let is_welcome = question.command.is_some()
             || self.pause_end.is_none_or(|end| end <= ws.now)
                 && (ws.session.is_leading() || has_appeared)
-                && !ws.message.is_alarm
+                && ws.unseen_error().is_none()
                 && !terminal::has_focus(ws);
         let can_be_answered = !ws.session.is_offline() || matches!(question.need, Need::Consent(_));
         self.stage = match self.stage {

@@ -47,7 +47,7 @@ impl Router {
             Event::Probed { probe, found } => {
                 self.call_engine(ws, |engine, env| engine.probed(env, probe, found));
             }
-            Event::SpoolFailed(error) => ws.error(&recovery::spool_error(&error)),
+            Event::SpoolFailed(error) => ws.report(recovery::spool_error(&error).into()),
             Event::Kept(dump) => self.recovery.report_divergence(ws, dump),
             Event::Failed(error) => ws.error(&error),
             Event::Due => {

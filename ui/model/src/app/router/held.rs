@@ -41,6 +41,7 @@ impl Router {
                 .awaited
                 .is_some_and(|id| ws.session.checked.contains(&id))
             || pending::may_move_focus(ws)
+            || self.awaits_result(ws)
             || self.next_is_early(ws);
         let running = self.running.wait(&self.commands.engine);
         let running = running.filter(|wait| *wait != Wait::Edit || !self.overlays.is_modal());
@@ -245,6 +246,7 @@ impl Router {
 
     /// Returns a typed input whose turn has come. One that is several keys is queued as those.
     fn note_typed(&mut self, ws: &mut Workspace, input: Input) -> Option<Input> {
+        self.release_binding();
         if let Some(keys) = self.keys_in(ws, &input) {
             self.gate.queue.retype(keys);
             return None;

@@ -125,11 +125,13 @@ impl Router {
             ClientEvent::Decided {
                 outcome: Err(refusal),
                 ..
-            } => ws.error(refusal),
+            } => ws.report(refusal.to_string().into()),
             ClientEvent::LeadershipChanged => ws.clear_lease_request(),
             ClientEvent::Recovered(text) => ws.info(text),
             ClientEvent::Diverged(divergence) => recovery::dump_divergence(ws, divergence),
-            ClientEvent::Error(error) if ws.session.is_attached() => ws.error(error),
+            ClientEvent::Error(error) if ws.session.is_attached() => {
+                ws.report(error.to_string().into());
+            }
             ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
             ClientEvent::FollowUp(follow_up) => self.expect_follow_up(ws, follow_up),
             ClientEvent::Decided { .. } | ClientEvent::Overtaken { .. } => {}

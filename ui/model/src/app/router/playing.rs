@@ -6,6 +6,7 @@ use super::Router;
 use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
 use crate::app::input::queue::Step;
+use crate::app::sync::pending;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
@@ -36,6 +37,28 @@ impl Router {
         has_played
     }
 
+    /// Returns whether the queued steps depend on a command that starts now.
+    pub(super) fn is_step(&self, ws: &Workspace) -> bool {
+        // Commands that were typed earlier start before that of the binding.
+        self.macros.has_begun() || self.is_binding_waiting && !pending::has_commands(ws)
+    }
+
+    /// Returns whether the rest of a binding waits for the result of a command. Offline, a save has
+    /// no result until the UI has reconnected.
+    pub(super) fn awaits_result(&self, ws: &Workspace) -> bool {
+        self.is_binding_waiting
+            && !ws.session.is_offline()
+            && (pending::has_commands(ws) || self.running.tasks.iter().any(|row| row.is_played))
+    }
+
+    /// Stops making later steps depend on the command of a binding.
+    pub(super) fn release_binding(&mut self) {
+        if self.is_binding_waiting {
+            self.is_binding_waiting = false;
+            self.running.on_macro_ended();
+        }
+    }
+
     /// Returns whether the last step has had its effect, and its result is known if that matters.
     fn may_play(&self, ws: &Workspace) -> bool {
         let has_steps = self.gate.queue.has_steps();
@@ -49,6 +72,7 @@ impl Router {
     }
 
     fn play_step(&mut self, ws: &mut Workspace, step: Step) -> Result {
+        self.release_binding();
         if self.macros.is_playing() {
             self.overlays.assist.is_suspended = true;
             self.editor.defers_scrolling = self.vim.owes_scrolling;
@@ -93,6 +117,7 @@ impl Router {
 
     pub(super) fn stop_playing(&mut self, ws: &mut Workspace) {
         self.macros.stop(ws);
+        self.release_binding();
         self.gate.queue.drop_steps();
         self.running.on_macro_ended();
         self.overlays.assist.is_suspended = false;

@@ -68,7 +68,7 @@ impl Router {
             .chain(self.vim.recording().as_deref())
             .chain(marked.as_deref())
             .chain(hung.as_deref())
-            .chain(presence::summary(ws).as_deref())
+            .chain(presence::summary(ws, ws.message.text.is_empty()).as_deref())
             .chain(ws.session.is_viewer().then_some("read-only"))
         {
             line.status.text = format!("{} [{state}]", line.status.text)

@@ -31,6 +31,7 @@ impl Router {
             }
         }
         self.must_settle = true;
+        self.is_binding_waiting = self.gate.queue.has_steps() && !self.macros.is_playing();
         self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
         let invocation = self.obstacles.admit(ws, invocation);
         if let Some(picker) = dialog::built_in(ws, &invocation) {
@@ -56,16 +57,14 @@ impl Router {
     pub(crate) fn start(&mut self, ws: &mut Workspace, goal: Goal, invocation: Invocation) {
         self.editor.on_command(ws);
         self.panel.on_command();
-        self.watch(goal);
+        self.watch(ws, goal);
         self.call_engine(ws, |engine, env| engine.start(env, invocation));
     }
 
     /// Enters the engine's next command in the table.
-    pub(super) fn watch(&mut self, goal: Goal) {
+    pub(super) fn watch(&mut self, ws: &Workspace, goal: Goal) {
         let task = (self.commands.engine.watch_next(), goal);
-        self.running
-            .tasks
-            .push(Row::new(task, self.macros.has_begun()));
+        self.running.tasks.push(Row::new(task, self.is_step(ws)));
     }
 
     fn on_ended(
@@ -80,6 +79,7 @@ impl Router {
             return;
         };
         let cause = error.and_then(|error| error.lines().next());
+        ws.own_error = cause.map(Into::into).or(ws.own_error.take());
         if row.is_played && error.is_some() {
             self.gate.queue.unwind();
         }

@@ -27,9 +27,7 @@ impl Router {
             && let MetaOp::Exec(exec) = op
             && let Some(call) = Call::begin(ws, &self.bindings, *request, exec)
         {
-            self.running
-                .calls
-                .push(Row::new(call, self.macros.has_begun()));
+            self.running.calls.push(Row::new(call, self.is_step(ws)));
         }
     }
 
@@ -140,8 +138,8 @@ impl Router {
     pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
         match follow_up {
             _ if !self.running.awaits_tool() => {}
-            FollowUp::Open { path, .. } => self.watch(goal_of_opening(ws, path)),
-            FollowUp::Look { .. } => self.watch(Goal::Unknown),
+            FollowUp::Open { path, .. } => self.watch(ws, goal_of_opening(ws, path)),
+            FollowUp::Look { .. } => self.watch(ws, Goal::Unknown),
             FollowUp::Put { .. } | FollowUp::Get(_) => {}
         }
     }
@@ -149,8 +147,8 @@ impl Router {
     /// Does the same for a window that is shown, and for a proposal that another UI has decided on.
     pub(super) fn expect_move(&mut self, ws: &Workspace) {
         match ws.causes.next_move().filter(|_| self.running.awaits_tool()) {
-            Some(Change::Open { path, .. }) => self.watch(goal_of_opening(ws, path)),
-            Some(_) => self.watch(Goal::Unknown),
+            Some(Change::Open { path, .. }) => self.watch(ws, goal_of_opening(ws, path)),
+            Some(_) => self.watch(ws, Goal::Unknown),
             None => {}
         }
     }

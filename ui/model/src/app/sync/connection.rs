@@ -138,7 +138,7 @@ pub(crate) fn on_attach_refused(ws: &mut Workspace, error: &ErrorMessage) {
                  to save your changes and stop it, then try again",
         );
     }
-    ws.error(&message);
+    ws.report(message.into());
     ws.leave("");
 }
 

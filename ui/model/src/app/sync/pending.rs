@@ -1,7 +1,7 @@
 //! Puts edits and commands through the core's queue of pending input, and reports on it.
 
 use apex_core::exec::search::word_at;
-use apex_core::exec::{Invocation, Kind, kind_of};
+use apex_core::exec::{Invocation, Kind, directs_keys, kind_of};
 use apex_core::ids::{BufferId, SERVER, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::pending::{Due, Notice, Role, Task as _};
@@ -181,11 +181,7 @@ fn moves_focus(ws: &Workspace, task: &Task) -> bool {
     let Some((_, line)) = tools::command_line(ws, invocation) else {
         return true;
     };
-    let word = line.split_whitespace().next().unwrap_or_default();
-    kind_of(word).moves_focus()
-        || matches!(word, "Edit" | "Get" | "Set")
-        || line.starts_with([':', '|', '<'])
-        || ToolCommand::of(ws, invocation).is_some()
+    directs_keys(&line) || ToolCommand::of(ws, invocation).is_some()
 }
 
 /// Returns whether any command waits for its turn or for a lease.

@@ -84,13 +84,12 @@ pub(crate) fn cursors(ws: &Workspace) -> Vec<Peer<'_>> {
 }
 
 /// Says who else is connected, in as much detail as fits in two fifths of the top row.
-pub(crate) fn summary(ws: &Workspace) -> Option<String> {
+pub(crate) fn summary(ws: &Workspace, has_room: bool) -> Option<String> {
     if let Some(followed) = ws.peers.followed() {
         return Some(format!("following {}", followed.name));
     }
     let others = &ws.peers.others;
-    // A message needs the room.
-    if others.is_empty() || !ws.message.text.is_empty() {
+    if others.is_empty() || !has_room {
         return None;
     }
     let mut groups: BTreeMap<String, Vec<&str>> = BTreeMap::new();

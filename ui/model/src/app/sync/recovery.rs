@@ -146,7 +146,7 @@ impl Recovery {
             ws.set_focus(view);
         }
         if let Some(message) = restored.message {
-            ws.error(&message);
+            ws.report(message.into());
         }
         self.newer.retain_mut(|newer| {
             newer.compare(ws.state());

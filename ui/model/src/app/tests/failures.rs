@@ -77,3 +77,47 @@ fn saves_are_reported_after_two_seconds_without_an_answer() {
         assert_eq!(world.uis[0].app.deadline(), None);
     }
 }
+
+#[test]
+fn putall_leaves_no_message_about_saving() {
+    let mut world = with_file(false);
+    world.act(0, "type !");
+    world.input(0, Input::command("Putall"));
+    assert_eq!(world.disk["/t/f"], "only copy!");
+    assert_eq!(world.status(0), "");
+}
+
+#[test]
+fn a_binding_stops_at_a_command_that_fails_later() {
+    for (is_stale, expected) in [(false, "only copy!\nx"), (true, "only copy!x")] {
+        let mut world = with_file(true);
+        let keys = "[actions]\nF10 = ['save', 'newline']";
+        world.event(0, Event::Keys(keys.into()));
+        if is_stale {
+            world.disk.insert("/t/f".into(), "other".into());
+        }
+        for input in [Input::typed('!'), key("F10"), Input::typed('x')] {
+            world.update(0, Event::Input(input));
+        }
+        world.run();
+        assert_eq!(world.text_of("/t/f").as_deref(), Some(expected));
+    }
+}
+
+#[test]
+fn only_the_users_own_failure_makes_exiting_fail() {
+    for is_stale in [false, true] {
+        let mut world = with_file(false);
+        world.act(0, "type !");
+        if is_stale {
+            world.disk.insert("/t/f".into(), "other".into());
+        }
+        world.update(0, Event::Input(key("Ctrl-S")));
+        world.update(0, Event::Quit);
+        world.update(0, Event::Failed("cannot open the link".into()));
+        world.run();
+        let farewell = world.uis[0].left.as_deref().unwrap();
+        assert!(!farewell.contains("link"), "{farewell}");
+        assert_eq!(farewell.contains("/t/f"), is_stale, "{farewell}");
+    }
+}

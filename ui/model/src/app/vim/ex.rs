@@ -8,6 +8,7 @@ mod lines;
 mod options;
 mod substitute;
 
+use apex_config::presets::{VIM_COMMANDS, VIM_PRINT_ADVICE};
 use apex_core::editing::vi::lines::{last, number};
 use apex_core::replica::feed::NOT_ARRIVED;
 
@@ -18,6 +19,7 @@ use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::window;
 use crate::app::editor::search::vim::split;
+use crate::app::failure::{Failure, Result};
 use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
@@ -37,7 +39,6 @@ enum Work {
     Advice(&'static str),
 }
 
-use crate::app::failure::{Failure, Result};
 use Work::{Action, Advice, Command, Edit, Other};
 
 /// Each name has a `[` after its shortest form.
@@ -91,7 +92,6 @@ const TABLE: &[(&str, Work)] = &[
     ("cn[ext]", Command("NextError")),
     ("cp[revious] cN[ext]", Command("PrevError")),
     ("cope[n] ccl[ose]", Action("toggle-panel")),
-    ("Ex[plore] Lex[plore]", Command("Tree")),
     ("map nm[ap] nn[oremap] no[remap] vm[ap] vn[oremap] xn[oremap] im[ap] ino[remap]",
         Advice("mappings go in keys.toml; see Help vim")),
     ("let cal[l] exe[cute] so[urce] au[tocmd] lua", Advice("Vim script and Lua are not supported")),
@@ -111,12 +111,10 @@ fn find(line: &Line<'_>) -> Option<Work> {
     };
     // A name such as `close-pane` is not `close`.
     let goes_on = |c: char| c == '_' || c == '-' && line.name.len() > 2;
-    let found = TABLE
-        .iter()
-        .find(|(names, _)| names.split(' ').any(is_named));
-    found
-        .filter(|_| !line.rest.starts_with(goes_on) || line.name == "s")
-        .map(|(_, work)| *work)
+    let of_tools = VIM_COMMANDS.iter().map(|it| (it.0, Command(it.1)));
+    let mut rows = TABLE.iter().copied().chain(of_tools);
+    let (_, work) = rows.find(|(names, _)| names.split(' ').any(is_named))?;
+    (!line.rest.starts_with(goes_on) || line.name == "s").then_some(work)
 }
 
 /// Returns whether a line can change the text by itself, and so must wait for its turn.
@@ -239,7 +237,7 @@ fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> R
     let is_plain = line.range.is_empty() && !line.rest.contains('|');
     match (line.name, line.rest.trim()) {
         ("" | "p" | "print", "") if is_plain => {
-            Err("name a command, as in g/old/d; Grep lists matches".into())
+            Err(format!("name a command, as in g/old/d; {VIM_PRINT_ADVICE}").into())
         }
         ("d" | "delete", argument @ ("" | "_")) if is_plain => {
             (call.lines, call.argument) = (selected, argument);

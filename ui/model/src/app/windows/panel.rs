@@ -37,6 +37,8 @@ pub(crate) struct Panel {
     /// The window that toggling the panel shows.
     latest: Option<WindowId>,
     command: Progress,
+    /// Whether output has been announced, and the user has yet to move on.
+    is_announcing: bool,
     /// The running commands of other UIs.
     foreign: BTreeSet<ProcessId>,
 }
@@ -78,7 +80,7 @@ impl Panel {
         ws.arrange();
         let is_running = status::has_running_commands(ws);
         // Tools show their results in windows of their own, and print mostly errors.
-        let is_error = awaits_tool || ws.message.is_alarm;
+        let is_error = awaits_tool || ws.unseen_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
         let is_default = ws.session.is_default_ui();
         let mut outputs = BTreeMap::new();
@@ -99,7 +101,7 @@ impl Panel {
             let is_shown = ws.geometry.panes.shown.visible_panel() == Some(window);
             let was_shown = self.shown.is_some_and(|(id, _)| id == window);
             output.is_dismissed = is_running && (output.is_dismissed || was_shown && !is_shown);
-            if !is_running && !output.is_result && ws.message.text.is_empty() {
+            if !is_running && !output.is_result && !self.is_announcing {
                 // The user has seen the message about the earlier text.
                 output.unseen = output.len;
             }
@@ -121,6 +123,7 @@ impl Panel {
         ws.causes.forget_written(ws.session.node());
         for (window, from) in news {
             self.latest = Some(window);
+            self.is_announcing = true;
             announce(ws, window, from, self.command == Progress::Failed);
         }
         self.fit(ws);
@@ -161,6 +164,10 @@ impl Panel {
 }
 
 impl Part for Panel {
+    fn before_input(&mut self, ws: &Workspace) {
+        self.is_announcing &= ws.unseen.is_some();
+    }
+
     fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
         let is_other_ui = |id| {
             ws.session.has_company()
@@ -172,7 +179,10 @@ impl Part for Panel {
                 self.foreign.insert(*process);
                 return;
             }
-            MetaOp::ProcExit { process, .. } if self.foreign.remove(process) => return,
+            MetaOp::ProcExit { process, .. } if self.foreign.contains(process) => {
+                self.foreign.remove(process);
+                return;
+            }
             MetaOp::ProcStart { .. } => Progress::Running,
             MetaOp::ProcExit { code: 0, .. } => Progress::Succeeded,
             MetaOp::ProcExit { .. } => Progress::Failed,
@@ -245,11 +255,12 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
             return ws.arrange();
         }
     };
-    // A failed command has already put its first line there.
-    let is_alarm = ws.message.is_alarm;
-    if !text.is_empty() && (!is_alarm || text.starts_with(&ws.relative(&ws.message.text))) {
-        ws.info(text);
-        ws.message.is_alarm = is_alarm || has_failed;
+    match ws.unseen_error() {
+        _ if text.is_empty() => {}
+        // The output of a failed command starts with its error. Other output must not hide that.
+        Some(error) if !text.starts_with(&ws.relative(error)) => {}
+        None if !has_failed => ws.info(text),
+        _ => ws.error(&text),
     }
 }
 

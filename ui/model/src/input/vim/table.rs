@@ -1,5 +1,8 @@
 //! The table of vim keys. The built-in layers and the help follow from it.
 
+use std::sync::LazyLock;
+
+use apex_config::presets::{Reach, VIM_KEYS, VimKey};
 use apex_core::editing::clip::Shape;
 use apex_core::editing::vi::motion::{self as m, Motion};
 use apex_core::editing::vi::object::{self, Object};
@@ -10,7 +13,7 @@ use super::command::Way::{Back, Forward};
 use super::command::{Act, Distance, Edge, Entrance, Move, Operator, Target, Textual, Typing};
 use super::word::{Mode, Rest, Word};
 
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Row {
     pub(crate) modes: &'static [Mode],
     /// Alternatives in vim's notation, separated by spaces.
@@ -50,22 +53,22 @@ const RIGHT: Target = Target::Motion(Move::Text(m::RIGHT), None);
 const LEFT: Target = Target::Motion(Move::Text(m::LEFT), None);
 const REST: Target = Target::Motion(Move::Text(m::LINE_END), None);
 
+/// The titled groups of rows, with the keys for tools' commands in their places.
+pub(crate) static TABLE: LazyLock<Vec<(&str, Vec<Row>)>> = LazyLock::new(|| {
+    let with_tools = |row: &'static Row| {
+        let before = VIM_KEYS.iter().filter(|(next, _)| *next == row.keys);
+        before.flat_map(|it| it.1).map(for_tool).chain([*row])
+    };
+    let group = |rows: &'static [Row]| rows.iter().flat_map(with_tools).collect();
+    Vec::from_iter(BUILT_IN.iter().map(|(title, rows)| (*title, group(rows))))
+});
+
 #[rustfmt::skip]
-pub(crate) const TABLE: &[(&str, &[Row])] = &[
+const BUILT_IN: &[(&str, &[Row])] = &[
     ("Space menu", &[
         action(NVP, "<Space><Space> <Space>?", "find a command or action", "palette"),
-        command(NVP, "<Space>f", "open a file of the project", "Files"),
         action(NVP, "<Space>b", "switch to an open file", "windows"),
         action(NVP, "<Space>o", "reopen a recent file", "recent-files"),
-        command(NVP, "<Space>/", "search the project", "Grep"),
-        command(NVP, "<Space>e", "show the file tree", "Tree"),
-        command(NV, "<Space>s", "list the file's symbols", "Symbols"),
-        command(NVP, "<Space>S", "list the project's symbols", "AllSymbols"),
-        command(NVP, "<Space>d", "list the diagnostics", "Diagnostics"),
-        command(NV, "<Space>a", "choose a fix or refactoring", "Actions"),
-        command(NV, "<Space>r", "rename the symbol", "Rename"),
-        command(NV, "<Space>=", "format the file", "Format"),
-        command(NVP, "<Space>g", "open the git menu", "Git"),
         action(NVP, "<Space>m", "build the project", "build"),
         command(NVP, "<Space>t", "open a terminal", "Term"),
         action(NVP, "<Space>j", "show or hide the output panel", "toggle-panel"),
@@ -78,18 +81,11 @@ pub(crate) const TABLE: &[(&str, &[Row])] = &[
         action(NVP, "<Space>h", "show the help", "help"),
     ]),
     ("Code", &[
-        command(N, "gd <C-]>", "go to the definition", "Def"),
-        command(N, "gy", "go to the type", "Type"),
-        command(N, "gD", "go to the implementations", "Impl"),
-        command(N, "gr", "list the references", "Refs"),
-        command(N, "K", "show the documentation", "Hover"),
         action(NV, "gf gx", "open the file or link at the cursor", "look"),
         command(N, "]d", "go to the next diagnostic", "NextError diagnostics"),
         command(N, "[d", "go to the previous diagnostic", "PrevError diagnostics"),
         counted(N, "]q", "go to the next error or match", "next-error"),
         counted(N, "[q", "go to the previous error or match", "previous-error"),
-        command(N, "]c", "go to the next change in git", "NextHunk"),
-        command(N, "[c", "go to the previous change in git", "PrevHunk"),
         action(N, "za", "fold or unfold the block", "toggle-fold"),
         action(N, "zc", "fold the block", "fold"),
         action(N, "zo", "unfold the block", "unfold"),
@@ -358,7 +354,7 @@ const UNSUPPORTED: &[Row] = &[
 
 /// Returns all rows, including those that the help leaves out.
 pub(crate) fn rows() -> impl Iterator<Item = &'static Row> {
-    TABLE.iter().flat_map(|(_, rows)| *rows).chain(UNSUPPORTED)
+    TABLE.iter().flat_map(|(_, rows)| rows).chain(UNSUPPORTED)
 }
 
 impl Row {
@@ -441,6 +437,15 @@ const fn counted(modes: Modes, keys: Str, help: Str, name: Str) -> Row {
 
 const fn command(modes: Modes, keys: Str, help: Str, line: Str) -> Row {
     row(modes, keys, help, Meaning::Command(line))
+}
+
+const fn for_tool(&(reach, keys, help, line): &VimKey) -> Row {
+    let modes = match reach {
+        Reach::Normal => N,
+        Reach::Text => NV,
+        Reach::Everywhere => NVP,
+    };
+    command(modes, keys, help, line)
 }
 
 const fn keys(modes: Modes, keys: Str, help: Str, others: Str) -> Row {

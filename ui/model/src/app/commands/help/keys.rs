@@ -1,5 +1,6 @@
 //! The two pages that follow from the bindings in effect: the main keys, and all keys by group.
 
+use apex_config::presets::{MAIN_KEYS, MAIN_VIM_KEYS};
 use apex_core::exec;
 use apex_core::ids::ViewId;
 use apex_core::model::records;
@@ -21,76 +22,6 @@ const MOUSE: &str = "Mouse";
 const COMMANDS: &str = "Commands";
 const OWN: &str = "Your bindings";
 const MISTAKES: &str = "Ignored in your configuration";
-
-/// A title, and rows with the name of an action or of a tool's command and a short description.
-type List = (&'static str, &'static [(&'static str, &'static str)]);
-
-const MAIN_KEYS: [List; 2] = [
-    (
-        "Files and windows",
-        &[
-            ("palette", "find any action or setting"),
-            ("Files", "open a file by name"),
-            ("Grep", "search all files"),
-            ("windows", "switch to an open file"),
-            ("previous-file", "go to the previous file"),
-            ("save", "save"),
-            ("close-window", "close the file"),
-            ("split-right", "split the screen"),
-            ("toggle-panel", "show or hide output"),
-            ("quit", "quit; the session stays"),
-        ],
-    ),
-    (
-        "Editing and running",
-        &[
-            ("undo", "undo"),
-            ("find", "find"),
-            ("replace", "replace"),
-            ("select-next", "select the next occurrence"),
-            ("toggle-comment", "comment or uncomment"),
-            ("Def", "go to the definition"),
-            ("jump-back", "jump back"),
-            ("build", "build the project"),
-            ("command-line", "type a command"),
-            ("execute", "run the word or selection"),
-        ],
-    ),
-];
-
-/// The main vim keys, for someone who knows vim's own.
-const MAIN_VIM_KEYS: [List; 2] = [
-    (
-        "Vim keys: files",
-        &[
-            ("<Space>", "open the menu"),
-            ("<Space><Space>", "find any action"),
-            ("<Space>f", "open a file by name"),
-            ("<Space>/", "search all files"),
-            ("<Space>b", "switch to an open file"),
-            ("<Space>e", "show the file tree"),
-            ("<Space>t", "open a terminal"),
-            ("<C-w>v", "split the screen"),
-            (":w", "save"),
-            (":q", "quit; the session stays"),
-        ],
-    ),
-    (
-        "Code",
-        &[
-            ("gd", "go to the definition"),
-            ("gr", "list the references"),
-            ("K", "show documentation"),
-            ("<Space>r", "rename"),
-            ("]d ]c", "next problem, change"),
-            ("gcc", "comment the line"),
-            ("<C-n>", "select the next use"),
-            ("<C-o>", "jump back"),
-            ("<Space>m", "build the project"),
-            ("<Space>g", "open the git menu"),
-        ],
-    ),
-];
 
 const MOUSE_TEXT: &str = "\
 | Button | Action |

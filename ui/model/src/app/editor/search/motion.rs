@@ -222,8 +222,10 @@ impl Search {
                 }
                 return Outcome::Searched(accepted.is_ok());
             }
-            _ if matches!(bar.edit(input, clipboard), Outcome::Pass) => return Outcome::Pass,
-            _ => bar.note.clear(),
+            _ => match bar.edit(input, clipboard) {
+                Outcome::Pass => return Outcome::Pass,
+                _ => bar.note.clear(),
+            },
         }
         if let Some(from) = from.filter(|_| !bar.line.entry().text.is_empty()) {
             bar.note = self
