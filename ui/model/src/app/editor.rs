@@ -256,9 +256,24 @@ impl Editor {
         Ok(group)
     }
 
-    fn apply_plan(&self, ws: &mut Workspace, view: ViewId, plan: Plan, group: GroupId) -> Result {
+    fn apply_plan(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        plan: Plan,
+        group: GroupId,
+    ) -> Result {
         let others = rewrites::watch_others(ws, view, &plan.splices);
+        let is_shared = !plan.splices.is_empty() && ws.session.has_company();
+        let before = ws
+            .text(view)
+            .filter(|_| is_shared)
+            .map(|(_, it, _)| it.text().clone());
         let applied = folding::apply(ws, view, plan, group);
+        if let Some((before, (_, buffer, _))) = before.zip(ws.text(view)) {
+            self.history
+                .record_texts((group, view), before, buffer.text());
+        }
         for other in others {
             other.finish(ws, &self.history);
         }
@@ -361,6 +376,12 @@ impl Editor {
         for (view, selections) in self.history.restored(group, is_undo) {
             ws.set_selections(view, selections);
         }
+        if let Some((_, buffer, _)) = ws.text(view) {
+            let step = rewrites::subject(buffer, group);
+            if let Some(selections) = self.history.carried(step, view, is_undo, buffer.text()) {
+                ws.set_selections(view, selections);
+            }
+        }
         reveal(ws, view, ws.dot(view).q0, Reveal::Undone);
     }
 
@@ -374,7 +395,8 @@ impl Editor {
         is_undo: bool,
     ) -> Option<Selections> {
         let (_, buffer, _) = ws.text(view)?;
-        let step = rewrites::stepped(ws, buffer, group)?;
+        let step =
+            Some(rewrites::subject(buffer, group)).filter(|it| rewrites::is_rewrite(ws, *it))?;
         if is_undo && let Some(before) = self.history.restored(step, true).get(&view) {
             return rewrites::carry(buffer, step, before);
         }

@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::editing::Selections;
 use apex_core::ids::{GroupId, ViewId};
+use apex_core::text::edit::Bias;
+use apex_core::text::{Text, diff};
 
 const STEP_COUNT_MAX: usize = 1000;
 /// Older steps are forgotten when all together hold more selections than this.
@@ -12,6 +14,8 @@ const SELECTION_COUNT_MAX: usize = 1 << 20;
 #[derive(Debug, Default)]
 pub(super) struct History {
     steps: VecDeque<Step>,
+    /// The text before and after the steps that were made beside other UIs.
+    texts: BTreeMap<(GroupId, ViewId), [Text; 2]>,
 }
 
 #[derive(Debug)]
@@ -39,8 +43,35 @@ impl History {
         self.steps.truncate(fitting.count().max(1));
     }
 
+    /// Records the texts that a step's selections are in, because others may edit around the step.
+    pub(super) fn record_texts(&mut self, step: (GroupId, ViewId), before: Text, after: &Text) {
+        let texts = self.texts.entry(step).or_insert([before, Text::default()]);
+        texts[1].clone_from(after);
+        if self.texts.len() > STEP_COUNT_MAX {
+            self.texts.pop_first();
+        }
+    }
+
+    /// Returns a view's selections for the text that Undo or Redo has left, if its step has texts.
+    pub(super) fn carried(
+        &self,
+        group: GroupId,
+        view: ViewId,
+        is_undo: bool,
+        text: &Text,
+    ) -> Option<Selections> {
+        let [before, after] = self.texts.get(&(group, view))?;
+        let since = diff::splices(if is_undo { before } else { after }, text);
+        Some(
+            self.restored(group, is_undo)
+                .get(&view)?
+                .map(&since, Bias::Left),
+        )
+    }
+
     /// Like [`Self::record`], but also replaces the selections from before a continued step.
     pub(super) fn replace(&mut self, step: Step) {
+        self.texts.remove(&(step.group, step.view));
         self.steps
             .pop_front_if(|last| (last.group, last.view) == (step.group, step.view));
         self.record(step);

@@ -170,19 +170,20 @@ impl Watched {
 }
 
 /// Returns whether the daemon or a tool made an undo step. acme gives those no special treatment.
-fn is_rewrite(ws: &Workspace, group: GroupId) -> bool {
+pub(super) fn is_rewrite(ws: &Workspace, group: GroupId) -> bool {
     let author = AttachmentId::issuer_of(group.raw());
     let attached = ws.state().meta().attachments.get(&author);
     let is_tool = attached.is_some_and(|it| it.kind == AttachmentKind::Tool);
     (author == SERVER || is_tool) && !ws.session.is_acme()
 }
 
-/// Returns the step of the daemon or a tool that Undo or Redo has just passed. `group` is that
-/// step, or its inverse if other UIs have edited since.
-pub(super) fn stepped(ws: &Workspace, buffer: &Buffer, group: GroupId) -> Option<GroupId> {
+/// Returns the step that Undo or Redo has just passed. `group` is that step, or its inverse if
+/// other UIs have edited since.
+pub(super) fn subject(buffer: &Buffer, group: GroupId) -> GroupId {
     let mut links = [UNDOES, REDOES].into_iter();
-    let subject = links.find_map(|it| it.at(group).get(buffer));
-    Some(subject.unwrap_or(group)).filter(|it| is_rewrite(ws, *it))
+    links
+        .find_map(|it| it.at(group).get(buffer))
+        .unwrap_or(group)
 }
 
 /// Carries selections from the text before an earlier undo step into the current text.
