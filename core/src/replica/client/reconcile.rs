@@ -13,7 +13,7 @@ use super::proposals::Forks;
 use super::renames::Renames;
 use super::review::Reach;
 use crate::ids::{BufferId, Seq, Shard, Version};
-use crate::model::entry::{BufferOp, Op};
+use crate::model::entry::{BufferOp, Op, SaveCause};
 use crate::protocol::v2::Mark;
 use crate::replica::node::Node;
 use crate::replica::windows::tags;
@@ -107,7 +107,10 @@ impl Reconciler<'_> {
         for record in old.log.after(shard, kept) {
             let entry = &record.entry;
             // The daemon has a proposal decided again, unless its entries can still arrive.
-            if entry.attachment != old.attachment || (entry.origin.is_some() && !is_in_transit) {
+            // A restarted one has forgotten its saves, and would take them for another program's.
+            let is_forgotten = self.continuity.has_restarted && records_save(&entry.op);
+            let is_decided_again = entry.origin.is_some() && !is_in_transit && !is_forgotten;
+            if entry.attachment != old.attachment || is_decided_again {
                 break;
             }
             // In the same epoch the bytes must be the same, so that the daemon can skip duplicates.
@@ -151,6 +154,10 @@ impl Reconciler<'_> {
         let changes = self.old.changes_after(id, seq);
         changes.map(|(version, _)| version).unwrap_or_default()
     }
+}
+
+fn records_save(op: &Op) -> bool {
+    matches!(op, Op::Buffer(BufferOp::Saved(saved)) if saved.cause != SaveCause::Load)
 }
 
 /// Returns the name that the user gave to a buffer in the entries after `accepted`.

@@ -104,3 +104,27 @@ fn exit_warns_before_it_drops_a_save() {
         assert!(message.contains("/t/f: not saved"), "{message}");
     }
 }
+
+#[test]
+fn a_save_that_a_killed_daemon_had_not_journaled_is_not_taken_for_a_change_on_disk() {
+    let saved = |world: &World| {
+        let state = world.authority.node().state();
+        let buffer = state.buffer(state.buffer_named(FILE).unwrap());
+        buffer.unwrap().saved().cloned()
+    };
+    let mut world = shared("standard");
+    world.checkpoint();
+    // UIs keep their entries once they have seen that there is a journal.
+    world.set("wrap", "off");
+    let (place, _) = world.authority.take_items().pop().unwrap();
+    world.sync_journal_to(place);
+    world.run();
+    let checkpoint = world.checkpoint();
+    world.act(0, "type x\nkey Ctrl-S\ntype y");
+    let before = saved(&world);
+    world.restart(checkpoint);
+    assert_ne!(saved(&world), before);
+    world.connect(0);
+    assert_eq!(saved(&world), before);
+    assert_eq!(world.text_of(FILE).unwrap(), "xya\r\nb\r\nc\r\n");
+}
