@@ -168,13 +168,21 @@ pub(super) fn follow_up(cx: &mut Context<'_>, follow_up: &FollowUp) {
 
 /// Reports commands that seemed to succeed, but reached the daemon without their leases.
 pub(super) fn report_reverted(cx: &mut Context<'_>) {
-    let changes = windows::take_reverted(cx.env.node_mut());
+    let mut changes = windows::take_reverted(cx.env.node_mut());
+    // A command that is still running adds its window again.
+    let is_repeated = |window| {
+        cx.runtime
+            .tasks
+            .values()
+            .any(|it| it.created == Some(window))
+    };
+    changes.retain(|_, added| !added.is_some_and(is_repeated));
     if changes.is_empty() {
         return;
     }
     let message = format!(
         "reached apexd too late, so do it again: {}",
-        changes.join("; ")
+        Vec::from_iter(changes.into_keys()).join("; ")
     );
     cx.spawn(ViewId::Top, |cx| {
         // The news of merged edits may replace the status at once.

@@ -9,9 +9,6 @@ mod renaming;
 pub(super) mod reverted;
 mod stale_tags;
 
-use alloc::collections::BTreeSet;
-use alloc::string::String;
-
 use self::branches::Branches;
 use self::damage::LayoutDamage;
 use self::renaming::Renaming;
@@ -31,7 +28,7 @@ pub(super) struct Trackers {
     pub(super) layout: LayoutDamage,
     pub(super) branches: Branches,
     /// The changes that the last snapshot took back, until the user is told.
-    pub(super) reverted: BTreeSet<String>,
+    pub(super) reverted: reverted::Changes,
 }
 
 impl Trackers {

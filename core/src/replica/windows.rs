@@ -444,8 +444,8 @@ pub fn append_scratch(
 }
 
 /// Takes the descriptions of the user's commands whose effects the last snapshot lacked.
-pub(crate) fn take_reverted(node: &mut Node) -> Vec<String> {
-    Vec::from_iter(core::mem::take(&mut node.trackers.reverted))
+pub(crate) fn take_reverted(node: &mut Node) -> super::trackers::reverted::Changes {
+    core::mem::take(&mut node.trackers.reverted)
 }
 
 /// Records the directory in which windows without a file name work. The root is ignored.

@@ -269,8 +269,11 @@ impl App {
         if let Some(name) = ws.peers.receive(&mut ws.session, event) {
             ws.info(format!("{name} has left"));
         }
-        if let Some(received) = self.channel.receive(&mut ws.session, event) {
-            if matches!(received, channel::Received::Reset) {
+        if let Some(received) = self
+            .channel
+            .receive(&mut ws.session, &self.connection, event)
+        {
+            if !matches!(received, channel::Received::Message(_)) {
                 self.viewports = Viewports::default();
             }
             self.router.route_channel(ws, received);

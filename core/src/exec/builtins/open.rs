@@ -160,11 +160,9 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
     };
     let view = ViewId::Body(window);
     cx.focus(view, ROWS_MIN)?;
-    if cx.task().created != Some(window) {
-        return go_to_address(cx, view, target);
-    }
+
     // Keys must not go to a window that the daemon rejects because the lead has moved.
-    let is_decided = |env: &Env<'_>| !env.may_be_overtaken(Shard::Layout);
+    let is_decided = move |env: &Env<'_>| !env.may_be_overtaken(Shard::Window(window));
     let name = cx.env.name(buffer).to_owned();
     cx.until(None, is_decided, move |cx| {
         if cx.env.buffer(view).is_ok() {

@@ -4,7 +4,7 @@
 //! are merged afterwards. These changes are only reported, because others have used the windows
 //! and buffers since.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 
@@ -14,17 +14,25 @@ use crate::model::entry::{BufferKind, BufferOp, LayoutOp, Op, WindowOp};
 use crate::model::records::{self, Owner, Scope, Store as _};
 use crate::model::state::State;
 
+/// The description of each change, and the window that it had added.
+pub(crate) type Changes = BTreeMap<String, Option<WindowId>>;
+
 /// Describes each change that `author` has made to `old` and that `new` lacks.
 pub(in crate::replica) fn find(
     author: AttachmentId,
     log: &Log,
     old: &State,
     new: &State,
-) -> BTreeSet<String> {
+) -> Changes {
     // A mirror retains its own entries until the daemon has stored them.
     let retained = log.shards().flat_map(|it| log.after(it, Seq::default()));
     let own = retained.filter(|it| it.entry.attachment == author && it.entry.origin.is_none());
-    own.filter_map(|it| describe(it, old, new)).collect()
+    let added = |record: &Record| match record.entry.op {
+        Op::Layout(LayoutOp::WindowAdd { window, .. }) => Some(window),
+        _ => None,
+    };
+    own.filter_map(|it| Some((describe(it, old, new)?, added(it))))
+        .collect()
 }
 
 fn describe(record: &Record, old: &State, new: &State) -> Option<String> {

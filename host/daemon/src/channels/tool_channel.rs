@@ -134,6 +134,14 @@ impl Channel {
         lock(&self.0).uis.contains_key(&ui)
     }
 
+    /// Returns whether a UI is subscribed under this request.
+    pub(crate) fn has_subscription(&self, ui: AttachmentId, request: RequestId) -> bool {
+        lock(&self.0)
+            .uis
+            .get(&ui)
+            .is_some_and(|it| it.request == request && !it.queue.is_closed())
+    }
+
     /// Returns the features of a UI, if it is subscribed.
     pub fn features(&self, ui: AttachmentId) -> Option<Features> {
         lock(&self.0).uis.get(&ui).map(|ui| ui.features)

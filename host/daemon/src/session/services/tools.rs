@@ -150,6 +150,10 @@ impl Tools {
                 "only a UI can open the tool channel",
             );
         };
+        // A UI repeats its request after a snapshot. Its commands and dialogs go on.
+        if self.link.channel.has_subscription(ui.attachment, ui.id) {
+            return self.decorations.replay(ctx.authority.node(), ui.attachment);
+        }
         let features = ui.connection().map(|it| ctx.authority.features(it));
         self.link.channel.subscribe(
             ui.attachment,

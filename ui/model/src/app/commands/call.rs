@@ -145,7 +145,10 @@ impl Call {
                 };
             }
             ServerMessage::Propose(proposal) if proposal.author == self.tool => {
-                self.reached = self.reached.max(Some(proposal.id));
+                // Another UI can take the lease first, and a snapshot delays the decision.
+                if !ws.session.has_company() && !ws.session.client.is_recovering() {
+                    self.reached = self.reached.max(Some(proposal.id));
+                }
                 let edits = |id| {
                     let mut changes = proposal.changes.iter();
                     changes.any(|it| matches!(it, Change::Edit { buffer, .. } if *buffer == id))
@@ -204,7 +207,9 @@ impl Call {
         let (after, step) = self.steps.front()?;
         self.progress = Progress::SilentSince(ws.now);
         // An action that had to be proposed must reach its buffer before the next step.
-        if *after > self.reached || *step != Step::Finish && !ws.pending.is_applied() {
+        let is_behind = *step != Step::Finish && !ws.pending.is_applied();
+        let is_unseen = *after > self.reached || ws.session.client.is_recovering();
+        if is_behind || is_unseen {
             return None;
         }
         if *step == Step::Finish {

@@ -147,7 +147,7 @@ impl Running {
     /// Returns the next step of a tool's command that can be taken, and the index of its row.
     pub(crate) fn next_step(&mut self, ws: &Workspace) -> Option<(usize, Step)> {
         self.calls
-            .retain(|row| row.command.progress != Progress::Finished && !ws.session.is_offline());
+            .retain(|row| row.command.progress != Progress::Finished);
         let mut calls = self.calls.iter_mut().enumerate();
         calls.find_map(|(index, row)| Some((index, row.command.next_step(ws)?)))
     }

@@ -50,7 +50,7 @@ impl Router {
         }
         ws.causes.keyboard.has_queue = !self.gate.is_empty() || self.macros.is_playing();
         self.running.on_message(ws, &message);
-        let focused = Focused::before(ws, &message);
+        let focused = Focused::before(ws, &self.commands.engine, &message);
         let watched = editor::rewrites::watch(ws, &message);
         let events = receive(ws, message);
         self.editor.after_message(ws, watched);
@@ -79,6 +79,7 @@ impl Router {
     }
 
     pub(crate) fn on_disconnected(&mut self, ws: &mut Workspace) {
+        self.interrupt_calls(ws, None);
         self.call_engine(ws, Engine::disconnected);
         for save in pending::take_saves(ws) {
             self.call_engine(ws, |engine, env| engine.start(env, save));
@@ -178,6 +179,7 @@ impl Router {
 
     pub(crate) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
         let stopped = match received {
+            Received::Refresh => return ws.decorations.clear(),
             Received::Reset => {
                 ws.decorations.clear();
                 None
@@ -195,17 +197,7 @@ impl Router {
                 return calls.for_each(|row| row.command.on_channel(&message));
             }
         };
-        let is_alive = |tool| stopped.is_some_and(|stopped| stopped != tool);
-        for row in self
-            .running
-            .calls
-            .extract_if(.., |row| !is_alive(row.command.tool))
-        {
-            if row.is_played {
-                self.gate.queue.unwind();
-            }
-        }
-        self.bindings.tools.hung.retain(|tool| is_alive(*tool));
+        self.interrupt_calls(ws, stopped);
         self.overlays.assist.disconnect(stopped);
         self.overlays.dialogs.disconnect(ws, stopped);
     }

@@ -1,7 +1,7 @@
 //! Takes the steps of tools' commands: selections, actions and changes of mode.
 
 use apex_core::exec::Effect;
-use apex_core::ids::{GroupId, ViewId};
+use apex_core::ids::{AttachmentId, GroupId, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ClientMessage;
@@ -82,6 +82,31 @@ impl Router {
             self.editor.enclose(ws, view, group, before);
         }
         true
+    }
+
+    /// Ends the commands of a tool that has stopped, or of all if the connection is lost.
+    pub(super) fn interrupt_calls(&mut self, ws: &mut Workspace, stopped: Option<AttachmentId>) {
+        let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
+        self.bindings.tools.hung.retain(|tool| !is_gone(*tool));
+        let rows = self
+            .running
+            .calls
+            .extract_if(.., |row| is_gone(row.command.tool));
+        for row in rows.collect::<Vec<_>>() {
+            if row.is_played {
+                self.gate.queue.unwind();
+            }
+            let is_awaited = row.interest == Interest::Awaited && !self.gate.is_empty();
+            if is_awaited && !matches!(row.command.if_hung, IfHung::Type(_)) {
+                let target = if row.command.if_hung == IfHung::Wait {
+                    Target::Program
+                } else {
+                    Target::at(ws)
+                };
+                let cause = format!("{} was interrupted", row.command.command.name());
+                self.miss_goal(ws, Goal::Window(target), &cause);
+            }
+        }
     }
 
     /// Ends the wait for a hung tool with an error.

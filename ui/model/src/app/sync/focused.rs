@@ -1,6 +1,7 @@
 //! Notices that another UI has closed the focused window, so that the keys which the user is still
 //! typing do not land in the window that takes its place.
 
+use apex_core::exec::Engine;
 use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::protocol::v2::ServerMessage;
 
@@ -18,11 +19,18 @@ pub(crate) struct Focused {
 
 impl Focused {
     /// Describes the focused window, if a message could close it.
-    pub(crate) fn before(ws: &Workspace, message: &ServerMessage) -> Option<Self> {
-        let ServerMessage::Entries(records) = message else {
-            return None;
+    pub(crate) fn before(ws: &Workspace, engine: &Engine, message: &ServerMessage) -> Option<Self> {
+        let may_close = match message {
+            ServerMessage::Entries(records) => {
+                records.iter().any(|(shard, _)| *shard == Shard::Meta)
+            }
+            // An open command adds its window again, and a private window is restored.
+            ServerMessage::Snapshot(_) => {
+                !engine.is_moving_focus()
+                    && !ws.session.client.node()?.state().is_private_view(ws.focus?)
+            }
+            _ => false,
         };
-        let may_close = records.iter().any(|(shard, _)| *shard == Shard::Meta);
         let window = ws.focus?.window();
         let window = window.filter(|_| may_close && ws.session.has_company())?;
         let (view, state) = (ViewId::Body(window), ws.state());

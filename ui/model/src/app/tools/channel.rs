@@ -1,11 +1,13 @@
 //! This UI's subscription to the channel that connects it to tools.
 
 use apex_core::ids::RequestId;
+use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::replica::client::ClientEvent;
 
 use crate::app::events::Effect;
+use crate::app::sync::connection::Connection;
 use crate::app::sync::session::Session;
 use crate::app::workspace::Workspace;
 
@@ -13,6 +15,8 @@ use crate::app::workspace::Workspace;
 pub(crate) enum Received {
     /// A new subscription has started. Everything received or sent before is obsolete.
     Reset,
+    /// A snapshot has replaced the state, so the decorations are sent again. All else goes on.
+    Refresh,
     Message(ToUi),
 }
 
@@ -26,8 +30,16 @@ impl Channel {
     pub(crate) fn receive(
         &mut self,
         session: &mut Session,
+        connection: &Connection,
         event: &ClientEvent,
     ) -> Option<Received> {
+        if let (ClientEvent::Welcome, Connection::Up, Some(id)) =
+            (event, connection, self.subscription)
+            && session.client.daemon_features().has(Feature::Causes)
+        {
+            session.extensions.push((id, Request::OpenChannel));
+            return Some(Received::Refresh);
+        }
         match event {
             ClientEvent::Welcome | ClientEvent::Resumed => {}
             ClientEvent::Reply {
