@@ -21,10 +21,12 @@ pub fn toml_error(text: &str, error: &toml::de::Error) -> String {
 
 /// Prefixes an error with the line number of a byte offset.
 pub fn error_at(text: &str, offset: usize, cause: &impl Display) -> String {
-    let line = 1 + text
-        .bytes()
-        .take(offset)
-        .filter(|byte| *byte == b'\n')
-        .count();
+    let line = line_at(text, offset);
     format!("line {line}: {cause}")
+}
+
+/// Returns the number of the line that has a byte offset, from 1.
+pub(crate) fn line_at(text: &str, offset: usize) -> usize {
+    let before = text.bytes().take(offset);
+    1 + before.filter(|byte| *byte == b'\n').count()
 }

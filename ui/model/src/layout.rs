@@ -40,24 +40,35 @@ pub struct Rect {
     pub height: u16,
 }
 
+impl Size {
+    /// Returns whole rows of a screen of this size.
+    pub(crate) const fn rows(self, y: u16, height: u16) -> Rect {
+        Rect {
+            height,
+            ..Rect::row(0, y, self.width)
+        }
+    }
+}
+
 impl Rect {
     pub(crate) const fn cell(x: u16, y: u16) -> Self {
+        Self::row(x, y, 1)
+    }
+
+    pub(crate) const fn row(x: u16, y: u16, width: u16) -> Self {
         Self {
             x,
             y,
-            width: 1,
+            width,
             height: 1,
         }
     }
 
     /// Returns the rectangle without its first `columns` columns.
-    pub(crate) fn indented(self, columns: u16) -> Self {
-        let cut = columns.min(self.width);
-        Self {
-            x: self.x + cut,
-            width: self.width - cut,
-            ..self
-        }
+    pub(crate) const fn indented(self, columns: u16) -> Self {
+        let width = self.width.saturating_sub(columns);
+        let x = self.x + (self.width - width);
+        Self { x, width, ..self }
     }
 
     /// Returns the rectangle without its first `rows` rows.
@@ -97,12 +108,7 @@ impl Rect {
     /// Returns the rectangle without its first column.
     #[must_use]
     pub const fn after_first_column(self) -> Self {
-        let cut = if self.width > 0 { 1 } else { 0 };
-        Self {
-            x: self.x + cut,
-            width: self.width - cut,
-            ..self
-        }
+        self.indented(1)
     }
 
     /// Returns its first column.
@@ -215,18 +221,8 @@ pub fn arrange(
     columns: &[ColumnSpec],
     tag_rows: &mut dyn FnMut(ViewId, u16) -> u16,
 ) -> Screen {
-    let top = Rect {
-        x: 0,
-        y: 0,
-        width: size.width,
-        height: size.height.min(1),
-    };
-    let rest = Rect {
-        x: 0,
-        y: 1,
-        width: size.width,
-        height: size.height.saturating_sub(1),
-    };
+    let top = size.rows(0, size.height.min(1));
+    let rest = size.rows(1, size.height.saturating_sub(1));
     let weights: Vec<u32> = columns.iter().map(|column| column.weight.max(1)).collect();
     let widths = shares(rest.width, &weights);
     let mut x = 0;
@@ -248,10 +244,7 @@ fn arrange_column(
     column: &ColumnSpec,
     tag_rows: &mut dyn FnMut(ViewId, u16) -> u16,
 ) -> ColumnArea {
-    let tag = Rect {
-        height: area.height.min(1),
-        ..area
-    };
+    let tag = area.first_rows(1);
     let weights: Vec<u32> = column.windows.iter().map(|window| window.weight).collect();
     let heights = heights(area.height.saturating_sub(1), &weights);
     let mut y = tag.bottom();
@@ -357,11 +350,7 @@ impl Screen {
                 Target::Text(ViewId::Column(column.id))
             };
         }
-        let Some(window) = column
-            .windows
-            .iter()
-            .find(|window| window.area.contains(x, y))
-        else {
+        let Some(window) = self.windows().find(|it| it.area.contains(x, y)) else {
             return Target::Nothing;
         };
         match (window.tag.contains(x, y), x == window.area.x) {
@@ -370,6 +359,11 @@ impl Screen {
             (false, true) => Target::Scroll(window.id),
             (false, false) => Target::Text(ViewId::Body(window.id)),
         }
+    }
+
+    /// Returns the windows, column by column.
+    pub(crate) fn windows(&self) -> impl Iterator<Item = &WindowArea> {
+        self.columns.iter().flat_map(|column| &column.windows)
     }
 
     /// Returns a window's place, with the index of its column and its own index in it.

@@ -38,7 +38,7 @@ use metrics::Options;
 pub use metrics::{TAB_DEFAULT, shape};
 pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};
 pub(crate) use project::{project, relative};
-pub(crate) use scene::{Caret, CaretShape, Extras, Modal, status_width};
+pub(crate) use scene::{Caret, CaretShape, Extras, Modal, shown_view, status_width};
 pub use scene::{Entry, Scene, Status, Sweep, is_dirty, view_of};
 
 /// Lays the session's windows out.

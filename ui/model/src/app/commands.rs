@@ -8,8 +8,7 @@ pub(super) mod obstacles;
 pub(super) mod running;
 pub(super) mod settings;
 
-use apex_core::exec::Kind;
-use apex_core::exec::{Effect, Engine, Env};
+use apex_core::exec::{Effect, Engine, Env, Kind};
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::replica::{rewriting, windows};
 use apex_core::text::Span;

@@ -88,3 +88,9 @@ pub(super) trait Overlay: Debug {
         None
     }
 }
+
+impl Presence {
+    pub(super) const fn when(self, is_shown: bool) -> Self {
+        if is_shown { self } else { Self::Hidden }
+    }
+}

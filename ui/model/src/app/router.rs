@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 
 use apex_core::exec::{Engine, Invocation, Kind, kind_of};
 use apex_core::ids::ViewId;
+use apex_core::text::name::last_word;
 
 use super::commands::Commands;
 use super::commands::help::{Configuration, Help};
@@ -254,21 +255,17 @@ impl Router {
     }
 
     fn help(&mut self) -> (&mut Help, Configuration<'_>) {
-        let config = Configuration::new(&self.bindings, &self.overlays.assist.library.problems);
-        (
-            &mut self.help,
-            config.with_key_note(&self.startup.opening.key_note),
-        )
+        let config = Configuration {
+            bindings: &self.bindings,
+            snippet_problems: &self.overlays.assist.library.problems,
+            key_note: &self.startup.opening.key_note,
+        };
+        (&mut self.help, config)
     }
 
-    /// Returns the lines and entries of the user's files that were ignored.
-    fn problems(&self) -> Vec<&str> {
-        Configuration::new(&self.bindings, &self.overlays.assist.library.problems).problems()
-    }
-
-    /// Describes the first of them.
-    pub(super) fn first_problem(&self) -> Option<String> {
-        Some(match self.problems().split_first()? {
+    /// Describes the first line or entry of the user's files that was ignored.
+    pub(super) fn first_problem(&mut self) -> Option<String> {
+        Some(match self.help().1.problems().split_first()? {
             (first, []) => (*first).into(),
             (first, rest) => format!("{first} (F1 lists {} more)", rest.len()),
         })
@@ -395,7 +392,7 @@ impl Router {
         if self.pointer.is_idle() && folding::click(ws, mouse) {
             return Ok(());
         }
-        if self.pointer.is_idle() && mouse.y == 0 && matches!(mouse.kind, MouseKind::Down(_)) {
+        if self.pointer.is_idle() && mouse.y == 0 && mouse.is_press() {
             let line = self.status_line(ws, None);
             let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
             if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
@@ -489,11 +486,17 @@ impl Router {
     }
 
     fn complete_line(&mut self, ws: &mut Workspace, line: &str, directory: String) -> Result {
-        let mut next = (self.themes.complete(line)).or_else(|| follow::complete(ws, line));
-        if next.is_none() {
-            next = self.completer.complete_line(ws, line, directory)?;
-        }
-        self.route(ws, next)
+        let (start, typed) = last_word(line);
+        let mut candidates: Vec<_> = match kind_of(line[..start].trim()) {
+            Kind::Themes => self.themes.list().into_iter().map(|it| it.0).collect(),
+            Kind::Follow => ws.peers.others.iter().map(|it| it.name.clone()).collect(),
+            _ => {
+                let next = self.completer.complete_line(ws, line, directory)?;
+                return self.route(ws, next);
+            }
+        };
+        candidates.retain(|name| name.starts_with(&typed));
+        self.route(ws, Some(Intent::Suggest { typed, candidates }))
     }
 
     fn apply_edit(&mut self, ws: &mut Workspace, view: ViewId, edit: Edit) -> Result {

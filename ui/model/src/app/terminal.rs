@@ -51,8 +51,8 @@ impl TerminalInput {
             return Ok(());
         };
         let bytes = key.encode(term.modes);
-        let is_resume = key.ctrl && key.code == Code::Char('g');
-        if bytes.is_empty() || (is_resume && ws.session.delivery.resume(id)) {
+        let has_resumed = !bytes.is_empty() && key.is_ctrl('g') && ws.session.delivery.resume(id);
+        if bytes.is_empty() || has_resumed {
             return Ok(());
         }
         let written = self.write(ws, view, id, &bytes);

@@ -121,6 +121,23 @@ pub(super) fn command_line(ws: &Workspace, invocation: &Invocation) -> Option<(V
     }
 }
 
+/// Returns the view in which an invocation runs, and with whose typing it stays in order.
+pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
+    match invocation {
+        Invocation::Command { view, .. }
+        | Invocation::NoShell { view, .. }
+        | Invocation::Execute { view, .. }
+        | Invocation::Look { view, .. }
+        | Invocation::LookBack { view, .. }
+        | Invocation::Search { view, .. }
+        | Invocation::Shell { view, .. }
+        | Invocation::ReadLines { view, .. }
+        | Invocation::Reload { view }
+        | Invocation::Tool { view, .. } => Some(*view),
+        _ => None,
+    }
+}
+
 /// Returns the command that a Ctrl-click runs.
 pub(super) fn definition_command(ws: &Workspace) -> Option<String> {
     let found = commands::find(ws.state().meta(), |it| {
@@ -150,10 +167,8 @@ impl ToolCommand {
         } else {
             starting_tool(ws.state(), word)
         };
-        Some(Self {
-            tool: tool?.to_owned(),
-            line,
-        })
+        let tool = tool?.to_owned();
+        Some(Self { tool, line })
     }
 
     pub(super) fn name(&self) -> &str {
@@ -189,7 +204,7 @@ impl ToolCommand {
 
 /// Returns whether an invocation asks a tool's panel, which has the focus, to close.
 pub(super) fn closes_panel(ws: &Workspace, invocation: &Invocation) -> bool {
-    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    let body = ws.focused_body();
     let dock = body.and_then(|view| ws.state().dock_of(view));
     dock.is_some_and(|dock| {
         ToolCommand::of(ws, invocation)

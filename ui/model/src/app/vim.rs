@@ -29,7 +29,7 @@ use self::mode::{State, Visual};
 use self::recorder::Recorder;
 use self::scene::{Memory, Next, Parts, Scene};
 use super::editor::Editor;
-use super::failure::{Failure, Result};
+use super::failure::{Failure, Result, miss};
 use super::input::bindings::Keyboard;
 use super::input::queue::Step;
 use super::sync::awaited;
@@ -116,7 +116,7 @@ impl Vim {
 
     /// Returns the shape of the selection in Visual mode.
     pub(super) fn selected_shape(&self) -> Option<Shape> {
-        self.state.visual().map(|it| it.shape)
+        self.state.shape()
     }
 
     /// Returns an edit as it applies in the current mode: text that is pasted over whole lines
@@ -270,8 +270,8 @@ impl Vim {
             _ if !matches!(view, ViewId::Body(_)) || is_for_program(parts.ws, view) => {}
             _ if step.changes_text() => insertion.steps.push(step.clone()),
             Step::Input(Input::Edit(_) | Input::Mouse(_)) => {
-                let (is_replacing, mut done) =
-                    (insertion.overwritten.is_some(), std::mem::take(insertion));
+                let is_replacing = insertion.overwritten.is_some();
+                let mut done = std::mem::take(insertion);
                 let afterwards = std::mem::take(&mut done.afterwards);
                 let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
                 let end = scene.ws.dot(view).q1;
@@ -293,7 +293,8 @@ impl Vim {
             (_, Code::Char('a')) => |c| !c.is_whitespace(),
             _ => return None,
         };
-        let (cx, q) = (scene.cx().ok()?, scene.cursor().ok()?);
+        let cx = scene.cx().ok()?;
+        let q = scene.cursor().ok()?;
         let is_inside = cx.text().char_at(q).is_some_and(belongs);
         let before = cx
             .text()
@@ -323,7 +324,9 @@ impl Vim {
     pub(super) fn update(&mut self, ws: &mut Workspace, editor: &mut Editor) {
         if !ws.has_vim_keys() {
             if !self.is_idle() {
-                (self.state, self.grammar, self.pause) = Default::default();
+                self.state = State::Normal;
+                self.grammar = Grammar::default();
+                self.pause = None;
                 editor.release_undo_step();
             }
             return;
@@ -401,7 +404,8 @@ impl Vim {
         }
         let next = dispatch(&mut scene, &mut self.recorder, command);
         if is_pausing && !scene.state.is_insert() {
-            let (q, text) = (scene.ws.dot(view).q0, scene.cx()?.text().clone());
+            let q = scene.ws.dot(view).q0;
+            let text = scene.cx()?.text().clone();
             let line_end = (lines::around(&text, q).q1 == q).then(|| lines::number(&text, q));
             self.pause = Some(Pause { line_end });
         } else if !matches!(next, Ok(Next::Prompt(_)))
@@ -457,10 +461,8 @@ fn is_for_program(ws: &Workspace, view: ViewId) -> bool {
 }
 
 fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -> Result<Next> {
-    let (character, count) = (
-        command.character.ok_or(Failure::Evident),
-        command.count.unwrap_or(1),
-    );
+    let character = command.character.ok_or(Failure::Evident);
+    let count = command.count.unwrap_or(1);
     match command.verb {
         Verb::Move(to) => return moves::go(scene, to, command),
         Verb::Operate(operator, target) => return operate::run(scene, (operator, target), command),
@@ -504,9 +506,10 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
 /// Undoes or redoes `count` commands.
 fn step(scene: &mut Scene<'_>, way: Way, count: u64) -> Next {
     let one = Command::from(Act::History(way)).into();
+    let is_empty_step = count <= 1 && scene.memory.empty_steps.step(scene.ws, scene.view, way);
     Next::Play(vec![match way {
         _ if count > 1 => Step::Repeat([one].into(), count),
-        _ if scene.memory.empty_steps.step(scene.ws, scene.view, way) => return Next::Nothing,
+        _ if is_empty_step => return Next::Nothing,
         Way::Back => Step::Input(Input::command("Undo")),
         Way::Forward => Step::Input(Input::command("Redo")),
     }])
@@ -516,7 +519,7 @@ fn step(scene: &mut Scene<'_>, way: Way, count: u64) -> Next {
 fn repeat(scene: &Scene<'_>, command: &Command) -> Result<Next> {
     let mut steps = scene.memory.last_change.clone();
     let Some(Step::Input(Input::Vim(first))) = steps.first_mut() else {
-        return Err(Failure::Miss("there is no change to repeat".into()));
+        return miss("there is no change to repeat");
     };
     if let Token::Command(first) = &mut first.0 {
         let is_sized = matches!(first.verb, Verb::Operate(_, Target::Size(_)));
@@ -548,7 +551,7 @@ fn play(scene: &Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> R
 }
 
 fn prompt(scene: &mut Scene<'_>, count: Option<u64>) -> Result<Next> {
-    if let Some(shape) = scene.state.visual().map(|it| it.shape) {
+    if let Some(shape) = scene.state.shape() {
         let cx = scene.cx()?;
         let start = Region::selected(&cx, cx.selections().primary(), shape).start();
         scene.leave_visual()?;
@@ -564,12 +567,11 @@ fn prompt(scene: &mut Scene<'_>, count: Option<u64>) -> Result<Next> {
 }
 
 fn describe(scene: &mut Scene<'_>) -> Result {
-    let (cx, (_, buffer, _)) = (
-        scene.cx()?,
-        scene.ws.text(scene.view).ok_or(Failure::Evident)?,
-    );
+    let cx = scene.cx()?;
+    let (_, buffer, _) = scene.ws.text(scene.view).ok_or(Failure::Evident)?;
     let line = lines::number(cx.text(), cx.selections().primary().head) + 1;
-    let (name, count) = (scene.ws.relative(buffer.name()), lines::last(cx.text()) + 1);
+    let name = scene.ws.relative(buffer.name());
+    let count = lines::last(cx.text()) + 1;
     let state = if buffer.is_unsaved() { ", unsaved" } else { "" };
     scene
         .ws

@@ -49,12 +49,7 @@ pub(super) fn tag_or_body(ws: &mut Workspace) {
         Some(ViewId::Tag(window)) => ws.set_focus(ViewId::Body(window)),
         _ if ws.has_panes() => ws.focus_active_pane(),
         Some(ViewId::Column(_) | ViewId::Top) | None => {
-            let first = ws
-                .geometry
-                .screen
-                .columns
-                .iter()
-                .find_map(|column| column.windows.first());
+            let first = ws.geometry.screen.windows().next();
             if let Some(window) = ws.selected.and_then(ViewId::window).or(first.map(|w| w.id)) {
                 ws.set_focus(ViewId::Body(window));
             }
@@ -69,8 +64,7 @@ fn focus_tag(ws: &mut Workspace, window: WindowId) {
     let body = ws.text(ViewId::Body(window));
     let is_named = body.is_none_or(|(_, body, _)| !body.name().is_empty());
     if is_named && ws.dot(tag) == Span::at(0) {
-        let end = ws.text(tag).map_or(0, |(_, tag, _)| tag.text().len());
-        ws.set_dot(tag, Span::at(end));
+        ws.set_dot(tag, Span::at(ws.end_of(tag)));
     }
 }
 
@@ -103,7 +97,7 @@ pub(super) fn focus_next(ws: &mut Workspace) {
     let visible: Vec<_> = ws.geometry.visible_windows().collect();
     let own = visible
         .iter()
-        .position(|it| ws.focus.and_then(ViewId::window) == Some(*it));
+        .position(|it| ws.focused_window() == Some(*it));
     if let Some(next) = visible.get(own.map_or(0, |own| (own + 1) % visible.len())) {
         ws.set_focus(ViewId::Body(*next));
     }
@@ -122,7 +116,8 @@ pub(super) fn step(ws: &mut Workspace, is_forward: bool) -> Result {
 /// Returns to the buffer that was used before the current one. With panes, output does not count.
 pub(super) fn show_previous(ws: &mut Workspace) -> Result {
     let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
-    let (current, panes) = (ws.last_window.and_then(buffer), &ws.geometry.panes);
+    let current = ws.last_window.and_then(buffer);
+    let panes = &ws.geometry.panes;
     let previous = ws.recent.find(|window| {
         let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
         let is_panel = ws.state().dock_of(ViewId::Body(window)).is_some();
@@ -154,7 +149,7 @@ pub(super) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     if panes.catalog.outputs.contains(&window) && panes.shown.visible_panel() != Some(window) {
         let old = panes.shown.panel.replace(window);
         panes.shown.zoomed = None;
-        if old.is_some() && ws.focus.and_then(ViewId::window) == old {
+        if old.is_some() && ws.focused_window() == old {
             ws.set_focus(ViewId::Body(window));
         }
         ws.arrange();

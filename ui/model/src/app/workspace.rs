@@ -154,15 +154,13 @@ impl Workspace {
     pub(super) fn text(&self, id: ViewId) -> Option<(BufferId, &Buffer, View)> {
         let buffer_id = self.state().buffer_of(id)?;
         let buffer = self.node().shown(buffer_id)?;
-        let len = buffer.text().len();
-        let view = match self.pending.views.local().get(&id) {
-            Some(local) => View {
-                dot: local.dot.clamped(len),
-                origin: local.origin.min(len),
-            },
-            None => buffer.view(id).unwrap_or_default(),
-        };
+        let view = view::shown_view(self.pending.views.local(), buffer, id);
         Some((buffer_id, buffer, view))
+    }
+
+    /// Returns a view's buffer as the user sees it.
+    pub(super) fn buffer(&self, view: ViewId) -> Option<&Buffer> {
+        self.node().shown(self.state().buffer_of(view)?)
     }
 
     pub(super) fn dot(&self, id: ViewId) -> Span {
@@ -179,10 +177,8 @@ impl Workspace {
     }
 
     pub(super) fn selection_text(&self, view: ViewId) -> String {
-        self.text(view)
-            .map_or_else(String::new, |(_, buffer, shown)| {
-                buffer.text().slice(shown.dot)
-            })
+        let text = self.buffer(view).map(|it| it.text().slice(self.dot(view)));
+        text.unwrap_or_default()
     }
 
     /// Returns the text of the most recent selection in any view.
@@ -193,8 +189,7 @@ impl Workspace {
     }
 
     pub(super) fn end_of(&self, view: ViewId) -> u64 {
-        self.text(view)
-            .map_or(0, |(_, buffer, _)| buffer.text().len())
+        self.buffer(view).map_or(0, |it| it.text().len())
     }
 
     /// Returns whether this UI can append to a view's buffer, whose log then has the shown text.
@@ -230,7 +225,7 @@ impl Workspace {
         self.peers.advance(node);
         self.outlines.follow(node);
         let views = &self.pending.views;
-        for view in self.geometry.visible_windows().map(ViewId::Body) {
+        for view in self.geometry.visible_bodies() {
             let none = || Selections::from(Span::default());
             let selections = || views.selections(node, view).unwrap_or_else(none);
             self.outlines
@@ -275,6 +270,14 @@ impl Workspace {
     /// Returns the view in which commands from keys and the prompt run.
     pub(super) fn command_view(&self) -> ViewId {
         self.focus.unwrap_or(ViewId::Top)
+    }
+
+    pub(super) fn focused_window(&self) -> Option<WindowId> {
+        self.focus?.window()
+    }
+
+    pub(super) fn focused_body(&self) -> Option<ViewId> {
+        self.focused_window().map(ViewId::Body)
     }
 
     /// Returns a view's selections. The primary one is its dot.
@@ -334,9 +337,8 @@ impl Workspace {
             return;
         }
         let node = self.session.node_mut();
-        if let Err(error) = self.pending.views.scroll(node, view, origin) {
-            self.error(&error);
-        }
+        let result = self.pending.views.scroll(node, view, origin);
+        self.check(result);
         if self
             .terminal(view)
             .is_some_and(|(_, term)| origin < self.live_origin(view, term))
@@ -472,9 +474,8 @@ impl Workspace {
 
     /// Updates tags, focus and layout after the session has changed.
     pub(super) fn refresh(&mut self) {
-        if let Err(error) = tags::refresh(self.node_mut()) {
-            self.error(&error);
-        }
+        let result = tags::refresh(self.node_mut());
+        self.check(result);
         let node = self.session.node();
         self.pending.views.update(node);
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
@@ -482,7 +483,7 @@ impl Workspace {
             let was_closed = self.focus.is_some();
             self.focus = windows::focus_view(node).filter(exists);
             self.focus_epoch += 1;
-            self.last_window = self.last_window.or(self.focus.and_then(ViewId::window));
+            self.last_window = self.last_window.or(self.focused_window());
             let previous = self.recent.find(|window| exists(&ViewId::Body(window)));
             if was_closed && self.has_panes() {
                 self.focus_after_closing();
@@ -518,7 +519,7 @@ impl Workspace {
         {
             options.expanded = Some(tag);
         }
-        let window = self.focus.and_then(ViewId::window);
+        let window = self.focused_window();
         let has_panes = options.layout == Layout::Panes;
         if has_panes {
             self.geometry.panes.ignores_new_docks = has_company && !self.session.is_leading();
@@ -575,6 +576,13 @@ impl Workspace {
     /// Reports an error that is not the result of an input.
     pub(super) fn error(&mut self, error: &impl Display) {
         self.show(Failure::Error(error.to_string()));
+    }
+
+    /// Like [`Self::error`], for a result.
+    pub(super) fn check<T>(&mut self, result: Result<T, impl Display>) {
+        if let Err(error) = result {
+            self.error(&error);
+        }
     }
 
     /// Clears the message, unless it is about a failure that the user cannot have seen.

@@ -6,7 +6,7 @@ use apex_core::exec::{Kind, kind_of};
 
 use super::edit::Edit;
 use super::key::Key;
-use super::mouse::Mouse;
+use super::mouse::{Mouse, MouseKind};
 use super::vim::word::{Token, VimInput};
 
 /// Something the user did. A front end sends keys, the mouse and pasted text, and the keymap turns
@@ -83,6 +83,13 @@ impl Input {
     pub(crate) fn is_equivalent(&self, other: &Self) -> bool {
         let clipboard = self.as_clipboard_key();
         self == other || clipboard.is_some() && other.as_clipboard_key() == clipboard
+    }
+
+    pub(crate) const fn mouse_kind(&self) -> Option<MouseKind> {
+        match self {
+            Self::Mouse(mouse) => Some(mouse.kind),
+            _ => None,
+        }
     }
 
     /// Returns whether the input types a character, a line break or a tab.

@@ -112,12 +112,10 @@ impl Key {
             _ => return None,
         };
         let key = Self {
-            code,
             ctrl: name.ctrl,
             alt: name.alt,
             shift: name.shift,
-            may_follow_escape: false,
-            is_from_cmd: false,
+            ..Self::new(code)
         };
         Some(key.canonical())
     }
@@ -161,6 +159,17 @@ impl Key {
             Some(c) if c != ' ' && !self.shift => c.to_string(),
             _ => self.to_string(),
         }
+    }
+
+    pub(crate) const fn is_back_tab(self) -> bool {
+        matches!(
+            (self.code, self.shift),
+            (Code::BackTab, _) | (Code::Tab, true)
+        )
+    }
+
+    pub(crate) const fn is_ctrl(self, letter: char) -> bool {
+        self.ctrl && matches!(self.code, Code::Char(c) if c == letter)
     }
 
     /// Returns the character that the key types if nothing is bound to it.

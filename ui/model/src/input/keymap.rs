@@ -83,6 +83,10 @@ impl Keymap {
         &self.actions
     }
 
+    pub(crate) fn action(&self, name: &str) -> Option<&Definition> {
+        self.actions.iter().find(|action| action.name == name)
+    }
+
     /// Returns the inputs that the user has bound a single key to, outside modes and terminals.
     /// Returns the key itself if it starts a sequence or changes the mode.
     #[must_use]
@@ -117,8 +121,7 @@ impl Keymap {
 
     /// Returns the action with this name, if tools may run it.
     pub(crate) fn action_for_tools(&self, name: &str) -> Option<&Definition> {
-        let mut actions = self.actions.iter();
-        actions.find(|action| action.name == name && action.tools == ToolUse::Allowed)
+        self.action(name).filter(|it| it.tools == ToolUse::Allowed)
     }
 
     /// Returns the bindings whose keys no tool may take, both the default ones and the user's.
@@ -165,31 +168,25 @@ impl Keymap {
         if !typed.is_empty() || is_terminal {
             return found;
         }
+        let binds = |layer: &Layer| key.forms().any(|key| layer.lookup(&[key]).is_some());
         if let Scope::Vim { mode, tools, .. } = scope
             && mode != word::Mode::Insert
         {
-            let is_own = |layer: &&Layer| key.forms().any(|key| layer.lookup(&[key]).is_some());
+            let is_own = mode == word::Mode::Panel || tools.layers.iter().copied().any(binds);
             let types = match &found {
                 // Enter and Tab choose and follow in a list.
-                Some(Lookup::Bound(_))
-                    if mode == word::Mode::Panel || tools.layers.iter().any(is_own) =>
-                {
-                    false
-                }
+                Some(Lookup::Bound(_)) if is_own => false,
                 Some(Lookup::Bound(target)) => target.inputs.iter().any(Input::is_typing),
                 Some(Lookup::Prefix(_)) => false,
                 None => is_text,
             };
             return if types {
-                Some(Lookup::Bound(
-                    Input::from(Token::Word(Word::Unknown)).into(),
-                ))
+                Some(Lookup::of(Token::Word(Word::Unknown)))
             } else {
                 found
             };
         }
-        let found = found.or_else(|| Some(Lookup::Bound(Input::typed(key.text()?).into())));
-        let binds = |layer: &Layer| key.forms().any(|key| layer.lookup(&[key]).is_some());
+        let found = found.or_else(|| Some(Lookup::of(Input::typed(key.text()?))));
         match (scope, self.mode(scope)) {
             (Scope::Tools(_, tools), _) if tools.layers.iter().copied().any(binds) => found,
             (Scope::Tools(_, tools), _) if tools.is_modal => {

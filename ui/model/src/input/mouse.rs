@@ -1,5 +1,7 @@
 //! Mouse events.
 
+use crate::layout::Rect;
+
 /// A mouse button of acme's three.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Button {
@@ -56,6 +58,16 @@ pub struct MouseReport {
     pub alt: bool,
     /// Whether Shift was down.
     pub shift: bool,
+}
+
+impl Mouse {
+    pub(crate) const fn is_press(self) -> bool {
+        matches!(self.kind, MouseKind::Down(_))
+    }
+
+    pub(crate) const fn is_in(self, area: Rect) -> bool {
+        area.contains(self.x, self.y)
+    }
 }
 
 impl From<Mouse> for MouseReport {

@@ -37,12 +37,16 @@ impl File {
         self.source.format == Format::BuiltIn
     }
 
+    fn error<T>(&self, at: &Spanned<T>, cause: impl Into<String>) -> ThemeError {
+        self.source.error(at.span().start, cause)
+    }
+
     pub(super) fn palette(&self) -> Result<Vec<(&str, Colour)>, ThemeError> {
         let entries = self.contents.palette.iter();
         entries
             .map(|(name, value)| match literal(value.get_ref()) {
                 Ok(colour) => Ok((name.as_str(), colour)),
-                Err(cause) => Err(self.source.error(value.span().start, cause)),
+                Err(cause) => Err(self.error(value, cause)),
             })
             .collect()
     }
@@ -56,9 +60,7 @@ impl File {
             scheme.contrast = *contrast.get_ref();
             scheme.body_contrast = scheme.contrast;
             if !(1.0..=21.0).contains(&scheme.contrast) {
-                return Err(self
-                    .source
-                    .error(contrast.span().start, "contrast must be from 1 to 21"));
+                return Err(self.error(contrast, "contrast must be from 1 to 21"));
             }
         }
         if let Some(ansi) = &self.contents.ansi {
@@ -67,16 +69,13 @@ impl File {
                 .iter()
                 .map(|name| palette.colour(name))
                 .collect();
-            scheme.ansi = colours.map_err(|cause| self.source.error(ansi.span().start, cause))?;
+            scheme.ansi = colours.map_err(|cause| self.error(ansi, cause))?;
             if scheme.ansi.len() != 16 {
-                return Err(self
-                    .source
-                    .error(ansi.span().start, "ansi must list 16 colours"));
+                return Err(self.error(ansi, "ansi must list 16 colours"));
             }
         }
         for (name, value) in &self.contents.styles {
-            let patch = style(palette, value)
-                .map_err(|cause| self.source.error(name.span().start, cause))?;
+            let patch = style(palette, value).map_err(|cause| self.error(name, cause))?;
             scheme.styles.insert(name.get_ref().clone(), patch);
         }
         Ok(())

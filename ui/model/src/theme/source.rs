@@ -12,35 +12,22 @@ use toml::{Spanned, Value};
 use super::bundled::{self, Bundled};
 use super::error::ThemeError;
 
+macro_rules! built_in {
+    ($name:literal, $about:literal) => {{
+        let text = include_str!(concat!("../../themes/", $name, ".toml"));
+        ($name, $about, text)
+    }};
+}
+
 /// The name, description and text of each of apex's own themes.
 pub(super) const BUILT_IN: [(&str, &str, &str); 7] = [
-    (
-        "auto",
-        "light or dark",
-        include_str!("../../themes/auto.toml"),
-    ),
-    (
-        "light",
-        "apex's own",
-        include_str!("../../themes/light.toml"),
-    ),
-    ("dark", "apex's own", include_str!("../../themes/dark.toml")),
-    (
-        "acme",
-        "black on pale yellow",
-        include_str!("../../themes/acme.toml"),
-    ),
-    (
-        "terminal",
-        "the terminal's colours",
-        include_str!("../../themes/terminal.toml"),
-    ),
-    (
-        "terminal-light",
-        "the terminal's colours",
-        include_str!("../../themes/terminal-light.toml"),
-    ),
-    ("mono", "no colours", include_str!("../../themes/mono.toml")),
+    built_in!("auto", "light or dark"),
+    built_in!("light", "apex's own"),
+    built_in!("dark", "apex's own"),
+    built_in!("acme", "black on pale yellow"),
+    built_in!("terminal", "the terminal's colours"),
+    built_in!("terminal-light", "the terminal's colours"),
+    built_in!("mono", "no colours"),
 ];
 
 /// The themes inside Helix's executable, and what replaces them as a parent.
@@ -180,10 +167,9 @@ impl Source {
     }
 
     pub(super) fn error(&self, offset: usize, cause: impl Into<String>) -> ThemeError {
-        let before = self.text.bytes().take(offset);
         ThemeError::Invalid {
             file: self.label.clone(),
-            line: before.filter(|byte| *byte == b'\n').count() + 1,
+            line: crate::config::line_at(&self.text, offset),
             cause: cause.into(),
         }
     }

@@ -74,12 +74,7 @@ impl Expected<'_> {
                 role = Role::plain(surface);
             }
             if let Some((x, y)) = place((row, column)) {
-                let at = Rect {
-                    x,
-                    y,
-                    width: 1,
-                    height: 1,
-                };
+                let at = Rect::cell(x, y);
                 grid.set(at, c, role);
             }
             column += 1;

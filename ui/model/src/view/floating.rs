@@ -66,15 +66,6 @@ fn line(area: Rect, row: u16) -> Rect {
     }
 }
 
-fn skip(area: Rect, columns: u16) -> Rect {
-    let columns = columns.min(area.width);
-    Rect {
-        x: area.x + columns,
-        width: area.width - columns,
-        ..area
-    }
-}
-
 /// Returns the area inside a frame and its padding.
 const fn inside(area: Rect) -> Rect {
     Rect {
@@ -113,7 +104,7 @@ fn write_styled(
                     grid.fill(cell, role);
                     grid.words(cell, "…", role);
                 }
-                return skip(area, width);
+                return area.indented(width);
             }
             if width == 0 || shown.contains(char::is_control) {
                 continue;
@@ -123,7 +114,7 @@ fn write_styled(
                 Err(_) => grid.set_cluster(Rect { width, ..area }, shown.into(), role),
             }
             last = Some(Rect { width, ..area });
-            area = skip(area, width);
+            area = area.indented(width);
         }
     }
     area
@@ -157,17 +148,13 @@ fn frame(grid: &mut Grid, area: Rect, title: &str, footer: &str) -> Rect {
     grid.words(line(area, last), &format!("└{rule}┘"), border);
     for row in 1..last {
         grid.words(line(area, row), "│", border);
-        grid.words(skip(line(area, row), area.width - 1), "│", border);
+        grid.words(line(area, row).indented(area.width - 1), "│", border);
     }
-    let between = Rect {
-        x: area.x + 1,
-        width: area.width - 2,
-        ..area
-    };
     let dim = grid.looks.over(plain, "ui.popup.dim");
     for (row, text, role) in [(0, title, heading), (last, footer, dim)] {
         if !text.is_empty() {
-            write(grid, line(between, row), &format!(" {text} "), role, &[]);
+            let between = Rect::row(area.x + 1, area.y + row, area.width - 2);
+            write(grid, between, &format!(" {text} "), role, &[]);
         }
     }
     inside(area)
@@ -180,12 +167,8 @@ fn sign(grid: &mut Grid, area: Rect, origin: &str) {
         return;
     }
     let text = format!("─ {origin} ");
-    let top = Rect {
-        x: area.x + 1,
-        width: area.width - 2,
-        ..line(area, 0)
-    };
-    let at = skip(top, top.width.saturating_sub(width_of(&text)));
+    let top = Rect::row(area.x + 1, area.y, area.width - 2);
+    let at = top.indented(top.width.saturating_sub(width_of(&text)));
     erase_split_characters(grid, at);
     let plain = grid.looks.role("ui.popup");
     let border = grid.looks.over(plain, "ui.popup.border");
@@ -199,15 +182,7 @@ fn erase_split_characters(grid: &mut Grid, area: Rect) {
             if let Some(&cell) = grid.row(y).get(usize::from(edge))
                 && grid.content(cell) == Content::Half
             {
-                grid.fill(
-                    Rect {
-                        x: edge.saturating_sub(1),
-                        y,
-                        width: 2,
-                        height: 1,
-                    },
-                    cell.role,
-                );
+                grid.fill(Rect::row(edge.saturating_sub(1), y, 2), cell.role);
             }
         }
     }
@@ -222,14 +197,17 @@ fn row_role(grid: &Grid, is_selected: bool) -> Role {
     }
 }
 
+/// Returns the widths of the widest label and of the widest detail.
+fn column_widths(rows: &[Row<'_>]) -> (u16, u16) {
+    let labels = rows.iter().map(|row| width_of(row.label)).max();
+    let details = rows.iter().map(|row| width_of(row.detail)).max();
+    (labels.unwrap_or(0), details.unwrap_or(0))
+}
+
 /// Paints rows with their details in a second column. Long labels are cut to keep short details,
 /// such as the kinds of completions, in line. They push long details to the right instead.
 fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
-    let widest = |part: fn(&Row<'_>) -> u16| rows.iter().map(part).max().unwrap_or(0);
-    let (labels, details) = (
-        widest(|row| width_of(row.label)),
-        widest(|row| width_of(row.detail)),
-    );
+    let (labels, details) = column_widths(rows);
     let beside = area.width.saturating_sub(details.saturating_add(GAP));
     let column = labels.min(beside.max(area.width / 2));
     let is_short = details > 0 && beside >= area.width / 2;
@@ -247,7 +225,7 @@ fn list(grid: &mut Grid, area: Rect, rows: &[Row<'_>]) {
             write(grid, label, row.label, role, &row.matches)
         };
         let dim = grid.looks.over(role, "ui.popup.dim");
-        let detail = skip(area, column.max(rest.x - area.x) + GAP);
+        let detail = area.indented(column.max(rest.x - area.x) + GAP);
         write(grid, detail, row.detail, dim, &[]);
     }
 }

@@ -75,10 +75,7 @@ impl Grid {
         Self {
             size,
             cells: vec![Cell::new(' ', Role::default()); count],
-            clusters: Vec::new(),
-            cursor: None,
-            cursor_shape: 0,
-            looks: Looks::default(),
+            ..Self::default()
         }
     }
 
@@ -200,12 +197,7 @@ impl Grid {
             if width == 0 || x + width > at.right() || at.height == 0 {
                 continue;
             }
-            let cell = Rect {
-                x,
-                y: at.y,
-                width,
-                height: 1,
-            };
+            let cell = Rect::row(x, at.y, width);
             self.set(cell, c, role);
             x += width;
         }

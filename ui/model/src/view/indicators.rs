@@ -2,6 +2,7 @@
 
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::decoration::Severity;
+use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
@@ -55,22 +56,15 @@ pub(super) fn window(
     if let Some(modal) = modal {
         mode(grid, &mut free, modal, role);
     }
-    let Some((id, file)) = scene
-        .state
-        .buffer_of(view)
-        .zip(metrics::file(scene.state, view))
-    else {
+    let found = metrics::text_of(scene.state, view);
+    let Some((id, file)) = found.filter(|(_, it)| it.kind() == BufferKind::File) else {
         return;
     };
     if extras.options.has_trim && role.surface == Surface::TagFocused {
         let text = file.text();
         let q = modal.map_or(view_of(scene, file, view).dot.q0, |it| it.caret.at);
         let line = text.line_of(q);
-        let start = if line == 0 {
-            text.content_start()
-        } else {
-            text.line_start(line)
-        };
+        let start = text.line_start(line).max(text.content_start());
         let position = format!("{}:{} ", line + 1, q.saturating_sub(start) + 1);
         right_align(grid, &mut free, &position, role);
     }

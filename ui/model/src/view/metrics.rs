@@ -107,8 +107,7 @@ impl Options {
 
     /// Returns how a view's text is laid out in `area`, which excludes the gutter.
     pub(crate) fn flow<'a>(&self, state: &'a State, view: ViewId, area: Rect) -> Option<Flow<'a>> {
-        let id = state.buffer_of(view)?;
-        let buffer = state.buffer(id)?;
+        let (id, buffer) = text_of(state, view)?;
         let shape = shape(state, (id, buffer), area);
         let (elided, has_ellipsis) = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
@@ -143,14 +142,7 @@ impl Options {
     /// Returns the height of a window's tag, given the cells beside its box.
     pub(super) fn tag_rows(&self, state: &State, view: ViewId, width: u16) -> Option<u16> {
         let width = width - self.gutter(state, view, width);
-        let flow = self.flow(
-            state,
-            view,
-            Rect {
-                width,
-                ..Rect::default()
-            },
-        )?;
+        let flow = self.flow(state, view, Rect::row(0, 0, width))?;
         let tag = state.buffer(state.buffer_of(view)?)?;
         let mut rows = flow.rows(tag.text(), 0, TAG_ROWS_MAX.into());
         rows.retain(|row| !row.glyphs.is_empty());
@@ -180,11 +172,16 @@ pub fn shape(state: &State, (id, buffer): (BufferId, &Buffer), area: Rect) -> Sh
     }
 }
 
+/// Returns the buffer that a view shows.
+pub(crate) fn text_of(state: &State, view: ViewId) -> Option<(BufferId, &Buffer)> {
+    let id = state.buffer_of(view)?;
+    Some((id, state.buffer(id)?))
+}
+
 /// Returns a view's buffer if it is a file.
 pub(super) fn file(state: &State, view: ViewId) -> Option<&Buffer> {
-    state
-        .buffer(state.buffer_of(view)?)
-        .filter(|buffer| buffer.kind() == BufferKind::File)
+    let (_, buffer) = text_of(state, view)?;
+    (buffer.kind() == BufferKind::File).then_some(buffer)
 }
 
 /// Returns the last component of the path in a tag. Its directory precedes it.

@@ -55,10 +55,5 @@ pub(crate) fn list(grid: &mut Grid, items: &[String]) {
 }
 
 fn row(grid: &Grid, y: u16) -> Rect {
-    Rect {
-        x: 0,
-        y,
-        width: grid.size.width,
-        height: grid.size.height.min(1),
-    }
+    grid.size.rows(y, grid.size.height.min(1))
 }

@@ -5,7 +5,7 @@ use apex_core::model::entry::BufferKind;
 
 use super::expected::Expected;
 use super::grid::Grid;
-use super::metrics::shape;
+use super::metrics::{shape, text_of};
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::text::{Key, Painted, TextView};
 use super::{file_row, indicators, overlays, panels};
@@ -86,10 +86,7 @@ impl Painter<'_> {
 
     fn window(&mut self, window: &WindowArea) {
         let (scene, view) = (self.scene, ViewId::Body(window.id));
-        let buffer = scene
-            .state
-            .buffer_of(view)
-            .and_then(|id| scene.state.buffer(id));
+        let buffer = text_of(scene.state, view).map(|(_, buffer)| buffer);
         let has_focus = scene.focus.and_then(ViewId::window) == Some(window.id);
         let role = Role::plain(if has_focus {
             Surface::TagFocused
@@ -127,10 +124,7 @@ impl Painter<'_> {
             .is_some_and(|seen| *seen != buffer.version());
         let is_output = buffer.kind() == BufferKind::Scratch && scene.state.dock_of(view).is_none();
         if is_output && has_grown && body.shown.q1 < len {
-            let last = Rect {
-                y: bar.bottom() - 1,
-                ..bar
-            };
+            let last = bar.lowered(bar.height - 1);
             self.grid
                 .words(last, "▼", Role::plain(Surface::HandleModified));
         }
@@ -140,9 +134,7 @@ impl Painter<'_> {
     fn text(&mut self, id: ViewId, area: Rect, surface: Surface) -> Option<Painted> {
         let (scene, extras, area) = (self.scene, self.extras, area.after_first_column());
         let state = scene.state;
-        let found = state
-            .buffer_of(id)
-            .and_then(|id| Some((id, state.buffer(id)?)));
+        let found = text_of(state, id);
         let Some((buffer_id, buffer)) = found.filter(|_| area.height > 0) else {
             self.grid.fill(area, Role::plain(surface));
             return None;

@@ -11,7 +11,7 @@ use crate::layout::Rect;
 
 /// Returns the visible panels whose tool is not running.
 pub(super) fn stale(scene: &Scene<'_>) -> Vec<ViewId> {
-    let windows = scene.screen.columns.iter().flat_map(|it| &it.windows);
+    let windows = scene.screen.windows();
     let views = windows.map(|window| ViewId::Body(window.id));
     views.filter(|view| is_stale(scene, *view)).collect()
 }

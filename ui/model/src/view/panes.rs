@@ -8,15 +8,7 @@ use crate::layout::panes::Arrangement;
 use crate::layout::{ColumnArea, Rect, Screen, Size, WindowArea, arrange};
 
 pub(crate) fn below_top_row(size: Size) -> Rect {
-    let Size { width, height } = size;
-    let (x, y) = (0, 0);
-    Rect {
-        x,
-        y,
-        width,
-        height,
-    }
-    .lowered(1)
+    size.rows(0, size.height).lowered(1)
 }
 
 /// Returns the screen, in which each pane is a column of one window without a column's tag.

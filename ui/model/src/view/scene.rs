@@ -149,8 +149,12 @@ pub fn is_dirty(buffer: &Buffer) -> bool {
 /// Returns a view's selection and origin: the user's own ones while watching.
 #[must_use]
 pub fn view_of(scene: &Scene<'_>, buffer: &Buffer, id: ViewId) -> View {
+    shown_view(scene.local, buffer, id)
+}
+
+pub(crate) fn shown_view(local: &BTreeMap<ViewId, View>, buffer: &Buffer, id: ViewId) -> View {
     let len = buffer.text().len();
-    match scene.local.get(&id) {
+    match local.get(&id) {
         Some(local) => View {
             dot: local.dot.clamped(len),
             origin: local.origin.min(len),

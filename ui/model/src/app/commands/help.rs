@@ -89,7 +89,8 @@ impl Help {
             ));
         }
         if focused_window(ws).is_none() {
-            (self.work, self.history) = (ws.focus, Vec::new());
+            self.work = ws.focus;
+            self.history = Vec::new();
         } else if let Some(shown) = &self.shown {
             self.history
                 .push((shown.inputs.topic.clone(), shown.place(ws)));
@@ -143,7 +144,7 @@ impl Help {
         if let Some(view) = self.work.take().filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
-        if ws.is_shown_elsewhere(window) && ws.focus.and_then(ViewId::window) != Some(window) {
+        if ws.is_shown_elsewhere(window) && ws.focused_window() != Some(window) {
             ws.arrange();
             return Ok(());
         }
@@ -197,9 +198,8 @@ impl Help {
             return Ok(false);
         };
         let at = ws.dot(view).q0;
-        let is_back_tab = config.bindings.keymap.actions().iter().any(|action| {
-            action.name == "outdent" && matches!(&action.input, Input::Edit(it) if it == edit)
-        });
+        let outdent = config.bindings.keymap.action("outdent").map(|it| &it.input);
+        let is_back_tab = matches!(outdent, Some(Input::Edit(it)) if it == edit);
         match edit {
             Edit::Escape => self.close(ws, window)?,
             Edit::Newline if self.has_link(view, at) => self.follow(ws, config, view, at)?,
@@ -230,7 +230,7 @@ impl Help {
         let area = ws.geometry.text_area(view);
         if mouse.kind == MouseKind::Up(Button::First)
             && dot.is_empty()
-            && area.is_some_and(|area| area.contains(mouse.x, mouse.y))
+            && area.is_some_and(|area| mouse.is_in(area))
             && !ws.session.is_acme()
         {
             self.follow(ws, config, view, dot.q0)?;
@@ -402,7 +402,6 @@ fn create_window(ws: &mut Workspace, topic: &str) -> Result<WindowId, NodeError>
 
 /// Returns the help window if its body or tag has the focus.
 fn focused_window(ws: &Workspace) -> Option<WindowId> {
-    ws.focus?
-        .window()
+    ws.focused_window()
         .filter(|window| is_help(ws.state(), *window))
 }

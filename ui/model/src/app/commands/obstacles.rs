@@ -8,7 +8,7 @@ use apex_core::protocol::v2::extension::overlay::Obstacle;
 use apex_core::text::name::quote;
 
 use crate::app::overlay::trust::{Command, Need, Question};
-use crate::app::tools::ToolCommand;
+use crate::app::tools::{ToolCommand, view_of};
 
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
@@ -71,14 +71,8 @@ pub(crate) struct Obstacles {
 impl Obstacles {
     /// Notes a command, and returns the one to run.
     pub(crate) fn admit(&mut self, ws: &Workspace, invocation: Invocation) -> Invocation {
-        let (Invocation::Command { view, .. }
-        | Invocation::NoShell { view, .. }
-        | Invocation::Execute { view, .. }
-        | Invocation::Tool { view, .. }) = invocation
+        let Some((view, command)) = view_of(&invocation).zip(ToolCommand::of(ws, &invocation))
         else {
-            return invocation;
-        };
-        let Some(command) = ToolCommand::of(ws, &invocation) else {
             return invocation;
         };
         if self.is_handed_to(command.name()) {

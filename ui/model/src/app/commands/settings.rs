@@ -2,7 +2,6 @@
 
 use apex_config::settings;
 use apex_core::model::records::Setting;
-use apex_core::protocol::v2::ClientMessage;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};
@@ -38,9 +37,7 @@ pub(crate) fn set(ws: &mut Workspace, key: &str, value: &str) -> Result {
     ws.require_full_ui()?;
     ws.require_connection()?;
     let op = Setting::new(key, value.map(Into::into)).into();
-    let id = ws
-        .session
-        .request(|request| ClientMessage::MetaRequest { request, op });
+    let id = ws.session.change_meta(op);
     ws.session.checked.insert(id);
     ws.session.awaited = Some(id);
     if key == settings::KEYS {

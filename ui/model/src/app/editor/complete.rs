@@ -9,8 +9,7 @@ use apex_core::ids::{RequestId, ViewId};
 use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::tag_text::tag_name;
-use apex_core::text::Span;
-use apex_core::text::name;
+use apex_core::text::{Span, name};
 
 use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
@@ -47,11 +46,8 @@ impl Completer {
         let reversed: Vec<char> = before
             .take_while(|c| is_word(*c) || is_name_symbol(*c) || ".-+/@~".contains(*c))
             .collect();
-        self.list(
-            ws,
-            reversed.into_iter().rev().collect(),
-            Some((view, shown.dot.q0)),
-        );
+        let typed = reversed.into_iter().rev().collect();
+        self.list_in(ws, ws.directory(view), typed, Some((view, shown.dot.q0)));
         Ok(())
     }
 
@@ -69,10 +65,6 @@ impl Completer {
         ws.require_connection()?;
         self.list_in(ws, directory, typed, None);
         Ok(None)
-    }
-
-    fn list(&mut self, ws: &mut Workspace, typed: String, cursor: Option<(ViewId, u64)>) {
-        self.list_in(ws, ws.directory(ws.command_view()), typed, cursor);
     }
 
     fn list_in(
@@ -108,8 +100,9 @@ impl Part for Completer {
         match (answer, shorter) {
             (Ok(Answer::Text(text)), _) => lookup.listing.push_str(text),
             (_, Some((_, rest))) if lookup.names().is_empty() => {
-                let (rest, cursor) = (rest.to_owned(), lookup.cursor);
-                self.list(ws, rest, cursor);
+                let rest = rest.to_owned();
+                let cursor = lookup.cursor;
+                self.list_in(ws, ws.directory(ws.command_view()), rest, cursor);
             }
             (Ok(_), _) => return self.lookup.take()?.finish(ws),
             (Err(error), _) => ws.error(&format!(
@@ -150,10 +143,8 @@ impl Lookup {
         };
         let rest = &common_prefix(&names)[stem.len()..];
         if rest.is_empty() {
-            let (directory, text) = (
-                ws.directory(view),
-                names[..names.len().min(LISTED_COUNT_MAX)].join("\n"),
-            );
+            let directory = ws.directory(view);
+            let text = names[..names.len().min(LISTED_COUNT_MAX)].join("\n");
             return (names.len() > 1).then_some(Intent::Run(Invocation::Print { directory, text }));
         }
         if ws.dot(view) != Span::at(end) {
@@ -172,7 +163,7 @@ impl Lookup {
 
 /// Returns whether text at a position may be run as a command, and so needs quoting.
 fn is_command_text(ws: &Workspace, view: ViewId, at: u64) -> bool {
-    ws.text(view).is_some_and(|(_, buffer, _)| match view {
+    ws.buffer(view).is_some_and(|buffer| match view {
         ViewId::Body(_) => buffer.kind() != BufferKind::File,
         ViewId::Tag(_) => at > tag_name(&buffer.text().to_string()).chars().count() as u64,
         ViewId::Column(_) | ViewId::Top => true,

@@ -43,8 +43,10 @@ impl Find {
             ws.info(NO_FOCUS);
             return None;
         };
-        let (tag, body) = (ViewId::Tag(window), ViewId::Body(window));
-        let (text, start) = (tags::text(ws.node(), window)?, ws.text(body)?.2);
+        let tag = ViewId::Tag(window);
+        let body = ViewId::Body(window);
+        let text = tags::text(ws.node(), window)?;
+        let start = ws.text(body)?.2;
         let previous = split_tag(&text).and_then(|(_, user)| user.rsplit_once(PREFIX));
         let count = previous.map_or(0, |(_, query)| query.chars().count() as u64);
         let end = ws.end_of(tag);
@@ -63,14 +65,11 @@ impl Find {
 
     /// Shows the first match of the current query.
     pub(crate) fn update(&mut self, ws: &mut Workspace) {
-        let Some(search) = self
-            .search
-            .as_mut()
-            .filter(|search| search.focus_epoch == ws.focus_epoch)
-        else {
+        let is_active = self.is_active(ws);
+        let Some(search) = self.search.as_mut().filter(|_| is_active) else {
             return;
         };
-        let Some((_, buffer, _)) = ws.text(search.body) else {
+        let Some(buffer) = ws.buffer(search.body) else {
             return;
         };
         let query = query(ws);
@@ -89,14 +88,11 @@ impl Find {
 
     /// Ends the search at its match. An unchanged query finds the next match.
     pub(crate) fn accept(&mut self, ws: &mut Workspace) -> Option<Intent> {
-        let Search {
-            body: view,
-            has_match,
-            ..
-        } = self.search.take()?;
+        let search = self.search.take()?;
+        let view = search.body;
         let text = query(ws);
         ws.set_focus(view);
-        if has_match {
+        if search.has_match {
             ws.selected = Some(view);
             return None;
         }

@@ -100,7 +100,7 @@ fn kept_folds(ws: &Workspace, view: ViewId, plan: &Plan) -> Vec<[u64; 2]> {
 
 /// Returns a message for an edit that replaces whole folds, which leaves nothing to open.
 fn replacement_note(ws: &Workspace, view: ViewId, change: &[Splice]) -> Option<String> {
-    let text = ws.text(view)?.1.text();
+    let text = ws.buffer(view)?.text();
     let hidden = ws.decor(view).hidden;
     let covered = change.iter().flat_map(|Splice { at, .. }| {
         let rest = &hidden[hidden.partition_point(|fold| fold.q0 < at.q0)..];
@@ -135,7 +135,7 @@ fn act(
 }
 
 fn close_at_cursors(ws: &mut Workspace, view: ViewId) -> bool {
-    let Some((_, buffer, _)) = ws.text(view) else {
+    let Some(buffer) = ws.buffer(view) else {
         return false;
     };
     let selections = ws.selections(view);
@@ -153,7 +153,7 @@ fn close_at_cursors(ws: &mut Workspace, view: ViewId) -> bool {
 }
 
 fn open_at_selections(ws: &mut Workspace, view: ViewId) -> bool {
-    let Some((_, buffer, _)) = ws.text(view) else {
+    let Some(buffer) = ws.buffer(view) else {
         return false;
     };
     let selections = ws.selections(view);
@@ -168,7 +168,7 @@ fn open_at_selections(ws: &mut Workspace, view: ViewId) -> bool {
 }
 
 fn folds_touching(ws: &Workspace, view: ViewId, at: Span) -> Vec<Fold> {
-    let Some((_, buffer, _)) = ws.text(view) else {
+    let Some(buffer) = ws.buffer(view) else {
         return Vec::new();
     };
     let layers = ws.decor(view).fold_layers();

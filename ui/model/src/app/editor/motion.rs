@@ -74,7 +74,9 @@ fn pass_fold(
 /// it is the start or end of the text. The whole group takes two passes over its rows.
 fn step(text: &Text, flow: Flow<'_>, rows: i64, group: &[Selection]) -> Vec<(u64, u64)> {
     let first = flow.scroll(text, group[0].head, rows.min(0));
-    let (mut rest, mut sources, mut number) = (group.iter().peekable(), Vec::new(), 0);
+    let mut rest = group.iter().peekable();
+    let mut sources = Vec::new();
+    let mut number = 0;
     flow.rows_while(text, first, &mut |row| {
         while let Some(from) = rest.next_if(|from| from.head < row.end || row.is_last) {
             let column = || flow.column_in(text, row, from.head);
@@ -83,7 +85,9 @@ fn step(text: &Text, flow: Flow<'_>, rows: i64, group: &[Selection]) -> Vec<(u64
         number += 1;
         rest.peek().is_some()
     });
-    let (mut rest, mut targets, mut number) = (sources.into_iter().peekable(), Vec::new(), 0);
+    let mut rest = sources.into_iter().peekable();
+    let mut targets = Vec::new();
+    let mut number = 0;
     flow.rows_while(text, first, &mut |row| {
         while let Some((own, goal)) = rest.next_if(|(own, _)| own + rows <= number || row.is_last) {
             let to = if own != number {

@@ -135,7 +135,7 @@ impl Pointer {
     /// Front ends report Ctrl-click as the second button. In the standard preset, this turns it
     /// back into the first, in a body and on the row of files.
     pub(crate) fn resolve_ctrl_click(&mut self, ws: &Workspace, mouse: Mouse) -> Mouse {
-        if matches!(mouse.kind, MouseKind::Down(_)) && (self.is_idle() || self.is_ctrl_click) {
+        if mouse.is_press() && (self.is_idle() || self.is_ctrl_click) {
             let target = ws.geometry.target(mouse.x, mouse.y);
             let is_on_files = mouse.y == 0 && ws.geometry.top_view().is_none();
             self.held = None;
@@ -253,22 +253,19 @@ impl Pointer {
         let Some((_, gesture)) = &mut self.held else {
             return;
         };
+        let again = (ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y));
         match gesture {
             Gesture::Select {
                 view,
                 anchor,
                 chord: Chord::None,
             } => {
-                if scroll_at_edge(ws, *view, x, y) {
-                    self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y)));
-                }
+                self.repeat = scroll_at_edge(ws, *view, x, y).then_some(again);
                 let at = position(ws, *view, x, y);
                 ws.set_dot(*view, Span::new(anchor.q0.min(at), anchor.q1.max(at)));
             }
             Gesture::Block { view, anchor } => {
-                if scroll_at_edge(ws, *view, x, y) {
-                    self.repeat = Some((ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y)));
-                }
+                self.repeat = scroll_at_edge(ws, *view, x, y).then_some(again);
                 let ends = ws.editing(*view).zip(corner(ws, *view, x, y));
                 match ends.map(|(cx, head)| cursors::block(&cx, *anchor, head)) {
                     Some(Ok(block)) => ws.set_selections(*view, block),
@@ -386,7 +383,8 @@ fn follow(ws: &Workspace, view: ViewId) -> Result<Option<Intent>> {
 
 /// Adds a cursor, or removes the one that is there. The first click in a view only places it.
 fn toggle_cursor(ws: &mut Workspace, view: ViewId, at: u64) {
-    let (old, cursor) = (ws.selections(view), Selection::cursor(at));
+    let old = ws.selections(view);
+    let cursor = Selection::cursor(at);
     let others = old
         .iter()
         .copied()
@@ -403,8 +401,10 @@ fn toggle_cursor(ws: &mut Workspace, view: ViewId, at: u64) {
 
 /// Returns the corner of a block at a screen cell, which may be beyond the end of a line.
 fn corner(ws: &Workspace, view: ViewId, x: u16, y: u16) -> Option<Corner> {
-    let (cx, q) = (ws.editing(view)?, position(ws, view, x, y));
-    let (text, (flow, _)) = (cx.text(), ws.flow(view)?);
+    let cx = ws.editing(view)?;
+    let q = position(ws, view, x, y);
+    let text = cx.text();
+    let (flow, _) = ws.flow(view)?;
     let beyond = if flow.wrap != Wrap::Off || q == text.line_content(q).q1 {
         let pointed = flow.left + u64::from(x.saturating_sub(ws.geometry.text_area(view)?.x));
         let row = flow.row_of(text, q);
@@ -482,7 +482,8 @@ fn position(ws: &Workspace, view: ViewId, x: u16, y: u16) -> u64 {
     let Some(index) = y.checked_sub(area.y) else {
         return text.align(top.start);
     };
-    let (mut passed, mut q) = (0, top.start);
+    let mut passed = 0;
+    let mut q = top.start;
     // A virtual line stands for the row of text that it adjoins.
     flow.for_screen_rows(text, top, height.min(index + 1), &mut |row, _| {
         q = match passed == index {

@@ -27,7 +27,8 @@ pub(super) fn turn(ws: &mut Workspace, view: ViewId, is_down: bool, is_extending
 /// Returns a view's top and its cursor's row, if it has virtual lines and only one cursor.
 fn cursor_row(ws: &Workspace, view: ViewId, is_down: bool) -> Option<(Top, u16)> {
     let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
-    let (text, selections) = (buffer.text(), ws.selections(view));
+    let text = buffer.text();
+    let selections = ws.selections(view);
     (flow.decor.has_lines && selections.len() == 1).then(|| {
         let top = flow.top(text, shown.origin);
         let index = flow.screen_index(text, top, selections.primary().head, height);
@@ -48,7 +49,8 @@ fn follow(
     let top = Some(flow.top(text, ws.text(view)?.2.origin)).filter(|top| *top != old)?;
     Some(motion::go_vertically(&cx, is_extending, |head, goal| {
         let goal = goal.unwrap_or_else(|| flow.column_of(text, head));
-        let (mut index, mut nearest) = (0_u16, (u16::MAX, head));
+        let mut index = 0_u16;
+        let mut nearest = (u16::MAX, head);
         flow.for_screen_rows(text, top, height, &mut |row, line| {
             if line.is_none() && index.abs_diff(wanted) < nearest.0 {
                 nearest = (index.abs_diff(wanted), flow.position_in(text, row, goal));

@@ -8,6 +8,7 @@ mod replace;
 mod syntax;
 pub(crate) mod vim;
 
+use std::cmp::Ordering;
 use std::rc::Rc;
 
 use apex_core::editing::Selections;
@@ -184,18 +185,13 @@ impl Search {
         let Some(found) = pattern.beside(text, dot, is_forward) else {
             return miss(format!("no match for {}", pattern.query));
         };
-        let has_wrapped = if is_forward {
-            found <= dot
-        } else {
-            found >= dot
-        };
-        let note = pattern.position(text, found) + if has_wrapped { ", wrapped" } else { "" };
+        let note = pattern.position(text, found) + wrap_note(found.cmp(&dot), is_forward);
         self.show(ws, view, found);
         Ok(note)
     }
 
     fn show(&mut self, ws: &mut Workspace, view: ViewId, found: Span) {
-        self.highlighted = ws.text(view).map(|(_, buffer, _)| (view, buffer.version()));
+        self.highlighted = ws.buffer(view).map(|buffer| (view, buffer.version()));
         ws.set_dot(view, found);
         ws.selected = Some(view);
         reveal(ws, view, found.q0, Reveal::Quarter);
@@ -291,7 +287,8 @@ impl Search {
         match Pattern::new(bar.query(), self.syntax(ws)) {
             Ok(pattern) => {
                 bar.warning = pattern.warning.map(String::from);
-                (self.pattern, self.is_backward) = (Some(pattern.into()), false);
+                self.pattern = Some(pattern.into());
+                self.is_backward = false;
                 true
             }
             Err(error) => {
@@ -310,7 +307,7 @@ impl Search {
         if bar.line.entry().text.is_empty() || !self.compile(ws, bar) {
             return;
         }
-        let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
+        let Some((pattern, buffer)) = self.pattern.as_ref().zip(ws.buffer(bar.view)) else {
             return;
         };
         let text = buffer.text();
@@ -391,7 +388,7 @@ impl Search {
         if !self.check_template(bar) {
             return Ok(Outcome::Keep);
         }
-        let (Some(pattern), Some((_, buffer, _))) = (&self.pattern, ws.text(bar.view)) else {
+        let Some((pattern, buffer)) = self.pattern.as_ref().zip(ws.buffer(bar.view)) else {
             return Ok(Outcome::Close);
         };
         let ranges = match &bar.scope {
@@ -543,11 +540,7 @@ impl Overlay for Search {
     }
 
     fn presence(&self) -> Presence {
-        if self.is_open() {
-            Presence::Focused
-        } else {
-            Presence::Hidden
-        }
+        Presence::Focused.when(self.is_open())
     }
 
     fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
@@ -589,4 +582,12 @@ fn focus_body(ws: &mut Workspace) -> Result<ViewId> {
     };
     ws.set_focus(ViewId::Body(window));
     Ok(ViewId::Body(window))
+}
+
+/// Returns the note for a match that a search has reached by passing an end of the text.
+const fn wrap_note(from_start: Ordering, is_forward: bool) -> &'static str {
+    match (from_start, is_forward) {
+        (Ordering::Greater, true) | (Ordering::Less, false) => "",
+        _ => ", wrapped",
+    }
 }

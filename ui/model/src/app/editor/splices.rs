@@ -1,6 +1,7 @@
 //! Splices for text that does not come from the keyboard, such as a completion or a replacement.
 
 use apex_core::ids::ViewId;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::records;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -14,9 +15,14 @@ pub(crate) fn is_noop(splice: &Splice) -> bool {
 
 /// Returns the splice that replaces `at` with `text`, in the line endings used there.
 pub(crate) fn replacement(ws: &Workspace, view: ViewId, at: Span, text: &str) -> Splice {
-    let Some((_, buffer, _)) = ws.text(view) else {
+    let Some(buffer) = ws.buffer(view) else {
         return Splice::new(at, text);
     };
+    Splice::new(at, adapt(buffer, at.q0, text))
+}
+
+/// Returns text with the line endings that a buffer has at `q`.
+pub(crate) fn adapt(buffer: &Buffer, q: u64, text: &str) -> String {
     let fallback = LineEnding::from_setting(records::EOL.get(buffer));
-    Splice::new(at, &*buffer.text().adapt(at.q0, text, fallback))
+    buffer.text().adapt(q, text, fallback).into_owned()
 }

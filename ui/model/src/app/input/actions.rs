@@ -13,8 +13,9 @@ use std::borrow::Cow;
 
 use apex_core::editing::motion::{Target, go};
 use apex_core::editing::typing::{self, Extent};
-use apex_core::editing::{Context, Plan, PlanError, Selections};
-use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
+use apex_core::editing::{
+    Context, Plan, PlanError, Selections, case, comment, cursors, lines, pairs, reflow,
+};
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
@@ -381,21 +382,13 @@ const fn text(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
 }
 
 const fn change(name: Str, keys: Str, help: Str, function: Pure<Plan>) -> Row {
-    text(
-        name,
-        keys,
-        help,
-        Edit::Change(TextFunction::new(name, function)),
-    )
+    let function = TextFunction::new(name, function);
+    text(name, keys, help, Edit::Change(function))
 }
 
 const fn select(name: Str, keys: Str, help: Str, function: Pure<Selections>) -> Row {
-    text(
-        name,
-        keys,
-        help,
-        Edit::Select(TextFunction::new(name, function)),
-    )
+    let function = TextFunction::new(name, function);
+    text(name, keys, help, Edit::Select(function))
 }
 
 const fn motion(name: Str, keys: Str, help: Str, motion: Motion) -> Row {

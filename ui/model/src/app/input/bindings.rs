@@ -19,7 +19,7 @@ use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, VimInput, Word};
-use crate::input::{Definition, Edit, Input, Mouse, MouseKind};
+use crate::input::{Definition, Edit, Input, MouseKind};
 use crate::view::floating::keys::Hint;
 
 /// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
@@ -118,7 +118,8 @@ impl Bindings {
     }
 
     pub(crate) fn cancel_sequence(&mut self) {
-        (self.typed, self.paused_at) = Default::default();
+        self.typed = Sequence::default();
+        self.paused_at = None;
     }
 
     /// Handles a pause in a sequence of vim keys.
@@ -169,15 +170,10 @@ impl Bindings {
                 return Press::Used([typed, vec![input.clone()]].concat());
             }
             let was_in_sequence = self.is_in_sequence();
-            (self.typed, self.is_quoting) = Default::default();
+            self.typed = Sequence::default();
+            self.is_quoting = false;
             // A click must not reach text that the popup covers.
-            let is_click = matches!(
-                input,
-                Input::Mouse(Mouse {
-                    kind: MouseKind::Down(_),
-                    ..
-                })
-            );
+            let is_click = matches!(input.mouse_kind(), Some(MouseKind::Down(_)));
             if was_in_sequence && is_click {
                 return Press::Used(Vec::new());
             }
@@ -199,7 +195,8 @@ impl Bindings {
                 ws.clear_message();
                 let is_prompt = keys[0].alt || keys[0].text() == Some(' ');
                 let waits = matches!(to, Keyboard::Vim(mode) if !is_prompt || mode == Mode::Insert);
-                (self.typed, self.paused_at) = (keys, waits.then(|| ws.now.after(PAUSE_MS)));
+                self.typed = keys;
+                self.paused_at = waits.then(|| ws.now.after(PAUSE_MS));
                 return Press::Prefix((!waits).then(|| self.next_keys(ws, to)));
             }
             _ => return self.unbound(ws, &typed, key, to),
@@ -358,7 +355,7 @@ impl Bindings {
         let tools = self.tool_layers(ws, to);
         let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();
-        let for_program = || Lookup::Bound(Input::Key(key).into());
+        let for_program = || Lookup::of(key);
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
             tool_layer(ws.state()).lookup(keys)
         });
@@ -366,9 +363,7 @@ impl Bindings {
             && !matches!(key.code, Code::Enter | Code::Tab)
             && let Some(c) = notation::character_of(key).filter(char::is_ascii_control)
         {
-            return Some(Lookup::Bound(
-                Input::from(Token::Word(Word::Control(c))).into(),
-            ));
+            return Some(Lookup::of(Token::Word(Word::Control(c))));
         }
         match scope {
             Scope::Terminal if is_first => {

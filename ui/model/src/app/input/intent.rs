@@ -41,12 +41,7 @@ impl Intent {
     }
 
     pub(crate) const fn open(path: String, address: String) -> Self {
-        Self::Run(Invocation::Open {
-            path,
-            address,
-            placement: None,
-            is_private: false,
-        })
+        Self::Run(opening(path, address))
     }
 
     /// Runs a command line that a tool has supplied. In a panel it applies to the row that is
@@ -95,8 +90,8 @@ pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Result<Option<Inte
 }
 
 pub(crate) fn is_listing(ws: &Workspace, view: ViewId) -> bool {
-    ws.text(view)
-        .is_some_and(|(_, buffer, _)| buffer.kind() == BufferKind::Directory)
+    ws.buffer(view)
+        .is_some_and(|buffer| buffer.kind() == BufferKind::Directory)
 }
 
 /// Looks up the cursor's line in a directory listing.
@@ -105,4 +100,14 @@ fn open_entry(ws: &mut Workspace, view: ViewId) -> Intent {
     // Look would prefer a selection, which may be only a part of the name.
     ws.set_dot(view, at);
     Intent::Run(Invocation::Look { view, at })
+}
+
+/// Returns the invocation that shows a file.
+pub(crate) const fn opening(path: String, address: String) -> Invocation {
+    Invocation::Open {
+        path,
+        address,
+        placement: None,
+        is_private: false,
+    }
 }

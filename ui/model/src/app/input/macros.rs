@@ -107,7 +107,8 @@ impl Macros {
 
     /// Notes input that cannot be played again, such as a click. `what` names it.
     pub(crate) fn skip(&mut self, ws: &mut Workspace, what: Option<&str>) {
-        (self.is_typing, self.is_control) = (false, false);
+        self.is_typing = false;
+        self.is_control = false;
         if let Some(what) = what.filter(|_| self.recording.is_some()) {
             ws.mention(format!("{what} is not recorded"));
         }
@@ -144,7 +145,8 @@ impl Macros {
         played: Macro,
         missing: &str,
     ) -> Result {
-        (self.is_typing, self.is_control) = (false, true);
+        self.is_typing = false;
+        self.is_control = true;
         if played.steps.is_empty() {
             return miss(missing);
         }
@@ -208,7 +210,8 @@ impl Macros {
     }
 
     pub(crate) fn stop(&mut self, ws: &mut Workspace) {
-        (self.playback, self.is_typing) = (None, false);
+        self.playback = None;
+        self.is_typing = false;
         ws.node_mut().share_group(None);
     }
 }

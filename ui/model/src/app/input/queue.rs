@@ -199,16 +199,6 @@ impl From<Command> for Step {
 }
 
 impl Step {
-    /// Returns the step that shows a file.
-    pub(crate) const fn open(path: String, address: String) -> Self {
-        Self::Run(Invocation::Open {
-            path,
-            address,
-            placement: None,
-            is_private: false,
-        })
-    }
-
     /// Returns whether the step belongs to one edit with others of its kind.
     pub(super) const fn is_typing(&self) -> bool {
         match self {

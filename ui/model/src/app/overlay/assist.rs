@@ -31,8 +31,7 @@ use crate::app::failure::{Result, fail};
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
-use crate::input::key::{Code, Key};
-use crate::input::{Action, Edit, Erase, Input, Motion, Mouse, MouseKind};
+use crate::input::{Action, Edit, Erase, Input, Motion, MouseKind};
 use crate::theme::Mark;
 use crate::view::floating::cursor::Space;
 use crate::view::grid::Grid;
@@ -79,29 +78,18 @@ pub(crate) struct Assist {
 
 impl Assist {
     /// Returns whether an input was used up. `bound` is the input after the key bindings.
-    fn take_input(
-        &mut self,
-        ws: &mut Workspace,
-        editor: &mut Editor,
-        input: &Input,
-        bound: Option<&Input>,
-    ) -> bool {
-        if matches!(
-            input,
-            Input::Mouse(Mouse {
-                kind: MouseKind::Up(_),
-                ..
-            })
-        ) {
+    fn take_input(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) -> bool {
+        if matches!(input.mouse_kind(), Some(MouseKind::Up(_))) {
             return false;
         }
-        self.follow(ws);
+        self.follow(cx.ws);
         if self.is_suspended {
-            (self.menu, self.popup) = (None, None);
+            self.menu = None;
+            self.popup = None;
         }
-        let is_used = self.menu_key(ws, editor, input, bound)
+        let is_used = self.menu_key(cx, input, bound)
             || self.popup_key(bound)
-            || self.stop_key(ws, editor, input, bound);
+            || self.stop_key(cx, input, bound);
         if is_used {
             self.used.get_or_insert(Used::Browsed);
         }
@@ -113,13 +101,8 @@ impl Assist {
         is_used
     }
 
-    fn menu_key(
-        &mut self,
-        ws: &mut Workspace,
-        editor: &mut Editor,
-        input: &Input,
-        bound: Option<&Input>,
-    ) -> bool {
+    fn menu_key(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) -> bool {
+        let Context { ws, editor, .. } = cx;
         let is_tab_free = self.is_tab_free(ws);
         let Some(menu) = &mut self.menu else {
             return false;
@@ -188,32 +171,13 @@ impl Assist {
         is_used
     }
 
-    fn stop_key(
-        &mut self,
-        ws: &mut Workspace,
-        editor: &mut Editor,
-        input: &Input,
-        bound: Option<&Input>,
-    ) -> bool {
+    fn stop_key(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) -> bool {
         let step = match (input, bound) {
-            (
-                Input::Key(
-                    Key {
-                        code: Code::BackTab,
-                        ..
-                    }
-                    | Key {
-                        code: Code::Tab,
-                        shift: true,
-                        ..
-                    },
-                ),
-                _,
-            ) => -1,
+            (Input::Key(key), _) if key.is_back_tab() => -1,
             (_, Some(Input::Edit(Edit::Tab))) => 1,
             _ => return false,
         };
-        let has_moved = ws.pending.is_shown() && self.go_to_stop(ws, editor, step);
+        let has_moved = cx.ws.pending.is_shown() && self.go_to_stop(cx.ws, cx.editor, step);
         self.used = has_moved.then_some(Used::Chose(Choice::Stop(step)));
         has_moved
     }
@@ -275,20 +239,18 @@ impl Assist {
         chosen: &Candidate,
     ) -> Option<()> {
         let view = ViewId::Body(caret.window);
-        let insertion = chosen.insertion(ws.text(view)?.1.text(), caret.position);
+        let insertion = chosen.insertion(ws.buffer(view)?.text(), caret.position);
         let extra = insert::carry(ws, view, chosen.base, chosen.item.extra.clone())?;
         let group = self.insert(ws, editor, view, &insertion, extra)?;
         self.used = Some(Used::Chose(Choice::Insert(insertion)));
         chosen.announce_acceptance(ws, caret.buffer);
         if let Some(origin) = chosen.origin.filter(|_| chosen.item.extra.is_empty()) {
-            self.accepted.insert(
-                0,
-                Accepted {
-                    origin,
-                    view,
-                    group,
-                },
-            );
+            let accepted = Accepted {
+                origin,
+                view,
+                group,
+            };
+            self.accepted.insert(0, accepted);
             self.accepted.truncate(ACCEPTED_COUNT_MAX);
         }
         Some(())
@@ -303,7 +265,7 @@ impl Assist {
         insertion: &Insertion,
         extra: Vec<Splice>,
     ) -> Option<GroupId> {
-        let settings = BufferSettings::new(ws.state(), ws.text(view)?.1);
+        let settings = BufferSettings::new(ws.state(), ws.buffer(view)?);
         let (plan, stops) = insert::plan(&settings, &ws.selections(view), insertion, extra)?;
         let group = editor.complete(ws, view, plan).ok()?;
         self.stops = Stops::new(ws, view, stops).or(self.stops.take());
@@ -437,6 +399,7 @@ impl Assist {
         update: Update,
     ) -> Option<Update> {
         self.follow(ws);
+        let shown = self.popup.as_ref().map(|it| (it.tool, it.id));
         match update {
             Update::Popup(id, contents) => {
                 let new = Popup::new(tool, id, contents).follow(ws);
@@ -445,14 +408,7 @@ impl Assist {
                     self.popup = new;
                 }
             }
-            Update::Close(id)
-                if self
-                    .popup
-                    .as_ref()
-                    .is_some_and(|popup| (popup.tool, popup.id) == (tool, id)) =>
-            {
-                self.popup = None;
-            }
+            Update::Close(id) if shown == Some((tool, id)) => self.popup = None,
             Update::Completions {
                 request,
                 items,
@@ -463,8 +419,7 @@ impl Assist {
                 .answer(ws, tool, request, items, is_incomplete),
             Update::Resolved(resolution) => self.resolve(ws, tool, resolution),
             Update::PopupCode(id, code) => {
-                let popup = self.popup.as_ref();
-                let popup = popup.filter(|it| (it.tool, it.id) == (tool, id))?;
+                let popup = self.popup.as_ref().filter(|_| shown == Some((tool, id)))?;
                 self.colours.mark(ws, popup.text(), code);
             }
             Update::DocumentationCode {
@@ -529,15 +484,11 @@ impl Assist {
 
 impl Overlay for Assist {
     fn presence(&self) -> Presence {
-        if self.is_visible() {
-            Presence::Passive
-        } else {
-            Presence::Hidden
-        }
+        Presence::Passive.when(self.is_visible())
     }
 
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
-        if self.take_input(cx.ws, cx.editor, raw, bound) {
+        if self.take_input(cx, raw, bound) {
             Response::Keep(None)
         } else {
             Response::Pass
@@ -568,7 +519,7 @@ impl Overlay for Assist {
 
 /// Returns a view's buffer if it is a file.
 fn file(ws: &Workspace, view: ViewId) -> Option<&Buffer> {
-    let (_, buffer, _) = ws.text(view)?;
+    let buffer = ws.buffer(view)?;
     (buffer.kind() == BufferKind::File).then_some(buffer)
 }
 

@@ -12,11 +12,10 @@ mod unlisted;
 mod waiting;
 
 use apex_config::settings::Setting;
-use apex_core::exec::{self, Invocation, UiCommand};
-use apex_core::exec::{Kind, kind_of};
+use apex_core::exec::{self, Invocation, Kind, UiCommand, kind_of};
 use apex_core::ids::{AttachmentId, Millis, RequestId};
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage, Query};
+use apex_core::protocol::v2::{Answer, Query};
 use apex_core::replica::viewer::READ_ONLY;
 
 use self::picker::{Picker, Step};
@@ -26,11 +25,11 @@ use crate::app::commands::settings;
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::bindings::Bindings;
 use crate::app::input::intent::Intent;
+use crate::app::part::Reply;
 use crate::app::screen::themes;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
-use crate::input::key::{Code, Key};
 use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
 use crate::view::grid::Grid;
@@ -59,7 +58,6 @@ enum Owner {
     Tool {
         tool: AttachmentId,
         id: u64,
-        is_prompt: bool,
     },
     /// A tool that can no longer be reached.
     Lost,
@@ -88,11 +86,7 @@ impl Dialogs {
     }
 
     fn show(&mut self, ws: &mut Workspace, title: &str, shape: Shape, owner: Owner) -> &mut Dialog {
-        let options = overlay::Picker {
-            title: title.into(),
-            ..overlay::Picker::default()
-        };
-        self.replace(ws, Picker::new(options, shape, ws.now), owner)
+        self.replace(ws, Picker::new(options(title, ""), shape, ws.now), owner)
     }
 
     fn replace(&mut self, ws: &mut Workspace, picker: Picker, owner: Owner) -> &mut Dialog {
@@ -101,7 +95,7 @@ impl Dialogs {
     }
 
     fn cancel(&mut self, ws: &mut Workspace) {
-        if let Some(Owner::Tool { tool, id, .. }) = self.open.take().map(|dialog| dialog.owner) {
+        if let Some(Owner::Tool { tool, id }) = self.open.take().map(|dialog| dialog.owner) {
             tools::send(ws, tool, Event::Cancelled(id));
         }
     }
@@ -141,11 +135,7 @@ impl Dialogs {
         if current.is_none() {
             all.insert(0, (name.into(), "current".into()));
         }
-        let item = |(label, detail)| overlay::Item {
-            label,
-            detail,
-            location: None,
-        };
+        let item = |(label, detail)| list::item(label, detail);
         let picker = &mut self.show(ws, "Themes", Shape::Corner, Owner::Themes).picker;
         picker.add(0, all.into_iter().map(item).collect(), true);
         picker.list.step();
@@ -159,16 +149,8 @@ impl Dialogs {
 
     /// Runs `Sessions`: switches to the named session, or lets the user pick one.
     pub(crate) fn show_sessions(&mut self, ws: &mut Workspace, name: &str) {
-        let request = ws.session.request(|request| ClientMessage::Query {
-            request,
-            session: None,
-            query: Query::Sessions,
-        });
-        let options = overlay::Picker {
-            title: "Sessions".into(),
-            query: name.into(),
-            ..overlay::Picker::default()
-        };
+        let request = ws.session.query(Query::Sessions);
+        let options = options("Sessions", name);
         let mut picker = Picker::new(options, Shape::List, ws.now);
         picker.creates = (!ws.session.is_watcher).then_some("create this session");
         self.replace(ws, picker, Owner::Sessions(request, name.into()));
@@ -193,11 +175,7 @@ impl Dialogs {
         if ws.session.is_viewer() {
             return fail(READ_ONLY);
         }
-        if let Invocation::Command { view, .. }
-        | Invocation::NoShell { view, .. }
-        | Invocation::Execute { view, .. }
-        | Invocation::Tool { view, .. } = &invocation
-            && ws.state().is_private_view(*view)
+        if tools::view_of(&invocation).is_some_and(|view| ws.state().is_private_view(view))
             && command.opens_dialog(ws)
         {
             // The dialog still opens, to keep the query out of the buffer.
@@ -212,7 +190,7 @@ impl Dialogs {
             let origin = tools::badge(&command.tool);
             let status = waiting::status(ws, &command);
             let unsent = (!is_offered).then(|| invocation.clone());
-            let inquiry = (!is_offered).then(|| waiting::list_tools(ws));
+            let inquiry = (!is_offered).then(|| ws.session.query(Query::Tools));
             let owner = Owner::Expected {
                 command,
                 unsent,
@@ -233,36 +211,20 @@ impl Dialogs {
     }
 
     /// Returns whether a dialog used an input. `bound` is the input after the key bindings.
-    fn take_input(
-        &mut self,
-        ws: &mut Workspace,
-        input: &Input,
-        bound: Option<&Input>,
-        clipboard: &str,
-    ) -> bool {
+    fn take_input(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) -> bool {
         let is_waiting = self.is_waiting();
         let Some(dialog) = &mut self.open else {
-            if !matches!(
-                input,
-                Input::Mouse(Mouse {
-                    kind: MouseKind::Up(_),
-                    ..
-                })
-            ) {
+            if !matches!(input.mouse_kind(), Some(MouseKind::Up(_))) {
                 self.invited = None;
             }
             return self.next_session.is_some();
         };
-        let areas = dialog.picker.areas(ws);
+        let areas = dialog.picker.areas(cx.ws);
+        let is_outside = |it: Mouse| !it.is_in(areas.main) && !it.is_in(areas.preview);
         let is_used = match bound {
             Some(Input::Edit(Edit::Escape)) => true,
             Some(Input::Edit(Edit::Copy)) => true,
-            Some(&Input::Mouse(Mouse {
-                kind: MouseKind::Down(_),
-                x,
-                y,
-                ..
-            })) if !areas.main.contains(x, y) && !areas.preview.contains(x, y) => true,
+            Some(&Input::Mouse(mouse)) if mouse.is_press() && is_outside(mouse) => true,
             Some(Input::Mouse(_)) if is_waiting => return true,
             Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
             Some(Input::Command(name))
@@ -275,12 +237,12 @@ impl Dialogs {
             }
             Some(Input::Action(Action::REDRAW)) => return false,
             _ => {
-                dialog.handle(ws, input, bound, clipboard);
+                dialog.handle(cx, input, bound);
                 return true;
             }
         };
         self.invited = None;
-        self.cancel(ws);
+        self.cancel(cx.ws);
         is_used
     }
 
@@ -318,12 +280,8 @@ impl Dialogs {
             Owner::Arguments(name) => {
                 return Ok(Some(Intent::Submit(format!("{name} {}", choice.query))));
             }
-            Owner::Tool {
-                tool,
-                id,
-                is_prompt,
-            } => {
-                let event = if is_prompt {
+            Owner::Tool { tool, id } => {
+                let event = if picker.is_prompt {
                     Event::Submitted(id, choice.query)
                 } else if choice.index.is_none() && !choice.is_alternate {
                     // The user picked a file that is not one of the tool's items.
@@ -381,21 +339,13 @@ impl Dialogs {
 
     fn ask_for_setting(&mut self, ws: &mut Workspace, setting: &Setting) {
         let key = setting.key;
-        let options = overlay::Picker {
-            title: format!("{key} (leave empty to follow settings.toml)"),
-            query: ws.session.setting(key).unwrap_or(setting.example()).into(),
-            ..overlay::Picker::default()
-        };
+        let title = format!("{key} (leave empty to follow settings.toml)");
+        let options = options(&title, ws.session.setting(key).unwrap_or(setting.example()));
         let picker = Picker::new(options, Shape::Line, ws.now);
         self.replace(ws, picker, Owner::Setting(key));
     }
 
-    pub(crate) fn on_reply(
-        &mut self,
-        ws: &mut Workspace,
-        request: RequestId,
-        answer: &Result<Answer, ErrorMessage>,
-    ) {
+    pub(crate) fn on_reply(&mut self, ws: &mut Workspace, request: RequestId, answer: &Reply) {
         let Some(dialog) = &mut self.open else { return };
         dialog.picker.on_reply(request, answer);
         if let Owner::Expected {
@@ -438,15 +388,7 @@ impl Dialogs {
     ) {
         let (id, options, is_prompt) = match update {
             Update::Picker(id, options) => (id, options, false),
-            Update::Prompt { id, title, text } => (
-                id,
-                overlay::Picker {
-                    title,
-                    query: text,
-                    ..overlay::Picker::default()
-                },
-                true,
-            ),
+            Update::Prompt { id, title, text } => (id, options(&title, &text), true),
             other => return self.change(ws, tool, other, has_type_ahead),
         };
         let name = tools::name(ws, tool);
@@ -458,15 +400,8 @@ impl Dialogs {
         let shape = if is_prompt { Shape::Line } else { Shape::List };
         let mut picker = Picker::new(options, shape, ws.now);
         picker.origin = tools::badge(name);
-        self.replace(
-            ws,
-            picker,
-            Owner::Tool {
-                tool,
-                id,
-                is_prompt,
-            },
-        );
+        picker.is_prompt = is_prompt;
+        self.replace(ws, picker, Owner::Tool { tool, id });
     }
 
     fn change(
@@ -478,40 +413,35 @@ impl Dialogs {
     ) {
         let Some(dialog) = &mut self.open else { return };
         let is_open = |target| match dialog.owner {
-            Owner::Tool { tool, id, .. } => (tool, id) == (sender, target),
+            Owner::Tool { tool, id } => (tool, id) == (sender, target),
             _ => false,
         };
-        let is_typed_for = match (update, &dialog.owner) {
-            (Update::Highlighted(request, lines), _) => {
+        let is_typed_for = match update {
+            Update::Highlighted(request, lines) => {
                 return dialog.picker.preview.colours.receive(request, lines);
             }
-            (
-                Update::Items {
-                    id,
-                    generation,
-                    items,
-                    is_done,
-                },
-                _,
-            ) if is_open(id) => {
+            Update::Items {
+                id,
+                generation,
+                items,
+                is_done,
+            } if is_open(id) => {
                 return dialog.picker.add(generation, items, is_done);
             }
-            (
-                Update::Status {
-                    id,
-                    generation,
-                    text,
-                },
-                _,
-            ) if is_open(id) && generation == dialog.picker.generation => {
+            Update::Status {
+                id,
+                generation,
+                text,
+            } if is_open(id) && generation == dialog.picker.generation => {
                 dialog.picker.status = text;
                 return;
             }
-            (Update::Close(id), _) if is_open(id) => {
+            Update::Close(id) if is_open(id) => {
                 has_type_ahead || !dialog.picker.options.query.is_empty()
             }
-            (Update::CommandFinished(name), Owner::Expected { command, .. })
-                if command.name() == name =>
+            Update::CommandFinished(name)
+                if let Owner::Expected { command, .. } = &dialog.owner
+                    && command.name() == name =>
             {
                 has_type_ahead && command.opens_dialog(ws)
             }
@@ -560,15 +490,11 @@ impl Dialogs {
 
 impl Overlay for Dialogs {
     fn presence(&self) -> Presence {
-        if self.is_open() {
-            Presence::Focused
-        } else {
-            Presence::Hidden
-        }
+        Presence::Focused.when(self.is_open())
     }
 
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
-        if self.take_input(cx.ws, raw, bound, cx.clipboard.text()) {
+        if self.take_input(cx, raw, bound) {
             Response::Keep(None)
         } else {
             Response::Pass
@@ -600,45 +526,28 @@ impl Dialog {
         self.owner = Owner::Lost;
     }
 
-    fn handle(
-        &mut self,
-        ws: &mut Workspace,
-        input: &Input,
-        bound: Option<&Input>,
-        clipboard: &str,
-    ) {
+    fn handle(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) {
+        let ws = &mut *cx.ws;
         let picker = &mut self.picker;
         let now = ws.now;
         let before = picker.generation;
-        let is_alternate = matches!(
-            input,
-            Input::Key(Key {
-                code: Code::Char('e'),
-                ctrl: true,
-                ..
-            })
-        );
+        let is_alternate = matches!(input, Input::Key(key) if key.is_ctrl('e'));
         if is_alternate && !picker.options.alternate.is_empty() {
             picker.take_step(Step::Alternate, now);
         } else if let Some(rows) = list_motion(input) {
             picker.take_step(Step::Move(rows), now);
         } else if let Some(bound) = bound {
-            picker.handle(ws, bound, clipboard);
+            picker.handle(ws, bound, cx.clipboard.text());
         }
-        if let Owner::Tool { tool, id, .. } = self.owner
+        if let Owner::Tool { tool, id } = self.owner
             && picker.generation != before
         {
-            let generation = picker.generation;
-            let text = picker.options.query.clone();
-            tools::send(
-                ws,
-                tool,
-                Event::Query {
-                    id,
-                    generation,
-                    text,
-                },
-            );
+            let query = Event::Query {
+                id,
+                generation: picker.generation,
+                text: picker.options.query.clone(),
+            };
+            tools::send(ws, tool, query);
         }
     }
 }
@@ -663,15 +572,18 @@ pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
 
 /// Returns how far a key moves in a list, whatever it is bound to elsewhere.
 pub(crate) const fn list_motion(input: &Input) -> Option<isize> {
-    let Input::Key(key) = input else {
-        return None;
-    };
-    match key.code {
-        Code::Char('n') if key.ctrl => Some(1),
-        Code::Char('p') if key.ctrl => Some(-1),
-        Code::BackTab => Some(-1),
-        Code::Tab if key.shift => Some(-1),
+    match input {
+        Input::Key(key) if key.is_ctrl('n') => Some(1),
+        Input::Key(key) if key.is_ctrl('p') || key.is_back_tab() => Some(-1),
         _ => None,
+    }
+}
+
+fn options(title: &str, query: &str) -> overlay::Picker {
+    overlay::Picker {
+        title: title.into(),
+        query: query.into(),
+        ..overlay::Picker::default()
     }
 }
 

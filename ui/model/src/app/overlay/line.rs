@@ -79,7 +79,8 @@ fn erase(entry: &mut Entry, what: Erase) {
         Erase::Word => target(entry, Motion::WordLeft),
         Erase::Line => 0,
     };
-    let (from, to) = (at.min(to), at.max(to));
+    let from = at.min(to);
+    let to = at.max(to);
     entry.text.replace_range(from..to, "");
     entry.at = from;
 }

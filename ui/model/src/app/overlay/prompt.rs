@@ -28,7 +28,7 @@ impl History {
     }
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Prompt {
     entry: Entry,
     /// The lines that Up and Down recall, nearest last.
@@ -45,16 +45,16 @@ impl Prompt {
 
     pub(crate) fn new(history: &History) -> Self {
         Self {
-            entry: Entry::default(),
             older: history.0.clone(),
-            newer: Vec::new(),
-            is_vim: false,
+            ..Self::default()
         }
     }
 
     pub(crate) fn for_vim(history: &History, text: &str) -> Self {
         let mut prompt = Self::new(history);
-        (prompt.entry.text, prompt.entry.at, prompt.is_vim) = (text.into(), text.len(), true);
+        prompt.entry.text = text.into();
+        prompt.entry.at = text.len();
+        prompt.is_vim = true;
         prompt
     }
 

@@ -14,17 +14,17 @@ use apex_core::ids::{Millis, RequestId};
 use apex_core::model::records::{FILES_QUESTION, TRUST_QUESTION};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::trust::Action;
-use apex_core::protocol::v2::{Answer, ErrorMessage};
 use apex_core::text::name::{one_line, quote};
 
 use super::{Context, Overlay, Presence, Response};
 use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
+use crate::app::part::Reply;
 use crate::app::terminal;
 use crate::app::tools::questions;
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 use crate::input::key::{Code, Key};
-use crate::input::{Input, Mouse, MouseKind};
 use crate::view::floating::question::{self, Contents};
 use crate::view::grid::Grid;
 
@@ -169,7 +169,8 @@ pub(crate) struct TrustPrompt {
 
 impl TrustPrompt {
     pub(crate) fn ask(&mut self, question: Question) {
-        (self.question, self.stage) = (Some(question), Stage::Hidden);
+        self.question = Some(question);
+        self.stage = Stage::Hidden;
     }
 
     /// Shows a question again. This action has the keys of the answers, which would otherwise edit
@@ -237,7 +238,7 @@ impl TrustPrompt {
                 }
                 key.code == Code::Esc
             }
-            Input::Mouse(mouse) => is_visible && is_press(mouse) && mouse.y < question::HEIGHT,
+            Input::Mouse(mouse) => is_visible && mouse.is_press() && mouse.y < question::HEIGHT,
             _ => false,
         };
         if is_used && let Some(question) = &self.question {
@@ -263,12 +264,10 @@ impl TrustPrompt {
             }
             return;
         }
-        let request = ws.session.client.next_request();
         let (root, tool) = question.topic();
         let set = Request::set_trust(tool, action, root, true);
-        ws.session.extensions.push((request, set));
         self.sent = Some(Sent {
-            request,
+            request: ws.session.ask(set),
             action,
             topic: question.topic(),
             command: question.command,
@@ -281,10 +280,11 @@ impl TrustPrompt {
 
     /// Closes the question, and drops the waiting command, because the user has moved on.
     fn dismiss(&mut self, ws: &Workspace, input: &Input) {
-        if matches!(*input, Input::Mouse(mouse) if !is_press(mouse)) {
+        if matches!(*input, Input::Mouse(mouse) if !mouse.is_press()) {
             return;
         }
-        (self.question, self.stage) = (None, Stage::Hidden);
+        self.question = None;
+        self.stage = Stage::Hidden;
         self.pause_end = Some(ws.now.after(PAUSE_MS));
         if let Some(sent) = &mut self.sent {
             sent.command = None;
@@ -296,7 +296,7 @@ impl TrustPrompt {
         &mut self,
         ws: &mut Workspace,
         request: RequestId,
-        answer: &Result<Answer, ErrorMessage>,
+        answer: &Reply,
     ) -> Option<Intent> {
         let sent = self.sent.take_if(|sent| sent.request == request)?;
         if let Err(error) = answer {
@@ -375,8 +375,4 @@ fn answer_of(key: Key) -> Option<Action> {
     let mut answers = [(YES, Action::Trust), (NO, Action::Deny)].into_iter();
     let found = answers.find(|(name, _)| Key::parse(name) == Ok(key.canonical()));
     found.map(|(_, action)| action)
-}
-
-const fn is_press(mouse: Mouse) -> bool {
-    matches!(mouse.kind, MouseKind::Down(_))
 }

@@ -4,12 +4,11 @@ use apex_core::ids::{Shard, ViewId};
 use apex_core::protocol::v2::ServerMessage;
 
 use super::Router;
-use crate::app::editor;
 use crate::app::events::Event;
 use crate::app::sync::pending::Turn;
 use crate::app::sync::recovery;
-use crate::app::terminal;
 use crate::app::workspace::Workspace;
+use crate::app::{editor, terminal};
 use crate::input::{Edit, Input, MouseReport};
 
 impl Router {

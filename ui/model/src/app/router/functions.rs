@@ -16,8 +16,9 @@ use crate::input::Input;
 use crate::layout::tree::Axis;
 
 impl Router {
-    pub(crate) fn show_keys(&self, ws: &mut Workspace) -> Result {
-        let text = key_help::text(ws, &self.bindings, &self.problems());
+    pub(crate) fn show_keys(&mut self, ws: &mut Workspace) -> Result {
+        let (_, config) = self.help();
+        let text = key_help::text(ws, config.bindings, &config.problems());
         commands::show_keys(ws, &text)
     }
 

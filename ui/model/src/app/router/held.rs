@@ -16,7 +16,7 @@ use crate::app::sync::{pending, placeholders};
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
-use crate::input::{Action, Edit, Input, MouseKind};
+use crate::input::{Action, Edit, Input};
 
 const CANCELLED: &str = "the wait was cancelled";
 
@@ -251,7 +251,7 @@ impl Router {
             self.gate.queue.retype(keys);
             return None;
         }
-        if !matches!(input, Input::Mouse(mouse) if !matches!(mouse.kind, MouseKind::Down(_))) {
+        if !matches!(input, Input::Mouse(mouse) if !mouse.is_press()) {
             let has_program = |view| ws.terminal(view).is_some() || win::has_program(ws, view);
             let is_enter = matches!(input, Input::Key(key) if key.code == Code::Enter);
             let runs_program = is_enter && ws.focus.is_some_and(has_program);

@@ -60,7 +60,8 @@ impl Router {
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
         let hint = awaited::hint(ws, &self.bindings);
         let mut line = status::line(ws, &self.notices, warning, progress, hint, is_block);
-        let (marked, mode) = (attention::summary(ws), self.bindings.mode(ws));
+        let marked = attention::summary(ws);
+        let mode = self.bindings.mode(ws);
         for state in mode
             .as_deref()
             .into_iter()

@@ -5,7 +5,6 @@ use apex_core::ids::ViewId;
 
 use super::Router;
 use crate::app::commands::running::{Goal, Interest, Row};
-use crate::app::editor;
 use crate::app::events::Effect;
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::gate::Target;
@@ -15,10 +14,10 @@ use crate::app::input::task::Task;
 use crate::app::overlay::dialog;
 use crate::app::overlay::trust::Question;
 use crate::app::sync::pending;
-use crate::app::terminal;
 use crate::app::tools::{self, questions};
 use crate::app::windows::panes;
 use crate::app::workspace::Workspace;
+use crate::app::{editor, terminal};
 use crate::input::Edit;
 
 impl Router {

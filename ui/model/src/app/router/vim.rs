@@ -4,14 +4,14 @@ use apex_core::editing::vi::motion;
 use apex_core::editing::word::is_word;
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::ViewId;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 
 use super::Router;
 use crate::app::failure::{Failure, Result};
 use crate::app::input::bindings::Keyboard;
 use crate::app::input::intent::Intent;
-use crate::app::input::queue::Paste;
-use crate::app::input::queue::Step;
+use crate::app::input::queue::{Paste, Step};
 use crate::app::input::task::Task;
 use crate::app::overlay::assist::Used;
 use crate::app::overlay::prompt::Prompt;
@@ -114,8 +114,9 @@ impl Router {
     }
 
     fn route_word(&mut self, ws: &mut Workspace, word: Word) -> Result {
-        let (view, is_idle) = (ws.command_view(), self.vim.is_idle());
-        let kind = ws.text(view).map(|(_, buffer, _)| buffer.kind());
+        let view = ws.command_view();
+        let is_idle = self.vim.is_idle();
+        let kind = ws.buffer(view).map(Buffer::kind);
         let is_copying = copy::is_active(ws);
         let tools = &self.bindings.tools;
         let is_form = || tools.in_place_of_saving(ws, view).is_some();
@@ -126,8 +127,8 @@ impl Router {
                 return self.play(ws, vec![Step::Repeat([step].into(), count)]);
             }
             Word::Search(way) => {
-                let (from, is_shown) =
-                    (self.vim.cursor(ws).unwrap_or(0), !self.macros.is_playing());
+                let from = self.vim.cursor(ws).unwrap_or(0);
+                let is_shown = !self.macros.is_playing();
                 return self
                     .overlays
                     .search
@@ -332,12 +333,7 @@ impl Router {
 
     /// Performs the action with this name, or else runs a command of apex or a tool.
     pub(super) fn run_named(&mut self, ws: &mut Workspace, name: &str) -> Result {
-        let action = self
-            .bindings
-            .keymap
-            .actions()
-            .iter()
-            .find(|it| it.name == name);
+        let action = self.bindings.keymap.action(name);
         if let Some(input) = action.map(|it| it.input.clone()) {
             return self.press(ws, &input);
         }

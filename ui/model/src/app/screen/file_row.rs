@@ -29,7 +29,7 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
         tabs, positions, ..
     } = &ws.geometry.panes.catalog;
     let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
-    let current = ws.focus.and_then(ViewId::window).and_then(buffer);
+    let current = ws.focused_window().and_then(buffer);
     let active = ws.geometry.panes.active().and_then(buffer);
     let position = |buffer: Option<BufferId>| positions.get(&buffer?).copied();
     let anchor = position(current).or_else(|| position(active)).unwrap_or(0);

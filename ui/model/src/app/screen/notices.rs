@@ -124,9 +124,8 @@ impl Notices {
             && window_of_buffer(ws.node(), buffer).is_some()
         {
             let text: String = self.all.values().map(Notice::line).collect();
-            if let Err(error) = rewriting::set_scratch_text(ws.node_mut(), buffer, &text) {
-                ws.error(&error);
-            }
+            let result = rewriting::set_scratch_text(ws.node_mut(), buffer, &text);
+            ws.check(result);
         }
     }
 }

@@ -55,7 +55,8 @@ impl Outlines {
         let mut decor = Decor::new(store, id, buffer.version());
         let is_current = |outline: &&Outline| outline.revision == node.revision(id);
         if let Some(outline) = self.views.get(&view).filter(is_current) {
-            (decor.hidden, decor.revision) = (outline.closed.hidden(), outline.changed_at);
+            decor.hidden = outline.closed.hidden();
+            decor.revision = outline.changed_at;
             if outline.top.start == origin {
                 decor.skip = outline.top.skip;
             }

@@ -24,15 +24,14 @@ pub struct Region {
 }
 
 pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
-    let columns = ws.geometry.visible.columns.iter();
-    let windows = columns.flat_map(|column| &column.windows);
+    let windows = ws.geometry.visible.windows();
     let shown = windows.filter(|window| window.body.height > 0 && ws.session.is_attached());
     shown
         .filter_map(|window| {
             let view = ViewId::Body(window.id);
             Some(Region {
                 window: window.id,
-                name: ws.text(view)?.1.name().to_owned(),
+                name: ws.buffer(view)?.name().to_owned(),
                 body: window.body,
                 text: ws.geometry.text_area(view)?,
                 is_focused: ws.focus == Some(view),

@@ -96,18 +96,14 @@ impl Renderer {
 }
 
 fn decors(ws: &Workspace) -> BTreeMap<ViewId, Decor<'_>> {
-    let views = ws.geometry.visible_windows().map(ViewId::Body);
+    let views = ws.geometry.visible_bodies();
     let views = views.filter(|_| ws.session.client.node().is_some());
     views.map(|view| (view, ws.decor(view))).collect()
 }
 
 /// Returns the selections of the visible bodies and the focused view, where there are several.
 fn multiple_selections(ws: &Workspace) -> BTreeMap<ViewId, Selections> {
-    let views = ws
-        .geometry
-        .visible_windows()
-        .map(ViewId::Body)
-        .chain(ws.focus);
+    let views = ws.geometry.visible_bodies().chain(ws.focus);
     let views = views.filter(|_| ws.session.is_attached());
     let all = views.map(|view| (view, ws.selections(view)));
     all.filter(|(_, selections)| selections.len() > 1).collect()

@@ -197,12 +197,8 @@ fn annotation_status(ws: &Workspace) -> Option<Status> {
     Some(plain(line.to_owned()))
 }
 
-pub(crate) fn has_running_commands(ws: &Workspace) -> bool {
-    !running_commands(ws).is_empty()
-}
-
 /// Returns the names of the running commands, separated by spaces.
-fn running_commands(ws: &Workspace) -> String {
+pub(crate) fn running_commands(ws: &Workspace) -> String {
     let state = ws.state();
     let running = state.meta().processes.iter();
     // Programs in terminals have windows that show them.

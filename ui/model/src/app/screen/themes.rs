@@ -3,15 +3,10 @@
 use std::sync::Arc;
 
 use apex_config::settings::THEME;
-use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::RequestId;
-use apex_core::model::entry::MetaOp;
 use apex_core::model::records;
-use apex_core::protocol::v2::ClientMessage;
-use apex_core::text::name;
 
 use crate::app::failure::{Result, fail};
-use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::theme::scheme::Scheme;
 use crate::theme::{self, Files, Surroundings, Theme, ThemeError, rgb};
@@ -123,17 +118,6 @@ impl Themes {
         Ok(())
     }
 
-    /// Completes the argument of `Theme`, if that is the command in a line.
-    pub(crate) fn complete(&self, line: &str) -> Option<Intent> {
-        let (start, typed) = name::last_word(line);
-        if kind_of(line[..start].trim()) != Kind::Themes {
-            return None;
-        }
-        let names = self.list().into_iter().map(|(name, _)| name);
-        let candidates = names.filter(|name| name.starts_with(&typed)).collect();
-        Some(Intent::Suggest { typed, candidates })
-    }
-
     /// Returns the only theme that the terminal can show, if it has few colours.
     fn required(&self) -> Option<&'static str> {
         self.surroundings?.depth.required_theme()
@@ -171,13 +155,8 @@ fn store(ws: &mut Workspace, key: &str, value: &str) -> Option<RequestId> {
     if ws.session.setting(key) == Some(value) {
         return None;
     }
-    let op = MetaOp::Setting {
-        key: key.into(),
-        value: Some(value.into()),
-    };
-    let id = ws
-        .session
-        .request(|request| ClientMessage::MetaRequest { request, op });
+    let op = records::Setting::new(key, Some(value.into())).into();
+    let id = ws.session.change_meta(op);
     if key == THEME {
         ws.session.checked.insert(id);
     }

@@ -3,8 +3,7 @@
 
 use apex_core::ids::{AttachmentId, BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
-use apex_core::model::records::{AWAITED, Setting, UNSAVED_BEFORE_WAIT};
-use apex_core::protocol::v2::ClientMessage;
+use apex_core::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
 
 use crate::app::events::Exit;
 use crate::app::failure::{Result, miss};
@@ -63,7 +62,7 @@ impl Awaited {
         } else if self.requested != Some(own) && !ws.awaited.is_empty() {
             self.requested = Some(own);
             let listing = record.set(ws.awaited.iter().copied().collect());
-            write(ws, listing);
+            ws.session.change_meta(listing.into());
         }
     }
 
@@ -105,7 +104,7 @@ pub(crate) fn failure(ws: &Workspace) -> Option<String> {
 pub(crate) fn abort(ws: &mut Workspace, buffer: BufferId) {
     ws.is_aborted |= ws.awaited.contains(&buffer);
     for waiter in waiters(ws, buffer).collect::<Vec<_>>() {
-        write(ws, AWAITED.at(waiter).clear());
+        ws.session.change_meta(AWAITED.at(waiter).clear().into());
     }
 }
 
@@ -150,7 +149,7 @@ pub(crate) fn hint(ws: &Workspace, bindings: &Bindings) -> Option<String> {
 
 /// Returns the focused window's buffer, if a program waits for it.
 pub(crate) fn focused(ws: &Workspace) -> Option<BufferId> {
-    let body = ViewId::Body(ws.focus?.window()?);
+    let body = ViewId::Body(ws.focused_window()?);
     ws.state().buffer_of(body).filter(|id| is_awaited(ws, *id))
 }
 
@@ -158,12 +157,6 @@ pub(crate) fn focused(ws: &Workspace) -> Option<BufferId> {
 pub(crate) fn fail(ws: &mut Workspace) {
     ws.is_aborted = true;
     ws.leave("");
-}
-
-fn write(ws: &mut Workspace, setting: Setting) {
-    let op = setting.into();
-    ws.session
-        .request(|request| ClientMessage::MetaRequest { request, op });
 }
 
 fn waiters(ws: &Workspace, buffer: BufferId) -> impl Iterator<Item = AttachmentId> {

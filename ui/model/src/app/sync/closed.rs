@@ -9,6 +9,8 @@ use apex_core::replica::windows::{self, Placement};
 use apex_core::replica::{buffers, private};
 use apex_core::text::edit;
 
+use crate::view::metrics::text_of;
+
 #[derive(Debug)]
 pub(super) struct Closed {
     id: BufferId,
@@ -129,6 +131,7 @@ impl Closed {
     }
 
     fn restore_tag(&self, node: &mut Node, old: WindowId, new: WindowId) -> Result<(), NodeError> {
+        let tag_of = |state, window| text_of(state, ViewId::Tag(window));
         let tags = tag_of(&self.before, old).zip(tag_of(node.state(), new));
         let Some(((_, wanted), (id, tag))) = tags else {
             return Ok(());
@@ -144,9 +147,4 @@ impl Closed {
         }
         buffers::select(node, ViewId::Tag(new), dot)
     }
-}
-
-fn tag_of(state: &State, window: WindowId) -> Option<(BufferId, &Buffer)> {
-    let id = state.window(window)?.tag;
-    Some((id, state.buffer(id)?))
 }

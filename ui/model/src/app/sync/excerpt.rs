@@ -24,15 +24,11 @@ impl Excerpt {
         let ClientMessage::Hello(hello) = ws.session.client.hello() else {
             return None;
         };
-        let (id, session) = (ws.session.client.next_request(), hello.session.clone());
+        let id = ws.session.client.next_request();
+        let session = hello.session.clone();
         self.requested = Some((id, hello));
-        Some((
-            id,
-            Request::Excerpt {
-                session,
-                rows: ws.geometry.size.height,
-            },
-        ))
+        let rows = ws.geometry.size.height;
+        Some((id, Request::Excerpt { session, rows }))
     }
 
     /// Returns whether the message was the reply. Without an excerpt, the UI simply waits.

@@ -6,10 +6,8 @@ use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
-use super::awaited;
-use super::pending;
-use super::private_edits;
 use super::recovery::Recovery;
+use super::{awaited, pending, private_edits};
 use crate::app::failure::{Result, fail};
 use crate::app::input::gate::Gate;
 use crate::app::workspace::Workspace;
@@ -57,7 +55,9 @@ impl ExitGuard {
         if !ws.awaited.is_empty() && losses(ws, engine, recovery).is_empty() {
             return exit_waiting(ws, engine);
         }
-        let (mut names, mut count, mut is_new) = (Vec::new(), 0, false);
+        let mut names = Vec::new();
+        let mut count = 0;
+        let mut is_new = false;
         for (id, buffer) in ws
             .state()
             .buffers()
@@ -199,7 +199,8 @@ pub(crate) fn report(
     if !ws.session.is_attached() {
         return held;
     }
-    let (mut lines, typed) = (Vec::new(), pending::text(ws));
+    let mut lines = Vec::new();
+    let typed = pending::text(ws);
     if !typed.is_empty() {
         lines.push(format!("typed but not yet applied:\n{typed}"));
     }

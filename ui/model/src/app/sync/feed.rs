@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use apex_core::exec::Engine;
-use apex_core::ids::{RequestId, Shard, ViewId};
+use apex_core::ids::{RequestId, Shard};
 use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::Request;
@@ -56,17 +56,13 @@ impl Feed {
             return;
         }
         let state = ws.state();
-        let bodies = ws.geometry.visible_windows().map(ViewId::Body);
+        let bodies = ws.geometry.visible_bodies();
         let wanted: BTreeSet<Shard> = bodies
             .filter(|view| ws.geometry.text_area(*view).is_some_and(|it| it.height > 0))
             .filter_map(|view| Some(state.shard_of(state.buffer_of(view)?)))
             .chain(engine.awaited_shards())
             .collect();
-        let mut send = |it| {
-            ws.session
-                .extensions
-                .push((RequestId::default(), Request::Feed(it)));
-        };
+        let mut send = |it| ws.session.tell(Request::Feed(it));
         if wanted != self.wanted {
             self.wanted.clone_from(&wanted);
             send(FeedRequest::Want(wanted));

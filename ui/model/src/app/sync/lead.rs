@@ -1,6 +1,6 @@
 //! Keeps the daemon informed of where this UI's user is, so that the lead and the leases follow.
 
-use apex_core::ids::{RequestId, Shard};
+use apex_core::ids::Shard;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::replica::sharing;
 
@@ -23,7 +23,8 @@ impl Lead {
     /// Logs this UI's focus when it gets the lead, and requests the lead while it is awaited.
     pub(crate) fn update(&mut self, ws: &mut Workspace, is_starting: bool) {
         let client = &mut ws.session.client;
-        let (is_leading, is_sharing) = (client.is_leading(), client.is_sharing());
+        let is_leading = client.is_leading();
+        let is_sharing = client.is_sharing();
         // A watcher that has taken over stays a full UI.
         ws.session.is_watcher &= !is_sharing;
         let lease = ws.awaited_lease.as_slice();
@@ -49,8 +50,7 @@ impl Lead {
         let has_others = |ws: &Workspace| sharing::uis(ws.state()).nth(1).is_some();
         if is_due && ws.session.is_attached() && has_others(ws) && ws.session.client.is_sharing() {
             let buffer = ws.focus.and_then(|view| ws.state().buffer_of(view));
-            let request = (RequestId::default(), Request::Active(buffer));
-            ws.session.extensions.push(request);
+            ws.session.tell(Request::Active(buffer));
         }
     }
 }

@@ -95,14 +95,15 @@ pub(crate) fn admit_command(
     ws: &mut Workspace,
     mut invocation: Invocation,
 ) -> Result<Option<Invocation>> {
-    if is_command(ws, &invocation, Kind::Exit) {
+    if kind(ws, &invocation) == Kind::Exit {
         return admit_exit(ws, invocation);
     }
     // The engine defers such a save until the edits before it have arrived.
     if ws.session.is_offline() && kind(ws, &invocation).saves() {
         return Ok(Some(invocation));
     }
-    let Some(source) = ordered_view(ws, &invocation) else {
+    let may_wait = kind(ws, &invocation) != Kind::Interrupt;
+    let Some(source) = tools::view_of(&invocation).filter(|_| may_wait) else {
         return Ok(Some(invocation));
     };
     let view = ws.window_for(source).map_or(source, ViewId::Body);
@@ -121,8 +122,9 @@ pub(crate) fn admit_command(
 /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A second
 /// Exit does not wait.
 fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Result<Option<Invocation>> {
-    let may_wait =
-        ws.session.client.can_lead() && !ws.session.is_offline() && !has_command(ws, Kind::Exit);
+    let is_exit = |task: &Task| matches!(task, Task::Command(it, _) if kind(ws, it) == Kind::Exit);
+    let is_repeated = ws.pending.tasks().any(|(_, task)| is_exit(task));
+    let may_wait = ws.session.client.can_lead() && !ws.session.is_offline() && !is_repeated;
     let Some(view) = command_views(ws).last().filter(|_| may_wait) else {
         return Ok(Some(invocation));
     };
@@ -139,12 +141,6 @@ fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Result<Option<Invoc
 pub(crate) fn push(ws: &mut Workspace, view: ViewId, task: Task) -> Result {
     ws.pending.push(&ws.session.client, view, task);
     take_result(ws)
-}
-
-/// Returns whether a command of this kind is queued.
-fn has_command(ws: &Workspace, kind: Kind) -> bool {
-    let is_wanted = |task: &Task| matches!(task, Task::Command(it, _) if is_command(ws, it, kind));
-    ws.pending.tasks().any(|(_, task)| is_wanted(task))
 }
 
 /// Returns whether a queued command could change where later keys go.
@@ -245,38 +241,16 @@ pub(crate) fn texts(ws: &Workspace) -> HeldTexts {
     texts
 }
 
-pub(crate) fn is_command(ws: &Workspace, invocation: &Invocation, wanted: Kind) -> bool {
-    kind(ws, invocation) == wanted
-}
-
 pub(crate) fn kind(ws: &Workspace, invocation: &Invocation) -> Kind {
     let kind = match invocation {
         Invocation::Command { text, .. } => text.split_whitespace().next().map(kind_of),
-        Invocation::Execute { view, at, .. } => ws.text(*view).map(|(_, buffer, _)| {
+        Invocation::Execute { view, at, .. } => ws.buffer(*view).map(|buffer| {
             let text = buffer.text();
             kind_of(&text.slice(word_at(text, at.q0.min(text.len()))))
         }),
         _ => None,
     };
     kind.unwrap_or_default()
-}
-
-/// Returns the view of an invocation that must stay in order with typing. Kill never waits.
-fn ordered_view(ws: &Workspace, invocation: &Invocation) -> Option<ViewId> {
-    match invocation {
-        _ if is_command(ws, invocation, Kind::Interrupt) => None,
-        Invocation::Command { view, .. }
-        | Invocation::NoShell { view, .. }
-        | Invocation::Execute { view, .. }
-        | Invocation::Look { view, .. }
-        | Invocation::LookBack { view, .. }
-        | Invocation::Search { view, .. }
-        | Invocation::Shell { view, .. }
-        | Invocation::ReadLines { view, .. }
-        | Invocation::Reload { view }
-        | Invocation::Tool { view, .. } => Some(*view),
-        _ => None,
-    }
 }
 
 /// Returns the view and span of the text that an invocation points at.

@@ -21,7 +21,7 @@ pub(crate) fn awaited_in(ws: &Workspace, view: ViewId) -> Option<BufferId> {
 
 /// Paints a notice over each such file, which would otherwise look empty.
 pub(crate) fn paint(ws: &Workspace, grid: &mut Rc<Grid>) {
-    for view in ws.geometry.visible_windows().map(ViewId::Body) {
+    for view in ws.geometry.visible_bodies() {
         if let Some(id) = awaited_in(ws, view)
             && let Some(area) = ws.geometry.text_area(view).filter(|it| it.height > 0)
         {
@@ -48,10 +48,7 @@ impl BareTerminals {
     pub(crate) fn before(ws: &Workspace, message: &ServerMessage) -> Self {
         if !matches!(
             message,
-            ServerMessage::Reply {
-                request: DELIVERY,
-                ..
-            }
+            ServerMessage::Reply { request, .. } if *request == DELIVERY
         ) {
             return Self(Vec::new());
         }

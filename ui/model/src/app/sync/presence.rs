@@ -129,7 +129,7 @@ pub(crate) fn detail(ws: &Workspace, other: &Participant) -> String {
 /// Returns the short name of the window that another UI is in.
 fn place(ws: &Workspace, other: &Participant) -> Option<String> {
     let window = other.position.window?;
-    let (_, buffer, _) = ws.text(ViewId::Body(window))?;
+    let buffer = ws.buffer(ViewId::Body(window))?;
     let name = || match last_component(buffer.name()) {
         "" => "(unnamed)".into(),
         name => name.into(),

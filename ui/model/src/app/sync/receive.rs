@@ -18,7 +18,8 @@ pub(crate) fn receive(ws: &mut Workspace, mut message: ServerMessage) -> Vec<Cli
     let is_following =
         ws.session.is_watcher && ws.focus == leaders_focus(ws) && ws.peers.following.is_none();
     let bare = BareTerminals::before(ws, &message);
-    let (client, outbox) = (&mut ws.session.client, &mut ws.session.outbox);
+    let client = &mut ws.session.client;
+    let outbox = &mut ws.session.outbox;
     let events = ws.pending.views.receive(client, ws.focus, message, outbox);
     ws.pending.update(client, ws.now);
     bare.after(ws);

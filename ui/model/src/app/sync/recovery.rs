@@ -6,7 +6,7 @@ use apex_core::ids::{BufferId, Incarnation, NoticeId, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::state::State;
-use apex_core::protocol::v2::{ClientMessage, ErrorCode, ServerMessage};
+use apex_core::protocol::v2::{ErrorCode, ServerMessage};
 use apex_core::replica::client::ClientEvent;
 use apex_core::replica::node::marks::Divergence;
 use apex_core::replica::{private, windows};
@@ -141,13 +141,7 @@ impl Recovery {
         if ws.session.client.is_recovering() {
             return;
         }
-        let restored = self.sole_copies.restore(ws.node_mut());
-        if let Some(view) = restored.focus {
-            ws.set_focus(view);
-        }
-        if let Some(message) = restored.message {
-            ws.report(message.into());
-        }
+        self.sole_copies.restore(ws);
         self.newer.retain_mut(|newer| {
             newer.compare(ws.state());
             !newer.missing.is_empty()
@@ -186,14 +180,12 @@ impl Recovery {
             "this UI went out of sync (a bug in apex) and reloaded the daemon's state; {end}"
         );
         // The daemon assigns the id.
-        let op = MetaOp::Notify {
+        ws.session.change_meta(MetaOp::Notify {
             notice: NoticeId::new(0),
             owner: ws.node().attachment(),
             level: WARNING_LEVEL,
             text,
-        };
-        ws.session
-            .request(|request| ClientMessage::MetaRequest { request, op });
+        });
     }
 }
 
@@ -222,23 +214,17 @@ fn clear_closed_notice(ws: &mut Workspace, name: &str) {
     let notices = ws.state().meta().notices.iter();
     let stale = notices.filter(|(_, notice)| notice.text == text);
     for notice in stale.map(|(id, _)| *id).collect::<Vec<NoticeId>>() {
-        let op = MetaOp::NotifyClear(notice);
-        ws.session
-            .request(|request| ClientMessage::MetaRequest { request, op });
+        ws.session.change_meta(MetaOp::NotifyClear(notice));
     }
 }
 
-fn recover_lines(
-    ws: &mut Workspace,
-    Newer {
-        id, copy, missing, ..
-    }: &Newer,
-) {
+fn recover_lines(ws: &mut Workspace, newer: &Newer) {
+    let Newer { id, copy, .. } = newer;
     let current = ws
         .state()
         .buffer(*id)
         .map_or_else(String::new, |now| now.text().to_string());
-    let lines = missing_lines(missing, &current);
+    let lines = missing_lines(&newer.missing, &current);
     if lines.is_empty() {
         return;
     }

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use apex_core::ids::{AttachmentId, BufferId, Millis, RequestId, SERVER, Shard, TermId};
+use apex_core::model::entry::MetaOp;
 use apex_core::model::records::{RETURNED_AS, SUCCESSOR};
 use apex_core::protocol::v2::extension::Request;
-use apex_core::protocol::v2::{ClientMessage, Hello, Takeover};
+use apex_core::protocol::v2::{ClientMessage, Hello, Query, Takeover};
 use apex_core::replica::client::Client;
 use apex_core::replica::node::Node;
 use apex_core::replica::sharing;
@@ -53,7 +54,7 @@ impl Session {
             let is_known = record.get(self.node().state().meta()) == Some(present);
             if earlier != present && !is_known && self.client.is_sharing() {
                 let op = record.set(present).into();
-                self.request(|request| ClientMessage::MetaRequest { request, op });
+                self.change_meta(op);
             }
         }
     }
@@ -137,6 +138,31 @@ impl Session {
         let id = self.client.next_request();
         self.send(message(id));
         id
+    }
+
+    /// Asks the daemon to append an op to the metalog.
+    pub(crate) fn change_meta(&mut self, op: MetaOp) -> RequestId {
+        self.request(|request| ClientMessage::MetaRequest { request, op })
+    }
+
+    pub(crate) fn query(&mut self, query: Query) -> RequestId {
+        self.request(|request| ClientMessage::Query {
+            request,
+            session: None,
+            query,
+        })
+    }
+
+    /// Queues an extension request, and returns the id of its replies.
+    pub(crate) fn ask(&mut self, request: Request) -> RequestId {
+        let id = self.client.next_request();
+        self.extensions.push((id, request));
+        id
+    }
+
+    /// Queues an extension request that has no reply.
+    pub(crate) fn tell(&mut self, request: Request) {
+        self.extensions.push((RequestId::default(), request));
     }
 
     /// Sends input to a terminal, now or after the next reconnect.

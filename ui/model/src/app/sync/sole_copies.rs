@@ -17,6 +17,8 @@ use apex_core::replica::windows::{self, Placement};
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Span, Text, diff};
 
+use crate::app::workspace::Workspace;
+
 /// The most characters in one entry.
 const PIECE_COUNT_MAX: usize = limits::PIECE_LEN_MAX / 4;
 
@@ -30,14 +32,6 @@ pub(super) struct SoleCopies {
     homeless: Vec<Buffer>,
     /// Whether the user deleted the session, and with it the unsaved text.
     is_discarded: bool,
-}
-
-/// What the UI must show after copies were put back.
-#[derive(Debug, Default)]
-pub(super) struct Restored {
-    pub(super) message: Option<String>,
-    /// The view that replaces the one that had the keyboard focus.
-    pub(super) focus: Option<ViewId>,
 }
 
 impl SoleCopies {
@@ -77,9 +71,9 @@ impl SoleCopies {
     }
 
     /// Puts back the copies whose buffers this UI leads.
-    pub(super) fn restore(&mut self, node: &mut Node) -> Restored {
-        let mut restored = Restored::default();
+    pub(super) fn restore(&mut self, ws: &mut Workspace) {
         for (id, copy) in std::mem::take(&mut self.waiting) {
+            let node = ws.node_mut();
             let state = node.state();
             let named = || state.buffer_named(copy.name());
             let named = || named().filter(|_| !copy.name().is_empty());
@@ -92,10 +86,10 @@ impl SoleCopies {
                 self.waiting.push((id, copy));
                 continue;
             }
-            restored.message = Some(match put_back(node, target, &copy) {
+            let message: String = match put_back(node, target, &copy) {
                 Ok(Some(view)) => {
                     if self.focused == Some(id) {
-                        restored.focus = Some(view);
+                        ws.set_focus(view);
                     }
                     "damaged journal: this UI restored your text (F3: Notices)".into()
                 }
@@ -104,9 +98,9 @@ impl SoleCopies {
                     self.homeless.push(copy);
                     format!("cannot restore a buffer: {error}; it is saved to a file when you exit")
                 }
-            });
+            };
+            ws.report(message.into());
         }
-        restored
     }
 
     /// Returns the copies that were not put back.
@@ -162,16 +156,12 @@ fn put_back(
 fn replace(node: &mut Node, id: BufferId, splices: Vec<Splice>) -> Result<(), NodeError> {
     let group = Some(node.new_group());
     for step in edit::steps(splices).into_iter().filter(|it| !it.is_empty()) {
-        let splices = step.into();
-        let dot = None;
-        node.append_buffer(
-            id,
-            BufferOp::Edit {
-                splices,
-                group,
-                dot,
-            },
-        )?;
+        let op = BufferOp::Edit {
+            splices: step.into(),
+            group,
+            dot: None,
+        };
+        node.append_buffer(id, op)?;
     }
     Ok(())
 }

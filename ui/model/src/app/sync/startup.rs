@@ -103,9 +103,8 @@ impl Startup {
             let focus = self
                 .shown_focus
                 .filter(|view| ws.focus == Some(*view) && home.replaces.is_none());
-            if let Err(error) = show_home(ws, buffer, home.replaces) {
-                ws.error(&error);
-            }
+            let result = show_home(ws, buffer, home.replaces);
+            ws.check(result);
             if let Some(focus) = focus {
                 ws.set_focus(focus);
             }
@@ -139,19 +138,18 @@ impl Startup {
 
     /// Stores the working directory, and asks the daemon for its project.
     fn record_directory(&mut self, ws: &mut Workspace, path: String) {
-        if let Err(error) = windows::set_user_directory(ws.node_mut(), &path) {
-            ws.error(&error);
-        }
+        let result = windows::set_user_directory(ws.node_mut(), &path);
+        ws.check(result);
         if path != "/" && ws.session.client.daemon_features().has(Feature::Extensions) {
-            let id = ws.session.client.next_request();
             let request = Request::Shell(ShellRequest::Project(path.clone()));
-            ws.session.extensions.push((id, request));
+            let id = ws.session.ask(request);
             self.project = Some((id, path));
         }
     }
 
     fn choose_listing(&mut self, ws: &mut Workspace, path: String) {
-        let (files, replaces) = (&self.opening.files, fresh_window(ws.node(), &path));
+        let files = &self.opening.files;
+        let replaces = fresh_window(ws.node(), &path);
         let listing = only_listing(ws);
         let is_listed =
             |path: &str| listing.is_some_and(|(_, name)| name == path.trim_end_matches('/'));
@@ -204,10 +202,7 @@ impl Startup {
     pub(crate) fn try_finish(&mut self, ws: &mut Workspace, gate: &mut Gate, keymap: &Keymap) {
         let is_leading = ws.session.client.can_lead();
         if let Some(window) = self.unwanted.take_if(|_| self.has_shown)
-            && ws
-                .focus
-                .and_then(ViewId::window)
-                .is_some_and(|focus| focus != window)
+            && ws.focused_window().is_some_and(|focus| focus != window)
             && windows::close_window(ws.node_mut(), window).is_ok()
         {
             ws.refresh();
@@ -273,10 +268,8 @@ impl Part for Startup {
 fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
     let mut windows = ws.state().windows();
     let (window, _) = windows.next().filter(|_| windows.next().is_none())?;
-    let (body, tag) = (
-        ws.text(ViewId::Body(window))?.1,
-        ws.text(ViewId::Tag(window))?.1,
-    );
+    let body = ws.buffer(ViewId::Body(window))?;
+    let tag = ws.buffer(ViewId::Tag(window))?;
     let is_edited = body.undo_group().is_some() || tag.undo_group().is_some();
     (body.kind() == BufferKind::Directory && !is_edited)
         .then(|| (window, body.name().trim_end_matches('/')))
@@ -347,9 +340,10 @@ pub fn fresh_window(node: &Node, directory: &str) -> Option<WindowId> {
     let before = (SERVER.next().raw()..node.attachment().raw()).map(AttachmentId::new);
     let is_first = before.into_iter().all(|id| is_tool(&id));
     let mut windows = node.state().windows().map(|(id, _)| id);
-    let (Some(only), None, true) = (windows.next(), windows.next(), is_first) else {
+    let only = windows.next()?;
+    if !is_first || windows.next().is_some() {
         return None;
-    };
+    }
     let buffer = node.state().buffer_of(ViewId::Body(only))?;
     let buffer = node.state().buffer(buffer)?;
     let is_other = buffer.name().trim_end_matches('/') != directory.trim_end_matches('/');

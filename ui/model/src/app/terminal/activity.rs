@@ -35,9 +35,7 @@ impl Activities {
         self.typists.retain(|id, _| state.term(*id).is_some());
         self.notifications.retain(|id, _| state.term(*id).is_some());
         if self.subscription.is_none() && !session.is_offline() && state.terms().next().is_some() {
-            let id = session.client.next_request();
-            self.subscription = Some(id);
-            session.extensions.push((id, Request::WatchTerminals));
+            self.subscription = Some(session.ask(Request::WatchTerminals));
         }
     }
 

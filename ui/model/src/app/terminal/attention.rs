@@ -90,7 +90,8 @@ pub(crate) fn summary(ws: &Workspace) -> Option<String> {
     }
     let mut marked = alerts(ws);
     let (window, alert) = marked.next()?;
-    let ((mark, verb), title) = (describe(alert), title(ws, window)?);
+    let (mark, verb) = describe(alert);
+    let title = title(ws, window)?;
     Some(match marked.count() {
         0 => format!("{mark} {title} {verb}"),
         count => format!("{mark} {title} {verb}, +{count}"),
@@ -99,7 +100,7 @@ pub(crate) fn summary(ws: &Workspace) -> Option<String> {
 
 /// Clears the mark of the focused terminal.
 pub(super) fn look(ws: &mut Workspace) {
-    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    let body = ws.focused_body();
     let Some((id, term)) = body.and_then(|view| ws.terminal(view)) else {
         return;
     };
@@ -110,9 +111,8 @@ pub(super) fn look(ws: &mut Workspace) {
     ws.activities.notifications.remove(&id);
     for window in windows {
         let op = SEEN_ALERTS.set(alerts).into();
-        if let Err(error) = ws.node_mut().append_window(window, op) {
-            ws.error(&error);
-        }
+        let result = ws.node_mut().append_window(window, op).map(drop);
+        ws.check(result);
     }
 }
 

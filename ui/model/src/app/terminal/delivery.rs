@@ -162,18 +162,13 @@ impl Delivery {
     pub(crate) fn on_disconnect(&mut self) {
         self.direct.on_disconnect();
         self.confirm_at = None;
-        for (term, stream) in std::mem::take(&mut self.streams) {
+        for (term, mut stream) in std::mem::take(&mut self.streams) {
             if self.transport == Transport::Plain && stream.sent_len > 0 {
                 self.stop(term, "the connection dropped");
             } else {
-                self.streams.insert(
-                    term,
-                    Stream {
-                        sent_len: 0,
-                        awaited_len: None,
-                        ..stream
-                    },
-                );
+                stream.sent_len = 0;
+                stream.awaited_len = None;
+                self.streams.insert(term, stream);
             }
         }
     }

@@ -163,7 +163,7 @@ impl Echo {
         self.screen = (top(term), term.columns);
         self.start = (self.screen.0 + u64::from(row), column);
         self.rest = cells(term, row.into(), 1).split_off(column.min(term.columns).into());
-        trim(&mut self.rest);
+        while self.rest.pop_if(|c| *c == ' ').is_some() {}
     }
 
     fn has_room(&self, edit: Edit) -> bool {
@@ -211,7 +211,8 @@ impl Echo {
         // A long input costs more each time, but its end is what is edited.
         let (rows, column) = self.place(self.echoed.cursor);
         if self.edits.is_empty() && rows > ROW_COUNT_MAX && column > 0 {
-            (self.echoed, self.typed) = (Input::default(), Input::default());
+            self.echoed = Input::default();
+            self.typed = Input::default();
             self.begin(term);
         }
         self.draw();
@@ -237,7 +238,8 @@ impl Echo {
 
     /// Returns the input that the program shows, and how many of the edits made it so.
     fn done(&self, seen: &Seen) -> Option<(Input, usize)> {
-        let (mut echoed, mut count) = (self.echoed.clone(), 0);
+        let mut echoed = self.echoed.clone();
+        let mut count = 0;
         let mut is_found = self.is_shown(&echoed, seen);
         for edit in &self.edits {
             let mut next = echoed.clone();
@@ -247,7 +249,9 @@ impl Echo {
             if is_found && !is_next {
                 break;
             }
-            (echoed, count, is_found) = (next, count + 1, is_next);
+            echoed = next;
+            count += 1;
+            is_found = is_next;
         }
         is_found.then_some((echoed, count))
     }
@@ -325,8 +329,10 @@ impl Echo {
     /// Expects nothing any more.
     pub(super) fn forget(&mut self) {
         self.edits.clear();
-        (self.echoed, self.typed) = (Input::default(), Input::default());
-        (self.is_echoing, self.is_ended) = (false, false);
+        self.echoed = Input::default();
+        self.typed = Input::default();
+        self.is_echoing = false;
+        self.is_ended = false;
         self.draw();
     }
 
@@ -363,15 +369,6 @@ fn cells(term: &Term, first: usize, count: usize) -> Vec<char> {
         cells.resize(end, ' ');
     }
     cells
-}
-
-/// Takes blank cells away at the end.
-fn trim(cells: &mut Vec<char>) {
-    let len = cells
-        .iter()
-        .rposition(|c| *c != ' ')
-        .map_or(0, |last| last + 1);
-    cells.truncate(len);
 }
 
 #[cfg(test)]

@@ -41,11 +41,7 @@ pub(super) fn aim(
 /// Returns whether a visible program has asked for all motion.
 pub(super) fn wants_motion(ws: &Workspace) -> bool {
     let has_rows = |view: &ViewId| ws.geometry.text_area(*view).is_some_and(|it| it.height > 0);
-    let mut views = ws
-        .geometry
-        .visible_windows()
-        .map(ViewId::Body)
-        .filter(has_rows);
+    let mut views = ws.geometry.visible_bodies().filter(has_rows);
     views.any(|view| receiver(ws, view).is_some_and(|(_, term)| term.has(mode::MOTION)))
 }
 

@@ -27,7 +27,8 @@ impl Outer {
         if !ws.session.is_attached() {
             return effects;
         }
-        let (title, tracks_motion) = (title(ws), mouse::wants_motion(ws));
+        let title = title(ws);
+        let tracks_motion = mouse::wants_motion(ws);
         if title != self.title {
             effects.push(Effect::Title(title.clone()));
         }
@@ -55,7 +56,7 @@ fn title(ws: &Workspace) -> Option<String> {
     let state = ws.state();
     let mark = attention::marks(ws).next();
     let window = ws.window_for(ws.command_view()).and_then(|window| {
-        let name = || Some(last_component(ws.text(ViewId::Body(window))?.1.name()).to_owned());
+        let name = || Some(last_component(ws.buffer(ViewId::Body(window))?.name()).to_owned());
         attention::title(ws, window).or_else(name)
     });
     let project = ws

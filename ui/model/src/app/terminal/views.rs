@@ -45,7 +45,8 @@ impl TerminalViews {
             });
             has_rung |= term.bells > known.bells && ws.activities.is_addressed(&ws.session, id);
             let dropped = term.gone().saturating_sub(known.dropped);
-            (known.dropped, known.bells) = (term.gone(), term.bells);
+            known.dropped = term.gone();
+            known.bells = term.bells;
             let shift = |q: u64| q.saturating_sub(dropped);
             for view in state.windows_of(id.text()).map(ViewId::Body) {
                 let local = ws.pending.views.local().get(&view);
@@ -154,7 +155,8 @@ fn first_column(ws: &Workspace, view: ViewId, term: &Term) -> u16 {
         return 0;
     };
     let column = if ws.copying == Some(view) {
-        let (text, head) = (term.text().text(), ws.selections(view).primary().head);
+        let text = term.text().text();
+        let head = ws.selections(view).primary().head;
         let flow = ws.flow(view).map(|(flow, _)| flow.scrolled_to(0));
         flow.map(|flow| flow.row_of(text, head).column_of(head))
     } else {

@@ -118,10 +118,7 @@ fn request(ws: &mut Workspace, window: WindowId, text: &str) -> Result<RequestId
         text: text.to_owned(),
     }
     .encode();
-    let id = ws.session.client.next_request();
-    ws.session
-        .extensions
-        .push((id, Request::WindowInput { window, bytes }));
+    let id = ws.session.ask(Request::WindowInput { window, bytes });
     ws.session.checked.insert(id);
     Ok(id)
 }

@@ -216,9 +216,10 @@ fn follow_tracks_a_ui_across_files_and_scrolling_until_the_user_moves() {
 fn follow_completes_names_and_offers_a_list() {
     let mut room = Room::new("one |two\n", 2);
     assert_eq!(room.world.status(0), "[ui2, ui3 in f]");
-    let completed = sync::presence::follow::complete(&room.world.uis[1].app.ws, "Follow u");
-    let (typed, candidates) = ("u".into(), vec!["ui1".into(), "ui3".into()]);
-    assert_eq!(completed, Some(Intent::Suggest { typed, candidates }));
+    room.act(1, "key F8\ntype Follow u\nkey Tab\nkey Tab");
+    let screen = room.screen(1);
+    assert_eq!(screen.lines().next(), Some(" Follow ui   ui1 ui3"));
+    room.act(1, "key Esc");
     room.run(1, "Follow bob");
     assert!(
         room.world

@@ -120,9 +120,7 @@ fn update_questions(ws: &mut Workspace, name: &str, text: &str, rows_max: usize)
         (Some(window), true) => windows::close_window(ws.node_mut(), window).map(drop),
         (_, false) => show_questions(ws, name, text, rows_max),
     };
-    if let Err(error) = asked {
-        ws.error(&error);
-    }
+    ws.check(asked);
 }
 
 fn show_questions(

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::ids::{Millis, Version, ViewId};
+use apex_core::model::buffer::Buffer;
 use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::{Span, Text};
@@ -64,7 +65,7 @@ impl Rows {
             self.clicks.clear();
         }
         if let Input::Mouse(mouse) = input
-            && matches!(mouse.kind, MouseKind::Down(_))
+            && mouse.is_press()
             && ws.session.is_attached()
             && self.clicks.len() < CLICK_COUNT_MAX
         {
@@ -127,7 +128,7 @@ impl Rows {
 impl Part for Rows {
     /// Scrolls the visible panels after their rows, current row or size have changed.
     fn settle(&mut self, ws: &mut Workspace) {
-        let views = ws.geometry.visible_windows().map(ViewId::Body);
+        let views = ws.geometry.visible_bodies();
         let panels = views.filter(|view| ws.state().dock_of(*view).is_some());
         // Scrolling would stop a watcher from following the leader.
         let own = panels.filter(|view| ws.leads_text(*view) || ws.is_local(*view));
@@ -283,7 +284,7 @@ fn follow(ws: &mut Workspace, view: ViewId, before: Option<&Shown>) -> Option<Sh
 }
 
 fn text(ws: &Workspace, view: ViewId) -> Option<&Text> {
-    ws.text(view).map(|(_, buffer, _)| buffer.text())
+    ws.buffer(view).map(Buffer::text)
 }
 
 fn current(ws: &Workspace, view: ViewId) -> Option<(&Text, u64)> {

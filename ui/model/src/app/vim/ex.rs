@@ -19,7 +19,7 @@ use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::window;
 use crate::app::editor::search::vim::split;
-use crate::app::failure::{Failure, Result};
+use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
@@ -136,11 +136,10 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
         return Err(NOT_ARRIVED.into());
     }
     let mut range = call::resolve(scene, &line.range)?;
-    let (cx, work) = (scene.cx()?, find(&line));
-    let (current, end) = (
-        number(cx.text(), cx.selections().primary().head) + 1,
-        last(cx.text()) + 1,
-    );
+    let cx = scene.cx()?;
+    let work = find(&line);
+    let current = number(cx.text(), cx.selections().primary().head) + 1;
+    let end = last(cx.text()) + 1;
     let (first, last) = range.unwrap_or((current, current));
     if line.command.is_empty() {
         return range.map_or(Ok(Next::Nothing), |_| {
@@ -148,9 +147,9 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
         });
     }
     if last > end {
-        return Err(Failure::Miss(format!(
+        return miss(format!(
             "the range is outside the text, which has {end} lines"
-        )));
+        ));
     }
     let mut first = first.saturating_sub(1);
     let mut last = last.saturating_sub(1);
@@ -240,11 +239,13 @@ fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> R
             Err(format!("name a command, as in g/old/d; {VIM_PRINT_ADVICE}").into())
         }
         ("d" | "delete", argument @ ("" | "_")) if is_plain => {
-            (call.lines, call.argument) = (selected, argument);
+            call.lines = selected;
+            call.argument = argument;
             lines::delete(scene, call)
         }
         ("s" | "substitute", _) if is_plain && !substitute::has_count(line.rest) => {
-            (call.lines, call.argument) = (selected, line.rest.trim_start());
+            call.lines = selected;
+            call.argument = line.rest.trim_start();
             substitute::run(scene, call)
         }
         _ if matches!(find(&line), Some(Edit(_) | Other(_))) => {

@@ -40,11 +40,7 @@ pub(super) fn enter(scene: &mut Scene<'_>, entrance: Entrance, command: &Command
         Entrance::Line(_) => each(&|q| lines::indent_end(text, lines::number(text, q))),
         Entrance::FirstColumn => each(&|q| lines::around(text, q).q0),
         Entrance::Last => {
-            let last = scene
-                .memory
-                .marks
-                .get(scene.ws, scene.view, marks::LAST_INSERT)
-                .ok();
+            let last = scene.marked(marks::LAST_INSERT).ok();
             each(&|q| last.unwrap_or(q))
         }
         Entrance::NewLine(Side::After) => {
@@ -54,7 +50,7 @@ pub(super) fn enter(scene: &mut Scene<'_>, entrance: Entrance, command: &Command
     };
     let is_file = |it: &Buffer| it.kind() == BufferKind::File;
     let is_filling = text.is_empty() && scene.ws.text(scene.view).is_some_and(|it| is_file(it.1));
-    scene.apply(cx.selections().clone(), plan)?;
+    scene.edit(plan)?;
     scene.memory.filling = is_filling.then_some(scene.view);
     let insertion = begin(scene, command.clone(), command.count);
     insertion.has_own_line = matches!(entrance, Entrance::NewLine(_));
@@ -87,7 +83,8 @@ pub(super) fn resume<'a>(scene: &'a mut Scene<'_>, is_replacing: bool) -> &'a mu
         Entrance::Character(Side::Before)
     };
     let insertion = begin(scene, Act::Insert(entrance).into(), None);
-    (insertion.is_resumed, insertion.overwritten) = (true, is_replacing.then(Vec::new));
+    insertion.is_resumed = true;
+    insertion.overwritten = is_replacing.then(Vec::new);
     insertion
 }
 
@@ -95,10 +92,8 @@ pub(super) fn resume<'a>(scene: &'a mut Scene<'_>, is_replacing: bool) -> &'a mu
 fn resume_after_command(scene: &mut Scene<'_>, line_end: Option<u64>) -> Result {
     let cx = scene.cx()?;
     let cursors = cx.selections().transform(|it| {
-        let (line, next) = (
-            lines::number(cx.text(), it.head),
-            lines::after_character(&cx, it.head),
-        );
+        let line = lines::number(cx.text(), it.head);
+        let next = lines::after_character(&cx, it.head);
         let wants_end = Some(line) == line_end || it.goal == Some(END_OF_LINE);
         let is_last = next == lines::content(cx.text(), line).q1;
         Selection::cursor(if wants_end && is_last { next } else { it.head })
@@ -147,13 +142,12 @@ fn inserting(text: String) -> Next {
 
 /// Returns the character in the cursor's column of the next or the previous line.
 fn neighbour(cx: &Context<'_>, way: Way) -> Option<String> {
-    let (text, q) = (cx.text(), cx.selections().primary().head);
+    let text = cx.text();
+    let q = cx.selections().primary().head;
     let line = lines::number(text, q).checked_add_signed(way.signed(1));
     let line = line.filter(|line| *line <= lines::last(text))?;
-    let (at, end) = (
-        lines::at_column(cx, line, lines::column(cx, q)),
-        lines::content(text, line).q1,
-    );
+    let at = lines::at_column(cx, line, lines::column(cx, q));
+    let end = lines::content(text, line).q1;
     (at < end).then(|| text.slice(Span::new(at, lines::after_character(cx, at))))
 }
 
@@ -175,10 +169,7 @@ fn end_last_line(scene: &mut Scene<'_>) -> Result {
         Span::at(end),
         "\n",
     )];
-    scene.apply(
-        cx.selections().clone(),
-        Plan::new(splices, cx.selections().clone()),
-    )
+    scene.edit(Plan::new(splices, cx.selections().clone()))
 }
 
 fn end(scene: &mut Scene<'_>, typing: Typing) -> Result<Next> {
@@ -212,7 +203,8 @@ fn end(scene: &mut Scene<'_>, typing: Typing) -> Result<Next> {
         drop(end_last_line(scene));
     }
     let cx = scene.cx()?;
-    let (head, text) = (cx.selections().primary().head, cx.text());
+    let head = cx.selections().primary().head;
+    let text = cx.text();
     let mut cursors = cx.selections().transform(|it| match typing {
         Typing::End => {
             Selection::cursor(lines::before(&cx, it.head).max(lines::around(text, it.head).q0))
@@ -272,27 +264,24 @@ fn remove_indentation(scene: &mut Scene<'_>) -> Result {
         (is_blank && it.head == line.q1 && !line.is_empty()).then(|| Splice::new(line, ""))
     });
     let plan = Plan::following(blank.collect(), cx.selections());
-    scene.apply(cx.selections().clone(), plan)
+    scene.edit(plan)
 }
 
 /// Erases back to the start of a word or of the line's text, but first to where the typing began.
 fn erase(scene: &mut Scene<'_>, typing: Typing) -> Result {
     let start = scene.state.insertion().and_then(|it| it.start.clone());
-    let (start, cx) = (start.map(|it| it.get(scene.ws.node())), scene.cx()?);
+    let start = start.map(|it| it.get(scene.ws.node()));
+    let cx = scene.cx()?;
     let text = cx.text();
     let erased = cx.selections().transform(|it| {
-        let (q, line) = (it.head, text.line_content(it.head));
+        let q = it.head;
+        let line = text.line_content(it.head);
         let indent_end = lines::indent_end(text, lines::number(text, q));
         let to = match typing {
             _ if !it.is_empty() => return it,
             _ if q == line.q0 => lines::before(&cx, q),
-            Typing::EraseLine => {
-                if indent_end < q {
-                    indent_end
-                } else {
-                    line.q0
-                }
-            }
+            Typing::EraseLine if indent_end < q => indent_end,
+            Typing::EraseLine => line.q0,
             _ => motion::PREVIOUS_WORD
                 .land(&cx, it, Request::new(None, Purpose::Select))
                 .at
@@ -308,7 +297,7 @@ fn erase(scene: &mut Scene<'_>, typing: Typing) -> Result {
         &cx.clone().with_selections(erased),
         typing::Extent::Selection,
     );
-    scene.apply(cx.selections().clone(), plan)
+    scene.edit(plan)
 }
 
 fn overwrite(scene: &mut Scene<'_>, new: char) -> Result {
@@ -328,11 +317,8 @@ fn overwrite(scene: &mut Scene<'_>, new: char) -> Result {
             Plan::following(splices.collect(), &heads(&cx))
         }
     };
-    scene.apply(cx.selections().clone(), plan)?;
-    let stack = scene
-        .state
-        .insertion()
-        .and_then(|it| it.overwritten.as_mut());
+    scene.edit(plan)?;
+    let stack = scene.state.overwritten();
     stack.ok_or(Failure::Evident)?.push(overwritten);
     Ok(())
 }
@@ -343,10 +329,7 @@ fn heads(cx: &Context<'_>) -> Selections {
 
 /// Moves left, and brings back what the last key has overwritten.
 fn restore(scene: &mut Scene<'_>) -> Result {
-    let old = scene
-        .state
-        .insertion()
-        .and_then(|it| it.overwritten.as_mut()?.pop());
+    let old = scene.state.overwritten().and_then(Vec::pop);
     let cx = scene.cx()?;
     let typed = heads(&cx).transform(|it| Selection::new(it.head, lines::before(&cx, it.head)));
     let splices = typed
@@ -357,5 +340,5 @@ fn restore(scene: &mut Scene<'_>) -> Result {
     let cursors = typed
         .transform(|it| Selection::cursor(it.head))
         .map(&splices, Bias::Left);
-    scene.apply(cx.selections().clone(), Plan::new(splices, cursors))
+    scene.edit(Plan::new(splices, cursors))
 }

@@ -6,7 +6,7 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 
 use super::spot::Spot;
-use crate::app::failure::{Failure, Result};
+use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;
 
 /// The place before the last jump.
@@ -41,10 +41,10 @@ impl Marks {
     pub(super) fn get(&self, ws: &Workspace, view: ViewId, name: char) -> Result<u64> {
         match self.0.get(&key(ws, view, name)) {
             _ if self.elsewhere(ws, view, name).is_some() => {
-                Err(Failure::Miss(format!("the mark {name} is in another file")))
+                miss(format!("the mark {name} is in another file"))
             }
             Some(mark) => Ok(mark.at.get(ws)),
-            None => Err(Failure::Miss(format!("the mark {name} is not set"))),
+            None => miss(format!("the mark {name} is not set")),
         }
     }
 

@@ -157,6 +157,11 @@ impl State {
         }
     }
 
+    /// Returns the shape of the selection in Visual mode.
+    pub(super) fn shape(&self) -> Option<Shape> {
+        self.visual().map(|it| it.shape)
+    }
+
     pub(super) const fn insertion(&mut self) -> Option<&mut Insertion> {
         match self {
             Self::Insert(insertion) => Some(insertion),
@@ -164,14 +169,13 @@ impl State {
         }
     }
 
+    /// Returns the text that Replace mode has overwritten.
+    pub(super) fn overwritten(&mut self) -> Option<&mut Vec<Vec<String>>> {
+        self.insertion()?.overwritten.as_mut()
+    }
+
     pub(super) const fn is_replace(&self) -> bool {
-        matches!(
-            self,
-            Self::Insert(Insertion {
-                overwritten: Some(_),
-                ..
-            })
-        )
+        matches!(self, Self::Insert(it) if it.overwritten.is_some())
     }
 
     pub(super) const fn is_insert(&self) -> bool {

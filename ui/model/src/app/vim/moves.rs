@@ -8,11 +8,11 @@ use apex_core::editing::vi::region::{Reach, Region};
 use apex_core::editing::{Context, Selection, Selections};
 use apex_core::text::Span;
 
-use super::marks;
 use super::scene::{Next, Scene, context};
-use super::window;
+use super::{marks, window};
 use crate::app::editor;
 use crate::app::failure::{Failure, Result};
+use crate::app::input::intent::opening;
 use crate::app::input::queue::Step;
 use crate::input;
 use crate::input::vim::command::{Command, Move, Textual, Way};
@@ -22,7 +22,7 @@ pub(super) fn go(scene: &mut Scene<'_>, to: Move, command: &Command) -> Result<N
     if let (Move::ToMark(_), Some(name)) = (to, command.character)
         && let Some((path, q)) = scene.memory.marks.elsewhere(scene.ws, scene.view, name)
     {
-        return Ok(Next::Play(vec![Step::open(path, format!("#{q}"))]));
+        return Ok(Next::Play(vec![Step::Run(opening(path, format!("#{q}")))]));
     }
     if let Move::SearchWord { way, .. } = to
         && let Some(visual) = scene.state.visual()
@@ -35,20 +35,14 @@ pub(super) fn go(scene: &mut Scene<'_>, to: Move, command: &Command) -> Result<N
         scene.go(Span::at(span.q0).into());
         return go(scene, Move::SearchAgain(Way::Forward), command);
     }
-    let (is_visual, from) = (
-        scene.state.visual().is_some(),
-        scene.cx()?.selections().clone(),
-    );
-    let landings = land(
-        scene,
-        to,
-        command,
-        if is_visual {
-            Purpose::Select
-        } else {
-            Purpose::Move
-        },
-    )?;
+    let is_visual = scene.state.visual().is_some();
+    let from = scene.cx()?.selections().clone();
+    let purpose = if is_visual {
+        Purpose::Select
+    } else {
+        Purpose::Move
+    };
+    let landings = land(scene, to, command, purpose)?;
     let has_failed = landings.iter().all(|it| it.has_failed);
     if to.is_jump() && !has_failed {
         scene.mark([marks::PREVIOUS], [from.primary().head]);
@@ -86,16 +80,15 @@ pub(super) fn land(
         }
         Move::FindAgain(way) => {
             let (motion, character) = scene.memory.last_find.ok_or(Failure::Evident)?;
-            (request.character, request.is_repeat) = (Some(character), true);
+            request.character = Some(character);
+            request.is_repeat = true;
             let reversed = motion.reversed_find().filter(|_| way == Way::Back);
             by_motion(scene, reversed.unwrap_or(motion), request)
         }
         Move::ToMark(shape) => {
             let name = command.character.unwrap_or(marks::PREVIOUS);
-            let (q, cx) = (
-                scene.memory.marks.get(scene.ws, scene.view, name)?,
-                scene.cx()?,
-            );
+            let q = scene.marked(name)?;
+            let cx = scene.cx()?;
             Ok(match shape {
                 Shape::Lines => to_line(&cx, lines::number(cx.text(), q)),
                 _ => vec![
@@ -121,7 +114,8 @@ pub(super) fn land(
         Move::Scroll(way, distance) => {
             let from = scene.cursor()?;
             let q = window::scroll(scene.ws, scene.view, from, (way, distance, command.count));
-            let (q, cx) = (q.ok_or(Failure::Evident)?, scene.cx()?);
+            let q = q.ok_or(Failure::Evident)?;
+            let cx = scene.cx()?;
             let stay = |it: &Selection| with_goal(it.head, it.goal, Reach::Lines);
             Ok(match q == from || cx.selections().len() > 1 {
                 true => cx.selections().iter().map(stay).collect(),
@@ -165,10 +159,8 @@ fn by_motion(scene: &Scene<'_>, motion: Motion, request: Request) -> Result<Vec<
     let land = |from: &Selection| {
         let mut request = request;
         if let Some(way) = way {
-            let (line, steps) = (
-                lines::number(cx.text(), from.head),
-                request.count.unwrap_or(1),
-            );
+            let line = lines::number(cx.text(), from.head);
+            let steps = request.count.unwrap_or(1);
             let count = window::lines_in_steps((scene.ws, scene.view), &cx, line, (way, steps));
             if count == 0 {
                 let mut landing = with_goal(from.head, from.goal, Reach::Lines);
@@ -183,10 +175,8 @@ fn by_motion(scene: &Scene<'_>, motion: Motion, request: Request) -> Result<Vec<
 }
 
 fn by_rows(scene: &Scene<'_>, way: Way, count: u64, purpose: Purpose) -> Result<Vec<Landing>> {
-    let (cx, flow) = (
-        scene.cx()?,
-        scene.ws.flow(scene.view).ok_or(Failure::Evident)?,
-    );
+    let cx = scene.cx()?;
+    let flow = scene.ws.flow(scene.view).ok_or(Failure::Evident)?;
     // An operator stops before the last character of a shorter row.
     let purpose = match purpose {
         Purpose::Select => purpose,
@@ -223,7 +213,8 @@ fn search(
     purpose: Purpose,
 ) -> Result<Vec<Landing>> {
     let cx = context(scene.ws, scene.view, scene.state)?;
-    let (primary, mut found) = (cx.selections().primary(), Vec::new());
+    let primary = cx.selections().primary();
+    let mut found = Vec::new();
     for from in cx.selections().iter() {
         let q = start.filter(|_| *from == primary).unwrap_or(from.head);
         found.push(
@@ -236,7 +227,8 @@ fn search(
     let landings = found
         .iter()
         .map(|it| Landing::new(placed(&cx, it.q0, purpose), Reach::Exclusive));
-    let (landings, own) = (landings.collect(), found[cx.selections().primary_index()]);
+    let landings = landings.collect();
+    let own = found[cx.selections().primary_index()];
     if !scene.is_playing {
         scene
             .search
@@ -279,11 +271,10 @@ pub(super) fn extents(scene: &Scene<'_>, object: Textual, count: u64) -> Result<
 
 /// Selects an object in Visual mode.
 pub(super) fn select(scene: &mut Scene<'_>, object: Textual, count: u64) -> Result {
-    let (found, cx) = (extents(scene, object, count)?, scene.cx()?);
-    let (index, old) = (
-        cx.selections().primary_index(),
-        scene.state.visual().map(|it| it.shape),
-    );
+    let found = extents(scene, object, count)?;
+    let cx = scene.cx()?;
+    let index = cx.selections().primary_index();
+    let old = scene.state.shape();
     let words = [object::WORD, object::BIG_WORD];
     let is_word = matches!(object, Textual::Inner(it) | Textual::Around(it) if words.contains(&it));
     let shape = match found[index].reach {

@@ -55,9 +55,11 @@ pub(super) fn run(
 
 pub(super) fn yank(scene: &mut Scene<'_>, regions: &Regions, register: Option<char>) -> Result {
     let cx = scene.cx()?;
-    let (clip, starts) = (operator::copy(&cx, regions), regions.starts(&cx));
+    let clip = operator::copy(&cx, regions);
+    let starts = regions.starts(&cx);
     let spans = regions[0].spans(&cx);
-    let (first, end) = (spans[0].q0, spans[spans.len() - 1].q1);
+    let first = spans[0].q0;
+    let end = spans[spans.len() - 1].q1;
     let last = lines::before(&cx, end).max(first);
     scene.store(register, clip, Cause::Yank);
     scene.mark(marks::CHANGED, [first, last]);
@@ -90,7 +92,8 @@ fn begin_typing(
     regions: &Regions,
     command: Command,
 ) -> Result {
-    let (cx, shape) = (scene.cx()?, regions[0].shape());
+    let cx = scene.cx()?;
+    let shape = regions[0].shape();
     let mut afterwards = if shape == Shape::Block || shape == Shape::Lines && regions.len() == 1 {
         Afterwards::First
     } else {
@@ -113,28 +116,23 @@ fn begin_typing(
     };
     let has_own_line = operator == Operator::Change && shape == Shape::Lines;
     let insertion = insert::begin(scene, command, count);
-    (insertion.afterwards, insertion.has_own_line) = (afterwards, has_own_line);
+    insertion.afterwards = afterwards;
+    insertion.has_own_line = has_own_line;
     Ok(())
 }
 
 /// Returns the plan that puts cursors beside the regions. Lines get one each.
 fn open(cx: &Context<'_>, regions: &Regions, side: Side) -> Plan {
     let text = cx.text();
+    let end = |line| lines::content(text, line).q1;
     let cursors = |region: &Region| match (region.shape(), side) {
         (Shape::Lines, Side::Before) => region
             .lines()
             .map(|it| lines::indent_end(text, it))
             .collect(),
-        (Shape::Lines, _) => region
-            .lines()
-            .map(|it| lines::content(text, it).q1)
-            .collect(),
+        (Shape::Lines, _) => region.lines().map(end).collect(),
         (_, Side::Before) => vec![region.start()],
-        _ => vec![
-            region.spans(cx)[0]
-                .q1
-                .min(lines::content(text, *region.lines().end()).q1),
-        ],
+        _ => vec![region.spans(cx)[0].q1.min(end(*region.lines().end()))],
     };
     match &regions[..] {
         [block] if block.shape() == Shape::Block => operator::open_block(cx, block, side),
@@ -153,10 +151,8 @@ fn change_as_step(
     command: &Command,
 ) -> Result {
     let version = |scene: &Scene<'_>| scene.ws.text(scene.view).map(|it| it.1.version());
-    let (before, result) = (
-        version(scene),
-        change(scene, (operator, target), regions, command),
-    );
+    let before = version(scene);
+    let result = change(scene, (operator, target), regions, command);
     if result.is_err() && target == Target::Selection {
         scene.go(regions.starts(&scene.cx()?));
     }
@@ -178,7 +174,8 @@ fn change(
     regions: &Regions,
     command: &Command,
 ) -> Result {
-    let (cx, count) = (scene.cx()?, command.count.unwrap_or(1));
+    let cx = scene.cx()?;
+    let count = command.count.unwrap_or(1);
     let is_selection = matches!(target, Target::Selection | Target::Size(_));
     let advances = target == Target::Characters;
     let plan = match operator {

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use apex_core::editing::clip::{Clip, Shape};
 
 use super::registers::Registers;
-use crate::app::failure::Result;
+use crate::app::failure::{Result, fail};
 use crate::app::input::macros::STEP_COUNT_MAX;
 use crate::app::input::queue::Step;
 use crate::input::vim::notation;
@@ -69,7 +69,9 @@ impl Recorder {
             return Ok(());
         };
         if steps.len() > STEP_COUNT_MAX {
-            return Err(format!("not recorded: a macro has at most {STEP_COUNT_MAX} keys").into());
+            return fail(format!(
+                "not recorded: a macro has at most {STEP_COUNT_MAX} keys"
+            ));
         }
         steps.pop();
         let keys = steps.iter().flat_map(|step| match step {

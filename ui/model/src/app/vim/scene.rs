@@ -18,7 +18,7 @@ use super::undo::EmptySteps;
 use crate::app::editor::Editor;
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::editor::search::Search;
-use crate::app::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::queue::Step;
 use crate::app::windows::geometry::catalog::is_help;
@@ -192,11 +192,12 @@ impl<'a> Scene<'a> {
 
     /// Ends Visual mode, if that is the mode, and leaves the cursors at the heads.
     pub(super) fn leave_visual(&mut self) -> Result {
-        let Some(shape) = self.state.visual().map(|it| it.shape) else {
+        let Some(shape) = self.state.shape() else {
             return Ok(());
         };
         let cx = self.cx()?;
-        let (ends, primary) = (cx.selections(), cx.selections().primary());
+        let ends = cx.selections();
+        let primary = cx.selections().primary();
         let heads = ends.transform(|it| Selection::cursor(lines::on_character(&cx, it.head)));
         self.remember_selection(shape, primary);
         *self.state = State::Normal;
@@ -220,26 +221,26 @@ impl<'a> Scene<'a> {
         }
     }
 
+    /// Returns the position of a mark in this buffer.
+    pub(super) fn marked(&self, name: char) -> Result<u64> {
+        self.memory.marks.get(self.ws, self.view, name)
+    }
+
     /// Fails in a view whose text the user cannot change.
     pub(super) fn check_writable(&self) -> Result {
         let is_text = matches!(self.view, ViewId::Body(_)) && self.ws.terminal(self.view).is_none();
         match is_text && !is_panel(self.ws, self.view) {
             true => Ok(()),
-            false => Err(Failure::Miss("this window is read-only".into())),
+            false => miss("this window is read-only"),
         }
     }
 
     /// Applies a plan. Undo returns the cursors to `before`.
     pub(super) fn apply(&mut self, before: Selections, plan: Plan) -> Result {
         self.check_writable()?;
-        let changed = plan
-            .splices
-            .first()
-            .zip(plan.splices.last())
-            .map(|(first, last)| {
-                let (old_len, start) = (self.ws.end_of(self.view), first.at.q0);
-                (start, old_len - last.at.q1)
-            });
+        let ends = plan.splices.first().zip(plan.splices.last());
+        let old_len = self.ws.end_of(self.view);
+        let changed = ends.map(|(first, last)| (first.at.q0, old_len - last.at.q1));
         self.editor.commit(self.ws, self.view, before, plan)?;
         if let Some((start, rest)) = changed {
             let last = (self.ws.end_of(self.view) - rest)
@@ -249,6 +250,11 @@ impl<'a> Scene<'a> {
             self.mark([marks::LAST_CHANGE], [start]);
         }
         Ok(())
+    }
+
+    /// Applies a plan. Undo restores the current selections.
+    pub(super) fn edit(&mut self, plan: Plan) -> Result {
+        self.apply(self.cx()?.selections().clone(), plan)
     }
 
     /// Returns the contents of a register.

@@ -12,7 +12,8 @@ use crate::app::failure::{Failure, Result};
 
 /// Selects `count` characters or lines, changes the selection's shape, or leaves the mode.
 pub(super) fn toggle(scene: &mut Scene<'_>, shape: Shape, count: u64) -> Result {
-    let (cx, old) = (scene.cx()?, scene.state.visual().map(|it| it.shape));
+    let cx = scene.cx()?;
+    let old = scene.state.shape();
     if old == Some(shape) {
         return scene.leave_visual();
     }
@@ -36,9 +37,9 @@ pub(super) fn reselect(scene: &mut Scene<'_>) -> Result {
     let last = scene.memory.last_visual.filter(|it| it.view == scene.view);
     let last =
         last.ok_or_else(|| Failure::Miss("nothing has been selected in this window".into()))?;
-    let [start, end] =
-        marks::SELECTED.map(|name| scene.memory.marks.get(scene.ws, scene.view, name));
-    let (start, end) = (start?, end?);
+    let [start, end] = marks::SELECTED.map(|name| scene.marked(name));
+    let start = start?;
+    let end = end?;
     scene.leave_visual()?;
     let span = Span::new(start.min(end), start.max(end));
     scene.select(
@@ -50,7 +51,8 @@ pub(super) fn reselect(scene: &mut Scene<'_>) -> Result {
 
 /// Swaps the ends of each selection, or in a block only their columns if `keeps_lines`.
 pub(super) fn swap_ends(scene: &mut Scene<'_>, keeps_lines: bool) -> Result {
-    let (cx, visual) = (scene.cx()?, scene.state.visual().ok_or(Failure::Evident)?);
+    let cx = scene.cx()?;
+    let visual = scene.state.visual().ok_or(Failure::Evident)?;
     let with_column_of =
         |q, other| lines::at_column(&cx, lines::number(cx.text(), q), lines::column(&cx, other));
     let ends = cx

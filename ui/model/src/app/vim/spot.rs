@@ -70,7 +70,8 @@ impl Spot {
             };
             return;
         };
-        let (old, revision) = (self.character.last_known().q0, self.character.revision());
+        let old = self.character.last_known().q0;
+        let revision = self.character.revision();
         self.character.update(ws.node());
         if self.character.revision() == revision {
             return;
@@ -78,7 +79,8 @@ impl Spot {
         if let Some(q) = self.in_moved_line(ws, revision, old) {
             return self.move_to(ws, q);
         }
-        let (character, successor) = (self.character.get(ws.node()), self.successor.get(ws.node()));
+        let character = self.character.get(ws.node());
+        let successor = self.successor.get(ws.node());
         let first = || lines::number(text, successor.q0);
         let (depth, column) = match &self.origin {
             Origin::Present(_) if !character.is_empty() => return self.move_to(ws, character.q0),

@@ -68,7 +68,8 @@ fn find(
         } else {
             Purpose::Operate
         };
-        let (landings, cx) = (moves::land(scene, to, command, purpose)?, scene.cx()?);
+        let landings = moves::land(scene, to, command, purpose)?;
+        let cx = scene.cx()?;
         let found = cx
             .selections()
             .iter()
@@ -95,10 +96,7 @@ fn find(
                 });
         return Ok(found.collect());
     }
-    let shape = scene
-        .state
-        .visual()
-        .map_or(Shape::Characters, |it| it.shape);
+    let shape = scene.state.shape().unwrap_or(Shape::Characters);
     let region = |from: &Selection| match target {
         Target::Lines => whole_lines(scene, &cx, *from, operator, count),
         Target::Characters => characters(&cx, from.head, count, operator == Operator::Overwrite),
@@ -166,13 +164,8 @@ fn characters(cx: &Context<'_>, from: u64, count: u64, is_exact: bool) -> Option
     let end = |count| match count {
         0 => from,
         _ => {
-            motion::RIGHT
-                .land(
-                    cx,
-                    Selection::cursor(from),
-                    Request::new(Some(count), Purpose::Operate),
-                )
-                .at
+            let request = Request::new(Some(count), Purpose::Operate);
+            motion::RIGHT.land(cx, Selection::cursor(from), request).at
         }
     };
     let span = Span::new(from, end(count));
@@ -182,7 +175,8 @@ fn characters(cx: &Context<'_>, from: u64, count: u64, is_exact: bool) -> Option
 
 /// Returns the size of a selection, for `.` to act on as much text.
 pub(super) fn size_of(cx: &Context<'_>, ends: Selection, region: &Region) -> Size {
-    let (span, height) = (ends.span(), region.lines().count() as u64 - 1);
+    let span = ends.span();
+    let height = region.lines().count() as u64 - 1;
     let width = match region.shape() {
         Shape::Block => region.width(),
         _ if ends.goal == Some(END_OF_LINE) => END_OF_LINE,
@@ -197,7 +191,8 @@ pub(super) fn size_of(cx: &Context<'_>, ends: Selection, region: &Region) -> Siz
 }
 
 fn sized(cx: &Context<'_>, from: u64, size: Size) -> Region {
-    let (line, left) = (lines::number(cx.text(), from), lines::column(cx, from));
+    let line = lines::number(cx.text(), from);
+    let left = lines::column(cx, from);
     if size.shape == Shape::Block {
         return Region::block(cx, line..=line + size.height, left, size.width);
     }

@@ -12,7 +12,8 @@ use crate::input::vim::command::{Distance, Edge, Way};
 /// Returns the starts of the rows that the cursor can be on without causing a scroll.
 pub(super) fn rows(ws: &Workspace, view: ViewId) -> Option<Vec<u64>> {
     let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
-    let (text, mut starts) = (buffer.text(), Vec::new());
+    let text = buffer.text();
+    let mut starts = Vec::new();
     let top = flow.top(text, shown.origin);
     flow.for_screen_rows(text, top, height, &mut |row, line| {
         starts.push(line.is_none().then_some(row.start));
@@ -43,7 +44,7 @@ fn margin(ws: &Workspace, view: ViewId, height: u16) -> u16 {
 
 /// Returns the line that is `count` from an edge of the window, starting at 1.
 pub(super) fn line_at(ws: &Workspace, view: ViewId, edge: Edge, count: u64) -> Option<u64> {
-    let text = ws.text(view)?.1.text();
+    let text = ws.buffer(view)?.text();
     let mut numbers: Vec<u64> = rows(ws, view)?
         .iter()
         .map(|q| lines::number(text, *q))
@@ -66,7 +67,8 @@ pub(super) fn scroll(
     (way, distance, count): (Way, Distance, Option<u64>),
 ) -> Option<u64> {
     let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
-    let (text, page) = (buffer.text(), u64::from(height));
+    let text = buffer.text();
+    let page = u64::from(height);
     let rows_moved = way.signed(match distance {
         Distance::Row => count.unwrap_or(1),
         Distance::HalfPage => count.unwrap_or(page / 2).max(1),
@@ -81,7 +83,8 @@ pub(super) fn scroll(
     if distance == Distance::Row || way == Way::Back || shows_end.is_none() {
         scroll::scroll_rows(ws, view, rows_moved);
     }
-    let (rows, text) = (rows(ws, view)?, ws.text(view)?.1.text());
+    let rows = rows(ws, view)?;
+    let text = ws.buffer(view)?.text();
     let Some((first, last)) = rows.first().zip(rows.last()) else {
         return Some(carried);
     };
@@ -92,11 +95,9 @@ pub(super) fn scroll(
 /// Scrolls the row of `q` to an edge, as far as the scroll margin allows.
 pub(super) fn align(ws: &mut Workspace, view: ViewId, q: u64, edge: Edge) -> Option<()> {
     let ((flow, height), (_, buffer, _)) = ws.flow(view).zip(ws.text(view))?;
-    let (text, margin, last) = (
-        buffer.text(),
-        margin(ws, view, height),
-        height.saturating_sub(1),
-    );
+    let text = buffer.text();
+    let margin = margin(ws, view, height);
+    let last = height.saturating_sub(1);
     let above = match edge {
         Edge::Top => margin,
         Edge::Middle => last / 2,
@@ -140,7 +141,9 @@ pub(super) fn lines_in_steps(
     from: u64,
     (way, count): (Way, u64),
 ) -> u64 {
-    let (text, decor, mut line) = (cx.text(), ws.decor(view), from);
+    let text = cx.text();
+    let decor = ws.decor(view);
+    let mut line = from;
     if decor.hidden.is_empty() {
         return count;
     }

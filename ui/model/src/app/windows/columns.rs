@@ -8,43 +8,32 @@ use super::weights::{CELL_WEIGHT, change_layout, set_heights, set_weights, weigh
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::{Button, Direction};
-use crate::layout::FULL_WEIGHT;
+use crate::layout::{ColumnArea, FULL_WEIGHT};
 
 /// The fewest rows by which a window grows, as in acme.
 const GROW_ROWS_MIN: u16 = 5;
 
 /// Returns the column index and screen row of the focused view.
-fn place_of_focus(ws: &Workspace) -> (usize, u16) {
-    match ws.focus {
-        Some(ViewId::Tag(id) | ViewId::Body(id)) => ws
-            .geometry
-            .screen
-            .window(id)
-            .map_or((0, 0), |(c, _, area)| (c, area.area.y)),
-        Some(ViewId::Column(id)) => (
-            ws.geometry
-                .screen
-                .columns
-                .iter()
-                .position(|c| c.id == id)
-                .unwrap_or(0),
-            0,
-        ),
-        Some(ViewId::Top) | None => (0, 0),
+fn place_of_focus(ws: &Workspace) -> Option<(usize, u16)> {
+    let screen = &ws.geometry.screen;
+    if let ViewId::Column(id) = ws.focus? {
+        return Some((screen.columns.iter().position(|it| it.id == id)?, 0));
     }
+    let (column, _, window) = screen.window(ws.focused_window()?)?;
+    Some((column, window.area.y))
 }
 
 pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) {
-    let (column, row) = place_of_focus(ws);
+    let (column, row) = place_of_focus(ws).unwrap_or_default();
     let columns = &ws.geometry.screen.columns;
     if columns.is_empty() {
         return;
     }
     let count = columns.len();
-    let (column, is_next) = match direction {
-        Direction::Left => ((column + count - 1) % count, false),
-        Direction::Right => ((column + 1) % count, false),
-        Direction::Up | Direction::Down => (column, true),
+    let column = match direction {
+        Direction::Left => (column + count - 1) % count,
+        Direction::Right => (column + 1) % count,
+        Direction::Up | Direction::Down => column,
     };
     let windows = &columns[column].windows;
     if windows.is_empty() {
@@ -53,17 +42,17 @@ pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) {
     }
     let here = windows
         .iter()
-        .position(|window| ws.focus.and_then(ViewId::window) == Some(window.id))
+        .position(|window| ws.focused_window() == Some(window.id))
         .or_else(|| {
             windows
                 .iter()
                 .rposition(|window| window.area.y <= row && window.area.height > 0)
         })
         .unwrap_or(0);
-    let is_in_window = ws.focus.and_then(ViewId::window).is_some();
+    let is_in_window = ws.focused_window().is_some();
     let index = match direction {
-        Direction::Down if is_next && is_in_window => (here + 1) % windows.len(),
-        Direction::Up if is_next => (here + windows.len() - 1) % windows.len(),
+        Direction::Down if is_in_window => (here + 1) % windows.len(),
+        Direction::Up => (here + windows.len() - 1) % windows.len(),
         _ => here,
     };
     let window = windows[index].id;
@@ -83,8 +72,7 @@ pub(crate) fn uncover_rows(ws: &mut Workspace, window: WindowId, rows: u16) {
     if missing == 0 || !ws.session.is_leading() {
         return;
     }
-    let windows = &ws.geometry.screen.columns[column].windows;
-    let mut heights: Vec<u16> = windows.iter().map(|w| w.area.height).collect();
+    let mut heights = heights(&ws.geometry.screen.columns[column]);
     uncover_tags(&mut heights);
     take_from_tallest(&mut heights, index, missing);
     set_heights(ws, column, heights.into_iter());
@@ -97,7 +85,7 @@ pub(crate) fn grow(ws: &mut Workspace, window: WindowId, button: Button) -> Resu
         return Ok(());
     };
     let column = &ws.geometry.screen.columns[column];
-    let mut rows: Vec<u16> = column.windows.iter().map(|w| w.area.height).collect();
+    let mut rows = heights(column);
     let ids: Vec<WindowId> = column.windows.iter().map(|w| w.id).collect();
     let weights: Vec<u32> = match button {
         Button::First => {
@@ -116,7 +104,7 @@ pub(crate) fn grow(ws: &mut Workspace, window: WindowId, button: Button) -> Resu
             .collect(),
     };
     // The focused window would take its rows back.
-    let focus = ws.focus.and_then(ViewId::window);
+    let focus = ws.focused_window();
     if !ws.session.is_acme() && focus.is_some_and(|other| other != window && ids.contains(&other)) {
         ws.set_focus(ViewId::Body(window));
     }
@@ -144,16 +132,7 @@ pub(crate) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
         .map(|w| (w.id, w.area.y, w.area.height))
         .collect();
     if let Some(index) = places.iter().position(|(id, _, _)| *id == window) {
-        let (_, top, height) = places.remove(index);
-        match index.checked_sub(1) {
-            Some(above) => places[above].2 += height,
-            None => {
-                if let Some(next) = places.first_mut() {
-                    next.1 = top;
-                    next.2 += height;
-                }
-            }
-        }
+        vacate(&mut places, index);
     }
     leave_rows_to_neighbour(ws, window, column);
     let index = places
@@ -167,19 +146,12 @@ pub(crate) fn drop_window(ws: &mut Workspace, window: WindowId, x: u16, y: u16) 
             *height = upper;
             (index + 1, lower)
         }
-        None => (0, target_height(&places)),
+        None => {
+            let tallest = places.iter().map(|(_, _, height)| *height).max();
+            (0, tallest.unwrap_or(10).max(2) / 2)
+        }
     };
-    let index = u32::try_from(index).unwrap_or(u32::MAX);
-    let lower = weight(ws, rows).max(CELL_WEIGHT);
-    change_layout(
-        ws,
-        LayoutOp::WindowMove {
-            window,
-            column,
-            index,
-            weight: lower,
-        },
-    );
+    let lower = move_window(ws, window, (column, index), rows);
     let mut weights: Vec<_> = places
         .iter()
         .map(|(id, _, rows)| (*id, weight(ws, *rows)))
@@ -229,14 +201,7 @@ pub(crate) fn drop_column(ws: &mut Workspace, column: ColumnId, x: u16) -> Resul
     if places.len() < 2 {
         return Ok(());
     }
-    let (_, left, width) = places.remove(index);
-    match index.checked_sub(1) {
-        Some(before) => places[before].2 += width,
-        None => {
-            places[0].1 = left;
-            places[0].2 += width;
-        }
-    }
+    vacate(&mut places, index);
     let target = places
         .iter()
         .rposition(|(_, left, _)| *left <= x)
@@ -258,7 +223,7 @@ pub(crate) fn drop_column(ws: &mut Workspace, column: ColumnId, x: u16) -> Resul
 
 /// Moves the focused window past its neighbour or into the next column.
 pub(crate) fn move_focused(ws: &mut Workspace, direction: Direction) -> Result {
-    let Some(window) = ws.focus.and_then(ViewId::window) else {
+    let Some(window) = ws.focused_window() else {
         return miss(NO_FOCUS);
     };
     ws.require_lead()?;
@@ -278,39 +243,41 @@ pub(crate) fn move_focused(ws: &mut Workspace, direction: Direction) -> Result {
     let Some((column, index)) = to else {
         return miss("cannot move further in that direction");
     };
-    let heights: Vec<_> = columns[column]
-        .windows
-        .iter()
-        .map(|w| w.area.height)
-        .collect();
+    let heights = heights(&columns[column]);
     if !ws.session.is_acme() {
         // Puts the weights of the destination on the same scale.
         set_heights(ws, column, heights.into_iter());
     }
     let column = ws.geometry.screen.columns[column].id;
     leave_rows_to_neighbour(ws, window, column);
-    let index = u32::try_from(index).unwrap_or(u32::MAX);
-    let weight = weight(ws, area.area.height).max(CELL_WEIGHT);
-    change_layout(
-        ws,
-        LayoutOp::WindowMove {
-            window,
-            column,
-            index,
-            weight,
-        },
-    );
+    move_window(ws, window, (column, index), area.area.height);
     Ok(())
 }
 
-fn target_height(places: &[(WindowId, u16, u16)]) -> u16 {
-    places
-        .iter()
-        .map(|(_, _, height)| *height)
-        .max()
-        .unwrap_or(10)
-        .max(2)
-        / 2
+/// Moves a window to an index in a column. Returns the weight that it gets for its rows.
+fn move_window(ws: &mut Workspace, window: WindowId, to: (ColumnId, usize), rows: u16) -> u32 {
+    let weight = weight(ws, rows).max(CELL_WEIGHT);
+    let op = LayoutOp::WindowMove {
+        window,
+        column: to.0,
+        index: u32::try_from(to.1).unwrap_or(u32::MAX),
+        weight,
+    };
+    change_layout(ws, op);
+    weight
+}
+
+/// Removes an id with its start and length. The one before it gets its room, or else the next.
+fn vacate<T>(places: &mut Vec<(T, u16, u16)>, index: usize) {
+    let (_, start, len) = places.remove(index);
+    if let Some(heir) = places.get_mut(index.saturating_sub(1)) {
+        heir.1 = heir.1.min(start);
+        heir.2 += len;
+    }
+}
+
+fn heights(column: &ColumnArea) -> Vec<u16> {
+    column.windows.iter().map(|it| it.area.height).collect()
 }
 
 /// Gives each hidden window a row from the tallest one, whose index is returned.

@@ -46,17 +46,13 @@ impl Geometry {
     pub(crate) fn update(&mut self, state: &State, options: Options, required: Option<WindowId>) {
         let is_same = options == self.options && required == self.required;
         if !is_same || self.arranged != self.panes.shown {
-            (self.options, self.required) = (options, required);
+            self.options = options;
+            self.required = required;
             self.arranged.clone_from(&self.panes.shown);
             self.sources.clear();
         }
         self.lay_out(state);
-        for window in self
-            .visible
-            .columns
-            .iter()
-            .flat_map(|column| &column.windows)
-        {
+        for window in self.visible.windows() {
             let view = ViewId::Body(window.id);
             self.gutters.insert(
                 view,
@@ -151,11 +147,11 @@ impl Geometry {
     }
 
     pub(crate) fn visible_windows(&self) -> impl Iterator<Item = WindowId> + '_ {
-        self.visible
-            .columns
-            .iter()
-            .flat_map(|column| &column.windows)
-            .map(|window| window.id)
+        self.visible.windows().map(|window| window.id)
+    }
+
+    pub(crate) fn visible_bodies(&self) -> impl Iterator<Item = ViewId> + '_ {
+        self.visible_windows().map(ViewId::Body)
     }
 
     /// Returns the bodies and tags on the screen.

@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use apex_core::ids::ViewId;
+use apex_core::model::buffer::Buffer;
 use apex_core::model::records::{USER_DIRECTORY, USER_PROJECT};
 
 use crate::app::workspace::{Home, Workspace};
@@ -24,10 +25,9 @@ pub(crate) fn set(ws: &mut Workspace, directory: &str, root: &str) {
 /// Hides the panels that other UIs have opened for other projects, once the project is known. Call
 /// it after start-up, which may begin with the focus in such a panel.
 pub(crate) fn settle_in(ws: &mut Workspace) {
-    if let Some(home) = &mut ws.home
-        && std::mem::take(&mut home.is_new)
-        && ws.session.has_company()
-    {
+    let Some(home) = &mut ws.home else { return };
+    let is_new = std::mem::take(&mut home.is_new);
+    if is_new && ws.session.has_company() {
         hide_foreign_docks(ws);
     }
 }
@@ -35,7 +35,7 @@ pub(crate) fn settle_in(ws: &mut Workspace) {
 fn hide_foreign_docks(ws: &mut Workspace) {
     let root = ws.project().unwrap_or("/").to_owned();
     for window in ws.geometry.panes.catalog.docked.clone() {
-        let name = ws.text(ViewId::Body(window)).map(|(_, it, _)| it.name());
+        let name = ws.buffer(ViewId::Body(window)).map(Buffer::name);
         if name.is_some_and(|name| name.starts_with('/') && !name.starts_with(&root)) {
             ws.geometry.panes.hide_dock(window);
         }

@@ -87,8 +87,8 @@ impl MediaWindows {
         ws.require_lead()?;
         self.as_text.insert(id);
         let is_preview = |it: &WindowId| {
-            ws.text(ViewId::Body(*it))
-                .is_some_and(|(_, buffer, _)| buffer.name() == name)
+            ws.buffer(ViewId::Body(*it))
+                .is_some_and(|buffer| buffer.name() == name)
         };
         let visible = ws.geometry.visible_windows().find(is_preview);
         match visible {
@@ -113,12 +113,8 @@ impl MediaWindows {
         match self.source(ws, window).map(|(id, _)| id) {
             None => {
                 // A new SVG file must not turn into a picture while it is being written.
-                let is_picture = |id: &BufferId| {
-                    ws.state()
-                        .buffer(*id)
-                        .is_some_and(|it| picture_type(it.name()).is_some())
-                };
-                self.as_text.extend(own.filter(is_picture));
+                let media_type = ws.buffer(*view).and_then(|it| picture_type(it.name()));
+                self.as_text.extend(own.filter(|_| media_type.is_some()));
                 return true;
             }
             source if source == own => ws.info("this is a picture; Preview shows its source"),
@@ -139,7 +135,7 @@ impl MediaWindows {
     /// Returns the places of the media in a finished frame.
     pub(crate) fn embeds(&self, ws: &Workspace, grid: &Grid) -> Vec<Embed> {
         let top_line = |source: BufferId| {
-            let views = ws.geometry.visible_windows().map(ViewId::Body);
+            let views = ws.geometry.visible_bodies();
             let (_, buffer, view) = views
                 .filter_map(|it| ws.text(it))
                 .find(|it| it.0 == source)?;
@@ -158,12 +154,7 @@ impl MediaWindows {
         if !self.is_supported || !ws.session.is_attached() {
             return Vec::new();
         }
-        let windows = ws
-            .geometry
-            .visible
-            .columns
-            .iter()
-            .flat_map(|it| &it.windows);
+        let windows = ws.geometry.visible.windows();
         windows
             .filter(|it| it.body.height > 0 && self.source(ws, it.id).is_some())
             .map(|it| (it.id, it.body.after_first_column()))
@@ -296,12 +287,7 @@ fn covered(grid: &Grid, area: Rect) -> Vec<Rect> {
         };
         let x = (area.x..area.right()).find(is_painted)?;
         let width = (x..area.right()).rfind(is_painted)? + 1 - x;
-        Some(Rect {
-            x,
-            y,
-            width,
-            height: 1,
-        })
+        Some(Rect::row(x, y, width))
     };
     (area.y..area.bottom().min(grid.size.height))
         .filter_map(row)

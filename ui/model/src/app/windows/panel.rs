@@ -78,7 +78,7 @@ impl Panel {
             return ws.causes.forget_written(ws.session.node());
         }
         ws.arrange();
-        let is_running = status::has_running_commands(ws);
+        let is_running = !status::running_commands(ws).is_empty();
         // Tools show their results in windows of their own, and print mostly errors.
         let is_error = awaits_tool || ws.unseen_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
@@ -86,7 +86,7 @@ impl Panel {
         let mut outputs = BTreeMap::new();
         let mut news = Vec::new();
         for &window in &ws.geometry.panes.catalog.outputs {
-            let Some((_, buffer, _)) = ws.text(ViewId::Body(window)) else {
+            let Some(buffer) = ws.buffer(ViewId::Body(window)) else {
                 continue;
             };
             let known = before.as_ref().map(|all| all.get(&window).copied());
@@ -211,7 +211,9 @@ impl Output {
         }
         self.is_dismissed &= !is_requested;
         self.is_result |= is_requested;
-        (self.version, self.len, self.unseen) = (buffer.version(), len, self.unseen.min(len));
+        self.version = buffer.version();
+        self.len = len;
+        self.unseen = self.unseen.min(len);
         let is_urgent = buffer.is_unsaved() || is_errors_name(buffer.name()) && !self.is_dismissed;
         is_requested || has_grown && is_urgent
     }
@@ -245,13 +247,14 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
     let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
         return;
     };
-    let is_in_use = panel.is_some() && ws.focus.and_then(ViewId::window) == panel;
+    let is_in_use = panel.is_some() && ws.focused_window() == panel;
     let text = match from.and_then(|from| as_message(ws, buffer, from)) {
         Some(text) => text,
         None if is_in_use => format!("there is output in {}", last_component(buffer.name())),
         None => {
             let shown = &mut ws.geometry.panes.shown;
-            (shown.panel, shown.zoomed) = (Some(window), None);
+            shown.panel = Some(window);
+            shown.zoomed = None;
             return ws.arrange();
         }
     };

@@ -51,7 +51,7 @@ pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Result<Option<Intent>> {
 /// Closes the focused pane or the panel. Its window stays open in the background, unless it is a
 /// tool's panel.
 pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
-    let body = ws.focus.and_then(ViewId::window).map(ViewId::Body);
+    let body = ws.focused_body();
     if let Some(body) = body.filter(|body| ws.state().dock_of(*body).is_some()) {
         return Ok((!hide_shared_dock(ws)).then(|| Intent::command(body, "Del")));
     }
@@ -74,7 +74,7 @@ pub(crate) fn hide_shared_dock(ws: &mut Workspace) -> bool {
     let is_shared_dock = |window: &WindowId| {
         ws.geometry.panes.catalog.docked.contains(window) && ws.is_shown_elsewhere(*window)
     };
-    let window = ws.focus.and_then(ViewId::window).filter(is_shared_dock);
+    let window = ws.focused_window().filter(is_shared_dock);
     let Some(window) = window.filter(|_| ws.has_panes()) else {
         return false;
     };
@@ -92,14 +92,14 @@ pub(crate) fn close_others(ws: &mut Workspace) -> Result {
 
 pub(crate) fn close_panel(ws: &mut Workspace) {
     let closed = ws.geometry.panes.shown.panel.take();
-    if closed.is_some() && ws.focus.and_then(ViewId::window) == closed {
+    if closed.is_some() && ws.focused_window() == closed {
         ws.focus_active_pane();
     }
 }
 
 /// Lets a window fill the screen, or shows the others again.
 pub(crate) fn toggle_zoom(ws: &mut Workspace, window: WindowId) {
-    if ws.focus.and_then(ViewId::window) != Some(window) {
+    if ws.focused_window() != Some(window) {
         focus(ws, window);
     }
     let zoomed = &mut ws.geometry.panes.shown.zoomed;
@@ -199,7 +199,7 @@ pub(crate) fn drag_edge(ws: &mut Workspace, side: Side, x: u16) {
 
 /// Focuses the neighbouring pane or the panel. Without one, steps through the open files.
 pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result {
-    let window = ws.focus.and_then(ViewId::window);
+    let window = ws.focused_window();
     match window.map(|window| neighbour(ws, window, direction)) {
         Some(Some(neighbour)) => focus(ws, neighbour),
         Some(None) => step(ws, matches!(direction, Direction::Right | Direction::Down))?,
@@ -288,7 +288,7 @@ fn focused(ws: &Workspace) -> Result<WindowId> {
     if !ws.has_panes() {
         return miss(NO_PANES);
     }
-    let window = ws.focus.and_then(ViewId::window);
+    let window = ws.focused_window();
     let window = window.or(ws.geometry.panes.active());
     window.map_or_else(|| miss(NO_FOCUS), Ok)
 }

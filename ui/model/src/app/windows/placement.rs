@@ -67,9 +67,8 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
                 Err(error) => ws.error(&error),
             }
         }
-        if let Err(error) = columns::close_unused(history, ws) {
-            ws.error(&error);
-        }
+        let result = columns::close_unused(history, ws);
+        ws.check(result);
         ws.arrange();
         for column in 0..ws.geometry.screen.columns.len() {
             share_column(history, ws, column, has_moved);
@@ -112,7 +111,7 @@ fn share_column(history: &History, ws: &mut Workspace, index: usize, has_moved: 
         let can_use = is_open || free >= Some(USABLE_ROWS);
         (can_use, panes[*i].content == Content::File, panes[*i].used)
     });
-    let (Some(free), Some(heir), true) = (free, heir, has_changed) else {
+    let Some((free, heir)) = free.zip(heir).filter(|_| has_changed) else {
         return;
     };
     for (pane, known) in panes.iter_mut().zip(&before) {
@@ -185,6 +184,6 @@ fn inputs(ws: &Workspace) -> Inputs {
     Inputs {
         layout: ws.state().applied(Shard::Layout),
         size: ws.geometry.size,
-        focus: ws.focus.and_then(ViewId::window),
+        focus: ws.focused_window(),
     }
 }

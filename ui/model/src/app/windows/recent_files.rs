@@ -62,7 +62,7 @@ impl Part for RecentFiles {
 }
 
 fn public_path(ws: &Workspace, window: WindowId) -> Option<String> {
-    let (_, buffer, _) = ws.text(ViewId::Body(window))?;
+    let buffer = ws.buffer(ViewId::Body(window))?;
     let name = buffer.name();
     let is_file = buffer.kind() == BufferKind::File && name.starts_with('/');
     let is_private = buffer.is_private() || is_private_name(ws.state(), name);

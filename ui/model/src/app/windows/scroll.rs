@@ -45,7 +45,7 @@ pub(crate) struct AutoScroll {
 
 impl AutoScroll {
     fn follow_focus(&mut self, ws: &mut Workspace) {
-        let Some(view) = ws.focus.and_then(ViewId::window).map(ViewId::Body) else {
+        let Some(view) = ws.focused_body() else {
             return;
         };
         let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0) else {
@@ -75,7 +75,7 @@ impl AutoScroll {
 
 impl Part for AutoScroll {
     fn settle(&mut self, ws: &mut Workspace) {
-        let views: Vec<_> = ws.geometry.visible_windows().map(ViewId::Body).collect();
+        let views: Vec<_> = ws.geometry.visible_bodies().collect();
         for view in views {
             if let Some((_, buffer, shown)) = ws.text(view)
                 && buffer.kind() == BufferKind::Scratch
@@ -123,10 +123,7 @@ pub(crate) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {
 /// Scrolls down by `rows`, or up if it is negative.
 pub(crate) fn scroll_rows(ws: &mut Workspace, view: ViewId, rows: i64) {
     ws.follow_decorations();
-    let Some((flow, _)) = ws.flow(view) else {
-        return;
-    };
-    let Some((_, buffer, old)) = ws.text(view) else {
+    let Some(((flow, _), (_, buffer, old))) = ws.flow(view).zip(ws.text(view)) else {
         return;
     };
     let text = buffer.text();
@@ -136,10 +133,7 @@ pub(crate) fn scroll_rows(ws: &mut Workspace, view: ViewId, rows: i64) {
 
 /// Scrolls to a fraction of the buffer.
 pub(crate) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, denominator: u64) {
-    let Some((flow, _)) = ws.flow(view) else {
-        return;
-    };
-    let Some((_, buffer, _)) = ws.text(view) else {
+    let Some(((flow, _), buffer)) = ws.flow(view).zip(ws.buffer(view)) else {
         return;
     };
     let len = u128::from(buffer.text().len());

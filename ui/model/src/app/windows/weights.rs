@@ -42,9 +42,8 @@ pub(crate) fn set_weights(ws: &mut Workspace, mut weights: Vec<(WindowId, u32)>)
 }
 
 pub(crate) fn change_layout(ws: &mut Workspace, op: LayoutOp) {
-    if let Err(error) = ws.node_mut().append_layout(op) {
-        ws.error(&error);
-    }
+    let result = ws.node_mut().append_layout(op).map(drop);
+    ws.check(result);
     ws.arrange();
 }
 

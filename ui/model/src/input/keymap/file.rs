@@ -150,7 +150,7 @@ impl<'a> Reader<'a> {
                 Some(name) if path.is_empty() => {
                     format!("{name} is outside a section; put [actions] above it")
                 }
-                _ if !self.unknown_sections.insert(path.clone()) => return None,
+                _ if self.unknown_sections.contains(&path) => return None,
                 _ => format!(
                     "unknown section [{}]; use actions, execute, same, terminal, mode.NAME \
                      or vim.MODE",
@@ -158,6 +158,7 @@ impl<'a> Reader<'a> {
                 ),
             };
             self.problems.push(Problem::new(line, cause));
+            self.unknown_sections.insert(path);
             return None;
         };
         if let Place::Mode(mode) = &place {
@@ -318,21 +319,14 @@ impl<'a> Reader<'a> {
 /// Finds an entry of the tables of motions and text objects, such as `next-word`.
 fn vi_function(verb: &str, name: &str) -> Result<ViFunction, String> {
     let motions = motion::ALL.iter().filter(|it| it.reversed_find().is_none());
+    let of_motions = |new: fn(_) -> _| motions.map(|it| (it.name(), new(*it))).collect();
+    let objects = object::ALL.iter();
+    let of_objects = |new: fn(_) -> _| objects.map(|it| (it.name(), new(*it))).collect();
     let all: Vec<_> = match verb {
-        "move" => motions
-            .map(|it| (it.name(), ViFunction::Move(*it)))
-            .collect(),
-        "extend" => motions
-            .map(|it| (it.name(), ViFunction::Extend(*it)))
-            .collect(),
-        "inner" => object::ALL
-            .iter()
-            .map(|it| (it.name(), ViFunction::Inner(*it)))
-            .collect(),
-        _ => object::ALL
-            .iter()
-            .map(|it| (it.name(), ViFunction::Around(*it)))
-            .collect(),
+        "move" => of_motions(ViFunction::Move),
+        "extend" => of_motions(ViFunction::Extend),
+        "inner" => of_objects(ViFunction::Inner),
+        _ => of_objects(ViFunction::Around),
     };
     let names: Vec<_> = all
         .iter()

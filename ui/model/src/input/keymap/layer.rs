@@ -100,6 +100,10 @@ pub(crate) enum Lookup {
 }
 
 impl Lookup {
+    pub(crate) fn of(input: impl Into<Input>) -> Self {
+        Self::Bound(input.into().into())
+    }
+
     /// Returns the first input of a complete sequence.
     pub(crate) fn into_input(self) -> Option<Input> {
         match self {

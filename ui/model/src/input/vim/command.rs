@@ -283,6 +283,14 @@ impl Move {
 }
 
 impl Way {
+    pub(crate) const fn forward_if(is_forward: bool) -> Self {
+        if is_forward {
+            Self::Forward
+        } else {
+            Self::Back
+        }
+    }
+
     /// Returns a number that is negative for going back.
     pub(crate) fn signed(self, count: u64) -> i64 {
         let count = i64::try_from(count).unwrap_or(i64::MAX);

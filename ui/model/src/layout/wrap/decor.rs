@@ -129,13 +129,8 @@ impl<'a> Decor<'a> {
         inlays
     }
 
-    pub(super) fn lines_above(self, line: Span) -> Vec<Virtual<'a>> {
-        let found = self.texts(&[Kind::LineAbove], line);
-        found.map(|(_, content)| content).collect()
-    }
-
-    pub(super) fn lines_below(self, line: Span) -> Vec<Virtual<'a>> {
-        let found = self.texts(&[Kind::LineBelow], line);
+    pub(super) fn lines(self, kinds: &'a [Kind], line: Span) -> Vec<Virtual<'a>> {
+        let found = self.texts(kinds, line);
         found.map(|(_, content)| content).collect()
     }
 

@@ -3,6 +3,7 @@
 //! A row of text and the virtual lines next to it form a block. A block can be taller than the
 //! view, so a position in the text does not say where the view is scrolled to; a [`Top`] does.
 
+use apex_core::model::decoration::Kind;
 use apex_core::text::{Span, Text};
 
 use super::decor::Virtual;
@@ -134,10 +135,10 @@ impl<'a> Flow<'a> {
             (false, true) => Span::new(text.line_start(text.line_of(row.start)), row.limit()),
         };
         if starts_line {
-            block.above = self.decor.lines_above(line);
+            block.above = self.decor.lines(&[Kind::LineAbove], line);
         }
         if row.ends_line {
-            block.below = self.decor.lines_below(line);
+            block.below = self.decor.lines(&[Kind::LineBelow], line);
         }
         block
     }

@@ -456,11 +456,12 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     /// Takes the next cluster, as if it stood at a column.
     fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
         let q = self.q;
-        let (mut first, mut count) = (self.source.next()?, 1);
+        let mut first = self.source.next()?;
         if first == '\r' && self.source.byte() == Some(b'\n') {
-            (first, count) = (self.source.next()?, 2);
+            first = self.source.next()?;
+            self.q += 1;
         }
-        self.q += u64::from(count);
+        self.q += 1;
         let (width, shown) = match first {
             ' '..='~' if self.source.peek().is_none_or(|next| next.is_ascii()) => {
                 (1, Shown::Char(first))
@@ -471,17 +472,12 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             }
             '\t' => (self.tab_width(column), Shown::Tab),
             // A terminal has no raw bytes, so there this is a character.
-            _ if self.shape.is_of_cells && escaped_byte(first).is_some() => {
-                return Some(self.gather(first, q));
-            }
-            _ => match spell(first) {
-                Some(spelled) => spelled,
-                None => return Some(self.gather(first, q)),
-            },
+            _ if self.shape.is_of_cells && escaped_byte(first).is_some() => self.gather(first),
+            _ => spell(first).unwrap_or_else(|| self.gather(first)),
         };
         Some(Glyph {
             q,
-            count,
+            count: u32::try_from(self.q - q).unwrap_or(u32::MAX),
             column,
             width,
             shown,
@@ -489,7 +485,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     }
 
     /// Gathers the code points that join `first`, which was taken already.
-    fn gather(&mut self, first: char, q: u64) -> Glyph {
+    fn gather(&mut self, first: char) -> (u16, Shown) {
         let extends = if self.shape.is_of_cells {
             cluster::extends_cell
         } else {
@@ -497,16 +493,10 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         };
         let may_extend = |next| self.shape.is_of_cells || cluster::may_extend(first, next);
         if !self.source.peek().is_some_and(may_extend) {
-            return Glyph {
-                q,
-                count: 1,
-                column: 0,
-                width: cluster::width(first.encode_utf8(&mut [0; 4])),
-                shown: Shown::Char(first),
-            };
+            let width = cluster::width(first.encode_utf8(&mut [0; 4]));
+            return (width, Shown::Char(first));
         }
         let mut cluster = String::from(first);
-        let mut count = 1;
         while let Some(next) = self.source.peek() {
             if self.q >= self.break_at || escaped_byte(next).is_some() || !extends(&cluster, next) {
                 break;
@@ -514,21 +504,12 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             cluster.push(next);
             let _next = self.source.next();
             self.q += 1;
-            count += 1;
         }
         let width = cluster::width(&cluster);
-        let shown = if count == 1 {
-            Shown::Char(first)
-        } else {
-            Shown::Cluster(Rc::from(cluster))
-        };
-        Glyph {
-            q,
-            count,
-            column: 0,
-            width,
-            shown,
+        if cluster.len() == first.len_utf8() {
+            return (width, Shown::Char(first));
         }
+        (width, Shown::Cluster(Rc::from(cluster)))
     }
 }
 

@@ -4,7 +4,7 @@ use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::text::Span;
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::{Row, Styles, cells, frame, line, list, sign, skip, width_of, write_styled};
+use super::{Row, Styles, cells, column_widths, frame, line, list, sign, width_of, write_styled};
 use crate::layout::{Rect, Size};
 use crate::view::grid::Grid;
 
@@ -39,17 +39,8 @@ pub(crate) struct Note<'a> {
 
 impl Space {
     pub(crate) const fn around(size: Size, x: u16, y: u16) -> Self {
-        let above = Rect {
-            x: 0,
-            y: 1,
-            width: size.width,
-            height: y.saturating_sub(1),
-        };
-        let below = Rect {
-            y: y + 1,
-            height: size.height.saturating_sub(y + 1),
-            ..above
-        };
+        let above = size.rows(1, y.saturating_sub(1));
+        let below = size.rows(y + 1, size.height.saturating_sub(y + 1));
         Self { x, above, below }
     }
 
@@ -90,9 +81,8 @@ impl Space {
         rows: &[Row<'_>],
     ) -> Rect {
         self.x = self.x.saturating_sub(width_of(typed));
-        let widest = |part: fn(&Row<'_>) -> u16| rows.iter().map(part).max().unwrap_or(0);
-        let width =
-            widest(|row| width_of(row.label)).saturating_add(widest(|row| width_of(row.detail)));
+        let (labels, details) = column_widths(rows);
+        let width = labels.saturating_add(details);
         let width = (width.min(MENU_WIDTH_MAX) + 2)
             .max(width_of(footer))
             .max(width_of(origin) + 1);
@@ -125,7 +115,7 @@ impl Space {
             row_count_max: DOCUMENTATION_ROW_COUNT_MAX,
             ..Note::default()
         };
-        let beside = skip(self.below, menu.right());
+        let beside = self.below.indented(menu.right());
         if beside.width < DOCUMENTATION_WIDTH_MIN + 4 {
             self.note(grid, &note);
             return;

@@ -6,8 +6,7 @@ use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::protocol::v2::extension::overlay::Location;
 
 use super::{
-    Row, Styles, frame, inside, line, list, row_role, sign, skip, tail, width_of, write,
-    write_styled,
+    Row, Styles, frame, inside, line, list, row_role, sign, tail, width_of, write, write_styled,
 };
 use crate::layout::{Rect, Size};
 use crate::view::Entry;
@@ -21,9 +20,10 @@ const PLAIN_HEIGHT_MAX: u16 = 23;
 const CORNER_WIDTH_MAX: u16 = 53;
 const CORNER_HEIGHT_MIN: u16 = 8;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Shape {
     Line,
+    #[default]
     List,
     ListAndPreview,
     /// A small list that leaves most of the windows visible.
@@ -40,15 +40,10 @@ pub(crate) struct Areas {
 impl Areas {
     /// Lays a dialog out. It never covers the top row, where apex asks its own questions.
     pub(crate) fn new(size: Size, shape: Shape) -> Self {
-        let mut main = Rect {
-            x: 0,
-            y: 1,
-            width: size.width,
-            height: size.height.saturating_sub(1),
-        };
+        let mut main = size.rows(1, size.height.saturating_sub(1));
         let mut preview = Rect::default();
         if shape == Shape::Corner {
-            main = skip(main, size.width.saturating_sub(CORNER_WIDTH_MAX));
+            main = main.indented(size.width.saturating_sub(CORNER_WIDTH_MAX));
             let height = (size.height / 2).clamp(CORNER_HEIGHT_MIN, PLAIN_HEIGHT_MAX);
             main.height = main.height.min(height);
             main.y = size.height - main.height;
@@ -61,23 +56,14 @@ impl Areas {
                 PLAIN_HEIGHT_MAX
             });
         } else if size.width >= SIDE_BY_SIDE_WIDTH {
-            preview = skip(main, size.width / 2);
+            preview = main.indented(size.width / 2);
             main.width -= preview.width;
         } else if size.height >= PREVIEW_SCREEN_HEIGHT_MIN {
             let height = main.height / 2 - 1;
             main.height -= height;
-            preview = Rect {
-                y: main.bottom(),
-                height,
-                ..main
-            };
+            preview = size.rows(main.bottom(), height);
         }
-        let inner = inside(main);
-        let rows = Rect {
-            y: inner.y + 1,
-            height: inner.height.saturating_sub(1),
-            ..inner
-        };
+        let rows = inside(main).lowered(1);
         Self {
             main,
             rows,
@@ -102,7 +88,7 @@ pub(crate) fn paint(grid: &mut Grid, areas: Areas, contents: &Contents<'_>) {
     let role = grid.looks.role("ui.popup");
     let dim = grid.looks.over(role, "ui.popup.dim");
     let width = top.width.saturating_sub(width_of(contents.count));
-    write(grid, skip(top, width), contents.count, dim, &[]);
+    write(grid, top.indented(width), contents.count, dim, &[]);
     let field = write(grid, Rect { width, ..top }, "> ", dim, &[]);
     let (before, after) = contents.entry.text.split_at(contents.entry.at);
     let rest = write(

@@ -1,6 +1,6 @@
 //! The list of keys that can continue a sequence, in columns at the bottom of the screen.
 
-use super::{GAP, Row, cells, frame, list, skip, width_of};
+use super::{GAP, Row, cells, column_widths, frame, list};
 use crate::layout::Rect;
 use crate::view::grid::Grid;
 
@@ -28,18 +28,13 @@ pub(crate) fn paint(grid: &mut Grid, title: &str, hints: &[Hint]) {
         hidden => format!("{hidden} more in F1; Esc cancels"),
     };
     let height = size.height.min(row_count + 2);
-    let area = Rect {
-        x: 0,
-        y: size.height - height,
-        width: size.width,
-        height,
-    };
+    let area = size.rows(size.height - height, height);
     grid.cursor.take_if(|(_, y)| *y >= area.y);
     let mut rest = frame(grid, area, title, &footer);
     for rows in rows.chunks(row_count.into()).take(count.into()) {
         let width = rest.width.min((available / count).saturating_sub(GAP));
         list(grid, Rect { width, ..rest }, rows);
-        rest = skip(rest, width + GAP);
+        rest = rest.indented(width + GAP);
     }
 }
 
@@ -54,10 +49,8 @@ fn row(hint: &Hint) -> Row<'_> {
 
 /// Returns as many columns as fit whole, or more and narrower ones to approach `height` rows.
 fn column_count(rows: &[Row<'_>], available: u16, height: u16) -> u16 {
-    let widest = |part: fn(&Row<'_>) -> u16| rows.iter().map(part).max().unwrap_or(0);
-    let width = widest(|row| width_of(row.label))
-        .saturating_add(widest(|row| width_of(row.detail)))
-        .saturating_add(2 * GAP);
+    let (labels, details) = column_widths(rows);
+    let width = labels.saturating_add(details).saturating_add(2 * GAP);
     let wanted = cells(rows.len()).div_ceil(height.max(1));
     wanted
         .min(available / WIDTH_MIN)

@@ -1,6 +1,6 @@
 //! A question from apex itself. It has no frame and replaces the top row, which no tool can cover.
 
-use super::{line, skip, tail, width_of, write};
+use super::{line, tail, width_of, write};
 use crate::layout::Rect;
 use crate::theme::{Role, Surface};
 use crate::view::grid::Grid;
@@ -22,26 +22,21 @@ pub(crate) struct Contents<'a> {
 }
 
 pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
-    let area = Rect {
-        x: 0,
-        y: 0,
-        width: grid.size.width,
-        height: grid.size.height.min(HEIGHT),
-    };
+    let area = grid.size.rows(0, grid.size.height.min(HEIGHT));
     let plain = grid
         .looks
         .over(Role::plain(Surface::TagFocused), "ui.question");
     let strong = grid.looks.over(plain, "markup.bold");
     grid.fill(area, plain);
-    let area = skip(area, 1);
+    let area = area.indented(1);
 
     let mut rest = write(grid, line(area, 0), contents.title, strong, &[]);
     for (key, meaning) in contents.answers {
         if GAP + width_of(key) + 1 + width_of(meaning) > rest.width {
             break;
         }
-        rest = write(grid, skip(rest, GAP), key, strong, &[]);
-        rest = write(grid, skip(rest, 1), meaning, plain, &[]);
+        rest = write(grid, rest.indented(GAP), key, strong, &[]);
+        rest = write(grid, rest.indented(1), meaning, plain, &[]);
     }
 
     let mut rest = line(area, 1);
@@ -50,6 +45,6 @@ pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
         rest = write(grid, rest, "…", strong, &[]);
     }
     rest = write(grid, rest, tail(contents.subject, room(rest)), strong, &[]);
-    write(grid, skip(rest, GAP), contents.detail, plain, &[]);
+    write(grid, rest.indented(GAP), contents.detail, plain, &[]);
     grid.cursor = grid.cursor.filter(|(_, y)| *y >= HEIGHT);
 }

@@ -36,26 +36,14 @@ const MOUSE_TEXT: &str = "\
 /// The user's configuration, which the help describes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Configuration<'a> {
-    pub(super) bindings: &'a Bindings,
+    pub(crate) bindings: &'a Bindings,
     /// The entries of the snippet files that were ignored.
-    snippet_problems: &'a [String],
+    pub(crate) snippet_problems: &'a [String],
     /// Markdown about the front end's own keys.
-    key_note: &'a str,
+    pub(crate) key_note: &'a str,
 }
 
 impl<'a> Configuration<'a> {
-    pub(crate) const fn new(bindings: &'a Bindings, snippet_problems: &'a [String]) -> Self {
-        Self {
-            bindings,
-            snippet_problems,
-            key_note: "",
-        }
-    }
-
-    pub(crate) const fn with_key_note(self, key_note: &'a str) -> Self {
-        Self { key_note, ..self }
-    }
-
     /// Returns the lines and entries of the user's files that were ignored.
     pub(crate) fn problems(self) -> Vec<&'a str> {
         let all = self.bindings.problems.iter().chain(self.snippet_problems);
@@ -66,12 +54,11 @@ impl<'a> Configuration<'a> {
 /// Returns the page that F1 shows. It fits 22 rows of 78 columns, below any keys of tools.
 pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) -> String {
     let active = config.bindings.in_editor(ws);
-    let actions = config.bindings.keymap.actions();
     let cells = |(name, help): &(&str, &str)| {
         if ws.has_vim_keys() {
             return Some(format!("| {} | {help} ", code(name)));
         }
-        let action = actions.iter().find(|action| action.name == *name);
+        let action = config.bindings.keymap.action(name);
         let input =
             action.map_or_else(|| Input::command((*name).to_owned()), |it| it.input.clone());
         // Without a key, the palette finds it by name.

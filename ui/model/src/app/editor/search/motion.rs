@@ -31,14 +31,12 @@ impl Search {
         if let Some(bar) = &mut self.bar {
             let from = Some(from).filter(|_| is_shown);
             let previous = self.pattern.clone();
-            (bar.stage, bar.suggestion) = (
-                Stage::Motion {
-                    way,
-                    from,
-                    previous,
-                },
-                String::new(),
-            );
+            bar.stage = Stage::Motion {
+                way,
+                from,
+                previous,
+            };
+            bar.suggestion = String::new();
         }
         Ok(())
     }
@@ -153,11 +151,7 @@ impl Search {
 
     /// Returns the way, relative to the last search, that leads in a direction of the text.
     pub(crate) fn relative(&self, way: Way) -> Way {
-        if self.is_forward(way) {
-            Way::Forward
-        } else {
-            Way::Back
-        }
+        Way::forward_if(self.is_forward(way))
     }
 
     fn is_forward(&self, way: Way) -> bool {
@@ -174,15 +168,9 @@ impl Search {
         way: Way,
     ) {
         if let Some((pattern, (_, buffer, _))) = self.pattern.as_ref().zip(ws.text(view)) {
-            let has_wrapped = if self.is_forward(way) {
-                found.q0 <= from
-            } else {
-                found.q0 >= from
-            };
+            let wrapped = super::wrap_note(found.q0.cmp(&from), self.is_forward(way));
             self.highlighted = Some((view, buffer.version()));
-            ws.info(
-                pattern.position(buffer.text(), found) + if has_wrapped { ", wrapped" } else { "" },
-            );
+            ws.info(pattern.position(buffer.text(), found) + wrapped);
         }
     }
 

@@ -272,7 +272,8 @@ mod tests {
                 );
                 assert!(all.iter().all(|at| text.align_span(*at) == *at), "{query}");
                 for index in [0, all.len() / 2, all.len() - 1] {
-                    let (at, next) = (all[index], all[(index + 1) % all.len()]);
+                    let at = all[index];
+                    let next = all[(index + 1) % all.len()];
                     assert_eq!(pattern.beside(&text, at, true), Some(next), "{query}");
                     assert_eq!(pattern.beside(&text, next, false), Some(at), "{query}");
                 }

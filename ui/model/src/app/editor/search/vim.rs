@@ -57,6 +57,7 @@ pub(crate) fn split(text: &str, delimiter: char, is_pattern: bool) -> (String, O
     while let Some(c) = chars.next() {
         let rest = chars.as_str();
         let mut ahead = chars.clone();
+        let is_class = c == '[' && is_pattern && class(&mut ahead.by_ref().peekable()).is_some();
         match c {
             _ if c == delimiter => return (first, Some(rest)),
             '\\' => match chars.next() {
@@ -65,7 +66,7 @@ pub(crate) fn split(text: &str, delimiter: char, is_pattern: bool) -> (String, O
                 }
                 next => first.extend(std::iter::once(c).chain(next)),
             },
-            '[' if is_pattern && class(&mut ahead.by_ref().peekable()).is_some() => {
+            _ if is_class => {
                 first.push(c);
                 first += &rest[..rest.len() - ahead.as_str().len()];
                 chars = ahead;
@@ -184,8 +185,8 @@ impl Translator<'_> {
         if c == '[' {
             let mut ahead = self.chars.clone();
             let set = class(&mut ahead)?;
-            (self.chars, self.has_capital) =
-                (ahead, self.has_capital || set.contains(char::is_uppercase));
+            self.chars = ahead;
+            self.has_capital = self.has_capital || set.contains(char::is_uppercase);
             return Some(set);
         }
         let (_, members) = CLASSES

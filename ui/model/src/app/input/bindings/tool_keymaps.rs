@@ -176,7 +176,7 @@ impl ToolKeymap {
         let Scope::Window(window) = self.published.scope else {
             return false;
         };
-        ws.text(ViewId::Body(window)).is_some_and(|(_, buffer, _)| {
+        ws.buffer(ViewId::Body(window)).is_some_and(|buffer| {
             buffer.accepted(self.tool).is_none() || !is_output_of(ws, buffer, self.tool)
         })
     }

@@ -2,9 +2,7 @@
 
 use apex_core::editing::language::Property;
 use apex_core::editing::{BufferSettings, Plan, Selections, indent};
-use apex_core::ids::{BufferId, GroupId, Version, ViewId};
-use apex_core::model::buffer::Buffer;
-use apex_core::model::records;
+use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::replica::rewriting::{self, Rewrite};
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
@@ -12,6 +10,7 @@ use apex_core::text::{Span, Text};
 
 use super::snippet::Snippet;
 use crate::app::editor::complete::split_path;
+use crate::app::editor::splices::adapt;
 use crate::app::workspace::Workspace;
 
 /// A completion in a form that applies at any cursor.
@@ -109,12 +108,18 @@ pub(super) fn late(
 ) -> Option<()> {
     let splices = carry(ws, view, base, extra)?;
     let (id, buffer, _) = ws.text(view).filter(|_| ws.leads_text(view))?;
+    let rewrite = Rewrite {
+        buffer: id,
+        base: buffer.version(),
+        splices,
+        dot: None,
+    };
     let group = if buffer.undo_group() == Some(group) {
         group
     } else {
         ws.node_mut().new_group()
     };
-    apply(ws, id, splices, group)
+    rewriting::rewrite(ws.node_mut(), vec![rewrite], group).ok()
 }
 
 /// Moves extra edits from version `base` to the current text.
@@ -135,27 +140,6 @@ pub(super) fn carry(
     edit::check(&splices, buffer.text().len())
         .ok()
         .map(|()| splices)
-}
-
-fn apply(ws: &mut Workspace, buffer: BufferId, splices: Vec<Splice>, group: GroupId) -> Option<()> {
-    let base = ws.state().buffer(buffer)?.version();
-    rewriting::rewrite(
-        ws.node_mut(),
-        vec![Rewrite {
-            buffer,
-            base,
-            splices,
-            dot: None,
-        }],
-        group,
-    )
-    .ok()
-}
-
-/// Returns a text in the line endings used at `q`.
-fn adapt(buffer: &Buffer, q: u64, text: &str) -> String {
-    let fallback = LineEnding::from_setting(records::EOL.get(buffer));
-    buffer.text().adapt(q, text, fallback).into_owned()
 }
 
 /// Returns an insertion's text in the indentation and line endings used at `q`. `unit` is one

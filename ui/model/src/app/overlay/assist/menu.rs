@@ -65,15 +65,14 @@ impl Caret {
     }
 
     fn text_from(self, ws: &Workspace, start: u64) -> String {
-        let slice = |buffer: &Buffer| {
-            buffer
-                .text()
-                .slice(Span::new(start, self.position).clamped(buffer.text().len()))
-        };
-        ws.state()
-            .buffer(self.buffer)
-            .map(slice)
-            .unwrap_or_default()
+        let text = ws.state().buffer(self.buffer).map(Buffer::text);
+        let span = Span::new(start, self.position);
+        text.map_or_else(String::new, |it| it.slice(span.clamped(it.len())))
+    }
+
+    /// Returns the part of the word that has been typed.
+    fn word(self, ws: &Workspace) -> String {
+        self.text_from(ws, self.word_start)
     }
 }
 
@@ -196,26 +195,19 @@ impl Menu {
     }
 
     fn ask(&mut self, ws: &mut Workspace, trigger: Option<char>) {
-        let Caret {
-            window,
-            buffer,
-            version,
-            position,
-            ..
-        } = self.caret;
         let id = ws.session.client.next_request().raw();
         let request = CompletionRequest {
             id,
-            window,
-            buffer,
-            version,
-            position,
+            window: self.caret.window,
+            buffer: self.caret.buffer,
+            version: self.caret.version,
+            position: self.caret.position,
             trigger,
         };
         self.request = Some(request);
         self.is_incomplete = false;
         self.unanswered.clear();
-        if !ws.state().is_private(buffer) && !ws.session.is_offline() {
+        if !ws.state().is_private(request.buffer) && !ws.session.is_offline() {
             self.unanswered = tools::completion_providers(ws);
         }
         for tool in &self.unanswered {
@@ -269,21 +261,18 @@ impl Menu {
                 .unwrap_or(Span::new(self.caret.word_start, request.position));
             if (at.q0..=at.q1).contains(&request.position) && at.len() <= REPLACED_LEN_MAX {
                 self.candidates.push(Candidate {
-                    item,
                     origin: Some(Origin {
                         tool,
                         request: id,
                         index,
                     }),
-                    start: at.q0,
                     overhang: at.q1 - request.position,
-                    base: request.version,
-                    was_selected: false,
+                    ..Candidate::local(item, at.q0, request.version)
                 });
             }
         }
         if is_incomplete && request.version != self.caret.version {
-            let last = self.caret.text_from(ws, self.caret.word_start).pop();
+            let last = self.caret.word(ws).pop();
             self.ask(ws, last);
         }
         self.rank(ws);
@@ -299,7 +288,8 @@ impl Menu {
                 candidate.item.documentation = resolution.documentation;
             }
             if !resolution.extra.is_empty() {
-                (candidate.base, candidate.item.extra) = (resolution.base, resolution.extra);
+                candidate.base = resolution.base;
+                candidate.item.extra = resolution.extra;
             }
         }
     }
@@ -316,18 +306,8 @@ impl Menu {
         if self.words_due.is_none_or(|due| ws.now < due) {
             return;
         }
-        let Caret {
-            buffer,
-            version,
-            word_start,
-            ..
-        } = self.caret;
-        let found = words::find(
-            ws.state(),
-            buffer,
-            word_start,
-            &self.caret.text_from(ws, word_start),
-        );
+        let caret = self.caret;
+        let found = words::find(ws.state(), caret.buffer, caret.word_start, &caret.word(ws));
         self.candidates
             .retain(|candidate| candidate.origin.is_some());
         self.candidates.extend(found.into_iter().map(|text| {
@@ -336,7 +316,7 @@ impl Menu {
                 text,
                 ..Completion::default()
             };
-            Candidate::local(item, word_start, version)
+            Candidate::local(item, caret.word_start, caret.version)
         }));
         self.rank(ws);
         self.words_due = None;
@@ -364,12 +344,8 @@ impl Menu {
         let mut queries = BTreeMap::new();
         let mut ranks = Vec::new();
         for (index, candidate) in self.candidates.iter().enumerate() {
-            let Candidate {
-                item,
-                start,
-                origin,
-                ..
-            } = candidate;
+            let Candidate { item, start, .. } = candidate;
+            let origin = candidate.origin;
             let (query, typed) = queries.entry(*start).or_insert_with(|| {
                 let typed = self.caret.text_from(ws, *start);
                 (Query::new(&typed), typed)
@@ -415,14 +391,12 @@ impl Menu {
 
     fn announce_selection(&mut self, ws: &mut Workspace) {
         if let Some(selected) = self.selected()
-            && let Some(Origin {
-                tool,
-                request,
-                index,
-            }) = self.candidates[selected].origin
-            && !std::mem::replace(&mut self.candidates[selected].was_selected, true)
+            && let Some(origin) = self.candidates[selected].origin
+            && !self.candidates[selected].was_selected
         {
-            tools::send(ws, tool, Event::Selected { request, index });
+            self.candidates[selected].was_selected = true;
+            let Origin { request, index, .. } = origin;
+            tools::send(ws, origin.tool, Event::Selected { request, index });
         }
     }
 
@@ -488,10 +462,7 @@ impl Menu {
     fn origin(&self, ws: &Workspace) -> String {
         let index = self.rows.get(self.row().unwrap_or(0));
         match index.map(|index| &self.candidates[*index]) {
-            Some(Candidate {
-                origin: Some(origin),
-                ..
-            }) => tools::badge(tools::name(ws, origin.tool)),
+            Some(it) if let Some(origin) = it.origin => tools::badge(tools::name(ws, origin.tool)),
             Some(candidate) if candidate.is_user_snippet() => "snippets".into(),
             _ => "words".into(),
         }
@@ -505,7 +476,7 @@ impl Menu {
         space: &mut Space,
         is_tab_free: bool,
     ) -> Rect {
-        let typed = self.caret.text_from(ws, self.caret.word_start);
+        let typed = self.caret.word(ws);
         let query = Query::new(&typed);
         let height = space.menu_row_count();
         let first = (self.row().unwrap_or(0) + 1).saturating_sub(height);

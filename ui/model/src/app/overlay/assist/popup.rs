@@ -54,7 +54,7 @@ impl Popup {
             ..
         } = &mut self.contents;
         let (id, buffer, shown) = ws.text(ViewId::Body(*window))?;
-        if ws.focus?.window() != Some(*window) || !*is_sticky && buffer.version() != *version {
+        if ws.focused_window() != Some(*window) || !*is_sticky && buffer.version() != *version {
             return None;
         }
         let revision = ws.node().revision(id).with_version(*version);

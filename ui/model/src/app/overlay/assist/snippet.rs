@@ -35,7 +35,8 @@ impl Snippet {
         };
         // A mirror may precede its placeholder, so the first pass only collects placeholders.
         for _ in 0..2 {
-            (parser.rest, parser.len) = (source, 0);
+            parser.rest = source;
+            parser.len = 0;
             parser.text.clear();
             parser.stops.clear();
             if parser.sequence(0).is_none() {

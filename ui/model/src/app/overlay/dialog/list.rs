@@ -34,6 +34,15 @@ pub(super) struct List {
     unlisted: Option<Rank>,
 }
 
+/// Returns a row without a location.
+pub(super) const fn item(label: String, detail: String) -> Item {
+    Item {
+        label,
+        detail,
+        location: None,
+    }
+}
+
 impl List {
     pub(super) fn filter(&mut self, text: &str, directory: &str) {
         self.remove_unlisted();
@@ -104,11 +113,7 @@ impl List {
     /// Adds an offer to create something as the worst match, unless it exists.
     pub(super) fn add_new(&mut self, name: &str, detail: &str) {
         if !name.is_empty() && self.items.iter().all(|item| item.label != name) {
-            let item = Item {
-                label: name.into(),
-                detail: detail.into(),
-                location: None,
-            };
+            let item = item(name.into(), detail.into());
             self.push_unlisted(item, Score::WEAKEST, usize::MAX);
         }
     }

@@ -10,7 +10,7 @@ use super::preview::Preview;
 use super::unlisted::Lookup;
 use crate::app::overlay::line;
 use crate::app::workspace::Workspace;
-use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
+use crate::input::{Button, Edit, Input, Motion, MouseKind};
 use crate::view::Entry;
 use crate::view::floating::dialog::{self, Areas, Contents, Shape};
 use crate::view::grid::Grid;
@@ -26,8 +26,10 @@ pub(super) enum Step {
     Move(isize),
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Picker {
+    /// Whether a tool has asked for text, rather than for a choice.
+    pub(super) is_prompt: bool,
     pub(super) options: overlay::Picker,
     pub(super) list: List,
     pub(super) preview: Preview,
@@ -64,18 +66,10 @@ impl Picker {
             },
             options,
             list,
-            preview: Preview::default(),
-            lookup: Lookup::Unsent,
-            status: String::new(),
-            origin: String::new(),
-            creates: None,
-            generation: 0,
-            listed_generation: 0,
             is_complete: shape == Shape::Line,
             shape,
             typed_at: now,
-            step: None,
-            is_deliberate: false,
+            ..Self::default()
         }
     }
 
@@ -124,23 +118,15 @@ impl Picker {
             Input::Edit(Edit::Move(Motion::Up)) => Step::Move(-1),
             Input::Edit(Edit::Move(Motion::PageDown)) => Step::Move(page),
             Input::Edit(Edit::Move(Motion::PageUp)) => Step::Move(-page),
-            Input::Mouse(Mouse {
-                kind: MouseKind::Wheel(rows),
-                ..
-            }) => {
+            Input::Mouse(mouse) if let MouseKind::Wheel(rows) = mouse.kind => {
                 return self.list.move_by(rows.signum().into());
             }
-            &Input::Mouse(Mouse {
-                kind: MouseKind::Down(Button::First),
-                x,
-                y,
-                ..
-            }) => {
+            Input::Mouse(mouse)
+                if mouse.kind == MouseKind::Down(Button::First) && mouse.is_in(rows) =>
+            {
                 let is_current = self.listed_generation == self.generation;
-                if !(is_current
-                    && rows.contains(x, y)
-                    && self.list.select_row(y - rows.y, rows.height))
-                {
+                let is_selected = is_current && self.list.select_row(mouse.y - rows.y, rows.height);
+                if !is_selected {
                     return;
                 }
                 Step::Accept

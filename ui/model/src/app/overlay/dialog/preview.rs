@@ -43,37 +43,30 @@ impl Preview {
             return;
         }
         let state = ws.state();
-        let skipped = lines_before(&location);
+        let skip = lines_before(&location);
         // The daemon checks where links lead.
         if is_private_name(state, &location.path) {
-            self.excerpt = Some(Excerpt {
-                location,
-                skipped,
-                lines: Err("no preview: the file is private".into()),
-            });
+            self.set(location, Err("no preview: the file is private".into()));
         } else if let Some(buffer) = state
             .buffer_named(&location.path)
             .and_then(|id| state.buffer(id))
         {
-            self.excerpt = Some(Excerpt {
-                location,
-                skipped,
-                lines: lines_of(buffer, skipped.into()),
-            });
+            self.set(location, lines_of(buffer, skip.into()));
         } else if ws.session.is_offline() {
             *self = Self::default();
         } else if self.requested.is_none() {
-            let id = ws.session.client.next_request();
             let path = location.path.clone();
-            ws.session.extensions.push((
-                id,
-                Request::Preview {
-                    path,
-                    skip: skipped,
-                },
-            ));
+            let id = ws.session.ask(Request::Preview { path, skip });
             self.requested = Some((id, location));
         }
+    }
+
+    fn set(&mut self, location: Location, lines: Result<Vec<String>, String>) {
+        self.excerpt = Some(Excerpt {
+            skipped: lines_before(&location),
+            location,
+            lines,
+        });
     }
 
     pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
@@ -83,11 +76,7 @@ impl Preview {
                 Ok(_) => Ok(Vec::new()),
                 Err(error) => Err(error.message.clone()),
             };
-            self.excerpt = Some(Excerpt {
-                skipped: lines_before(&location),
-                location,
-                lines,
-            });
+            self.set(location, lines);
         }
     }
 }

@@ -138,7 +138,8 @@ impl Query {
     /// Moves a matching item's location to the position in the query.
     pub(super) const fn position(&self, mut location: Location, score: Score) -> Location {
         if score.is_pasted {
-            (location.line, location.column) = (self.pasted.line, self.pasted.column);
+            location.line = self.pasted.line;
+            location.column = self.pasted.column;
         }
         location
     }

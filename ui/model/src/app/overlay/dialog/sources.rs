@@ -8,6 +8,7 @@ use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::protocol::v2::extension::presence::Participant;
 
+use super::list::item;
 use crate::app::commands::command_list::{self, Command};
 use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::input::bindings::{Bindings, keys_for};
@@ -48,11 +49,7 @@ pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
 }
 
 fn row(label: String, key_or_value: &str, help: &str) -> Item {
-    Item {
-        label,
-        detail: format!("{key_or_value:11} {help}"),
-        location: None,
-    }
+    item(label, format!("{key_or_value:11} {help}"))
 }
 
 /// Merges each action into the command of the same name, such as `next-error` into `NextError`. If
@@ -126,14 +123,9 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
             BufferKind::File if buffer.is_modified() => "modified",
             _ => "",
         };
-        Some((
-            Item {
-                label,
-                detail: detail.into(),
-                location,
-            },
-            Target::Window(id),
-        ))
+        let mut item = item(label, detail.into());
+        item.location = location;
+        Some((item, Target::Window(id)))
     };
     let mut entries: Entries = ids.into_iter().filter_map(entry).collect();
     // The directory that all windows share would match every query.
@@ -178,11 +170,7 @@ fn name_terminal(ws: &Workspace, window: WindowId, item: &mut Item) {
 /// Lists the other UIs, to follow one.
 pub(super) fn peers(ws: &Workspace) -> Entries {
     let entry = |other: &Participant| {
-        let item = Item {
-            label: other.name.clone(),
-            detail: presence::detail(ws, other),
-            location: None,
-        };
+        let item = item(other.name.clone(), presence::detail(ws, other));
         let input = Input::command(format!("Follow {}", other.name));
         let arguments = "";
         (item, Target::Input { input, arguments })
@@ -207,14 +195,8 @@ pub(super) fn sessions(sessions: &[SessionInfo], current: &str) -> Entries {
         {
             detail += ", attached";
         }
-        (
-            Item {
-                label: session.label.clone(),
-                detail,
-                location: None,
-            },
-            Target::Session(session.label.clone()),
-        )
+        let item = item(session.label.clone(), detail);
+        (item, Target::Session(session.label.clone()))
     };
     let mut entries: Entries = sessions.iter().map(entry).collect();
     entries.sort_by_key(|(item, _)| item.label == current);

@@ -3,10 +3,11 @@
 
 use apex_core::exec::path::join;
 use apex_core::ids::RequestId;
+use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::{Mention, ShellRequest};
-use apex_core::protocol::v2::{Answer, ErrorMessage};
 
+use crate::app::part::Reply;
 use crate::app::workspace::Workspace;
 
 /// The state of the lookup for one query.
@@ -39,8 +40,7 @@ impl Lookup {
                 has_line: true,
             }],
         };
-        let id = ws.session.client.next_request();
-        ws.session.extensions.push((id, Request::Shell(request)));
+        let id = ws.session.ask(Request::Shell(request));
         Self::Waiting(id)
     }
 
@@ -48,7 +48,7 @@ impl Lookup {
     pub(super) fn on_reply<'a>(
         &mut self,
         request: RequestId,
-        answer: &'a Result<Answer, ErrorMessage>,
+        answer: &'a Reply,
     ) -> Option<&'a String> {
         if *self != Self::Waiting(request) {
             return None;

@@ -1,9 +1,8 @@
 //! Explains why a tool has not answered a command.
 
 use apex_core::exec::ON_SAVE_TOOLS;
-use apex_core::ids::RequestId;
+use apex_core::protocol::v2::ToolInfo;
 use apex_core::protocol::v2::wording::Availability;
-use apex_core::protocol::v2::{ClientMessage, Query, ToolInfo};
 
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
@@ -15,15 +14,6 @@ pub(super) fn status(ws: &Workspace, command: &ToolCommand) -> String {
     }
     let tool = &command.tool;
     format!("{tool} is not running (see `apex tools`); keys wait for it, Esc cancels")
-}
-
-/// Asks the daemon for the list that [`explain`] needs.
-pub(super) fn list_tools(ws: &mut Workspace) -> RequestId {
-    ws.session.request(|request| ClientMessage::Query {
-        request,
-        session: None,
-        query: Query::Tools,
-    })
 }
 
 /// Returns a better [`status`] if the tool may yet start, and otherwise what the user can do.

@@ -1,14 +1,12 @@
 //! `Follow`: keeps this UI's focus, cursor and scroll position at another UI's.
 
-use apex_core::exec::{Kind, kind_of};
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::buffer::View;
 use apex_core::protocol::v2::extension::call::SelectionList;
 use apex_core::protocol::v2::extension::presence::{Participant, Position};
-use apex_core::text::{Span, name};
+use apex_core::text::Span;
 
 use crate::app::failure::{Result, fail};
-use crate::app::input::intent::Intent;
 use crate::app::part::Part;
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
@@ -44,7 +42,10 @@ impl Follow {
         }
         match candidates[..] {
             _ if others.is_empty() => return fail("no other UI is connected to this session"),
-            [only] => (ws.peers.following, *self) = (Some(only.id), Self::default()),
+            [only] => {
+                ws.peers.following = Some(only.id);
+                *self = Self::default();
+            }
             _ if name.is_empty() => return Ok(false),
             _ => {
                 let all = Vec::from_iter(others.iter().map(|it| it.name.as_str())).join(", ");
@@ -87,17 +88,6 @@ pub(crate) fn on_window_input(ws: &mut Workspace, input: &Input) {
     if matches!(input, Input::Key(_) | Input::Edit(_)) && *input != Input::Edit(Edit::Copy) {
         ws.peers.following = None;
     }
-}
-
-/// Completes the argument of `Follow`.
-pub(crate) fn complete(ws: &Workspace, line: &str) -> Option<Intent> {
-    let (start, typed) = name::last_word(line);
-    if kind_of(line[..start].trim()) != Kind::Follow {
-        return None;
-    }
-    let names = ws.peers.others.iter().map(|it| it.name.clone());
-    let candidates = names.filter(|name| name.starts_with(&typed)).collect();
-    Some(Intent::Suggest { typed, candidates })
 }
 
 fn focused(ws: &Workspace) -> Option<View> {

@@ -29,11 +29,10 @@ impl Peers {
             ClientEvent::Welcome | ClientEvent::Resumed
                 if session.client.daemon_features().has(Feature::Presence) =>
             {
-                let id = session.client.next_request();
                 let name = self.name.clone();
                 let join = Request::Presence(PresenceRequest::Join(name));
-                session.extensions.push((id, join));
-                (self.subscription, self.reported) = (Some(id), Position::default());
+                self.subscription = Some(session.ask(join));
+                self.reported = Position::default();
                 None
             }
             ClientEvent::Reply {
@@ -68,7 +67,7 @@ impl Peers {
         if position != self.reported {
             self.reported = position.clone();
             let report = Request::Presence(PresenceRequest::Move(position));
-            session.extensions.push((RequestId::default(), report));
+            session.tell(report);
         }
     }
 

@@ -51,7 +51,8 @@ impl Call<'_> {
 
     /// Returns the lines without the last one's ending.
     pub(super) fn content(&self, cx: &Context<'_>) -> Span {
-        let (text, (first, last)) = (cx.text(), self.ends());
+        let text = cx.text();
+        let (first, last) = self.ends();
         Span::new(
             lines::content(text, first).q0,
             lines::content(text, last).q1,
@@ -85,18 +86,14 @@ impl Call<'_> {
 pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option<(u64, u64)>> {
     let cx = context(scene.ws, scene.view, scene.state)?;
     let text = cx.text();
-    let (mut current, mut found) = (
-        lines::number(text, cx.selections().primary().head) + 1,
-        None,
-    );
+    let mut current = lines::number(text, cx.selections().primary().head) + 1;
+    let mut found = None;
     for address in range {
         let mut base = match &address.base {
             Base::Current => current,
             Base::Last => lines::last(text) + 1,
             Base::Number(number) => *number,
-            Base::Mark(name) => {
-                lines::number(text, scene.memory.marks.get(scene.ws, scene.view, *name)?) + 1
-            }
+            Base::Mark(name) => lines::number(text, scene.marked(*name)?) + 1,
             Base::Search(way, query) => {
                 let pattern = scene.search.use_query(scene.ws, query, None)?;
                 let line = lines::content(text, current.saturating_sub(1));

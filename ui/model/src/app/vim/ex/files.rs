@@ -12,6 +12,7 @@ use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, play};
 use crate::app::failure::Result;
+use crate::app::input::intent::opening;
 use crate::app::input::queue::Step;
 use crate::app::sync::awaited;
 use crate::app::vim::scene::{Next, Scene, is_panel};
@@ -72,7 +73,8 @@ fn file(scene: &Scene<'_>, argument: &str) -> Result<String> {
 
 /// Returns a shell command in which `%` is the file's name, quoted to suit its place.
 fn shell_line(scene: &Scene<'_>, mut line: &str) -> Result<String> {
-    let (mut out, mut quote) = (String::new(), None);
+    let mut out = String::new();
+    let mut quote = None;
     while let Some(c) = line.chars().next() {
         line = &line[c.len_utf8()..];
         match (c, line.chars().next()) {
@@ -229,7 +231,8 @@ pub(super) fn exit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 
 /// Closes a pane, or a file that another program waits for. Otherwise it ends the UI.
 pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (ws, window) = (&*scene.ws, scene.view.window());
+    let ws = &*scene.ws;
+    let window = scene.view.window();
     let is_awaited = buffer(scene).is_some_and(|(id, _)| awaited::is_awaited(ws, id));
     let shown = &ws.geometry.panes.shown;
     let is_one_of_several = match ws.has_panes() {
@@ -337,33 +340,27 @@ pub(super) fn edit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         "" if call.is_forced => play([Step::Run(Invocation::Reload { view: scene.view })]),
         "" => play([apex("Get")]),
         "#" => play([Step::Input(Input::action("previous-file"))]),
-        name => play([Step::open(file(scene, name)?, String::new())]),
+        name => play([Step::Run(opening(file(scene, name)?, String::new()))]),
     }
 }
 
 /// Performs the action that splits the pane, and opens the named file in the new one.
 pub(super) fn split(scene: &Scene<'_>, call: &Call<'_>, action: &'static str) -> Result<Next> {
-    let path = (!call.argument.is_empty())
-        .then(|| file(scene, call.argument))
-        .transpose()?;
-    let open = path.map(|path| Step::open(path, String::new()));
-    Ok(Next::Play(
-        [Step::Input(Input::action(action))]
-            .into_iter()
-            .chain(open)
-            .collect(),
-    ))
+    let split = Step::Input(Input::action(action));
+    match call.argument {
+        "" => play([split]),
+        name => play([split, Step::Run(opening(file(scene, name)?, String::new()))]),
+    }
 }
 
 /// Shows the open file whose name contains the argument, or among several, ends with it or is it.
 pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (ws, part) = (&*scene.ws, call.argument);
-    if matches!(part, "" | "#") {
-        return play([if part.is_empty() {
-            apex("Windows")
-        } else {
-            Step::Input(Input::action("previous-file"))
-        }]);
+    let ws = &*scene.ws;
+    let part = call.argument;
+    match part {
+        "" => return play([apex("Windows")]),
+        "#" => return edit(scene, call),
+        _ => {}
     }
     let files = ws
         .state()

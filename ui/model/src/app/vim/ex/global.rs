@@ -9,7 +9,7 @@ use apex_core::text::Span;
 
 use super::call::{Call, play};
 use crate::app::editor::search::vim::split;
-use crate::app::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Marked, Next, Scene};
 use crate::input::vim::command::{Act, Command};
@@ -33,7 +33,8 @@ pub(super) fn select<'a>(
         delimiter.ok_or("write a pattern and a command, as in g/old/d")?,
         true,
     );
-    let (pattern, cx) = (scene.search.use_query(scene.ws, &query, None)?, scene.cx()?);
+    let pattern = scene.search.use_query(scene.ws, &query, None)?;
+    let cx = scene.cx()?;
     call.or_whole(&cx);
     let is_nested = scene.memory.marked.is_some();
     if is_nested {
@@ -43,7 +44,8 @@ pub(super) fn select<'a>(
         let current = lines::number(cx.text(), cx.selections().primary().head);
         call.lines = vec![current..=current];
     }
-    let (text, (first, last)) = (cx.text(), call.ends());
+    let text = cx.text();
+    let (first, last) = call.ends();
     let found = pattern.starting_in(text, call.content(&cx), usize::MAX);
     let mut found = found.iter().map(|it| text.line_of(it.q0)).peekable();
     let mut selected: Vec<RangeInclusive<u64>> = Vec::new();
@@ -55,10 +57,7 @@ pub(super) fn select<'a>(
         }
     }
     match selected.is_empty() && !is_nested {
-        true => Err(Failure::Miss(format!(
-            "no line is selected by {}",
-            pattern.query
-        ))),
+        true => miss(format!("no line is selected by {}", pattern.query)),
         false => Ok((selected, command.unwrap_or_default())),
     }
 }

@@ -89,11 +89,7 @@ fn address(text: &str) -> Result<(Option<Address>, &str)> {
         ),
         Some(delimiter @ ('/' | '?')) => {
             let (query, rest) = split(chars.as_str(), delimiter, true);
-            let way = if delimiter == '/' {
-                Way::Forward
-            } else {
-                Way::Back
-            };
+            let way = Way::forward_if(delimiter == '/');
             (Base::Search(way, query), rest.unwrap_or_default())
         }
         _ => match number(text) {
@@ -103,15 +99,10 @@ fn address(text: &str) -> Result<(Option<Address>, &str)> {
     };
     let mut offset = 0_i64;
     while let Some(after) = rest.strip_prefix(['+', '-']) {
-        let (way, (count, after)) = (
-            if rest.starts_with('+') {
-                Way::Forward
-            } else {
-                Way::Back
-            },
-            number(after),
-        );
-        (offset, rest) = (offset.saturating_add(way.signed(count.unwrap_or(1))), after);
+        let way = Way::forward_if(rest.starts_with('+'));
+        let (count, after) = number(after);
+        offset = offset.saturating_add(way.signed(count.unwrap_or(1)));
+        rest = after;
     }
     let address = Address {
         base,

@@ -46,15 +46,18 @@ fn single(plan: Plan) -> Plan {
 }
 
 pub(super) fn delete(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (register, cx) = (register(scene, call)?, scene.cx()?);
+    let register = register(scene, call)?;
+    let cx = scene.cx()?;
     let regions = call.regions(&cx);
     let plan = single(operator::delete(&cx, &regions));
     operate::remove(scene, &regions, plan, register).map(|()| Next::Nothing)
 }
 
 pub(super) fn yank(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (register, cx) = (register(scene, call)?, scene.cx()?);
-    let (regions, cursors) = (call.regions(&cx), cx.selections().clone());
+    let register = register(scene, call)?;
+    let cx = scene.cx()?;
+    let regions = call.regions(&cx);
+    let cursors = cx.selections().clone();
     operate::yank(scene, &regions, register)?;
     scene.go(cursors);
     Ok(Next::Nothing)
@@ -77,22 +80,20 @@ pub(super) fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 
 /// Inserts lines after the line with a number from 1, and goes to the last of them.
 fn insert(scene: &mut Scene<'_>, after: u64, text: String) -> Result<Next> {
-    let (cx, count) = (scene.cx()?, text.matches('\n').count() as u64);
-    scene.apply(cx.selections().clone(), insertion(&cx, after, text)?)?;
+    let cx = scene.cx()?;
+    let count = text.matches('\n').count() as u64;
+    scene.edit(insertion(&cx, after, text)?)?;
     stay(scene, after + count - 1)
 }
 
 fn insertion(cx: &Context<'_>, after: u64, text: String) -> Result<Plan> {
     let at: Selections = Span::at(lines::content(cx.text(), after.saturating_sub(1)).q0).into();
-    let how = Put::new(
-        if after == 0 {
-            Side::Before
-        } else {
-            Side::After
-        },
-        1,
-        false,
-    );
+    let side = if after == 0 {
+        Side::Before
+    } else {
+        Side::After
+    };
+    let how = Put::new(side, 1, false);
     let cx = cx.clone().with_selections(at);
     Ok(operator::put(&cx, &Clip::new(text, Shape::Lines), how)?)
 }
@@ -109,13 +110,15 @@ fn destination(scene: &mut Scene<'_>, argument: &str) -> Result<u64> {
 }
 
 pub(super) fn copy(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (after, cx) = (destination(scene, call.argument)?, scene.cx()?);
+    let after = destination(scene, call.argument)?;
+    let cx = scene.cx()?;
     let text = operator::copy(&cx, &call.regions(&cx)).text().to_owned();
     insert(scene, after, text)
 }
 
 pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (after, (first, last)) = (destination(scene, call.argument)?, call.ends());
+    let after = destination(scene, call.argument)?;
+    let (first, last) = call.ends();
     if (first + 1..=last).contains(&after) {
         return Err("cannot move lines into themselves".into());
     }
@@ -123,7 +126,8 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
         return stay(scene, last);
     }
     let cx = scene.cx()?;
-    let (regions, count) = (call.regions(&cx), last - first + 1);
+    let regions = call.regions(&cx);
+    let count = last - first + 1;
     let text = operator::copy(&cx, &regions).text().to_owned();
     let top = if after > last { after - count } else { after };
     // Only in a single edit can other UIs recognize the lines as moved.
@@ -133,7 +137,7 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     plan.splices.sort_by_key(|splice| splice.at);
     plan.kept_lines.push((first..last + 1, top));
     let carried = marks_in(scene, call.content(&cx));
-    scene.apply(cx.selections().clone(), plan)?;
+    scene.edit(plan)?;
     let bottom = top + count - 1;
     let cx = scene.cx()?;
     let [start, end] = [top, bottom].map(|line| lines::content(cx.text(), line).q0);
@@ -171,27 +175,30 @@ pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         return stay(scene, first);
     }
     let plan = operator::join(&cx, &call.regions(&cx), !call.is_forced).ok_or(Failure::Evident)?;
-    scene.apply(cx.selections().clone(), plan)?;
+    scene.edit(plan)?;
     stay(scene, first)
 }
 
 pub(super) fn shift(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Result<Next> {
-    let (cx, rest) = (scene.cx()?, call.argument.trim_start_matches(['<', '>']));
+    let cx = scene.cx()?;
+    let rest = call.argument.trim_start_matches(['<', '>']);
     let levels = 1 + (call.argument.len() - rest.len()) as u64;
     call.take_count(&cx, rest)?;
     let plan = single(operator::shift(&cx, &call.regions(&cx), way.signed(levels)));
-    scene.apply(cx.selections().clone(), plan)?;
+    scene.edit(plan)?;
     stay(scene, call.ends().1)
 }
 
 /// Sorts by the characters' codes. The flags ignore case, use the first number, and drop repeats.
 pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (cx, flags) = (scene.cx()?, call.argument);
+    let cx = scene.cx()?;
+    let flags = call.argument;
     if flags.contains(|c| !"inu ".contains(c)) {
         return Err(format!("sort {flags}: only the flags i, n and u are supported").into());
     }
     call.or_whole(&cx);
-    let (text, (first, last)) = (cx.text(), call.ends());
+    let text = cx.text();
+    let (first, last) = call.ends();
     let at = call.content(&cx);
     let mut all: Vec<String> = (first..=last)
         .map(|it| text.slice(lines::content(text, it)))
@@ -214,10 +221,7 @@ pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let sorted = all.join(text.line_ending_at(at.q0).map_or("\n", |it| it.as_str()));
     // With one splice, marks keep their line numbers, as in vim.
     let splices = (sorted != text.slice(at)).then(|| Splice::new(at, sorted));
-    scene.apply(
-        cx.selections().clone(),
-        Plan::new(Vec::from_iter(splices), Span::at(at.q0).into()),
-    )?;
+    scene.edit(Plan::new(Vec::from_iter(splices), Span::at(at.q0).into()))?;
     stay(scene, first)
 }
 

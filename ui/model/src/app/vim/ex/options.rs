@@ -86,7 +86,7 @@ fn set_one(scene: &mut Scene<'_>, word: &str) -> Result<Option<Step>> {
 
 /// Returns the step that indents by as many spaces as a tab is wide, unless the file has spaces.
 fn expand_tabs(scene: &Scene<'_>) -> Option<Step> {
-    let settings = BufferSettings::new(scene.ws.state(), scene.ws.text(scene.view)?.1);
+    let settings = BufferSettings::new(scene.ws.state(), scene.ws.buffer(scene.view)?);
     let has_tabs = indent::unit(&settings) == Indent::Tab;
     has_tabs.then(|| apex(format!("Indent {}", indent::tab_stop(&settings))))
 }
@@ -104,7 +104,9 @@ pub(super) fn list_registers(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<
 }
 
 pub(super) fn list_marks(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
-    let (cx, marks, mut text) = (scene.cx()?, &scene.memory.marks, String::new());
+    let cx = scene.cx()?;
+    let marks = &scene.memory.marks;
+    let mut text = String::new();
     let own = scene.ws.text(scene.view).map_or("", |(_, it, _)| it.name());
     for name in marks.names(scene.ws, scene.view) {
         let place = match marks.elsewhere(scene.ws, scene.view, name) {

@@ -10,7 +10,7 @@ use super::lines::stay;
 use crate::app::editor::search::vim::{Case, split};
 use crate::app::editor::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::editor::splices;
-use crate::app::failure::{Failure, Result};
+use crate::app::failure::{Result, miss};
 use crate::app::vim::marks;
 use crate::app::vim::scene::{Next, Scene, Substitution};
 
@@ -66,7 +66,7 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     });
     match found.len() {
         0 if flags.contains('e') => {}
-        0 => return Err(Failure::Miss(format!("no match for {}", pattern.query))),
+        0 => return miss(format!("no match for {}", pattern.query)),
         count if flags.contains('n') => scene.ws.info(format!("{count} matches")),
         _ if flags.contains('c') => {
             scene.check_writable()?;
@@ -79,7 +79,8 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 
 /// Returns a replacement in which each `~` is the previous one.
 fn with_previous(template: &str, last: Option<&Substitution>) -> String {
-    let (mut out, mut chars) = (String::new(), template.chars());
+    let mut out = String::new();
+    let mut chars = template.chars();
     while let Some(c) = chars.next() {
         match c {
             '~' => out.extend(last.map(|last| last.template.as_str())),
@@ -118,7 +119,8 @@ fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>, is_global: bool) -> 
 
 fn replace(scene: &mut Scene<'_>, pattern: &Pattern, found: &[Span], template: &str) -> Result {
     let cx = scene.cx()?;
-    let (text, from) = (cx.text(), cx.selections().primary().head);
+    let text = cx.text();
+    let from = cx.selections().primary().head;
     // The last line keeps its ending.
     let end = lines::around(text, text.len()).q1;
     let splice = |at: &Span| {

@@ -7,6 +7,8 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::layout::Layout;
 use apex_core::model::state::State;
 
+use crate::view::metrics::text_of;
+
 /// The scratch window that `apex -` fills. More of them are numbered.
 pub const STDIN_WINDOW: &str = "+Stdin";
 pub(crate) const HELP_WINDOW: &str = "+Help";
@@ -110,9 +112,7 @@ pub(crate) fn last_component(path: &str) -> &str {
 }
 
 pub(crate) fn is_help(state: &State, window: WindowId) -> bool {
-    let id = state.buffer_of(ViewId::Body(window));
-    id.and_then(|id| state.buffer(id))
-        .is_some_and(|buffer| buffer.name() == HELP_WINDOW)
+    text_of(state, ViewId::Body(window)).is_some_and(|(_, it)| it.name() == HELP_WINDOW)
 }
 
 fn is_output(state: &State, window: WindowId) -> bool {

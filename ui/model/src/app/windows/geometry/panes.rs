@@ -168,7 +168,8 @@ impl Panes {
                 self.replaced.insert(window, active);
                 self.replace(active, window);
                 if self.shown.zoomed.is_none() && is_help(state, window) {
-                    (self.shown.zoomed, self.help) = (Some(window), Some(window));
+                    self.shown.zoomed = Some(window);
+                    self.help = Some(window);
                 }
             }
         }

@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use apex_core::exec::path::{directory_of, join};
 use apex_core::ids::{RequestId, WindowId};
-use apex_core::protocol::v2::{Answer, ClientMessage, ErrorMessage};
+use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::private::is_private_name;
 use apex_core::text::encode;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 
 use super::formats::{PICTURE_LEN_MAX, picture_type};
 use crate::app::events::{Effect, Media, Picture};
+use crate::app::part::Reply;
 use crate::app::workspace::Workspace;
 
 /// The most pictures in one preview.
@@ -55,9 +56,10 @@ impl LinkedPictures {
                 && let Some(path) = relative_path(&dest_url)
                 && let Some(media_type) = picture_type(&path)
                 && urls.len() < COUNT_MAX
-                && urls.insert(dest_url.to_string())
+                && !urls.contains(&*dest_url)
             {
                 let url = dest_url.to_string();
+                urls.insert(url.clone());
                 let path = join(directory_of(source), &path);
                 self.waiting.push_back(Wanted {
                     window,
@@ -103,12 +105,7 @@ impl LinkedPictures {
     }
 
     /// Collects a picture. One that is missing, forbidden or too long stays a description.
-    pub(super) fn on_reply(
-        &mut self,
-        ws: &mut Workspace,
-        request: RequestId,
-        answer: &Result<Answer, ErrorMessage>,
-    ) {
+    pub(super) fn on_reply(&mut self, ws: &mut Workspace, request: RequestId, answer: &Reply) {
         let Some((_, mut bytes)) = self.reading.take_if(|(id, _)| *id == request) else {
             return;
         };

@@ -15,7 +15,7 @@ pub(super) fn panes(
     column: usize,
     growing: Option<WindowId>,
 ) -> Vec<Pane> {
-    let focus = ws.focus.and_then(ViewId::window);
+    let focus = ws.focused_window();
     let windows = ws.geometry.screen.columns[column].windows.iter();
     let panes = windows.map(|window| {
         let id = window.id;

@@ -22,17 +22,15 @@ pub(crate) fn is_possible(ws: &Workspace, view: ViewId) -> bool {
 /// Turns wrapping off, or back to the preset's default. A file whose language or project has its
 /// own setting changes alone.
 pub(crate) fn toggle(ws: &mut Workspace) -> Result {
-    let view = ws
-        .focus
-        .map_or(ViewId::Top, |it| it.window().map_or(it, ViewId::Body));
+    let view = ws.focused_body().unwrap_or(ws.command_view());
     let value = match wrap(ws, view) {
         Wrap::Off if ws.session.is_acme() => "characters",
         Wrap::Off => "words",
         Wrap::Words | Wrap::Characters => "off",
     };
     let settings = ws
-        .text(view)
-        .map(|(_, it, _)| BufferSettings::new(ws.state(), it));
+        .buffer(view)
+        .map(|it| BufferSettings::new(ws.state(), it));
     if settings.is_some_and(|it| it.has_overrides() && it.specific(WRAP).is_some()) {
         ws.require_lead_with(ws.state().buffer_of(view))?;
         ws.store(view, Setting::new(WRAP, Some(value.into())));
