@@ -255,6 +255,16 @@ impl<'a> Context<'a> {
         buffer.is_some_and(|id| self.env.state().is_private(id))
     }
 
+    /// Returns whether the user has caused the command, and has done nothing since.
+    pub(crate) fn is_awaited(&mut self) -> bool {
+        let (Right::Direct(input) | Right::Asked(input)) = self.task().right else {
+            return false;
+        };
+        self.env.causes.is_some()
+            && self.task().script.is_none()
+            && self.env.allows(Right::Asked(input)) == Ok(true)
+    }
+
     /// Starts a task for a command executed in `view`.
     pub(super) fn spawn(&mut self, view: ViewId, run: impl FnOnce(&mut Self) -> Result) {
         let ticket = self.runtime.watched.take();
@@ -446,6 +456,12 @@ impl Context<'_> {
         let (key, then) = (Key::Condition(self.runtime.next_id()), boxed(then));
         self.wait(key, Wait::Condition(Box::new(is_ready), deadline, then));
         Ok(())
+    }
+
+    /// Continues when the user's edits are in a buffer's log, or the connection is lost.
+    pub(crate) fn after_edits(&mut self, buffer: BufferId, then: impl Then) -> Result {
+        let is_ready = move |env: &Env<'_>| env.is_offline() || !env.lacks_edits(buffer);
+        self.until(None, is_ready, then)
     }
 
     /// Continues when a buffer's whole file has been read.

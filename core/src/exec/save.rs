@@ -6,6 +6,7 @@ use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
 use crate::model::entry::SaveCause;
 use crate::model::state::State;
+use crate::text::Text;
 
 pub(crate) struct Save {
     pub(super) buffer: BufferId,
@@ -18,6 +19,8 @@ pub(crate) struct Save {
     pub(super) is_deferred: bool,
     /// How often the daemon has refused it because the lease had moved.
     pub(super) fenced_count: u8,
+    /// The text of the first of those attempts.
+    pub(super) fenced_text: Option<Text>,
     /// The latest version that was sent without an answer. It may have been written.
     pub(super) unanswered: Option<Version>,
     /// The file as the user knew it.
@@ -35,6 +38,7 @@ impl Save {
             cause,
             is_deferred: false,
             fenced_count: 0,
+            fenced_text: None,
             unanswered: None,
             digest: found.and_then(Buffer::saved).map(|saved| saved.digest),
         }

@@ -9,24 +9,25 @@ mod requests;
 mod script;
 
 use alloc::borrow::ToOwned as _;
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
-use self::script::Script;
+use self::script::{Again, Script};
 use super::shell::{self, Variables};
 use super::{files, tools};
 use crate::exec::call::Call;
-use crate::exec::context::{Context, Purpose, Reading, Reply};
+use crate::exec::context::{Applied, Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
-use crate::exec::env::Env;
+
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{Shard, ViewId};
 use crate::limits::EDIT_LEN_MAX;
-use crate::protocol::v2::{Answer, ClientMessage};
+use crate::protocol::v2::{Answer, ClientMessage, ErrorCode};
 use crate::replica::private::is_private_name;
 use crate::sam::command::{Command, CommandError, Source};
 use crate::text::name::{one_line, quote, unquote};
@@ -46,7 +47,12 @@ pub(crate) fn edit(cx: &mut Context<'_>, call: &Call) -> Result {
     let (commands, warning) = parsed.map_err(|error| Error::logged(format!("Edit: {error}")))?;
     let warning = warning.map(|warning| Error::logged(format!("Edit: {warning}")));
     let variables = shell::variables(&cx.env, call.view, false);
-    start(cx, call.view, commands, variables, warning)
+    let same = Call {
+        argument: call.argument.clone(),
+        ..*call
+    };
+    let again: Again = Box::new(move |cx| edit(cx, &same));
+    start(cx, call.view, commands, variables, warning, Some(again))
 }
 
 pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
@@ -54,7 +60,7 @@ pub(crate) fn get(cx: &mut Context<'_>, call: &Call) -> Result {
         return files::get(cx, call.view, false);
     }
     let command = Command::edit_file(&unquote(&call.argument));
-    start(cx, call.view, vec![command], Vec::new(), None)
+    start(cx, call.view, vec![command], Vec::new(), None, None)
 }
 
 /// Replaces the selection by the lines of a file, or of a shell command after `|` or `<`.
@@ -88,17 +94,9 @@ pub(crate) fn shell_command(
             let program = line.split_whitespace().next().unwrap_or_default();
             cx.task().title = format!("{sign}{program}");
             let commands = Vec::from_iter(Command::shell(sign, &line));
-            cx.task().is_editing = true;
-            // The daemon reads the input from its own copy of the buffer.
-            let buffer = cx.task().buffer;
-            let is_in_step = move |env: &Env<'_>| {
-                let is_ahead =
-                    |id| env.may_be_overtaken(Shard::Buffer(id)) || env.node().has_draft(id);
-                env.is_offline() || !buffer.is_some_and(is_ahead)
-            };
-            cx.until(None, is_in_step, move |cx| {
-                start(cx, view, commands, variables, None)
-            })
+            let again: Again =
+                Box::new(move |cx| shell_command(cx, view, &format!("{sign}{line}"), None));
+            start(cx, view, commands, variables, None, Some(again))
         }
         _ => shell::run(cx, &line, variables),
     }
@@ -110,6 +108,7 @@ fn start(
     commands: Vec<Command>,
     variables: Variables,
     warning: Option<Error>,
+    again: Option<Again>,
 ) -> Result {
     // A UI that was displaced continues through proposals. One that came to watch does not.
     if cx.env.is_watcher() {
@@ -131,6 +130,7 @@ fn start(
         let mut script = Script::new(cx, body, commands);
         script.variables = variables;
         script.warning = warning;
+        script.again = again;
         compute(cx, script);
         Ok(())
     };
@@ -290,6 +290,25 @@ fn fetch(cx: &mut Context<'_>, script: Script, source: Source) -> Result {
 }
 
 fn fetched(cx: &mut Context<'_>, mut script: Script, mut reply: Reply) -> Result {
+    // The edits before the script were overtaken, so it has read a text that the daemon lacks.
+    let is_fenced = reply
+        .answer
+        .as_ref()
+        .is_err_and(|it| it.code == ErrorCode::Fenced);
+    let has_acted = cx.task().applied != Applied::Nothing || !cx.task().report.processes.is_empty();
+    if is_fenced
+        && !has_acted
+        && cx.is_awaited()
+        && let Some(buffer) = cx.task().buffer
+        && let Some(again) = script.again
+    {
+        return cx.after_edits(buffer, move |cx| {
+            if !cx.is_awaited() {
+                return Ok(reply.answer.map(drop)?);
+            }
+            again(cx)
+        });
+    }
     cx.task().monitor.reserve(reply.text.len() as u64);
     let result = match reply.answer {
         Ok(Answer::Exited(code)) if NOT_RUN.contains(&code) && reply.text.is_empty() => Err(

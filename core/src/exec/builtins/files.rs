@@ -184,6 +184,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         )));
     }
     let version = found.version();
+    let text = found.text().clone();
     let epoch = cx.env.node().log().epoch(Shard::Buffer(buffer));
     let path = save.path.clone();
     let is_own = path.is_none();
@@ -199,8 +200,11 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
     cx.ask(Purpose::Put(buffer, version), message, move |cx, reply| {
         let mut error = match reply.answer {
             Ok(_) if is_own => {
-                if save.fenced_count > 0 {
-                    cx.status(format!("saved late, with any edits since: {}", save.name));
+                if save.fenced_text.as_ref().is_some_and(|it| *it != text) {
+                    cx.warn(Error::alert(format!(
+                        "saved late, together with later edits: {}",
+                        save.name
+                    )));
                 }
                 return close_diff(cx, buffer);
             }
@@ -213,8 +217,8 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
             }
             Err(error) if error.code == ErrorCode::Fenced && may_repeat(&cx.env, &save) => {
                 save.fenced_count += 1;
-                let is_ready = move |env: &Env<'_>| env.is_offline() || !env.lacks_edits(buffer);
-                return cx.until(None, is_ready, |cx| resume(cx, save));
+                save.fenced_text.get_or_insert(text);
+                return cx.after_edits(buffer, |cx| resume(cx, save));
             }
             Err(error) => error,
         };

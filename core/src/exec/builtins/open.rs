@@ -183,13 +183,21 @@ fn go_to_address(cx: &mut Context<'_>, view: ViewId, target: Target) -> Result {
     if target.address.is_empty() && !target.awaits_load && cx.task().script.is_none() {
         return Ok(());
     }
-    cx.after_load(buffer, move |cx| {
+    let select = move |cx: &mut Context<'_>| {
         cx.task().moves_focus = false;
         if target.address.is_empty() || cx.env.buffer(view).is_err() {
             return Ok(());
         }
         let dialect = target.dialect.unwrap_or_else(|| cx.env.dialect());
         select_address(cx, view, target.address, dialect)
+    };
+    cx.after_load(buffer, move |cx| {
+        // The address is looked up in the log, which can lack what the user has typed.
+        if cx.is_awaited() {
+            cx.after_edits(buffer, select)
+        } else {
+            select(cx)
+        }
     })
 }
 

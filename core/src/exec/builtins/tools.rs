@@ -13,7 +13,8 @@ use crate::ids::{AttachmentId, ExecId, Version, ViewId};
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb::{self, ANSWER_MS, CLAIM_MS, DECLINED_MS};
-use crate::protocol::v2::ClientMessage;
+use crate::protocol::v2::{ClientMessage, ErrorCode};
+use crate::replica::anchor::{Anchor, Gravity};
 use crate::text::Span;
 use crate::timeouts::Deadline;
 
@@ -41,9 +42,33 @@ pub(crate) fn entry(
 }
 
 /// Asks a tool to run a command that it offers.
-pub(crate) fn run(cx: &mut Context<'_>, exec: Exec) -> Result {
-    let op = MetaOp::Exec(Box::new(exec));
-    cx.request(|request| ClientMessage::MetaRequest { request, op })
+pub(crate) fn run(cx: &mut Context<'_>, mut exec: Exec) -> Result {
+    let revision = cx
+        .env
+        .node()
+        .revision(exec.buffer)
+        .with_version(exec.version);
+    let at = Anchor::new(revision, exec.at, Gravity::Inward);
+    let was_dot = exec.at == cx.env.dot(exec.view);
+    let op = MetaOp::Exec(Box::new(exec.clone()));
+    let message = |request| ClientMessage::MetaRequest { request, op };
+    cx.ask(Purpose::Other, message, move |cx, reply| {
+        match reply.answer {
+            // It has not run, because the edits before it were overtaken.
+            Err(error) if error.code == ErrorCode::Fenced && cx.env.can_lead() => {
+                cx.after_edits(exec.buffer, move |cx| {
+                    exec.at = if cx.is_awaited() && was_dot {
+                        cx.env.dot(exec.view)
+                    } else {
+                        at.exact(cx.env.node()).ok_or(error)?
+                    };
+                    exec.version = cx.env.buffer(exec.view)?.1.version();
+                    run(cx, exec)
+                })
+            }
+            answer => Ok(answer.map(drop)?),
+        }
+    })
 }
 
 /// Runs a command line that a tool has supplied, if the command is its own.

@@ -12,6 +12,7 @@ use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
 use crate::model::records::{FROM_FILE, RETURNED_AS, WIN_INPUT};
+use crate::protocol::features::Feature;
 use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
 };
@@ -34,9 +35,7 @@ impl Authority {
             Request::Process(ProcessRequest::Pipe(Pipe {
                 input: Some(input), ..
             })) if self.mirrors.has_forked_in(from, input.buffer) => {
-                let message = "the command did not run, because your latest edits have not \
-                    reached the daemon; run it again";
-                return Err(ErrorMessage::new(ErrorCode::Fenced, message));
+                return Err(forked());
             }
             Request::Process(
                 ProcessRequest::Build(_)
@@ -176,6 +175,17 @@ impl Authority {
     ) -> Result<Answer, ErrorMessage> {
         let is_tool = self.is_tool(from);
         admit(&mut self.node, from, is_tool, &mut op)?;
+        // The tool would act at positions of a text that only this UI has. An older UI would not
+        // send the command again.
+        if let MetaOp::Exec(exec) = &op
+            && !exec.is_look
+            && self.mirrors.has_forked_in(from, exec.buffer)
+            && self
+                .connection_of(from)
+                .is_some_and(|it| self.features(it).has(Feature::Causes))
+        {
+            return Err(forked());
+        }
         if let Err(error) = self.node.append_meta(op.clone()) {
             return Err(ErrorMessage::new(ErrorCode::BadOp, error.to_string()));
         }
@@ -198,6 +208,12 @@ impl Authority {
         }
         Ok(Answer::Done)
     }
+}
+
+fn forked() -> ErrorMessage {
+    let message = "the command did not run, because your latest edits have not reached the \
+        daemon; run it again";
+    ErrorMessage::new(ErrorCode::Fenced, message)
 }
 
 /// Denies an operation, or fills in its ids and owner, so that a client cannot forge them.

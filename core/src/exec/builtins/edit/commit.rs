@@ -10,7 +10,7 @@ use crate::exec::context::{Applied, Context};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::exec::keyboard::Right;
+
 use crate::ids::{BufferId, GroupId, Shard};
 use crate::limits::PROPOSAL_LEN_MAX;
 use crate::model::buffer::Buffer;
@@ -24,17 +24,7 @@ const SPLICE_LEN: usize = 16;
 /// Returns the lease to wait for, so that the user's next keys act at the script's selection.
 pub(super) fn missing_lease(cx: &mut Context<'_>, script: &Script) -> Option<Shard> {
     let shard = Shard::Buffer(script.drafts[script.current?].buffer);
-    (is_awaited(cx) && cx.env.awaits_lead(&[shard])).then_some(shard)
-}
-
-/// Returns whether the user has run the script, and has done nothing since.
-fn is_awaited(cx: &mut Context<'_>) -> bool {
-    let Right::Direct(input) = cx.task().right else {
-        return false;
-    };
-    cx.env.causes.is_some()
-        && cx.task().script.is_none()
-        && cx.env.allows(Right::Asked(input)) == Ok(true)
+    (cx.is_awaited() && cx.env.awaits_lead(&[shard])).then_some(shard)
 }
 
 /// Commits the drafts. Returns whether some were proposed to other leaders and await a decision.
@@ -56,7 +46,7 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
             splices: mem::take(&mut draft.splices),
             dot: Some(Dot { view, at: file.dot }),
         };
-        if is_stale && is_awaited(cx) && can_append(&cx.env, buffer) {
+        if is_stale && cx.is_awaited() && can_append(&cx.env, buffer) {
             let carried = rewriting::with_carried_dot(cx.env.node(), part.clone());
             // A conflict is reported below, together with those of the other buffers.
             part = carried.unwrap_or(part);
@@ -74,6 +64,7 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
         // The positions of a pending pipe cannot be rebased across the script's own changes.
         if is_stale && (script.outcome.is_some() || !script.tool_commands.is_empty())
             || cx.env.is_loading(buffer)
+            || draft.is_retracted(cx.env.node())
         {
             return Err(conflict(&cx.env, buffer));
         }

@@ -1,6 +1,7 @@
 //! The state of a running Edit script, and the part of it that runs as a job.
 
 use alloc::borrow::ToOwned as _;
+use alloc::boxed::Box;
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::format;
 use alloc::string::String;
@@ -15,6 +16,8 @@ use crate::model::layout::Layout;
 use crate::model::records;
 use crate::model::state::State;
 use crate::protocol::v2::PipeInput;
+use crate::replica::anchor::Revision;
+use crate::replica::node::Node;
 use crate::sam::command::monitor::Monitor;
 use crate::sam::command::{
     Command, CommandError, File, Memory, Options, Outcome, Print, Request, Source,
@@ -24,6 +27,9 @@ use crate::text::edit;
 use crate::text::edit::Splice;
 use crate::text::lines::LineEnding;
 
+/// Starts the same script from its beginning.
+pub(super) type Again = Box<dyn FnOnce(&mut Context<'_>) -> Result + Send>;
+
 /// A script's uncommitted changes to one buffer. The resulting text is in a [`File`].
 pub(super) struct Draft {
     pub(super) buffer: BufferId,
@@ -32,6 +38,7 @@ pub(super) struct Draft {
     pub(super) base: Version,
     pub(super) dot: Span,
     pub(super) splices: Vec<Splice>,
+    revision: Revision,
     is_file: bool,
     is_private: bool,
     ending: LineEnding,
@@ -54,11 +61,18 @@ impl Draft {
             base,
             dot,
             splices: Vec::new(),
+            revision: cx.env.node().revision(id).logged(),
             is_file: buffer.kind() == BufferKind::File,
             is_private: buffer.is_private(),
             ending: LineEnding::from_setting(records::EOL.get(buffer)),
         };
         Some((file, draft))
+    }
+
+    /// Returns whether a snapshot has replaced the text of `base`, whose number may be used again.
+    pub(super) fn is_retracted(&self, node: &Node) -> bool {
+        node.edits_since(self.revision.with_version(self.base))
+            .is_none()
     }
 
     pub(super) const fn input(&self, at: Span) -> PipeInput {
@@ -73,6 +87,7 @@ impl Draft {
 #[derive(Default)]
 pub(super) struct Script {
     pub(super) commands: VecDeque<Command>,
+    pub(super) again: Option<Again>,
     pub(super) memory: Memory,
     pub(super) variables: Vec<(String, String)>,
     pub(super) warning: Option<Error>,
