@@ -161,11 +161,9 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
     let view = ViewId::Body(window);
     cx.focus(view, ROWS_MIN)?;
 
-    // Keys must not go to a window that the daemon rejects because the lead has moved.
-    let is_decided = move |env: &Env<'_>| !env.may_be_overtaken(Shard::Window(window));
     let name = cx.env.name(buffer).to_owned();
-    cx.until(None, is_decided, move |cx| {
-        if cx.env.buffer(view).is_ok() {
+    after_acceptance(cx, window, move |cx, is_open| {
+        if is_open {
             go_to_address(cx, view, target)
         } else if cx.env.state().buffer(buffer).is_some() {
             show(cx, buffer, target)
@@ -174,6 +172,20 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
                 "{name} was closed in another UI; open it again"
             )))
         }
+    })
+}
+
+/// Continues when it is known whether a new window stays. The daemon rejects it if another UI has
+/// taken the lead meanwhile, so keys must not go there yet.
+pub(super) fn after_acceptance(
+    cx: &mut Context<'_>,
+    window: WindowId,
+    then: impl ThenWith<bool>,
+) -> Result {
+    let is_decided = move |env: &Env<'_>| !env.may_be_overtaken(Shard::Window(window));
+    cx.until(None, is_decided, move |cx| {
+        let is_open = cx.env.buffer(ViewId::Body(window)).is_ok();
+        then(cx, is_open)
     })
 }
 

@@ -78,8 +78,20 @@ pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
         if cx.env.buffer(ViewId::Body(window))?.1.kind() == BufferKind::Directory {
             return Err(Error::alert("Zerox does not work on a directory"));
         }
-        let clone = windows::zerox(cx.env.node_mut(), window)?;
-        cx.focus(ViewId::Body(clone), 1)
+        add_clone(cx, window)
+    })
+}
+
+fn add_clone(cx: &mut Context<'_>, window: WindowId) -> Result {
+    let clone = windows::zerox(cx.env.node_mut(), window)?;
+    cx.task().created = Some(clone);
+    cx.focus(ViewId::Body(clone), 1)?;
+    open::after_acceptance(cx, clone, move |cx, is_open| {
+        if is_open {
+            Ok(())
+        } else {
+            add_clone(cx, window)
+        }
     })
 }
 

@@ -116,13 +116,19 @@ fn a_save_that_a_killed_daemon_had_not_journaled_is_not_taken_for_a_change_on_di
     world.checkpoint();
     // UIs keep their entries once they have seen that there is a journal.
     world.set("wrap", "off");
-    let (place, _) = world.authority.take_items().pop().unwrap();
-    world.sync_journal_to(place);
-    world.run();
     let checkpoint = world.checkpoint();
-    world.act(0, "type x\nkey Ctrl-S\ntype y");
+    for input in [Input::typed('x'), key("Ctrl-S"), Input::typed('y')] {
+        world.update(0, Event::Input(input));
+        for message in world.sent(0) {
+            world.tell_daemon(0, message);
+        }
+        while let Some(message) = world.uis[0].from_daemon.pop_front() {
+            world.update(0, Event::Message(message));
+        }
+    }
+    (0..2).for_each(|ui| world.lose_connection(ui));
     let before = saved(&world);
-    world.restart(checkpoint);
+    world.replace_daemon(checkpoint);
     assert_ne!(saved(&world), before);
     world.connect(0);
     assert_eq!(saved(&world), before);

@@ -196,3 +196,14 @@ fn a_setting_applies_to_the_next_key() {
         );
     }
 }
+
+#[test]
+fn keys_for_a_window_that_the_daemon_has_rejected_do_not_go_to_another() {
+    let mut world = overtaken();
+    world.input(0, Input::command("New"));
+    thaw(&mut world);
+    world.act(0, "type more");
+    world.pass(1000);
+    assert_eq!(world.text_of("/t/f").unwrap(), "\n");
+    assert!(world.text_of("/t/+Recovered").unwrap().contains("more"));
+}
