@@ -125,18 +125,17 @@ impl Editor {
         }
         if let Edit::Move(page @ (Motion::PageUp | Motion::PageDown))
         | Edit::Extend(page @ (Motion::PageUp | Motion::PageDown)) = edit
-            && paging::turn(
-                ws,
-                view,
-                *page == Motion::PageDown,
-                *edit == Edit::Extend(*page),
-            )
         {
-            self.typed_from = None;
-            return Ok(None);
+            let is_down = *page == Motion::PageDown;
+            let has_turned = paging::turn(ws, view, is_down, *edit == Edit::Extend(*page));
+            if has_turned {
+                self.typed_from = None;
+                return Ok(None);
+            }
         }
         let cx = ws.editing(view).ok_or(Failure::Evident)?;
-        let (copied, before) = (copy(&cx, edit), cx.selections().clone());
+        let copied = copy(&cx, edit);
+        let before = cx.selections().clone();
         let planned = plan(ws, view, &cx, edit, clipboard.clip());
         if let Some(clip) = copied {
             clipboard.copy(clip, &mut ws.effects);
@@ -169,7 +168,8 @@ impl Editor {
         before: Selections,
         plan: Plan,
     ) -> Result {
-        let (dot, after) = (before.primary().span(), plan.selections.clone());
+        let dot = before.primary().span();
+        let after = plan.selections.clone();
         let start = plan.splices.first().map(|splice| splice.at.q0);
         let group = self.undo_group(ws, view, dot);
         if start.is_none() && after == before {
@@ -225,7 +225,8 @@ impl Editor {
         plan: Plan,
     ) -> Result<GroupId> {
         self.reset();
-        let (before, head) = (ws.selections(view), plan.selections.primary().head);
+        let before = ws.selections(view);
+        let head = plan.selections.primary().head;
         let group = self.commit(ws, view, before, plan)?;
         reveal(ws, view, head, Reveal::Cursor);
         Ok(group)
@@ -240,7 +241,8 @@ impl Editor {
         before: Selections,
         plan: Plan,
     ) -> Result<GroupId> {
-        let (after, is_change) = (plan.selections.clone(), !plan.splices.is_empty());
+        let after = plan.selections.clone();
+        let is_change = !plan.splices.is_empty();
         let group = self
             .held_group(ws, view)
             .unwrap_or_else(|| ws.node_mut().new_group());

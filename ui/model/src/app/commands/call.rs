@@ -239,7 +239,8 @@ impl Call {
 
 /// Returns the tool that will run a command and report on it.
 fn recipient(ws: &Workspace, exec: &Exec) -> Option<AttachmentId> {
-    let (state, features) = (ws.state(), ws.session.client.daemon_features());
+    let state = ws.state();
+    let features = ws.session.client.daemon_features();
     let is_refused = ws.session.is_watcher || state.is_private(exec.buffer);
     if exec.is_look || is_refused || !features.has(Feature::CommandSteps) {
         return None;

@@ -69,7 +69,7 @@ fn edited(ws: &Workspace, message: &ServerMessage) -> BTreeSet<BufferId> {
         ServerMessage::Propose(proposal) => proposal.changes.iter().filter_map(of_change).collect(),
         ServerMessage::Entries(entries) => entries.iter().filter_map(|it| of_shard(it.0)).collect(),
         ServerMessage::Snapshot(_) => {
-            let visible = ws.geometry.visible_windows().map(ViewId::Body);
+            let visible = ws.geometry.visible_bodies();
             visible.filter_map(|it| ws.state().buffer_of(it)).collect()
         }
         _ => BTreeSet::new(),
@@ -212,9 +212,7 @@ fn show_end(ws: &mut Workspace, view: ViewId, text: &Text) {
 }
 
 fn is_hidden(ws: &Workspace, view: ViewId) -> bool {
-    ws.geometry
-        .visible_windows()
-        .all(|it| ViewId::Body(it) != view)
+    ws.geometry.visible_bodies().all(|it| it != view)
 }
 
 /// Returns where the key for the end of the file puts the cursor.

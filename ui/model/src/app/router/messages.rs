@@ -10,7 +10,6 @@ use apex_core::replica::client::ClientEvent;
 
 use super::Router;
 use crate::app::commands::obstacles::{Failure, Remedy};
-use crate::app::editor;
 use crate::app::failure::fail;
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::intent::Intent;
@@ -20,11 +19,11 @@ use crate::app::sync::connection::Connection;
 use crate::app::sync::focused::Focused;
 use crate::app::sync::receive::receive;
 use crate::app::sync::{connection, pending, recovery};
-use crate::app::tools;
 use crate::app::tools::channel::Received;
 use crate::app::tools::questions;
 use crate::app::windows::scroll;
 use crate::app::workspace::Workspace;
+use crate::app::{editor, tools};
 
 impl Router {
     pub(crate) fn before_message(

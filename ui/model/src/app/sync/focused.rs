@@ -33,7 +33,8 @@ impl Focused {
         };
         let window = ws.focus?.window();
         let window = window.filter(|_| may_close && ws.session.has_company())?;
-        let (view, state) = (ViewId::Body(window), ws.state());
+        let view = ViewId::Body(window);
+        let state = ws.state();
         let name = last_component(state.shown_name(ws.text(view)?.0));
         let name = if name.is_empty() { "the window" } else { name };
         Some(Self {

@@ -51,9 +51,7 @@ impl Channel {
             },
             _ => return None,
         }
-        let id = session.client.next_request();
-        self.subscription = Some(id);
-        session.extensions.push((id, Request::OpenChannel));
+        self.subscription = Some(session.ask(Request::OpenChannel));
         Some(Received::Reset)
     }
 }
@@ -61,9 +59,7 @@ impl Channel {
 /// Sends a message after the edits made so far. Does nothing while offline.
 pub(crate) fn send(session: &mut Session, message: ToTool) {
     if !session.is_offline() {
-        session
-            .extensions
-            .push((RequestId::default(), Request::ToTool(message)));
+        session.tell(Request::ToTool(message));
     }
 }
 
