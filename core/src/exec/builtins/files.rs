@@ -201,10 +201,8 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         let mut error = match reply.answer {
             Ok(_) if is_own => {
                 if save.fenced_text.as_ref().is_some_and(|it| *it != text) {
-                    cx.warn(Error::alert(format!(
-                        "saved late, together with later edits: {}",
-                        save.name
-                    )));
+                    let note = format!("saved late, together with later edits: {}", save.name);
+                    cx.print(&note, false);
                 }
                 return close_diff(cx, buffer);
             }

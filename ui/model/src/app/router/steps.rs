@@ -1,6 +1,6 @@
 //! Takes the steps of tools' commands: selections, actions and changes of mode.
 
-use apex_core::exec::Effect;
+use apex_core::exec::{Effect, Invocation};
 use apex_core::ids::{AttachmentId, GroupId, ViewId};
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::Change;
@@ -129,7 +129,16 @@ impl Router {
             IfHung::Refuse if !self.gate.is_empty() => {
                 self.miss_goal(ws, Goal::Window(Target::at(ws)), &cause);
             }
-            _ => ws.error(&format!("{cause}; it continues in the background")),
+            _ => {
+                let text = format!("{cause}; it continues in the background");
+                ws.error(&text);
+                // The keys that have waited can replace the message before it is painted.
+                if !self.gate.is_empty() {
+                    let directory = ws.directory(ws.command_view());
+                    let print = Invocation::Print { directory, text };
+                    self.call_engine(ws, |engine, env| engine.start(env, print));
+                }
+            }
         }
     }
 
