@@ -491,6 +491,10 @@ impl World {
         } = save;
         let state = self.authority.node().state();
         let target = state.buffer(buffer).unwrap();
+        if target.version() < version {
+            let words = "not written: the latest edits did not reach the daemon";
+            return Err(ErrorMessage::new(ErrorCode::Retry, words));
+        }
         assert_eq!(target.version(), version);
         let own = target.name().to_owned();
         let (text, content) = (target.text().to_string(), target.content());

@@ -1,19 +1,15 @@
 //! The same keys have the same result, whatever the delays and whoever else is typing.
-//!
-//! Each test lists the seeds that still fail, and its comment names their defects.
 
 mod network;
 mod tool;
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
 use self::network::{Delays, Network};
-use super::random::Dice;
+use super::random::{Dice, check_seeds};
 use super::*;
 use crate::input::key::Sequence;
 
 const FILES: [&str; 3] = ["/t/a.txt", "/t/b.txt", "/t/c.txt"];
-/// The second user types this, in the last line of the first file.
+/// The second user types this, in the first line of the first file, which moves all positions.
 const OTHERS_KEY: char = '§';
 
 /// What the user does. `<NAME>` is a key, and each `*` becomes a character that is typed only once.
@@ -31,6 +27,8 @@ const BUILT_IN: &[&str] = &[
     "<Home><Shift-Down><Shift-Down><F8>|sort<Enter><Ctrl-S><End>*",
     "<Alt-W>a.txt<Enter>*",
     "<Alt-3>*",
+    "*<Ctrl-Z><Ctrl-Y>*",
+    "<Ctrl-F>line 2<Enter><End>*",
     "<Alt-H><z>*",
 ];
 const OF_TOOL: &[&str] = &[
@@ -57,10 +55,10 @@ const VIM: &[&str] = &[
     ":w<Enter>x",
     ":e a.txt<Enter>r*",
     ":e b.txt<Enter>r*",
-    ":1,4s/line/*/<Enter>x",
+    ":2,4s/line/*/<Enter>x",
     ":2,5!sort<Enter>:w<Enter>r*",
     ":!make *<Enter>r*",
-    "gg/7<Enter>r*",
+    "2G/7<Enter>r*",
     "qar*<Alt-J>jq2@a",
     "<F10>r*",
     "<Ctrl-P>c.t<Enter>r*",
@@ -96,23 +94,24 @@ fn inputs(script: &str) -> Vec<Input> {
 }
 
 fn original() -> String {
-    Vec::from_iter((1..=40).map(|n| format!("line {}\n", n * 7 % 41))).concat()
+    let lines = (2..=40).map(|n| format!("line {}\n", n * 7 % 41));
+    format!("top\n{}", Vec::from_iter(lines).concat())
 }
 
 /// Returns a session in which both users have the first file.
 fn session(has_vim_keys: bool) -> Network {
     let mut world = World::new(100, 12);
-    world.authority.measure_round_trips();
+
     for name in FILES {
         world.disk.insert(name.into(), original());
     }
-    world.input(0, Input::command("New a.txt"));
+    world.input(0, Input::command("New a.txt:2:1"));
     world.join_sharing(40, 6);
     world.input(1, Input::command("New a.txt"));
-    world.act(1, "key Ctrl-End");
+    world.act(1, "key Ctrl-Home");
     if has_vim_keys {
         world.set("keys", "vim");
-        world.act(1, "type Go");
+        world.act(1, "type i");
     }
     Network::new(world)
 }
@@ -128,7 +127,7 @@ fn play(network: &mut Network, script: &str, pauses_ms: &[u64]) -> Outcome {
     let world = &network.world;
     let first = world.text_of(FILES[0]).unwrap();
     let others = String::from(OTHERS_KEY).repeat(network.others_count);
-    assert!(first.trim_end().ends_with(&others), "{script}\n{first}");
+    assert!(first.starts_with(&others), "{script}\n{first}");
     assert_eq!(first.matches(OTHERS_KEY).count(), network.others_count);
     world.check_hashes();
 
@@ -150,11 +149,12 @@ fn play(network: &mut Network, script: &str, pauses_ms: &[u64]) -> Outcome {
     }
 }
 
-fn check_same(seed: u64, has_vim_keys: bool, delay_ms: usize, ending: &str) {
+fn check_same(seed: u64, delay_ms: usize) {
     const PAUSES_MS: [u64; 8] = [0, 0, 0, 50, 50, 100, 300, 1500];
     let mut dice = Dice(seed);
+    let has_vim_keys = seed % 2 == 1;
     let standard = [BUILT_IN, OF_TOOL, REPEATS].concat();
-    let script = script(&mut dice, if has_vim_keys { VIM } else { &standard }) + ending;
+    let script = script(&mut dice, if has_vim_keys { VIM } else { &standard });
     let expected = play(&mut session(has_vim_keys), &script, &PAUSES_MS);
     assert_eq!(expected.recovered, None, "{script}");
     let mut network = session(has_vim_keys);
@@ -173,44 +173,35 @@ fn the_script_reaches_files_programs_and_the_tool() {
         "<Alt-J>1<F11><q>2<F12>3<Enter>4<F8>make<Enter><F10><End>5<Ctrl-P>c.t<Enter>6<Ctrl-S>";
     let outcome = play(&mut session(false), script, &[0]);
     let texts = Vec::from_iter(outcome.texts.into_iter().flatten());
-    assert_eq!(texts[0], format!("%1%234{}", original()));
+    assert_eq!(texts[0], original().replace("top\n", "top\n%1%234"));
     assert_eq!(texts[1], original().replace("line 21", "line 215"));
     assert_eq!(outcome.disk[2], format!("6{}", original()));
     assert_eq!(outcome.programs, ["make"]);
 }
 
-fn failing_seeds(count: u64, mut check: impl FnMut(u64)) -> Vec<u64> {
-    let fails = |seed: &u64| catch_unwind(AssertUnwindSafe(|| check(*seed))).is_err();
-    (0..count).filter(fails).collect()
-}
-
-/// Defect: beside another typist, a pipe can leave the cursor in another line.
 #[test]
 fn short_delays_do_not_change_what_keys_do() {
-    let check = |seed| check_same(seed, seed % 2 == 1, 200, "<F8>Putall<Enter>");
-    assert_eq!(failing_seeds(16, check), [12]);
+    check_seeds(24, |seed| check_same(seed, 200));
 }
 
-/// Defects: a delayed save also writes the keys that were typed after it, and a UI that loses its
-/// leases in the middle of a command can lose that command's window, pipe or edit.
 #[test]
 fn delays_of_three_seconds_do_not_change_what_keys_do() {
-    let check = |seed| check_same(seed, seed % 2 == 1, 3000, "");
-    assert_eq!(failing_seeds(4, check), [1, 2]);
+    check_seeds(24, |seed| check_same(seed, 3000));
 }
 
-/// Defects: those above, and after a stall the keys for a tool's jump can land at the old cursor.
 #[test]
-fn beyond_the_deadlines_keys_land_in_their_file_or_are_refused_and_nothing_runs_twice() {
+fn beyond_the_deadlines_keys_land_in_their_place_or_are_refused_and_nothing_runs_twice() {
     let phrases = [BUILT_IN, OF_TOOL].concat();
     let mut refused_count = 0;
-    let failed = failing_seeds(6, |seed| {
+    check_seeds(24, |seed| {
         let mut dice = Dice(seed);
-        let script = script(&mut dice, &phrases);
-        let expected = play(&mut session(false), &script, &[0]);
-        let mut network = session(false);
+        let has_vim_keys = seed % 3 == 2;
+        let script = script(&mut dice, if has_vim_keys { VIM } else { &phrases });
+        let expected = play(&mut session(has_vim_keys), &script, &[0]);
+        let mut network = session(has_vim_keys);
         network.disturb(Delays::Stalls, dice);
         let actual = play(&mut network, &script, &[0]);
+        network.errors.extend(network.world.text_of("/t/+Errors"));
         let case = format!(
             "seed {seed}: {script}\n{:?}\n{actual:?}\n{expected:?}",
             network.errors
@@ -219,7 +210,24 @@ fn beyond_the_deadlines_keys_land_in_their_file_or_are_refused_and_nothing_runs_
             assert!(!network.errors.is_empty(), "{case}");
             refused_count += 1;
         }
-        for (actual, expected) in actual.texts.iter().zip(&expected.texts) {
+        // Keys go on after a hung tool. Any other failure refuses all that was typed ahead.
+        if !network
+            .errors
+            .iter()
+            .any(|it| it.contains("in the background") || it.contains("keys are off"))
+        {
+            assert!(
+                texts_after_each_key(&script, has_vim_keys).contains(&edited(&actual.texts)),
+                "{case}"
+            );
+        }
+        // Some vim keys replace the characters that others have typed.
+        for (actual, expected) in actual
+            .texts
+            .iter()
+            .zip(&expected.texts)
+            .filter(|_| !has_vim_keys)
+        {
             let typed = |text: &Option<String>| {
                 let chars = text.iter().flat_map(|it| it.chars());
                 Vec::from_iter(chars.filter(|c| !original().contains(*c)))
@@ -232,8 +240,26 @@ fn beyond_the_deadlines_keys_land_in_their_file_or_are_refused_and_nothing_runs_
             "{case}"
         );
     });
-    assert_eq!(failed, [0, 1, 4, 5]);
+
     assert!(refused_count > 0, "no stall has outlasted a deadline");
+}
+
+/// Returns the texts of the files, whether or not they are open.
+fn edited(texts: &[Option<String>]) -> Vec<String> {
+    texts
+        .iter()
+        .map(|it| it.clone().unwrap_or_else(original))
+        .collect()
+}
+
+fn texts_after_each_key(script: &str, has_vim_keys: bool) -> Vec<Vec<String>> {
+    let mut network = session(has_vim_keys);
+    let mut all = vec![edited(&FILES.map(|name| network.world.text_of(name)))];
+    for input in inputs(script) {
+        network.press(0, input);
+        all.push(edited(&FILES.map(|name| network.world.text_of(name))));
+    }
+    all
 }
 
 /// Returns whether `all` has each item at least as often as `some` has.

@@ -60,6 +60,7 @@ pub(super) struct Network {
     pub(super) errors: BTreeSet<String>,
     /// How many keys the second user has typed.
     pub(super) others_count: usize,
+    has_typist: bool,
     links: [Link; 2],
     jobs: Wire<Job>,
     delays: Delays,
@@ -73,6 +74,7 @@ impl Network {
             tool: Tool::attach(&mut world),
             errors: BTreeSet::new(),
             others_count: 0,
+            has_typist: false,
             links: Default::default(),
             jobs: Wire::new(),
             delays: Delays::None,
@@ -84,10 +86,17 @@ impl Network {
         network
     }
 
-    /// Starts the delays, and the second user's typing.
+    /// Starts the delays, has the daemon measure the links, and starts the second user's typing.
     pub(super) fn disturb(&mut self, delays: Delays, dice: Dice) {
         self.delays = delays;
         self.dice = dice;
+        self.world.authority.measure_round_trips();
+        for ui in &mut self.world.uis {
+            ui.to_daemon.push(ClientMessage::Ping(0));
+        }
+        self.tick();
+        self.finish();
+        self.has_typist = true;
     }
 
     pub(super) fn press(&mut self, ui: usize, input: Input) {
@@ -132,8 +141,8 @@ impl Network {
         let mut out = Vec::new();
         self.world.authority.tick(now, &mut out);
         self.world.deliver(out);
-        let is_due = self.dice.below(12) == 0;
-        if is_due && self.delays != Delays::None && self.others_count < OTHERS_COUNT_MAX {
+        let is_due = self.dice.below(24) == 0;
+        if is_due && self.has_typist && self.others_count < OTHERS_COUNT_MAX {
             self.others_count += 1;
             self.update(1, Event::Input(Input::typed(OTHERS_KEY)));
         }
@@ -146,6 +155,7 @@ impl Network {
             self.world.update(ui, Event::Rest);
         }
         let status = self.world.uis[ui].app.status();
+
         if ui == 0 && status.is_alarm && !status.text.contains("waiting") {
             self.errors.insert(status.text);
         }

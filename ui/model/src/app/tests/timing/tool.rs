@@ -39,7 +39,7 @@ pub(super) struct Tool {
     id: AttachmentId,
     last_exec: Option<ExecId>,
     last_proposal: ProposalId,
-    origins: VecDeque<Origin>,
+    origins: Vec<Origin>,
     prompts: BTreeMap<u64, Job>,
     ready: Vec<Job>,
 }
@@ -77,7 +77,7 @@ impl Tool {
 
     pub(super) fn hear(&mut self, message: ToTool) {
         match message {
-            ToTool::Origin(_, origin) => self.origins.push_back(origin),
+            ToTool::Origin(_, origin) => self.origins.push(origin),
             ToTool::Overlay(_, overlay::Event::Submitted(id, text)) => {
                 let mut job = self.prompts.remove(&id).unwrap();
                 job.answer = Some(text);
@@ -99,7 +99,7 @@ impl Tool {
             if Some(exec.id) > self.last_exec && KEYS.iter().any(|(_, name)| *name == exec.text) {
                 self.last_exec = Some(exec.id);
                 self.commands.push(exec.text.clone());
-                let origin = self.origins.pop_front().unwrap();
+                let origin = take(&mut self.origins).pop().unwrap();
                 assert!(origin.describes(exec));
                 self.ready.push(Job {
                     exec: Exec::clone(exec),
