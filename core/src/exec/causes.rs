@@ -7,11 +7,12 @@ use core::mem;
 
 use super::keyboard::{Keyboard, Right};
 use crate::ids::{BufferId, Millis, NoticeId, RequestId, ViewId, WindowId};
-use crate::model::entry::Origin;
+use crate::model::entry::{BufferKind, Origin};
 use crate::model::proposal::{Change, Proposal};
 use crate::protocol::features::Feature;
-use crate::protocol::v2::extension::cause::{Attribution, Cause, Subject, moves_focus};
+use crate::protocol::v2::extension::cause::{Attribution, Cause, Subject, needs_right};
 use crate::protocol::v2::{ClientMessage, ServerMessage};
+use crate::replica::judge::SAME_SELECTION;
 use crate::replica::node::Node;
 use crate::replica::windows;
 
@@ -63,6 +64,8 @@ pub struct Causes {
     answered: Option<(RequestId, String)>,
     /// The right of the last proposal that asked for the keyboard.
     pub(super) proposed: Right,
+    /// The right of the last change that needed a pause. No earlier one is decided later.
+    pub(super) postponed: Right,
     /// The changes that ask for the keyboard, until the engine takes them.
     pub(super) moves: Vec<(Right, Change)>,
     /// Those of the proposal on which the client is deciding.
@@ -166,16 +169,11 @@ impl Causes {
     }
 
     fn admit(&mut self, node: &Node, focus: Option<ViewId>, now: Millis, proposal: &mut Proposal) {
-        if proposal.changes.iter().any(moves_focus) {
-            // Whoever runs `apex open` outside the session expects the focus as soon as it returns.
-            let is_outside = self.next.is_none() && node.is_command(proposal.author);
-            self.proposed = if is_outside && !self.keyboard.has_queue {
-                self.keyboard.direct()
-            } else {
-                self.take_right(node)
-            };
+        let mut is_allowed = true;
+        if proposal.changes.iter().any(needs_right) {
+            self.proposed = self.take_right(node);
+            is_allowed = self.keyboard.allows(self.proposed, now) == Ok(true);
         }
-        let is_allowed = self.keyboard.allows(self.proposed, now) == Ok(true);
         for change in &mut proposal.changes {
             match change {
                 Change::Show { buffer, address } => {
@@ -189,6 +187,12 @@ impl Causes {
                     let buffer = *buffer;
                     self.undecided.push(Change::Show { buffer, address });
                 }
+                Change::Select { view, at }
+                    if !is_allowed && focus == Some(*view) && is_file(node, *view) =>
+                {
+                    let at = mem::replace(at, SAME_SELECTION);
+                    self.undecided.push(Change::Select { view: *view, at });
+                }
                 Change::Board { name, .. } if !node.daemon_features.has(Feature::Causes) => {
                     self.expect(name.clone(), Writer::Update, None);
                 }
@@ -197,6 +201,9 @@ impl Causes {
             if change.docking().is_some_and(|it| it.takes_focus) {
                 self.undecided.push(change.clone());
             }
+        }
+        if matches!(self.proposed, Right::InPause(..)) && !self.undecided.is_empty() {
+            self.postponed = self.proposed;
         }
     }
 
@@ -219,6 +226,13 @@ impl Causes {
             origin,
         });
     }
+}
+
+/// Other windows belong to programs such as `win`, which keep the cursor after their output.
+fn is_file(node: &Node, view: ViewId) -> bool {
+    let state = node.state();
+    let buffer = state.buffer_of(view).and_then(|id| state.buffer(id));
+    buffer.is_some_and(|it| it.kind() == BufferKind::File)
 }
 
 impl Write {

@@ -7,7 +7,7 @@ use super::context::Context;
 use super::dispatch::{self, Line};
 use super::effect::Effect;
 use super::env::Env;
-use super::error::Error;
+use super::error::{Error, Result};
 use super::table::is_tool_command;
 use crate::ids::{RequestId, SERVER, Shard, ViewId};
 use crate::log::SharedRecord;
@@ -51,7 +51,12 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
     cx.spawn(view, |cx| {
         cx.task().script = Some(id);
         cx.task().right = cx.env.take_right();
+        if text.is_empty() && mode == Mode::Execute {
+            return await_postponed(cx);
+        }
         let (buffer, _) = cx.env.buffer(view)?;
+        let may_select =
+            cx.env.focus == Some(view) && text.split_whitespace().next() == Some("Edit");
         let run = move |cx: &mut Context<'_>| {
             if !cx.env.is_leading() {
                 return Err(Error::alert(
@@ -67,10 +72,24 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
             };
             dispatch::run(cx, line)
         };
-        cx.after_load(buffer, move |cx| {
-            cx.with_lead(vec![Shard::Buffer(buffer)], run)
-        })
+        let start = move |cx: &mut Context<'_>| {
+            cx.after_load(buffer, move |cx| {
+                cx.with_lead(vec![Shard::Buffer(buffer)], run)
+            })
+        };
+        // Waiting after the edit has been computed would let the next key conflict with it.
+        if may_select {
+            return cx.ask_keyboard(|cx, _| start(cx));
+        }
+        start(cx)
     });
+}
+
+/// Runs the empty command, which ends once no proposal waits for a pause in typing.
+fn await_postponed(cx: &mut Context<'_>) -> Result {
+    let causes = cx.env.causes.as_ref();
+    cx.task().right = causes.map(|it| it.postponed).unwrap_or_default();
+    cx.ask_keyboard(|_, _| Ok(()))
 }
 
 pub(super) fn withdraw(cx: &mut Context<'_>, id: u64) {

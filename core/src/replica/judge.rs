@@ -28,6 +28,9 @@ use crate::replica::{buffers, rewriting, transcripts};
 use crate::text::Span;
 use crate::text::edit::{self, Composition};
 
+/// Replaces the span of a [`Change::Select`] that the leading UI postpones. It is never sent.
+pub(crate) const SAME_SELECTION: Span = Span::at(u64::MAX - 1);
+
 /// Work outside the logs that a leader does after it has applied a proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FollowUp {
@@ -351,7 +354,9 @@ fn apply_change(
     match change {
         Change::Edit { buffer, .. } => Ok(result_for(node, Some(*buffer), None)),
         Change::Select { view, at } => {
-            buffers::select(node, *view, *at).map_err(refused)?;
+            if *at != SAME_SELECTION {
+                buffers::select(node, *view, *at).map_err(refused)?;
+            }
             Ok(result_for(
                 node,
                 node.state().buffer_of(*view),

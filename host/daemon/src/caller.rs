@@ -1,6 +1,6 @@
 //! Internal: the environment variable that names the command or terminal that started a program.
 
-use apex_core::ids::{AttachmentId, RequestId, SessionId, TermId, WindowId};
+use apex_core::ids::{AttachmentId, ExecId, RequestId, SessionId, TermId, WindowId};
 use apex_core::protocol::v2::extension::cause::Cause;
 use apex_core::protocol::v2::extension::shell::Login;
 
@@ -20,6 +20,14 @@ pub struct Caller {
 pub(crate) enum Parent {
     Command(Cause),
     Terminal(TermId),
+    /// A tool has started it while serving this command.
+    Tool(ExecId),
+}
+
+/// Returns the variable for a program that a tool starts while it serves a command.
+#[must_use]
+pub fn tool_variable(session: SessionId, command: ExecId) -> (&'static str, String) {
+    (VARIABLE, Parent::Tool(command).encode(session))
 }
 
 impl Parent {
@@ -28,6 +36,7 @@ impl Parent {
         match self {
             Self::Command(it) => format!("{session}.{}.{}", it.ui.raw(), it.request.raw()),
             Self::Terminal(term) => format!("{session}.term.{}", term.raw()),
+            Self::Tool(command) => format!("{session}.tool.{}", command.raw()),
         }
     }
 }
@@ -44,6 +53,8 @@ impl Caller {
         let number = number.parse().ok()?;
         let parent = if owner == "term" {
             Parent::Terminal(TermId::new(number))
+        } else if owner == "tool" {
+            Parent::Tool(ExecId::new(number))
         } else {
             let ui = AttachmentId::new(owner.parse().ok()?);
             Parent::Command(Cause::new(ui, RequestId::new(number)))
@@ -72,7 +83,11 @@ mod tests {
         };
         let session = SessionId(uuid::Uuid::from_u128(7));
         let cause = Cause::new(AttachmentId::new(3), RequestId::new(9));
-        for parent in [Parent::Command(cause), Parent::Terminal(TermId::new(4))] {
+        for parent in [
+            Parent::Command(cause),
+            Parent::Terminal(TermId::new(4)),
+            Parent::Tool(ExecId::new(5)),
+        ] {
             assert_eq!(parse(parent.encode(session)), Some((session, parent)));
             assert_eq!(parse(parent.encode(session) + ".1"), None);
         }

@@ -90,6 +90,49 @@ fn keys_that_follow_an_outside_open_go_to_its_file() {
 }
 
 #[test]
+fn keys_that_follow_a_scripts_selection_replace_it() {
+    for [verb, argument] in [["select", "#1,#3"], ["exec", "Edit #1,#3"]] {
+        let mut pair = Pair::new();
+        let window = pair.home.wait_window_id("a.txt");
+        pair.asker.keys("one");
+        pair.wait_end("a.txt", "one");
+        pair.home.ok(&["window", "-w", &window, verb, argument]);
+        pair.asker.keys("ff");
+        pair.wait_end("a.txt", "off");
+    }
+}
+
+#[test]
+fn an_outside_script_does_not_divide_typing() {
+    let mut pair = Pair::new();
+    let window = pair.home.wait_window_id("a.txt");
+    let path = pair.home.files().join("c.txt");
+    let mut typed = String::from("one");
+    pair.asker.keys(&typed);
+    pair.wait_end("a.txt", &typed);
+    std::thread::scope(|scope| {
+        let home = &pair.home;
+        let script = scope.spawn(|| {
+            home.ok(&["open", path.to_str().unwrap()]);
+            let ended = home.run(&["window", "-w", &window, "exec", "Edit ,"]);
+            assert_eq!(ended.code, Some(0));
+            assert!(ended.stderr.contains("the user is typing"));
+            let ended = home.run(&["window", "-w", &window, "select", ","]);
+            assert_ne!(ended.code, Some(0));
+            assert!(ended.stderr.contains("the user is typing"));
+        });
+        let patience = Patience::new();
+        while !script.is_finished() {
+            pair.asker.keys("z");
+            typed.push('z');
+            patience.check(|| pair.asker.text());
+        }
+    });
+    pair.asker.keys("!");
+    pair.wait_end("a.txt", &(typed + "!"));
+}
+
+#[test]
 fn a_shell_acts_for_the_ui_that_typed_in_it() {
     for (shell, command, shown) in [
         ("Term", "apex open c.txt", "third file"),

@@ -69,6 +69,20 @@ fn a_tool_gets_no_completion_requests_or_popups_outside_its_grant() {
 }
 
 #[test]
+fn popups_and_dialogs_appear_only_in_the_ui_that_asked() {
+    let mut editor = start("overlay", "a.txt", "kept\n");
+    let mut other = crate::e2e::screen(&editor.home, &editor.path);
+    editor.command("Info");
+    editor.ui.wait_for("after");
+    assert!(!other.text().contains("after"), "{}", other.text());
+    editor.command("Ask");
+    editor.ui.wait_for("via overlay ┐");
+
+    other.keys("!");
+    wait_text(&editor.home, &editor.path, "!kept\n");
+}
+
+#[test]
 fn hostile_overlays_are_refused_or_harmless() {
     let mut editor = start("overlay", "a.txt", "kept\n");
     editor.command("Info");

@@ -211,6 +211,10 @@ impl Asker {
         Ok(())
     }
 
+    pub(super) fn daemon_has(&self, feature: Feature) -> bool {
+        self.link.features().has(feature)
+    }
+
     /// Sends an extension request without waiting. Returns the id of its reply.
     pub(crate) fn send_extension(&mut self, request: Request) -> Result<RequestId, CliError> {
         self.last_request = self.last_request.next();

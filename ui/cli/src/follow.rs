@@ -9,13 +9,17 @@ use std::time::Duration;
 
 use apex_core::bytes::Bytes;
 use apex_core::exec::path::directory_of;
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version};
+use apex_core::ids::{
+    AttachmentId, BufferId, ProposalId, RequestId, SERVER, Shard, Version, WindowId,
+};
 use apex_core::limits;
 use apex_core::log::{Record, SharedRecord};
 use apex_core::model::buffer::errors_name;
 use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op};
 use apex_core::model::proposal::{Change, Landed, Outcome, Refusal};
+use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::protocol::v2::wording::is_file_error;
 use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
@@ -36,6 +40,9 @@ use apex_ui_model::fresh_window;
 const TRY_COUNT_MAX: usize = 8;
 /// For how long: a leader that was away for all of it is not just changing.
 const TRY_WAIT: Duration = Duration::from_millis(limits::PROPOSAL_WAIT_MS);
+
+/// The longest wait for a decision on the focus, which takes a responsive UI at most a second.
+const FOCUS_SECONDS: u64 = 5;
 
 /// A command that follows a session.
 #[derive(Debug)]
@@ -344,6 +351,27 @@ impl Following {
             self.step().await?;
         }
         Ok(())
+    }
+
+    /// Waits until the UI has decided whether the proposals so far may move its focus or cursor.
+    /// They have been accepted, so it is not an error if the UI fails to answer.
+    pub(super) async fn await_keyboard(&mut self) {
+        let lease = self.node().log().lease(Shard::Layout);
+        if lease.is_none_or(|it| it.holder == SERVER) || !self.asker.daemon_has(Feature::Causes) {
+            return;
+        }
+        let decided = async {
+            self.begin_request(Request::RunCommand(Submission {
+                window: WindowId::default(),
+                text: String::new(),
+                mode: Mode::Execute,
+            }))?;
+            while self.take_reply().is_none() {
+                self.step().await?;
+            }
+            Ok(())
+        };
+        drop(within(FOCUS_SECONDS, "the focus request", decided).await);
     }
 
     /// Asks the metalog for an entry.

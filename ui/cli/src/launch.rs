@@ -90,6 +90,7 @@ async fn open_in_running_ui(
     for place in places {
         open::open(&mut following, place, options.is_private).await?;
     }
+    following.await_keyboard().await;
     following.leave().await
 }
 

@@ -44,6 +44,7 @@ pub(super) async fn run(
         let buffer = open(&mut following, place, arguments.private).await?;
         output.line(buffer)?;
     }
+    following.await_keyboard().await;
     following.leave().await
 }
 
@@ -87,6 +88,7 @@ pub(super) async fn show(
     let Ok(Span { q0, q1 }) = super::window::resolve(following.node(), &text, Span::at(0), address)
     else {
         following.propose(show("")).await?;
+        following.await_keyboard().await;
         return Err(CliError::NoAddress {
             name: path.clone(),
             address: address.clone(),

@@ -11,6 +11,7 @@ use apex_core::log::SharedRecord;
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::entry::{BufferOp, MetaOp, Op, SaveCause};
 use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::replica::node::Node;
 use apex_core::replica::tag_text::split_tag;
@@ -151,8 +152,7 @@ async fn act(
         }
         Deed::Select { address } => {
             let (_, _, at) = part(following.node(), body, address.as_deref(), ".")?;
-            let change = Change::Select { view: body, at };
-            following.propose(vec![change]).await.map(drop)
+            select(following, body, at).await
         }
         Deed::Tag { text: None } => output.line(tag_of(following.node(), window)),
         Deed::Tag { text: Some(text) } => {
@@ -180,6 +180,20 @@ async fn act(
             .map(drop),
         Deed::Ls { .. } | Deed::Events { .. } => Ok(()),
     }
+}
+
+/// Sets a selection, or fails: the script's next command would otherwise act on other text.
+async fn select(following: &mut Following, view: ViewId, at: Span) -> Result<(), CliError> {
+    let is_selected = |node: &Node| node.view(view).is_ok_and(|it| it.dot == at);
+    following.propose(vec![Change::Select { view, at }]).await?;
+    if !is_selected(following.node()) {
+        following.await_keyboard().await;
+    }
+    if is_selected(following.node()) {
+        return Ok(());
+    }
+    let message = "nothing was selected, because the user is typing; try again later";
+    Err(exec::failure(ErrorCode::Retry, message))
 }
 
 /// Returns the window that is meant.

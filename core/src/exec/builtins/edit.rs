@@ -245,6 +245,7 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
     if let Some(draft) = script.current.map(|index| &script.drafts[index])
         && script.printed.len() > 1
         && !script.is_rebased
+        && commit::may_select(cx, draft.view)
     {
         cx.emit(Effect::SelectEach {
             view: draft.view,
@@ -253,6 +254,10 @@ fn advance(cx: &mut Context<'_>, script: &mut Script) -> Result<Next> {
         });
     }
     for (view, at, command) in mem::take(&mut script.tool_commands) {
+        if at != cx.env.dot(view) && !commit::may_select(cx, view) {
+            cx.fail_script(&format!("{command} did not run"));
+            break;
+        }
         cx.select(view, at)?;
         tools::run(cx, tools::entry(&cx.env, view, at, &command, None)?)?;
     }

@@ -22,6 +22,10 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
     if right == Right::Foreign {
         return cx.restore_focus();
     }
+    if let Change::Select { view, at } = change {
+        let len = cx.env.buffer(view)?.1.text().len();
+        return open::reveal(cx, view, at.clamped(len));
+    }
     cx.with_lead(Vec::new(), move |cx| match change {
         Change::Open { path, address } => {
             let target = Target {
@@ -31,7 +35,8 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
             open::open(cx, "/", &path, target)
         }
         Change::Look { window, text } => look::look_for_tool(cx, ViewId::Body(window), &text),
-        Change::Show { buffer, address } => show(cx, buffer, address),
+        // Even the focused window waits, or an earlier change would take the focus from it later.
+        Change::Show { buffer, address } => cx.ask_keyboard(move |cx, _| show(cx, buffer, address)),
         _ => {
             let docking = change.docking();
             let panel = docking.and_then(|it| cx.env.state().buffer_named(it.name));

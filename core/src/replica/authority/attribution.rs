@@ -14,7 +14,9 @@ use crate::model::entry::{BufferKind, Exec, MetaOp};
 use crate::model::plumb::DECLINED_MS;
 use crate::model::proposal::{Change, Proposal};
 use crate::protocol::features::Feature;
-use crate::protocol::v2::extension::cause::{Attribution, Cause, Subject, moves_focus};
+use crate::protocol::v2::extension::cause::{
+    Attribution, Cause, Subject, moves_focus, needs_right,
+};
 
 /// Beyond this, the oldest command loses its cause.
 const COMMAND_COUNT_MAX: usize = 1024;
@@ -34,6 +36,14 @@ impl Authority {
     pub fn serve(&mut self, tool: AttachmentId, command: Option<ExecId>) {
         let cause = command.and_then(|id| self.causes.commands.get(&id));
         self.act_for(tool, cause.copied());
+    }
+
+    /// Internal: returns the cause of a program that a tool has started for a command.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn cause_of_program(&self, command: ExecId) -> Option<Cause> {
+        let cause = self.causes.commands.get(&command)?;
+        Some(Cause::new(cause.ui, cause.request))
     }
 
     /// Internal: returns the cause of a client's request.
@@ -97,10 +107,10 @@ impl Authority {
         }
     }
 
-    /// A window that a tool shows outside any command, as a debugger does when it stops, is for
+    /// What a tool shows or selects outside any command, as a debugger does when it stops, is for
     /// the user who used that tool last. External tools never name a command.
     fn last_command_for(&self, proposal: &Proposal) -> Option<Cause> {
-        let shows = |it| moves_focus(it) || matches!(it, Change::Board { .. });
+        let shows = |it| needs_right(it) || matches!(it, Change::Board { .. });
         if !proposal.changes.iter().any(shows) {
             return None;
         }
@@ -199,7 +209,7 @@ impl Authority {
                 self.announce(cause.ui, cause, Subject::Missed(change.clone()), out);
             }
         }
-        if changes.iter().any(moves_focus) {
+        if changes.iter().any(needs_right) {
             self.announce(leader, cause, Subject::Next, out);
         }
     }

@@ -33,6 +33,7 @@ impl Callers {
         };
         let cause = match caller.parent {
             Parent::Terminal(term) => terminals.cause(term),
+            Parent::Tool(command) => ctx.authority.cause_of_program(command),
             Parent::Command(cause) => match caller.window.and_then(|id| win_typist(ctx, id)) {
                 Some(ui) if ui != cause.ui => Some(Cause::new(ui, RequestId::default())),
                 _ => Some(cause),

@@ -138,8 +138,8 @@ struct Input {
 
 impl Child {
     /// Starts the process. A failure is reported as a shell would: a message and an exit code.
-    pub(super) fn start(self: &Arc<Self>) {
-        let (child, spawned) = (Arc::clone(self), self.spawn());
+    pub(super) fn start(self: &Arc<Self>, variables: Vec<(&str, String)>) {
+        let (child, spawned) = (Arc::clone(self), self.spawn(variables));
         tokio::spawn(async move {
             let exit = match spawned {
                 Ok((process, outputs)) => child.serve(process, &outputs).await,
@@ -181,7 +181,10 @@ impl Child {
         self.input_changed.notify_one();
     }
 
-    fn spawn(&self) -> io::Result<(process::Child, [pipe::Receiver; 2])> {
+    fn spawn(
+        &self,
+        variables: Vec<(&str, String)>,
+    ) -> io::Result<(process::Child, [pipe::Receiver; 2])> {
         let (program, environment) = (&self.launch.program, &self.launch.environment);
         let file = program.file(environment.path());
         let file = file.ok_or_else(|| io::Error::other("there is no such program"))?;
@@ -190,6 +193,7 @@ impl Child {
             .args(program.words[1..].iter().map(|word| path_of(word)))
             .current_dir(&program.directory)
             .env("TERM", "dumb")
+            .envs(variables)
             .envs(program.environment.iter().cloned())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -312,7 +316,7 @@ mod tests {
         let mut children = Children::new();
         children.add(1, launch);
         let child = Arc::clone(children.get(1).unwrap());
-        child.start();
+        child.start(Vec::new());
         (children, child)
     }
 

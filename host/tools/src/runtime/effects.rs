@@ -34,6 +34,8 @@ pub(super) enum Effect {
     Serve(u64),
     /// Notes that the request with this id will lead to callbacks.
     Await(u64),
+    /// Sends the popup with this id only to the UI whose command is being served.
+    AddressPopup(u64),
     Follow(Patterns),
     /// Starts the timer with this tag, unless the call has cancelled it again.
     StartTimer(u64, Duration),
@@ -61,6 +63,7 @@ impl Effect {
                 | Self::Print(..)
                 | Self::Serve(_)
                 | Self::Await(_)
+                | Self::AddressPopup(_)
                 | Self::Run(_)
                 | Self::Defer(_)
         );

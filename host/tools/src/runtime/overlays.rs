@@ -153,6 +153,16 @@ impl Overlays {
         Ok(())
     }
 
+    /// Restricts a queued popup to the UI that ran a command, if a UI did.
+    pub(super) fn address_popup(&mut self, popup: u64, call: u64) {
+        let command = self.commands.iter().find(|it| it.call == call);
+        for (ui, update) in &mut self.outbox {
+            if matches!(update, Update::Popup(id, _) if *id == popup) {
+                *ui = command.map(|it| it.ui);
+            }
+        }
+    }
+
     pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
         self.outbox_len = 0;
         for (ui, update) in self.outbox.drain(..) {

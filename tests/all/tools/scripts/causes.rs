@@ -46,3 +46,36 @@ fn commands_that_finish_out_of_order_each_reach_their_own_ui() {
         );
     }
 }
+
+#[test]
+fn a_tools_program_acts_for_the_ui_that_ran_the_command() {
+    let author = Author::new("");
+    let home = &author.home;
+    let apex = home.command(&["open"]).get_program().display().to_string();
+    let directory = home.files().display().to_string();
+    let program = format!("cd {directory}; until rm go; do sleep 0.05; done; {apex} open c.txt");
+    let body = format!(
+        "apex.command('Later', '', async () => {{
+           apex.notify('started');
+           await apex.run(['sh'], {{ input: '{program}' }});
+         }});"
+    );
+    let wants = "{ cap = 'process.run', scope = 'sh', directory = '/' }, { cap = 'notify' }";
+    author.write_with(wants, "", &body);
+    author.start("Later");
+    let opened = home.file("c.txt", b"third file");
+    let mut asker = screen(home, &home.files().join("a.txt"));
+    asker.keys("\x1bxLater\r");
+    asker.wait_for("started (F3");
+    let other = home.file("b.txt", b"");
+    let mut typist = screen(home, &other);
+    let mut peer = Peer::follow(home);
+    typist.keys("one");
+    wait_end(&mut peer, &other, "one");
+    home.file("go", b"");
+    asker.wait_for("third file");
+    asker.keys("the ");
+    typist.keys(" two");
+    wait_end(&mut peer, &opened, "the third file");
+    wait_end(&mut peer, &other, "one two");
+}

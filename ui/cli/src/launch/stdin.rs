@@ -77,6 +77,7 @@ pub(super) async fn show(context: &Context) -> Result<(), CliError> {
     if let Some(listing) = listing {
         following.propose(vec![Change::Close(listing)]).await?;
     }
+    following.await_keyboard().await;
     following.leave().await
 }
 

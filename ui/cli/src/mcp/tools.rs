@@ -299,6 +299,7 @@ async fn show(session: &mut Session, call: &Show) -> Result {
         .following
         .propose(vec![Change::Show { buffer, address }])
         .await?;
+    session.following.await_keyboard().await;
     let mut result = json!({ "path": file.path });
     disk::mark(&mut result, &file.path, disk);
     Ok(result)

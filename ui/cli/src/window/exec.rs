@@ -56,7 +56,7 @@ impl Exits {
     }
 }
 
-fn failure(code: ErrorCode, message: &str) -> CliError {
+pub(super) fn failure(code: ErrorCode, message: &str) -> CliError {
     CliError::Answer(ErrorMessage::new(code, message))
 }
 

@@ -11,7 +11,7 @@ use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 
-use crate::ids::{BufferId, GroupId, Shard};
+use crate::ids::{BufferId, GroupId, Shard, ViewId};
 use crate::limits::PROPOSAL_LEN_MAX;
 use crate::model::buffer::Buffer;
 use crate::model::entry::Dot;
@@ -25,6 +25,12 @@ const SPLICE_LEN: usize = 16;
 pub(super) fn missing_lease(cx: &mut Context<'_>, script: &Script) -> Option<Shard> {
     let shard = Shard::Buffer(script.drafts[script.current?].buffer);
     (cx.is_awaited() && cx.env.awaits_lead(&[shard])).then_some(shard)
+}
+
+/// Returns false if a script would move the cursor of someone who is typing.
+pub(super) fn may_select(cx: &mut Context<'_>, view: ViewId) -> bool {
+    let right = cx.task().right;
+    cx.task().script.is_none() || cx.env.focus != Some(view) || cx.env.allows(right) == Ok(true)
 }
 
 /// Commits the drafts. Returns whether some were proposed to other leaders and await a decision.
@@ -44,19 +50,27 @@ pub(super) fn commit(cx: &mut Context<'_>, script: &mut Script) -> Result<bool> 
             buffer,
             base: draft.base,
             splices: mem::take(&mut draft.splices),
-            dot: Some(Dot { view, at: file.dot }),
+            dot: may_select(cx, view).then_some(Dot { view, at: file.dot }),
         };
+        // The remaining commands would start from the user's selection.
+        if part.dot.is_none() && !script.commands.is_empty() {
+            cx.fail_script("Edit stopped");
+            return Err(Error::hint("stopped, because it needs your selection"));
+        }
         if is_stale && cx.is_awaited() && can_append(&cx.env, buffer) {
             let carried = rewriting::with_carried_dot(cx.env.node(), part.clone());
             // A conflict is reported below, together with those of the other buffers.
             part = carried.unwrap_or(part);
         }
         let at = part.dot.map_or(file.dot, |dot| dot.at);
-        if script.current == Some(index) && part.base == version {
+        if script.current == Some(index) && part.base == version && part.dot.is_some() {
             reveal = Some(Effect::Reveal { view, at });
         }
         if part.splices.is_empty() {
-            if part.base == version || !cx.env.leads(buffer) {
+            if part.dot.is_none() {
+                let warning = "nothing was selected, because the user is typing";
+                cx.task().report.warnings.push(warning.into());
+            } else if part.base == version || !cx.env.leads(buffer) {
                 cx.select(view, at)?;
             }
             continue;
@@ -151,7 +165,10 @@ fn propose(
         for (landed, (base, dot)) in landed.into_iter().zip(dots) {
             cx.attempt(|cx| match (landed.refusal, dot) {
                 (Some(refusal), _) => Err(refused(&cx.env, &refusal).titled(&title)),
-                (None, Some(dot)) if landed.version == base.next() => cx.select(dot.view, dot.at),
+                (None, dot) if landed.version == base.next() => {
+                    let dot = dot.filter(|it| may_select(cx, it.view));
+                    dot.map_or(Ok(()), |it| cx.select(it.view, it.at))
+                }
                 _ if is_exact => Err(Error::logged(
                     "stopped before the pipe, because the buffer changed",
                 )

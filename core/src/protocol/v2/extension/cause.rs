@@ -77,6 +77,11 @@ impl Attribution {
     }
 }
 
+/// Returns whether a change may move the focus or the focused cursor.
+pub(crate) fn needs_right(change: &Change) -> bool {
+    moves_focus(change) || matches!(change, Change::Select { .. })
+}
+
 /// Returns whether a change asks for the keyboard.
 pub(crate) fn moves_focus(change: &Change) -> bool {
     matches!(

@@ -5,13 +5,14 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use apex_core::editing::claims;
-use apex_core::ids::{AttachmentId, BufferId, RequestId, Shard};
+use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::highlight::Source;
 use apex_core::protocol::v2::extension::overlay::{self, Update};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
+use apex_daemon::caller;
 use apex_daemon::channels::reply::{Delivery, Response};
 use apex_daemon::channels::tool_channel::Port;
 use apex_daemon::channels::tool_port::ToolPort;
@@ -237,10 +238,16 @@ impl<'w, 'a> Worker<'w, 'a> {
     /// Performs the effects of the call that returned. Its messages wait in `pending`.
     async fn commit(&mut self) -> Result<(), End> {
         self.save_values().await;
+        let served = self.pending.command;
+        let guest = self.instance.guest();
+        let commands = self.serving.attribute(served, &guest.effects);
+        for attributed in guest.effects.iter().zip(&commands) {
+            if let (Effect::AddressPopup(id), Some(call)) = attributed {
+                guest.overlays.address_popup(*id, *call);
+            }
+        }
         self.flush_overlays();
         let (guest, pending, mut patterns) = (self.instance.guest(), &mut *self.pending, None);
-        let served = pending.command;
-        let commands = self.serving.attribute(served, &guest.effects);
         for (effect, command) in guest.effects.drain(..).zip(commands) {
             pending.command = command;
             if effect.needs_grant() && self.config.tool.permissions.is_revoked() {
@@ -272,12 +279,17 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::StartChild(id) => {
                     let child = guest.children.get(id).expect("the import has added it");
                     self.config.log(&format!("runs {}", child.launch.program));
-                    child.start();
+                    let mut variables = Vec::new();
+                    if let Some(command) = command.map(ExecId::new) {
+                        variables.push(caller::tool_variable(self.config.session, command));
+                        variables.push(("APEX_SESSION", self.feed.state.meta().label.clone()));
+                    }
+                    child.start(variables);
                 }
                 Effect::KillChild(id) => guest.children.kill(id),
                 Effect::Run(action) => action.run(),
                 Effect::Defer(action) => pending.defer(action),
-                Effect::Serve(_) | Effect::Await(_) => {}
+                Effect::Serve(_) | Effect::Await(_) | Effect::AddressPopup(_) => {}
             }
         }
         pending.command = served;

@@ -51,6 +51,7 @@ impl Host for Guest {
         };
         let id = next_id();
         self.overlays.push(None, Update::Popup(id, popup))?;
+        self.effects.push(Effect::AddressPopup(id));
         Ok(id)
     }
 

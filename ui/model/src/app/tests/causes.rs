@@ -121,6 +121,20 @@ fn a_jump_that_arrives_in_a_pause_is_followed() {
 }
 
 #[test]
+fn a_selection_that_nobody_asked_for_needs_a_pause() {
+    for (pause, text) in [(900, "xyzA\n"), (1000, "yz\n")] {
+        let mut rig = Rig::new();
+        rig.world.act(0, "type x");
+        let view = rig.world.uis[0].app.ws.focus.unwrap();
+        let at = Span::new(0, 2);
+        rig.propose(Change::Select { view, at });
+        rig.world
+            .act(0, &format!("wait {pause}\ntype y\nwait 2000\ntype z"));
+        assert_eq!(rig.texts()[0], text);
+    }
+}
+
+#[test]
 fn an_answer_to_an_earlier_input_is_only_reported() {
     for way in 0..3 {
         let mut rig = Rig::new();
@@ -205,6 +219,11 @@ fn a_scripts_command_does_not_divide_typing() {
         ("Palette", true),
         ("Look A", true),
         ("New b", false),
+        ("Edit ,", false),
+        ("Edit ,x/./p", false),
+        ("Edit ,s/A/A/", false),
+        ("Edit ,\nw\nd", true),
+        ("", false),
     ] {
         let mut rig = Rig::new();
         rig.world.act(0, "type x");

@@ -582,7 +582,7 @@ fn a_list_of_selections_lasts_until_something_sets_the_dot() {
     assert_eq!(world.shown(0, view), "x x|");
     let at = Span::at(0);
     world.propose(vec![Change::Select { view, at }]);
-    world.act(0, "type y");
+    world.act(0, "wait 1000\ntype y");
     assert_eq!(world.shown(0, view), "y|x x");
 }
 

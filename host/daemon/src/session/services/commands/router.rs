@@ -246,7 +246,10 @@ impl Router {
             ctx.settle();
             return Ok(None);
         }
+        // An empty command only waits for a UI's decision on the focus, so it is not an event.
+        let is_empty = submission.text.is_empty();
         let ui = match runner {
+            Runner::OlderUi if is_empty && command.wants_report => None,
             Runner::Daemon if !is_for_tool => None,
             Runner::Ui(ui) if !is_for_tool => Some(ui),
             _ => {
@@ -260,7 +263,7 @@ impl Router {
                 return Ok(None);
             }
         };
-        if mode != Mode::Look && !is_private && !sets_variables(&submission.text) {
+        if mode != Mode::Look && !is_private && !is_empty && !sets_variables(&submission.text) {
             // For `apex window events`. Naming the runner as its author keeps UIs from running it.
             let author = ui.as_ref().map_or(SERVER, |ui| ui.attachment);
             log(ctx.authority.node_mut(), author, &submission)?;
