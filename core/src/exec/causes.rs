@@ -174,6 +174,12 @@ impl Causes {
             self.proposed = self.take_right(node);
             is_allowed = self.keyboard.allows(self.proposed, now) == Ok(true);
         }
+        // A tool that expands what is being typed must be able to put the cursor after its edit.
+        let focused = focus.and_then(|view| node.state().buffer_of(view));
+        let edits_focus = proposal
+            .changes
+            .iter()
+            .any(|it| matches!(it, Change::Edit { buffer, .. } if Some(*buffer) == focused));
         for change in &mut proposal.changes {
             match change {
                 Change::Show { buffer, address } => {
@@ -187,6 +193,7 @@ impl Causes {
                     let buffer = *buffer;
                     self.undecided.push(Change::Show { buffer, address });
                 }
+                Change::Select { at, .. } if edits_focus && at.is_empty() => {}
                 Change::Select { view, at }
                     if !is_allowed && focus == Some(*view) && is_file(node, *view) =>
                 {

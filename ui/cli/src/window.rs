@@ -9,7 +9,7 @@ use std::io::Read as _;
 use apex_core::ids::{BufferId, Shard, ViewId, WindowId};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::{Buffer, View};
-use apex_core::model::entry::{BufferOp, MetaOp, Op, SaveCause};
+use apex_core::model::entry::{BufferKind, BufferOp, MetaOp, Op, SaveCause};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
@@ -184,7 +184,15 @@ async fn act(
 
 /// Sets a selection, or fails: the script's next command would otherwise act on other text.
 async fn select(following: &mut Following, view: ViewId, at: Span) -> Result<(), CliError> {
-    let is_selected = |node: &Node| node.view(view).is_ok_and(|it| it.dot == at);
+    // Only a file's selection is postponed, and a program can move any other again at once.
+    let is_selected = |node: &Node| {
+        let buffer = node
+            .state()
+            .buffer_of(view)
+            .and_then(|id| node.state().buffer(id));
+        buffer.is_none_or(|it| it.kind() != BufferKind::File)
+            || node.view(view).is_ok_and(|it| it.dot == at)
+    };
     following.propose(vec![Change::Select { view, at }]).await?;
     if !is_selected(following.node()) {
         following.await_keyboard().await;

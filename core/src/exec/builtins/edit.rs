@@ -22,7 +22,6 @@ use super::{files, tools};
 use crate::exec::call::Call;
 use crate::exec::context::{Applied, Context, Purpose, Reading, Reply};
 use crate::exec::effect::Effect;
-
 use crate::exec::error::{Error, Result};
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{Shard, ViewId};

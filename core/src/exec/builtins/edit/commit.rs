@@ -10,7 +10,6 @@ use crate::exec::context::{Applied, Context};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-
 use crate::ids::{BufferId, GroupId, Shard, ViewId};
 use crate::limits::PROPOSAL_LEN_MAX;
 use crate::model::buffer::Buffer;
