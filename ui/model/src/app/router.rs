@@ -382,14 +382,16 @@ impl Router {
     }
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
-        if self.pointer.is_idle() && self.terminal.mouse(ws, mouse) {
+        let is_for_program = self.pointer.is_idle() && self.terminal.mouse(ws, mouse);
+        if is_for_program {
             return Ok(());
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, mouse);
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
-        if self.pointer.is_idle() && folding::click(ws, mouse) {
+        let has_folded = self.pointer.is_idle() && folding::click(ws, mouse);
+        if has_folded {
             return Ok(());
         }
         if self.pointer.is_idle() && mouse.y == 0 && mouse.is_press() {

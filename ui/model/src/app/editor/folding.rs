@@ -14,7 +14,7 @@ use crate::input::{Button, Mouse, MouseKind};
 use crate::layout::Target;
 use crate::layout::folds::{Fold, line_at, line_count, placeholder, range_from};
 
-const NO_RANGE: &str = "nothing to fold here; folds come from a tool, such as syntax";
+const NO_RANGE: &str = "nothing to fold here; folds come from the tool for its language";
 
 /// Closes the innermost open fold at each cursor.
 pub(crate) fn fold(ws: &mut Workspace) -> Result {

@@ -39,7 +39,7 @@ pub(crate) struct Bindings {
     paused_at: Option<Millis>,
     /// Whether the next key goes to the focused program even if it is reserved.
     is_quoting: bool,
-    /// Whether the next key is meant for git's menu, even if that has failed to open.
+    /// Whether the next key is meant for a tool's menu, even if that has failed to open.
     pub(crate) expects_menu_key: bool,
     /// The last key, if a tool's keymap has bound it to a command.
     pub(crate) tool_key: Option<Key>,

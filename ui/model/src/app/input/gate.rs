@@ -110,6 +110,9 @@ impl Gate {
         let is_announced = self.is_announced(ws.now);
         // Exit waits behind other input, unless it is repeated.
         let is_last = self.queue.typed().next_back().map(|last| *last == input);
+        // With vim keys, Esc ends every insertion that is typed ahead. It cancels if it is repeated.
+        let is_typed_ahead =
+            ws.has_vim_keys() && bound == Some(Input::Edit(Edit::Escape)) && is_last == Some(false);
         match (wait, bound) {
             (Wait::Failure, bound) => {
                 if let Some(Failed { target, cause, .. }) = self.failed.take() {
@@ -121,6 +124,7 @@ impl Gate {
                     self.fail(ws.now, target, cause);
                 }
             }
+            _ if is_typed_ahead => {}
             _ if is_exit && is_last.unwrap_or(is_announced || wait == Wait::Startup) => {
                 return Verdict::Cancel(wait, Some(input));
             }
@@ -151,7 +155,12 @@ impl Gate {
     }
 
     /// Returns the next held input that can take effect.
-    pub(crate) fn pop(&mut self, keymap: &Keymap, wait: Option<Wait>) -> Option<Input> {
+    pub(crate) fn pop(
+        &mut self,
+        ws: &Workspace,
+        keymap: &Keymap,
+        wait: Option<Wait>,
+    ) -> Option<Input> {
         let cancels = |it: &Input| keymap.resolve(it.clone()).is_some_and(|it| is_cancel(&it));
         let index = match wait {
             None => {
@@ -160,7 +169,7 @@ impl Gate {
                 0
             }
             // The user cancelled the dialog while its key was still held.
-            Some(Wait::Dialog) => self.queue.typed().position(cancels)?,
+            Some(Wait::Dialog) if !ws.has_vim_keys() => self.queue.typed().position(cancels)?,
             Some(_) => return None,
         };
         std::iter::from_fn(|| self.queue.pop_typed()).nth(index)

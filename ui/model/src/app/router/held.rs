@@ -230,7 +230,7 @@ impl Router {
         let wait = self
             .wait(ws)
             .or(self.macros.is_playing().then_some(Wait::Brief));
-        let Some(input) = self.gate.pop(&self.bindings.keymap, wait) else {
+        let Some(input) = self.gate.pop(ws, &self.bindings.keymap, wait) else {
             // Refused input may have left text to recover.
             if !ws.pending.is_empty() {
                 self.run_pending(ws);

@@ -31,12 +31,16 @@ impl Router {
         let held = match self.wait(ws) {
             _ if !self.gate.is_announced(ws.now) => None,
             Some(Wait::Dialog | Wait::Edit) => None,
-            Some(Wait::Clipboard) => Some("keys wait for the clipboard; Esc cancels".to_owned()),
-            Some(Wait::Tool) => Some("keys wait for the tool; Esc cancels".to_owned()),
-            _ => Some("keys wait for the window; Esc cancels".to_owned()),
+            Some(Wait::Clipboard) => Some("the clipboard"),
+            Some(Wait::Tool) => Some("the tool"),
+            _ if self.awaits_result(ws) => Some("the command"),
+            _ => Some("the window"),
         };
+        let is_doubled = ws.has_vim_keys() && !self.gate.is_empty();
+        let key = if is_doubled { "Esc Esc" } else { "Esc" };
+        let held = held.map(|it| format!("keys wait for {it}; {key} cancels"));
         let text = match (overdue, held) {
-            (Some(overdue), Some(_)) => Some(format!("{overdue}; Esc cancels")),
+            (Some(overdue), Some(_)) => Some(format!("{overdue}; {key} cancels")),
             (overdue, held) => overdue.or(held),
         };
         if let Some(text) = text.filter(|_| !ws.message.is_alarm) {

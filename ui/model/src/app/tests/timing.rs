@@ -46,10 +46,12 @@ const REPEATS: &[&str] = &[
     "<Alt-J><Ctrl-Z><End>*",
     "<Ctrl-G>1<Enter><Home><Ctrl-R>line 3<Enter>*<Enter>a<Ctrl-G>2<Enter><End>",
 ];
-/// None has Esc, which would cancel a long wait.
+
 const VIM: &[&str] = &[
     "r*l",
     "yyp",
+    ":e b.txt<Enter>A*<Esc>j",
+    "<Ctrl-P>c.t<Enter>o*<Esc>.",
     "ddu",
     ":3<Enter>r*",
     ":w<Enter>x",
