@@ -11,6 +11,7 @@ use super::queue::Queue;
 use crate::app::part::Part;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
+use crate::input::key::Code;
 use crate::input::keymap::Keymap;
 use crate::input::{Action, Edit, Erase, Input, Mouse, MouseKind};
 
@@ -94,6 +95,18 @@ impl Gate {
         self.failed.is_some()
     }
 
+    /// Returns whether an input is an Esc that belongs to the held keys. With vim keys, one ends
+    /// every insertion, so only a second one asks to stop waiting.
+    pub(crate) fn is_escape_ahead(&self, ws: &Workspace, input: &Input) -> bool {
+        matches!(input, Input::Key(key) if key.code == Code::Esc)
+            && ws.has_vim_keys()
+            && self
+                .queue
+                .typed()
+                .next_back()
+                .is_some_and(|last| last != input)
+    }
+
     /// Decides on a new input.
     pub(crate) fn admit(
         &mut self,
@@ -110,9 +123,6 @@ impl Gate {
         let is_announced = self.is_announced(ws.now);
         // Exit waits behind other input, unless it is repeated.
         let is_last = self.queue.typed().next_back().map(|last| *last == input);
-        // With vim keys, Esc ends every insertion that is typed ahead. It cancels if it is repeated.
-        let is_typed_ahead =
-            ws.has_vim_keys() && bound == Some(Input::Edit(Edit::Escape)) && is_last == Some(false);
         match (wait, bound) {
             (Wait::Failure, bound) => {
                 if let Some(Failed { target, cause, .. }) = self.failed.take() {
@@ -124,7 +134,7 @@ impl Gate {
                     self.fail(ws.now, target, cause);
                 }
             }
-            _ if is_typed_ahead => {}
+            _ if self.is_escape_ahead(ws, &input) => {}
             _ if is_exit && is_last.unwrap_or(is_announced || wait == Wait::Startup) => {
                 return Verdict::Cancel(wait, Some(input));
             }

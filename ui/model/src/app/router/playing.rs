@@ -102,7 +102,10 @@ impl Router {
     /// used up.
     pub(super) fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> Result<bool> {
         // Cancelling an announced wait stops both its command and the macro.
-        if !self.macros.is_slow(ws.now) || self.is_cancellable_wait(ws) {
+        if !self.macros.is_slow(ws.now)
+            || self.is_cancellable_wait(ws)
+            || self.gate.is_escape_ahead(ws, input)
+        {
             return Ok(false);
         }
         let bound = self.bindings.keymap.resolve(input.clone());

@@ -207,3 +207,21 @@ fn keys_for_a_window_that_the_daemon_has_rejected_do_not_go_to_another() {
     assert_eq!(world.text_of("/t/f").unwrap(), "\n");
     assert!(world.text_of("/t/+Recovered").unwrap().contains("more"));
 }
+
+#[test]
+fn with_vim_keys_only_a_second_escape_cancels_what_was_typed_ahead() {
+    for (escapes, text) in [("<Esc>", "ab\n"), ("<Esc><Esc>", "a\n")] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", "|\n");
+        world.set("keys", "vim");
+        world.disk.insert("/t/g".into(), "a\n".into());
+        world.uis[0].is_frozen = true;
+        world.vim(0, ":e g<CR>Ab");
+        world.pass(1500);
+        assert!(world.status(0).contains("Esc Esc cancels"));
+        world.vim(0, escapes);
+        thaw(&mut world);
+        assert_eq!(world.text_of("/t/g").unwrap(), text);
+        assert_eq!(world.text_of("/t/f").unwrap(), "\n");
+    }
+}
