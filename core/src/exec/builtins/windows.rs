@@ -85,13 +85,19 @@ pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
 fn add_clone(cx: &mut Context<'_>, window: WindowId) -> Result {
     let clone = windows::zerox(cx.env.node_mut(), window)?;
     cx.task().created = Some(clone);
+    let body = ViewId::Body(window);
+    if let Some(shown) = cx.env.local_view(body) {
+        cx.select(ViewId::Body(clone), shown.dot)?;
+    }
+    let (buffer, _) = cx.env.buffer(body)?;
     cx.focus(ViewId::Body(clone), 1)?;
     open::after_acceptance(cx, clone, move |cx, is_open| {
         if is_open {
-            Ok(())
-        } else {
-            add_clone(cx, window)
+            return Ok(());
         }
+        cx.after_edits(buffer, move |cx| {
+            cx.with_lease(body, move |cx| add_clone(cx, window))
+        })
     })
 }
 
