@@ -102,7 +102,11 @@ pub(super) fn append(
     stroke: Stroke,
     group: GroupId,
 ) -> Result<(), Refusal> {
-    let group = group_in(&stroke, &node.state, node.target(id)?).unwrap_or(group);
+    let buffer = node.target(id)?;
+    // Another UI could not redo a group that it has just undone above this one.
+    let hides_redo = |own| buffer.redo_group().is_some() && buffer.undo_group() == Some(own);
+    let own = group_in(&stroke, &node.state, buffer).filter(|own| !hides_redo(*own));
+    let group = own.unwrap_or(group);
     rewriting::append_proposed(node, id, stroke.splices, group)
 }
 
