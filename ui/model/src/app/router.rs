@@ -84,6 +84,8 @@ pub(super) struct Router {
     must_settle: bool,
     /// Whether the rest of a binding depends on the latest command.
     is_binding_waiting: bool,
+    /// Whether the next step needs the whole of a file that is being read.
+    awaits_end: bool,
     pub(super) macros: Macros,
     pub(super) vim: Vim,
     pub(super) media: MediaWindows,

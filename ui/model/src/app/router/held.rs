@@ -16,7 +16,7 @@ use crate::app::sync::{pending, placeholders};
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
-use crate::input::{Action, Edit, Input};
+use crate::input::{Action, Edit, Input, Motion};
 
 const CANCELLED: &str = "the wait was cancelled";
 
@@ -42,6 +42,7 @@ impl Router {
                 .is_some_and(|id| ws.session.checked.contains(&id))
             || pending::may_move_focus(ws)
             || self.awaits_result(ws)
+            || self.awaits_end && placeholders::is_reading(ws)
             || self.next_is_early(ws);
         let running = self.running.wait(&self.commands.engine);
         let running = running.filter(|wait| *wait != Wait::Edit || !self.overlays.is_modal());
@@ -64,7 +65,17 @@ impl Router {
             && ws.session.has_company()
             && !ws.session.is_offline()
             && matches!(*input, Input::Key(key) if win::control_key(ws, key).is_some());
-        is_behind_edits || self.lacks_text(ws, input)
+        let lacks_end = placeholders::is_reading(ws)
+            && !self.overlays.has_keyboard()
+            && matches!(
+                self.peek(ws, input.clone()),
+                Some(
+                    Input::Edit(
+                        Edit::SelectAll | Edit::Move(Motion::End) | Edit::Extend(Motion::End)
+                    ) | Input::Action(Action::FIND | Action::REPLACE)
+                )
+            );
+        is_behind_edits || lacks_end || self.lacks_text(ws, input)
     }
 
     /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
@@ -128,6 +139,7 @@ impl Router {
             _ => Target::at(ws),
         };
         self.awaited_view = None;
+        self.awaits_end = false;
         ws.awaits_lead = false;
         ws.session.awaited = None;
         self.running.move_on(false);

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::{BufferId, Shard, ViewId};
+use apex_core::ids::{BufferId, SERVER, Shard, ViewId};
 use apex_core::model::buffer::View;
+use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::feed::DELIVERY;
 use apex_core::text::Span;
@@ -17,6 +18,19 @@ use crate::view::grid::Grid;
 pub(crate) fn awaited_in(ws: &Workspace, view: ViewId) -> Option<BufferId> {
     let state = ws.session.client.node()?.state();
     state.buffer_of(view).filter(|id| state.awaits_text(*id))
+}
+
+/// Returns whether the focused file is shown, but its end has yet to be read.
+pub(crate) fn is_reading(ws: &Workspace) -> bool {
+    let Some((id, buffer, _)) = ws.focus.and_then(|view| ws.text(view)) else {
+        return false;
+    };
+    buffer.kind() == BufferKind::File
+        && !ws.node().leads(Shard::Buffer(id))
+        && [SERVER, ws.node().attachment()].contains(&ws.session.leader_of(id))
+        && !ws.state().awaits_text(id)
+        && ws.session.client.can_lead()
+        && !ws.session.is_offline()
 }
 
 /// Paints a notice over each such file, which would otherwise look empty.

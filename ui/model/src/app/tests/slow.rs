@@ -225,3 +225,25 @@ fn with_vim_keys_only_a_second_escape_cancels_what_was_typed_ahead() {
         assert_eq!(world.text_of("/t/f").unwrap(), "\n");
     }
 }
+
+#[test]
+fn keys_that_need_the_end_of_a_file_wait_until_it_has_been_read() {
+    for (keys, typed, text) in [
+        ("vim", ":%!sort<CR>", "a\nb\nc\nd\n"),
+        ("vim", ":%s/^/x<CR>", "xd\nxc\nxb\nxa\n"),
+        ("vim", "GAx<Esc>", "d\nc\nb\nax\n"),
+        ("vim", "jdG", "d\n"),
+        ("vim", "/a<CR>rx", "d\nc\nb\nx\n"),
+        ("standard", "<C-End>x", "d\nc\nb\na\nx"),
+        ("standard", "<A-a>x", "x"),
+    ] {
+        let mut world = World::new(80, 24);
+        world.set("keys", keys);
+        world.disk.insert("/t/g".into(), "d\nc\nb\na\n".into());
+        world.is_slow = true;
+        world.input(0, Input::command("New g"));
+        world.vim(0, typed);
+        world.read_on();
+        assert_eq!(world.text_of("/t/g").unwrap(), text, "{typed}");
+    }
+}

@@ -183,7 +183,7 @@ fn the_script_reaches_files_programs_and_the_tool() {
 
 #[test]
 fn short_delays_do_not_change_what_keys_do() {
-    check_seeds(24, |seed| check_same(seed, 200));
+    check_seeds(48, |seed| check_same(seed, 200));
 }
 
 #[test]

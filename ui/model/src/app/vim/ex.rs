@@ -122,6 +122,11 @@ pub(crate) fn edits(text: &str) -> bool {
     Line::parse(text).is_ok_and(|line| matches!(find(&line), Some(Edit(_))))
 }
 
+/// Returns whether a line names or changes lines of the text.
+pub(crate) fn needs_text(text: &str) -> bool {
+    edits(text) || Line::parse(text).is_ok_and(|line| !line.range.is_empty())
+}
+
 /// Returns the register that a line reads.
 pub(super) fn source(text: &str) -> Option<char> {
     let line = Line::parse(text).ok()?;
@@ -131,8 +136,7 @@ pub(super) fn source(text: &str) -> Option<char> {
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
-    let needs_text = !line.range.is_empty() || matches!(find(&line), Some(Edit(_)));
-    if needs_text && placeholders::awaited_in(scene.ws, scene.view).is_some() {
+    if placeholders::awaited_in(scene.ws, scene.view).is_some() && needs_text(text) {
         return Err(NOT_ARRIVED.into());
     }
     let mut range = call::resolve(scene, &line.range)?;
