@@ -794,6 +794,15 @@ impl Context<'_> {
         self.capture(text);
     }
 
+    /// Like [`Self::print`], as a proposal, which outlasts another loss of the lead.
+    pub(crate) fn print_after_stall(&mut self, text: &str) {
+        let is_private = self.is_private_output(text);
+        self.expect_output(is_private);
+        let name = self.error_window(is_private);
+        let text = terminated(text);
+        self.propose(vec![Change::Append { name, text }]);
+    }
+
     /// Outputs text to a script only.
     pub(crate) fn capture(&mut self, text: &str) {
         if self.task().report.output.len() + text.len() > OUTPUT_LEN_MAX {

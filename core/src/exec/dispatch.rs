@@ -186,7 +186,7 @@ pub(super) fn report_reverted(cx: &mut Context<'_>) {
     );
     cx.spawn(ViewId::Top, |cx| {
         // The news of merged edits may replace the status at once.
-        cx.print(&message, false);
+        cx.print_after_stall(&message);
         Err(Error::alert(message))
     });
 }

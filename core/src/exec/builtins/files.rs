@@ -202,7 +202,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
             Ok(_) if is_own => {
                 if save.fenced_text.as_ref().is_some_and(|it| *it != text) {
                     let note = format!("saved late, together with later edits: {}", save.name);
-                    cx.print(&note, false);
+                    cx.print_after_stall(&note);
                 }
                 return close_diff(cx, buffer);
             }

@@ -147,7 +147,10 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
             "the file was opened, but another UI took over before it could be shown",
         ));
     }
-    let window = match windows::window_of_buffer(cx.env.node(), buffer) {
+    // The logged focus can still be another UI's.
+    let shows_it = |it: &WindowId| cx.env.state().buffer_of(ViewId::Body(*it)) == Some(buffer);
+    let focused = cx.env.focus.and_then(ViewId::window).filter(shows_it);
+    let window = match focused.or_else(|| windows::window_of_buffer(cx.env.node(), buffer)) {
         Some(window) if !target.is_clone => window,
         _ => {
             let inherited = settings::include_directories(&cx.env, ViewId::Top);

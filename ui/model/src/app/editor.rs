@@ -271,7 +271,15 @@ impl Editor {
             .text(view)
             .filter(|_| is_shared)
             .map(|(_, it, _)| it.text().clone());
+        let twins = if is_shared {
+            rewrites::twins(ws, view, &plan.splices)
+        } else {
+            Vec::new()
+        };
         let applied = folding::apply(ws, view, plan, group);
+        for (twin, selections) in twins.into_iter().filter(|_| applied.is_ok()) {
+            ws.set_selections(twin, selections);
+        }
         if let Some((before, (_, buffer, _))) = before.zip(ws.text(view)) {
             self.history
                 .record_texts((group, view), before, buffer.text());

@@ -56,6 +56,21 @@ pub(super) fn watch_others(ws: &Workspace, view: ViewId, edit: &[Splice]) -> Vec
     others.filter_map(|other| Watched::new(ws, other)).collect()
 }
 
+/// Returns the buffer's other views with a cursor exactly where an edit in `view` inserts, and
+/// their selections after it. A logged cursor stays before the new text, and so must a local one.
+pub(super) fn twins(ws: &Workspace, view: ViewId, edit: &[Splice]) -> Vec<(ViewId, Selections)> {
+    let is_file = ws
+        .buffer(view)
+        .is_some_and(|it| it.kind() == BufferKind::File);
+    let buffer = ws.state().buffer_of(view).filter(|_| is_file).into_iter();
+    let views = buffer.flat_map(|id| ws.state().windows_of(id).map(ViewId::Body));
+    let is_at_edit = |dot: Span| dot.is_empty() && edit.iter().any(|it| it.at == dot);
+    let twins = views.filter(|other| *other != view && is_at_edit(ws.dot(*other)));
+    twins
+        .map(|twin| (twin, ws.selections(twin).map(edit, Bias::Left)))
+        .collect()
+}
+
 fn edited(ws: &Workspace, message: &ServerMessage) -> BTreeSet<BufferId> {
     let of_change = |change: &Change| match change {
         Change::Edit { buffer, .. } => Some(*buffer),

@@ -41,6 +41,7 @@ impl Router {
                 .awaited
                 .is_some_and(|id| ws.session.checked.contains(&id))
             || pending::may_move_focus(ws)
+            || pending::saves_from_elsewhere(ws)
             || self.awaits_result(ws)
             || self.awaits_end && placeholders::is_reading(ws)
             || self.next_is_early(ws);
@@ -75,7 +76,12 @@ impl Router {
                     ) | Input::Action(Action::FIND | Action::REPLACE)
                 )
             );
-        is_behind_edits || lacks_end || self.lacks_text(ws, input)
+        // A search starts at the cursor, which the pending keys have yet to move.
+        let lacks_cursor = !ws.pending.is_shown()
+            && ws.session.has_company()
+            && !ws.session.is_offline()
+            && matches!(self.peek(ws, input.clone()), Some(Input::Action(action)) if searches(action));
+        is_behind_edits || lacks_end || lacks_cursor || self.lacks_text(ws, input)
     }
 
     /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
@@ -99,10 +105,7 @@ impl Router {
             return !self.gate.is_empty();
         }
         match self.peek(ws, input.clone()) {
-            Some(Input::Action(action)) => matches!(
-                action,
-                Action::FIND | Action::REPLACE | Action::NEXT_MATCH | Action::PREVIOUS_MATCH
-            ),
+            Some(Input::Action(action)) => searches(action),
             Some(Input::Edit(_) | Input::Vim(_) | Input::Tool { .. }) => true,
             Some(Input::Key(_) | Input::Mouse(_) | Input::Command(_)) | None => false,
         }
@@ -299,4 +302,11 @@ impl Router {
         }
         self.clipboard.is_fresh = false;
     }
+}
+
+fn searches(action: Action) -> bool {
+    matches!(
+        action,
+        Action::FIND | Action::REPLACE | Action::NEXT_MATCH | Action::PREVIOUS_MATCH
+    )
 }

@@ -148,6 +148,14 @@ pub(crate) fn may_move_focus(ws: &Workspace) -> bool {
     ws.pending.tasks().any(|(_, task)| moves_focus(ws, task))
 }
 
+/// Returns whether a `Putall` is queued in another window, so that keys here would overtake it.
+pub(crate) fn saves_from_elsewhere(ws: &Workspace) -> bool {
+    let saves = |task: &Task| matches!(task, Task::Command(it, _) if kind(ws, it) == Kind::SaveAll);
+    ws.pending
+        .tasks()
+        .any(|(view, task)| saves(task) && Some(view) != ws.focused_body())
+}
+
 /// Drops the queued commands that could change where later keys go.
 pub(crate) fn cancel_focus_moves(ws: &mut Workspace) {
     let tasks = ws.pending.tasks();

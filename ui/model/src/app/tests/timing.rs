@@ -44,7 +44,7 @@ const REPEATS: &[&str] = &[
     "<Alt-H><q><F8>New b.txt<Enter>*<F8>New a.txt<Enter>*<Alt-H><q><Alt-H><p>",
     "<Alt-H><p>",
     "<Alt-J><Ctrl-Z><End>*",
-    "<Ctrl-G>1<Enter><Home><Ctrl-R>line 3<Enter>*<Enter>a<Ctrl-G>2<Enter><End>",
+    "<Ctrl-G>2<Enter><Home><Ctrl-R>line 3<Enter>*<Enter>a<Ctrl-G>2<Enter><End>",
 ];
 
 const VIM: &[&str] = &[
