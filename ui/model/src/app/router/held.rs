@@ -80,7 +80,7 @@ impl Router {
         let lacks_cursor = !ws.pending.is_shown()
             && ws.session.has_company()
             && !ws.session.is_offline()
-            && matches!(self.peek(ws, input.clone()), Some(Input::Action(action)) if searches(action));
+            && matches!(self.peek(ws, input.clone()), Some(Input::Action(it)) if searches(it));
         is_behind_edits || lacks_end || lacks_cursor || self.lacks_text(ws, input)
     }
 
