@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use apex_core::ids::AttachmentId;
+use apex_core::ids::{AttachmentId, RequestId};
 use apex_core::model::entry::Exec;
 use apex_core::protocol::features::Features;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
@@ -51,6 +51,8 @@ struct Command {
     call: u64,
     ui: AttachmentId,
     features: Features,
+    /// The id by which the UI knows it.
+    request: Option<RequestId>,
     /// Taken when the command finishes.
     name: Option<String>,
 }
@@ -64,15 +66,24 @@ pub(super) struct Overlays {
     /// With the UI that each is for, or `None` for all.
     outbox: Vec<(Option<AttachmentId>, Update)>,
     outbox_len: usize,
+    /// The commands of the dialogs and popups in the outbox.
+    openers: BTreeMap<u64, RequestId>,
 }
 
 impl Overlays {
     /// Notes a command that a UI with these features has run.
-    pub(super) fn begin_command(&mut self, name: &str, exec: &Exec, features: Features) {
+    pub(super) fn begin_command(
+        &mut self,
+        name: &str,
+        exec: &Exec,
+        request: Option<RequestId>,
+        features: Features,
+    ) {
         self.commands.push_front(Command {
             call: exec.id.raw(),
             ui: exec.asked_by,
             features,
+            request,
             name: Some(name.into()),
         });
         self.commands.truncate(RECENT_COUNT_MAX);
@@ -110,7 +121,8 @@ impl Overlays {
         directory: Option<String>,
         update: impl FnOnce(u64) -> Update,
     ) -> Result<u64> {
-        let Some(&Command { ui, .. }) = self.commands.iter().find(|it| it.call == call) else {
+        let Some(&Command { ui, request, .. }) = self.commands.iter().find(|it| it.call == call)
+        else {
             return Err(Code::NotFound.error("this needs a command that was run in a UI"));
         };
         let id = next_id();
@@ -122,6 +134,7 @@ impl Overlays {
         };
         self.push(Some(ui), update(id))?;
         self.dialogs.insert(ui, dialog);
+        self.openers.extend(request.map(|it| (id, it)));
         Ok(id)
     }
 
@@ -156,6 +169,8 @@ impl Overlays {
     /// Restricts a queued popup to the UI that ran a command, if a UI did.
     pub(super) fn address_popup(&mut self, popup: u64, call: u64) {
         let command = self.commands.iter().find(|it| it.call == call);
+        self.openers
+            .extend(command.and_then(|it| Some((popup, it.request?))));
         for (ui, update) in &mut self.outbox {
             if matches!(update, Update::Popup(id, _) if *id == popup) {
                 *ui = command.map(|it| it.ui);
@@ -166,6 +181,11 @@ impl Overlays {
     pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
         self.outbox_len = 0;
         for (ui, update) in self.outbox.drain(..) {
+            if let Update::Popup(id, _) | Update::Picker(id, _) | Update::Prompt { id, .. } = update
+                && let Some(request) = self.openers.remove(&id)
+            {
+                channel.send_to_ui(ui, &ToUi::Opens(tool, request));
+            }
             channel.send_to_ui(ui, &ToUi::Overlay(tool, update));
         }
     }

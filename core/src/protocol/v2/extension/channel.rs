@@ -35,6 +35,10 @@ pub enum ToUi {
     },
     /// A tool's proposals up to this one are decided.
     Decided(AttachmentId, ProposalId),
+    /// Internal: the dialog or popup that this tool opens next belongs to the command with this
+    /// request in its origin.
+    #[doc(hidden)]
+    Opens(AttachmentId, RequestId),
 }
 
 /// A message from a UI to tools.

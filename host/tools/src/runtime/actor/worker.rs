@@ -582,6 +582,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         let call = exec.id.raw();
         self.enter();
         let (origin, state) = (self.port.take_origin(exec), &self.feed.state);
+        let request = origin.as_ref().map(|it| it.request);
         self.running.begin(exec, origin.as_ref(), state);
         self.instance.guest().calls.begin(exec, origin, state);
         self.serving.begin(call, exec.asked_by);
@@ -590,7 +591,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         panels.begin_command(&self.feed.state, exec);
         if let Some(features) = self.config.link.channel.features(exec.asked_by) {
             let overlays = &mut self.instance.guest().overlays;
-            overlays.begin_command(name, exec, features);
+            overlays.begin_command(name, exec, request, features);
         }
         let mut executed = events::executed(exec, &self.feed.state);
         if let Some(at) = self.instance.guest().calls.primary(call, &self.feed.state) {

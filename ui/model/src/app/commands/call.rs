@@ -35,8 +35,7 @@ pub(crate) struct Call {
     pub(crate) body: Option<(ViewId, BufferId)>,
     /// The selections from before its undo step.
     pub(crate) before: Selections,
-    /// Whether it has yet to open the dialog that it has declared.
-    pub(super) owes_dialog: bool,
+
     pub(super) progress: Progress,
     request: RequestId,
     /// Each with the proposal that it waits for.
@@ -88,11 +87,11 @@ impl Call {
             tool: tools::name(ws, tool).into(),
             line: exec.text.clone(),
         };
-        let owes_dialog = command.opens_dialog(ws);
+
         let view = exec.view.window().map(ViewId::Body);
         let body = view.and_then(|view| Some((view, ws.text(view)?)));
         let is_output = body.is_some_and(|(_, (_, it, _))| it.kind() == BufferKind::Scratch);
-        let if_hung = if bindings.expects_menu_key || owes_dialog {
+        let if_hung = if bindings.expects_menu_key || command.opens_dialog(ws) {
             IfHung::Wait
         } else if is_output || command.jumps(ws) || bindings.tools.mode_label(ws).is_some() {
             IfHung::Refuse
@@ -108,7 +107,6 @@ impl Call {
         channel::send_ahead(ws, ToTool::Origin(tool, origin));
         Some(Self {
             tool,
-            owes_dialog,
             command,
             if_hung,
             body,

@@ -1,8 +1,10 @@
 //! The table of the commands that this UI is running, in the engine or in tools. It says what later
 //! keys wait for, and whose failure stops a macro.
 
+use std::collections::BTreeMap;
+
 use apex_core::exec::{Engine, Invocation, Kind, Ticket, path};
-use apex_core::ids::{AttachmentId, Millis};
+use apex_core::ids::{AttachmentId, Millis, RequestId};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::call::Step;
 use apex_core::replica::private::is_private_name;
@@ -21,6 +23,8 @@ use crate::app::workspace::Workspace;
 pub(crate) struct Running {
     pub(crate) tasks: Vec<Row<(Ticket, Goal)>>,
     pub(crate) calls: Vec<Row<Call>>,
+    /// The command for which each tool is about to open a dialog or a popup.
+    pub(crate) openers: BTreeMap<AttachmentId, RequestId>,
 }
 
 #[derive(Debug)]
@@ -101,25 +105,14 @@ impl Running {
                 return true;
             }
             row.interest = Interest::Abandoned;
-            // Its late dialog must be discarded, and its end gives a hung tool its keys back.
-            row.command.owes_dialog || matches!(row.command.if_hung, IfHung::Type(Some(_)))
+            // Its end gives a hung tool its keys back.
+            matches!(row.command.if_hung, IfHung::Type(Some(_)))
         });
     }
 
     pub(crate) fn on_macro_ended(&mut self) {
         self.tasks.iter_mut().for_each(|row| row.is_played = false);
         self.calls.iter_mut().for_each(|row| row.is_played = false);
-    }
-
-    /// Notes a tool's new dialog. Returns whether it belongs to a command before the latest. A
-    /// dialog does not name its command, but a tool answers commands in order.
-    pub(crate) fn on_dialog(&mut self, tool: AttachmentId) -> bool {
-        let mut calls = self.calls.iter_mut().filter(|row| row.command.tool == tool);
-        let owing = calls.find(|row| row.command.owes_dialog);
-        if let Some(row) = owing {
-            row.command.owes_dialog = false;
-        }
-        calls.next().is_some()
     }
 
     /// Makes keys wait again for a tool's unfinished command, whose dialog the user has answered.

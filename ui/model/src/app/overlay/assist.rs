@@ -6,7 +6,7 @@
 mod insert;
 pub(crate) mod library;
 mod menu;
-mod popup;
+pub(crate) mod popup;
 mod snippet;
 mod stops;
 mod words;
@@ -83,7 +83,8 @@ impl Assist {
             return false;
         }
         self.follow(cx.ws);
-        if self.is_suspended {
+        let is_escape = bound == Some(&Input::Edit(Edit::Escape));
+        if self.is_suspended || is_escape && self.is_escape_for_selections(cx.ws) {
             self.menu = None;
             self.popup = None;
         }
@@ -99,6 +100,17 @@ impl Assist {
             self.menu = None;
         }
         is_used
+    }
+
+    /// Returns whether Esc drops selections. A menu or a popup that appears unasked must not
+    /// prevent that, or the next key would replace them.
+    fn is_escape_for_selections(&self, ws: &Workspace) -> bool {
+        let is_requested =
+            self.has_choice() || self.popup.as_ref().is_some_and(|it| it.is_requested);
+        let selections = ws.selections(ws.command_view());
+        let drops =
+            selections.len() > 1 || !selections.primary().is_empty() && !ws.session.is_acme();
+        drops && !is_requested && self.stops.is_none()
     }
 
     fn menu_key(&mut self, cx: &mut Context<'_>, input: &Input, bound: Option<&Input>) -> bool {
@@ -391,6 +403,15 @@ impl Assist {
         self.menu.take_if(|menu| menu.is_fruitless()).is_some()
     }
 
+    /// Shows a popup. One that no command has caused goes to every UI, and may be for another.
+    pub(crate) fn show(&mut self, ws: &Workspace, popup: Popup, has_command: bool) {
+        let new = popup.follow(ws);
+        if has_command || !ws.session.has_company() || new.as_ref().is_some_and(|it| it.is_own(ws))
+        {
+            self.popup = new;
+        }
+    }
+
     /// Applies a tool's update, or returns it if it is for a dialog.
     pub(crate) fn on_update(
         &mut self,
@@ -401,13 +422,6 @@ impl Assist {
         self.follow(ws);
         let shown = self.popup.as_ref().map(|it| (it.tool, it.id));
         match update {
-            Update::Popup(id, contents) => {
-                let new = Popup::new(tool, id, contents).follow(ws);
-                // Every UI gets it, so it may be for another.
-                if !ws.session.has_company() || new.as_ref().is_some_and(|it| it.is_own(ws)) {
-                    self.popup = new;
-                }
-            }
             Update::Close(id) if shown == Some((tool, id)) => self.popup = None,
             Update::Completions {
                 request,

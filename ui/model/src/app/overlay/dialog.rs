@@ -74,8 +74,8 @@ pub(crate) struct Dialogs {
     open: Option<Dialog>,
     /// The tool that has been sent the answer to its dialog, until the router has seen that.
     pub(crate) answered: Option<AttachmentId>,
-    /// The tool that the user's last input went to. No other may take the keyboard.
-    invited: Option<String>,
+    /// The tool that the user's last input went to, and the id of that command once it is sent.
+    invited: Option<(String, Option<RequestId>)>,
     /// The session to attach to after leaving this one.
     pub(crate) next_session: Option<String>,
 }
@@ -126,6 +126,20 @@ impl Dialogs {
     /// Returns whether the user's last input ran a tool's command or answered its dialog.
     pub(crate) const fn awaits_tool(&self) -> bool {
         self.invited.is_some()
+    }
+
+    pub(crate) const fn on_sent(&mut self, command: RequestId) {
+        if let Some((_, id)) = &mut self.invited {
+            *id = Some(command);
+        }
+    }
+
+    /// Returns whether a tool is answering the user's last input, and so may take keys. An older
+    /// daemon does not name the command.
+    pub(crate) fn is_invited(&self, tool: &str, command: Option<RequestId>) -> bool {
+        self.invited
+            .as_ref()
+            .is_some_and(|(name, id)| name == tool && (command.is_none() || command == *id))
     }
 
     /// Lists themes by name and description, with the session's selected.
@@ -183,7 +197,7 @@ impl Dialogs {
                 .abandon("not available in a private buffer; use another window");
             return Ok(None);
         }
-        self.invited = Some(command.tool.clone());
+        self.invited = Some((command.tool.clone(), None));
         let is_offered = command.is_offered(ws);
         if !is_offered || command.opens_dialog(ws) {
             let title = command.line.clone();
@@ -392,9 +406,7 @@ impl Dialogs {
             other => return self.change(ws, tool, other, has_type_ahead),
         };
         let name = tools::name(ws, tool);
-        if self.invited.as_deref() != Some(name) {
-            return tools::send(ws, tool, Event::Cancelled(id));
-        }
+
         self.open
             .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
         let shape = if is_prompt { Shape::Line } else { Shape::List };

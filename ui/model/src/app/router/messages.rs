@@ -14,6 +14,7 @@ use crate::app::failure::fail;
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::intent::Intent;
 use crate::app::input::task::Task;
+use crate::app::overlay::assist::popup::Popup;
 use crate::app::part::Part as _;
 use crate::app::sync::connection::Connection;
 use crate::app::sync::focused::Focused;
@@ -191,6 +192,10 @@ impl Router {
                 self.route_result(ws, tool, &update);
                 return self.route_update(ws, tool, update);
             }
+            Received::Message(ToUi::Opens(tool, command)) => {
+                self.running.openers.insert(tool, command);
+                return;
+            }
             Received::Message(message) => {
                 let calls = self.running.calls.iter_mut();
                 return calls.for_each(|row| row.command.on_channel(&message));
@@ -224,12 +229,16 @@ impl Router {
     }
 
     fn route_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
+        let command = self.running.openers.remove(&tool);
+        let name = tools::name(ws, tool);
+        let is_invited = self.overlays.dialogs.is_invited(name, command);
         match update {
-            Update::Picker(id, _) | Update::Prompt { id, .. } => {
-                let is_late = self.running.on_dialog(tool);
-                if is_late {
-                    return tools::send(ws, tool, Event::Cancelled(id));
-                }
+            Update::Picker(id, _) | Update::Prompt { id, .. } if !is_invited => {
+                return tools::send(ws, tool, Event::Cancelled(id));
+            }
+            Update::Popup(id, contents) => {
+                let popup = Popup::new(tool, id, contents, is_invited);
+                return self.overlays.assist.show(ws, popup, command.is_some());
             }
             // This names no request, so it counts only with a daemon that sends no steps.
             Update::CommandFinished(_) if self.running.awaits_tool() => return,

@@ -28,6 +28,7 @@ impl Router {
             && let Some(call) = Call::begin(ws, &self.bindings, *request, exec)
         {
             self.running.calls.push(Row::new(call, self.is_step(ws)));
+            self.overlays.dialogs.on_sent(*request);
         }
     }
 
@@ -88,6 +89,7 @@ impl Router {
     pub(super) fn interrupt_calls(&mut self, ws: &mut Workspace, stopped: Option<AttachmentId>) {
         let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
         self.bindings.tools.hung.retain(|tool| !is_gone(*tool));
+        self.running.openers.retain(|tool, _| !is_gone(*tool));
         let rows = self
             .running
             .calls

@@ -272,6 +272,21 @@ fn words_come_from_open_files_but_private_text_goes_nowhere() {
 }
 
 #[test]
+fn an_unrequested_popup_does_not_change_where_keys_land() {
+    for key in ["Esc", "PageDown", "PageUp"] {
+        let [with, without] = [true, false].map(|has_popup| {
+            let mut rig = Rig::new("one\nf(«a»)\ntwo");
+            if has_popup {
+                rig.popup(&"a long text\n".repeat(50), false);
+                assert!(rig.shows("a long text"));
+            }
+            rig.act(&format!("key {key}\ntype x"))
+        });
+        assert_eq!(with, without, "{key}");
+    }
+}
+
+#[test]
 fn only_a_sticky_popup_survives_typing() {
     for is_sticky in [false, true] {
         let mut rig = Rig::new("f(«a»)");

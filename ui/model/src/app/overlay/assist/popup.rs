@@ -16,21 +16,29 @@ const ROW_COUNT_MAX: u16 = 20;
 const STICKY_ROW_COUNT_MAX: u16 = 4;
 
 #[derive(Debug)]
-pub(super) struct Popup {
+pub(crate) struct Popup {
     pub(super) tool: AttachmentId,
     pub(super) id: u64,
     contents: overlay::Popup,
+    /// Whether it answers the user's last input. Otherwise they may not have seen it.
+    pub(super) is_requested: bool,
     page: usize,
     /// Known only after painting.
     page_count: Cell<usize>,
 }
 
 impl Popup {
-    pub(super) const fn new(tool: AttachmentId, id: u64, contents: overlay::Popup) -> Self {
+    pub(crate) const fn new(
+        tool: AttachmentId,
+        id: u64,
+        contents: overlay::Popup,
+        is_requested: bool,
+    ) -> Self {
         Self {
             tool,
             id,
             contents,
+            is_requested,
             page: 0,
             page_count: Cell::new(1),
         }
@@ -64,7 +72,7 @@ impl Popup {
     }
 
     /// Returns whether it is for this UI, given that it is at this UI's cursor. The UI that has
-    /// typed or run a command holds the buffer, unless another has taken it since.
+    /// typed holds the buffer, unless another has taken it since.
     pub(super) fn is_own(&self, ws: &Workspace) -> bool {
         let view = ViewId::Body(self.contents.window);
         let at = self.contents.at;
@@ -78,7 +86,7 @@ impl Popup {
             .page
             .saturating_add_signed(pages)
             .min(self.page_count.get() - 1);
-        self.page_count.get() > 1 && !self.is_sticky()
+        self.page_count.get() > 1 && self.is_requested && !self.is_sticky()
     }
 
     pub(super) fn paint(
@@ -93,7 +101,7 @@ impl Popup {
             text: &self.contents.text,
             emphasis: self.contents.emphasis,
             styles,
-            page: (!self.is_sticky()).then_some(self.page),
+            page: (self.is_requested && !self.is_sticky()).then_some(self.page),
             row_count_max: if self.is_sticky() {
                 STICKY_ROW_COUNT_MAX
             } else {

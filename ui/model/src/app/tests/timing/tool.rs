@@ -117,6 +117,7 @@ impl Tool {
         world.authority.serve(self.id, Some(job.exec.id));
         match (job.exec.text.as_str(), &job.answer) {
             ("Ask", None) => {
+                self.to_ui.push(ToUi::Opens(self.id, job.origin.request));
                 self.show(Update::Prompt {
                     id,
                     title: "text".into(),
@@ -136,7 +137,10 @@ impl Tool {
                 after = Some(self.propose(world, open));
             }
             ("Menu", _) => self.step(&job, None, Step::Mode("menu".into())),
-            _ => self.list_files(id),
+            _ => {
+                self.to_ui.push(ToUi::Opens(self.id, job.origin.request));
+                self.list_files(id);
+            }
         }
         self.show(Update::CommandFinished(job.exec.text.clone()));
         self.step(&job, after, Step::Finish);

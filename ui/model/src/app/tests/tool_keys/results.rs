@@ -19,7 +19,9 @@ impl Rig {
         rig
     }
 
-    fn open_picker(&mut self, id: u64, title: &str) {
+    fn open_picker(&mut self, command: RequestId, title: &str) {
+        let id = command.raw();
+        self.send(ToUi::Opens(self.tool, command));
         let picker = Picker {
             title: title.into(),
             ..Picker::default()
@@ -146,24 +148,32 @@ fn the_answers_to_a_cancelled_command_do_not_reach_the_next_picker() {
         let first = rig.origin().request;
         rig.keys("Esc F12 q");
         if opens_picker {
-            rig.open_picker(1, "first");
+            rig.open_picker(first, "first");
         }
         rig.end(first, "Go");
         assert!(rig.world.screen_has("waiting for the tool"));
-        rig.open_picker(2, "second");
+        rig.open_picker(rig.origin().request, "second");
         assert!(rig.world.screen_has("second") && rig.world.screen_has("> q"));
     }
 }
 
 #[test]
-fn a_cancelled_command_that_is_never_answered_costs_at_most_one_picker() {
+fn a_picker_opens_for_its_own_command_in_whatever_order_the_tool_answers() {
     let mut rig = Rig::with_picker();
     rig.keys("F12");
-    for id in [1, 2] {
-        rig.keys("Esc F12");
-        rig.open_picker(id, "list");
-        rig.end(rig.origin().request, "Go");
-    }
+    let first = rig.origin().request;
+    rig.keys("Esc F12");
+    rig.open_picker(rig.origin().request, "second");
+    rig.open_picker(first, "first");
     rig.keys("q");
-    assert!(rig.world.screen_has("> q"));
+    assert!(rig.world.screen_has("second") && rig.world.screen_has("> q"));
+}
+
+#[test]
+fn keys_for_a_jump_are_refused_if_its_tool_stops() {
+    let mut rig = Rig::with_command("Def");
+    rig.keys("F12 i x");
+    assert_eq!(rig.send(ToUi::ToolStopped(rig.tool)), "|");
+    assert!(rig.world.status(0).contains("Def was interrupted"));
+    assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ix"));
 }
