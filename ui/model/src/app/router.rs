@@ -221,6 +221,9 @@ impl Router {
             return Ok(());
         };
 
+        if let Some(step) = self.overlays.dialogs.step_for(input) {
+            self.macros.append(ws, step);
+        }
         let was_modal = self.overlays.is_modal();
         let view = ws.focus.filter(|_| !self.overlays.search.is_open());
         let result = self.dispatch(ws, input, bound.clone());
@@ -228,6 +231,8 @@ impl Router {
         if let Some(used) = &used {
             self.note_assist(ws, used);
         }
+        let chooses_command =
+            self.overlays.is_modal() && self.overlays.dialogs.step_for(input).is_none();
         match (used, bound) {
             (Some(Used::Chose(choice)), _) => self.macros.record(ws, Step::Assist(choice), view),
             (Some(Used::Browsed), _) | (_, None) => {}
@@ -238,11 +243,7 @@ impl Router {
                 self.gate.queue.cause(vec![input]);
                 return Ok(());
             }
-            (_, Some(input)) if was_modal || self.overlays.is_modal() => {
-                let is_picker =
-                    !had_dialog && self.overlays.dialogs.is_open() && input.kind() != Kind::Palette;
-                self.macros.skip(ws, is_picker.then_some("a picker"));
-            }
+            _ if was_modal || chooses_command => self.macros.skip(ws, None),
             (_, Some(input)) => self.macros.record(ws, Step::Input(input), view),
         }
         result

@@ -93,6 +93,11 @@ impl Macros {
             self.last_edit.push(step.clone());
         }
         self.is_typing = is_edit && step.is_typing();
+        self.append(ws, step);
+    }
+
+    /// Adds a step to the recording, if there is one.
+    pub(crate) fn append(&mut self, ws: &mut Workspace, step: Step) {
         match &mut self.recording {
             Some(new) if new.steps.len() < STEP_COUNT_MAX => new.steps.push(step),
             Some(_) => {

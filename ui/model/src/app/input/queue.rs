@@ -188,6 +188,8 @@ pub(crate) enum Step {
     },
     /// Some steps, a number of times.
     Repeat(Rc<[Self]>, u64),
+    /// Input to a dialog that could not be recorded. Later steps would go astray without it.
+    Gap,
     /// The point from which playing goes on after a failure.
     Barrier,
 }

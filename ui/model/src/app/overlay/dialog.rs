@@ -25,6 +25,7 @@ use crate::app::commands::settings;
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::bindings::Bindings;
 use crate::app::input::intent::Intent;
+use crate::app::input::queue;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
 use crate::app::tools::{self, ToolCommand};
@@ -215,6 +216,20 @@ impl Dialogs {
             dialog.picker.origin = origin;
         }
         Ok(is_offered.then_some(invocation))
+    }
+
+    /// Returns the step by which a macro repeats an input to the dialog. A dialog that only chooses
+    /// a command needs none.
+    pub(crate) fn step_for(&self, input: &Input) -> Option<queue::Step> {
+        let Dialog { picker, owner } = self.open.as_ref()?;
+        match owner {
+            Owner::BuiltIn(targets) if !matches!(targets[..], [Target::Window(_), ..]) => None,
+            Owner::Sessions(..) | Owner::Themes | Owner::Arguments(_) | Owner::Setting(_) => None,
+            // The answer to a prompt may be a password.
+            Owner::Lost => Some(queue::Step::Gap),
+            _ if picker.is_prompt || matches!(input, Input::Mouse(_)) => Some(queue::Step::Gap),
+            _ => Some(queue::Step::Input(input.clone())),
+        }
     }
 
     /// Returns whether input must wait for the dialog or its items.

@@ -272,9 +272,7 @@ impl Router {
             let runs_program = is_enter && ws.focus.is_some_and(has_program);
             ws.causes.keyboard.note_input(ws.now, runs_program);
         }
-        if self.may_record(ws) {
-            self.vim.recorder.push(&input);
-        }
+        self.record_for_vim(ws, &input);
         Some(input)
     }
 

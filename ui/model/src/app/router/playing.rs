@@ -3,7 +3,7 @@
 use apex_core::exec::Kind;
 
 use super::Router;
-use crate::app::failure::Result;
+use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::input::queue::Step;
 use crate::app::sync::pending;
@@ -24,7 +24,7 @@ impl Router {
         let mut has_played = false;
         self.must_settle = false;
         while !self.must_settle && ws.focus_epoch == focus && self.may_play(ws) {
-            self.must_settle = !self.macros.is_playing();
+            self.must_settle = !self.macros.is_playing() || self.overlays.dialogs.is_open();
             match self.gate.queue.pop_step() {
                 Some(step) => {
                     let result = self.play_step(ws, step);
@@ -90,6 +90,7 @@ impl Router {
             Step::Named(name) => self.run_named(ws, &name),
             Step::NormalKey { key, is_mapped } => self.play_normal_key(ws, key, is_mapped),
             Step::Run(invocation) => self.route(ws, Some(Intent::Run(invocation))),
+            Step::Gap => fail("stopped: a macro cannot answer this dialog"),
             Step::Barrier | Step::Repeat(..) => Ok(()),
         }
     }

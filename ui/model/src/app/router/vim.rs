@@ -354,13 +354,12 @@ impl Router {
         self.route(ws, Some(Intent::Run(invocation)))
     }
 
-    /// Returns whether the keys that the user types now can be part of a macro. Those for a program
-    /// or a tool's dialog may be a password.
-    pub(super) fn may_record(&self, ws: &Workspace) -> bool {
-        let is_in_text = matches!(
-            self.vim.keyboard(ws),
-            Some(Keyboard::Vim(_) | Keyboard::Literal)
-        );
-        is_in_text && !self.overlays.dialogs.is_open()
+    /// Adds a typed input to the macro that is being recorded, unless it may be a password.
+    pub(super) fn record_for_vim(&mut self, ws: &Workspace, input: &Input) {
+        if matches!(self.overlays.dialogs.step_for(input), Some(Step::Gap)) {
+            self.vim.recorder.push_gap();
+        } else if let Some(Keyboard::Vim(_) | Keyboard::Literal) = self.vim.keyboard(ws) {
+            self.vim.recorder.push(input);
+        }
     }
 }

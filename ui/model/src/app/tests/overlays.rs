@@ -141,6 +141,43 @@ fn keys_wait_for_the_tool_its_picker_and_its_last_item() {
 }
 
 #[test]
+fn a_macro_repeats_the_choice_in_a_picker_and_stops_at_a_prompt() {
+    for (keys, record, edit, play) in [
+        ("standard", "<A-h>q", "x<A-h>q", "<A-h>p"),
+        ("vim", "qa", "ix<Esc>q", "@a"),
+    ] {
+        for is_prompt in [false, true] {
+            let mut rig = Rig::new("|\n");
+            rig.world.disk.insert("/t/b".into(), "\n".into());
+            rig.set("keys", keys);
+            rig.set("keys.ui1", "F12 Files");
+            rig.set("command.Files", "ui1: lists files");
+            for typed in [&format!("{record}<F12>b<CR>{edit}"), play] {
+                rig.world.input(0, Input::command("New a.txt"));
+                rig.world.vim(0, typed);
+                if is_prompt {
+                    rig.send(Update::Prompt {
+                        id: 1,
+                        title: "secret".into(),
+                        text: String::new(),
+                    });
+                } else {
+                    rig.send(Update::Picker(1, overlay::Picker::default()));
+                    rig.list("/t/b", true);
+                }
+            }
+            if is_prompt {
+                assert!(rig.shows("cannot answer") && !rig.shows("> b"), "{keys}");
+                assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "x\n", "{keys}");
+            } else {
+                assert_eq!(rig.world.text_of("/t/b").unwrap(), "xx\n", "{keys}");
+                assert_eq!(rig.act(""), "|\n", "{keys}");
+            }
+        }
+    }
+}
+
+#[test]
 fn a_late_or_unrequested_picker_does_not_take_the_keyboard() {
     for before in ["", "key Ctrl-P\ntype query\nkey Esc"] {
         let mut rig = Rig::new("|");

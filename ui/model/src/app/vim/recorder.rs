@@ -55,6 +55,12 @@ impl Recorder {
         }
     }
 
+    pub(crate) fn push_gap(&mut self) {
+        if let Some((_, steps)) = &mut self.recording {
+            steps.push(Step::Gap);
+        }
+    }
+
     /// Replaces the last key by what it did in the completion menu, if anything.
     pub(crate) fn amend(&mut self, step: Option<Step>) {
         if let Some((_, steps)) = &mut self.recording {
