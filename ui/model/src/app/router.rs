@@ -221,6 +221,10 @@ impl Router {
             return Ok(());
         };
 
+        let is_postponed = bound.as_ref().is_some_and(|it| self.await_end(ws, it));
+        if is_postponed {
+            return Ok(());
+        }
         if let Some(step) = self.overlays.dialogs.step_for(input) {
             self.macros.append(ws, step);
         }

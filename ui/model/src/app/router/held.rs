@@ -14,8 +14,11 @@ use crate::app::input::queue::Paste;
 use crate::app::input::task::Task;
 use crate::app::sync::{pending, placeholders};
 use crate::app::terminal::win;
+use crate::app::vim::ex;
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
+use crate::input::vim::command::{self, Verb};
+use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Edit, Input, Motion};
 
 const CANCELLED: &str = "the wait was cancelled";
@@ -66,22 +69,12 @@ impl Router {
             && ws.session.has_company()
             && !ws.session.is_offline()
             && matches!(*input, Input::Key(key) if win::control_key(ws, key).is_some());
-        let lacks_end = placeholders::is_reading(ws)
-            && !self.overlays.has_keyboard()
-            && matches!(
-                self.peek(ws, input.clone()),
-                Some(
-                    Input::Edit(
-                        Edit::SelectAll | Edit::Move(Motion::End) | Edit::Extend(Motion::End)
-                    ) | Input::Action(Action::FIND | Action::REPLACE)
-                )
-            );
         // A search starts at the cursor, which the pending keys have yet to move.
         let lacks_cursor = !ws.pending.is_shown()
             && ws.session.has_company()
             && !ws.session.is_offline()
             && matches!(self.peek(ws, input.clone()), Some(Input::Action(it)) if searches(it));
-        is_behind_edits || lacks_end || lacks_cursor || self.lacks_text(ws, input)
+        is_behind_edits || lacks_cursor || self.lacks_text(ws, input)
     }
 
     /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
@@ -109,6 +102,16 @@ impl Router {
             Some(Input::Edit(_) | Input::Vim(_) | Input::Tool { .. }) => true,
             Some(Input::Key(_) | Input::Mouse(_) | Input::Command(_)) | None => false,
         }
+    }
+
+    /// Queues an input again if it needs the end of a file that is being read, and returns true.
+    pub(super) fn await_end(&mut self, ws: &Workspace, input: &Input) -> bool {
+        self.awaits_end =
+            needs_end(input) && !self.overlays.has_keyboard() && placeholders::is_reading(ws);
+        if self.awaits_end {
+            self.gate.queue.cause(vec![input.clone()]);
+        }
+        self.awaits_end
     }
 
     /// Returns the receiver of an input.
@@ -299,6 +302,19 @@ impl Router {
             self.conclude(ws, result);
         }
         self.clipboard.is_fresh = false;
+    }
+}
+
+fn needs_end(input: &Input) -> bool {
+    match input {
+        Input::Edit(Edit::SelectAll | Edit::Move(Motion::End) | Edit::Extend(Motion::End)) => true,
+        Input::Action(action) => searches(*action),
+        Input::Vim(VimInput(Token::Command(command))) => match &command.verb {
+            Verb::Ex(line) => ex::needs_text(line),
+            Verb::Move(to) | Verb::Operate(_, command::Target::Motion(to, _)) => to.is_jump(),
+            _ => false,
+        },
+        _ => false,
     }
 }
 

@@ -15,14 +15,14 @@ use crate::app::input::queue::{Paste, Step};
 use crate::app::input::task::Task;
 use crate::app::overlay::assist::Used;
 use crate::app::overlay::prompt::Prompt;
-use crate::app::sync::{pending, placeholders};
+use crate::app::sync::pending;
 use crate::app::terminal::{self, copy};
 use crate::app::vim::grammar::Parsed;
 use crate::app::vim::scene::{Next, Parts};
 use crate::app::vim::{Vim, ex};
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
-use crate::input::vim::command::{Act, Command, Move, Operator, Target, Typing, Verb, Way};
+use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb, Way};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, Word};
 use crate::input::{Edit, Input};
@@ -231,15 +231,11 @@ impl Router {
 
     fn admit_vim(&mut self, ws: &mut Workspace, command: Command) -> Result {
         let view = ws.command_view();
-        self.awaits_end = placeholders::is_reading(ws)
-            && match &command.verb {
-                Verb::Ex(line) => ex::needs_text(line),
-                Verb::Move(to) | Verb::Operate(_, Target::Motion(to, _)) => to.is_jump(),
-                _ => false,
-            };
-        if self.awaits_end {
-            self.gate.queue.cause(vec![Token::Command(command).into()]);
-        } else if Vim::reads_clipboard(ws, &command) && self.clipboard.is_stale(ws) {
+        let is_postponed = self.await_end(ws, &Token::Command(command.clone()).into());
+        if is_postponed {
+            return Ok(());
+        }
+        if Vim::reads_clipboard(ws, &command) && self.clipboard.is_stale(ws) {
             self.await_clipboard(ws, Paste::Key(Token::Command(command).into()));
         } else if matches!(&command.verb, Verb::Ex(line) if !ex::edits(line)) {
             // Quitting, for one, must work in a UI that cannot edit.

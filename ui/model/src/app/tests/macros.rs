@@ -150,6 +150,17 @@ fn a_macro_waits_for_a_file_that_is_loading_and_later_keys_follow_it() {
 }
 
 #[test]
+fn a_macro_waits_for_the_end_of_a_file_that_is_being_read() {
+    let (mut world, _) = recorded("|", "Ctrl-End x");
+    world.disk.insert("/t/g".into(), "d\nc\nb\na\n".into());
+    world.is_slow = true;
+    world.input(0, Input::command("New g"));
+    world.keys(PLAY);
+    world.read_on();
+    assert_eq!(world.text_of("/t/g").unwrap(), "d\nc\nb\na\nx");
+}
+
+#[test]
 fn a_displaced_ui_plays_a_macro_as_one_undo() {
     let (mut world, _) = recorded("|a\nb\n", "x End y Right");
     world.join(80, 24, Takeover::Steal);
