@@ -193,10 +193,9 @@ impl Causes {
                     let buffer = *buffer;
                     self.undecided.push(Change::Show { buffer, address });
                 }
-                Change::Select { at, .. } if edits_focus && at.is_empty() => {}
                 Change::Select { view, at }
-                    if !is_allowed && focus == Some(*view) && is_file(node, *view) =>
-                {
+                    if at.is_empty() && (edits_focus || !is_file(node, *view)) => {}
+                Change::Select { view, at } if !is_allowed && focus == Some(*view) => {
                     let at = mem::replace(at, SAME_SELECTION);
                     self.undecided.push(Change::Select { view: *view, at });
                 }

@@ -135,6 +135,18 @@ fn a_selection_that_nobody_asked_for_needs_a_pause() {
 }
 
 #[test]
+fn a_selection_that_nobody_asked_for_spares_a_typist_in_a_scratch_window() {
+    let mut rig = Rig::new();
+    rig.world.input(0, Input::command("New +Notes"));
+    rig.world.act(0, "type xy");
+    let view = rig.world.uis[0].app.ws.focus.unwrap();
+    let at = Span::new(0, 2);
+    rig.propose(Change::Select { view, at });
+    rig.world.act(0, "wait 100\ntype z");
+    assert_eq!(rig.world.shown(0, view), "xyz|");
+}
+
+#[test]
 fn an_answer_to_an_earlier_input_is_only_reported() {
     for way in 0..3 {
         let mut rig = Rig::new();
