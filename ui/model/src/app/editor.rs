@@ -23,7 +23,7 @@ use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
 use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::undo;
-use apex_core::text::Span;
+use apex_core::text::{Span, Text};
 
 use self::clipboard::Clipboard;
 use self::history::{History, Step};
@@ -169,13 +169,12 @@ impl Editor {
         plan: Plan,
     ) -> Result {
         let dot = before.primary().span();
-        let after = plan.selections.clone();
         let start = plan.splices.first().map(|splice| splice.at.q0);
         let group = self.undo_group(ws, view, dot);
-        if start.is_none() && after == before {
+        if start.is_none() && plan.selections == before {
             return Ok(());
         }
-        self.apply_plan(ws, view, plan, group)?;
+        let step = self.apply_plan(ws, view, before, plan, group)?;
         self.typed_from = match edit {
             Edit::Change(_) => None,
             Edit::Cut | Edit::Paste { selects: true } => self.typed_from,
@@ -186,7 +185,7 @@ impl Editor {
                 .chain(start)
                 .min(),
         };
-        let primary = after.primary();
+        let primary = step.after.primary();
         self.undo_step = Run::of(edit)
             .filter(|_| *edit != Edit::Newline && primary.is_empty())
             .map(|run| OpenStep {
@@ -196,15 +195,10 @@ impl Editor {
             });
         // Undo and Redo would select the text that they bring back, for the next key to replace.
         // That is acme's way, but only for a plain edit at one selection.
-        let is_plain = before.len() == 1 && !matches!(edit, Edit::Change(_));
+        let is_plain = step.before.len() == 1 && !matches!(edit, Edit::Change(_));
         let is_restored = matches!(view, ViewId::Body(_)) && !(is_plain && ws.session.is_acme());
         if self.history.has(group) || is_restored && start.is_some() {
-            self.history.record(Step {
-                group,
-                view,
-                before,
-                after,
-            });
+            self.history.record(step);
         }
         ws.selected = Some(view);
         // The text must not move under the pressed button of a chord.
@@ -241,53 +235,44 @@ impl Editor {
         before: Selections,
         plan: Plan,
     ) -> Result<GroupId> {
-        let after = plan.selections.clone();
         let is_change = !plan.splices.is_empty();
         let group = self
             .held_group(ws, view)
             .unwrap_or_else(|| ws.node_mut().new_group());
-        self.apply_plan(ws, view, plan, group)?;
+        let step = self.apply_plan(ws, view, before, plan, group)?;
         if is_change {
-            self.history.record(Step {
-                group,
-                view,
-                before,
-                after,
-            });
+            self.history.record(step);
         }
         Ok(group)
     }
 
+    /// Applies a plan, and returns its step for the history.
     fn apply_plan(
-        &mut self,
+        &self,
         ws: &mut Workspace,
         view: ViewId,
+        before: Selections,
         plan: Plan,
         group: GroupId,
-    ) -> Result {
+    ) -> Result<Step> {
         let others = rewrites::watch_others(ws, view, &plan.splices);
-        let is_shared = !plan.splices.is_empty() && ws.session.has_company();
-        let before = ws
-            .text(view)
-            .filter(|_| is_shared)
-            .map(|(_, it, _)| it.text().clone());
-        let twins = if is_shared {
-            rewrites::twins(ws, view, &plan.splices)
-        } else {
-            Vec::new()
-        };
-        let applied = folding::apply(ws, view, plan, group);
-        for (twin, selections) in twins.into_iter().filter(|_| applied.is_ok()) {
+        let twins = rewrites::twins(ws, view, &plan.splices);
+        let after = plan.selections.clone();
+        let old_text = shared_text(ws, view);
+        folding::apply(ws, view, plan, group)?;
+        for (twin, selections) in twins {
             ws.set_selections(twin, selections);
-        }
-        if let Some((before, (_, buffer, _))) = before.zip(ws.text(view)) {
-            self.history
-                .record_texts((group, view), before, buffer.text());
         }
         for other in others {
             other.finish(ws, &self.history);
         }
-        applied
+        Ok(Step {
+            group,
+            view,
+            before,
+            after,
+            texts: old_text.zip(shared_text(ws, view)).map(Into::into),
+        })
     }
 
     /// Returns the held undo step. Another takes its place once any of it has been undone.
@@ -311,12 +296,12 @@ impl Editor {
         before: Selections,
     ) {
         if ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group()) == Some(group) {
-            let after = ws.selections(view);
             self.history.replace(Step {
                 group,
                 view,
                 before,
-                after,
+                after: ws.selections(view),
+                texts: None,
             });
         }
     }
@@ -380,39 +365,30 @@ impl Editor {
         is_undo: bool,
     ) {
         self.reset();
-        if let Some(selections) = self.around_rewrite(ws, view, group, is_undo) {
-            ws.set_selections(view, selections);
+        let Some(buffer) = ws.buffer(view) else {
+            return;
+        };
+        let step = rewrites::subject(buffer, group);
+        let mut restored = self.history.restored(group, is_undo);
+        if let Some(selections) = self.history.carried(step, view, is_undo, buffer.text()) {
+            restored.insert(view, selections);
+        } else if rewrites::is_rewrite(ws, step)
+            && let Some((_, kept)) = self.before_command.as_ref().filter(|it| it.0 == view)
+        {
+            // This UI did not see the reload or the format.
+            restored.entry(view).or_insert_with(|| kept.get(ws.node()));
         }
-        for (view, selections) in self.history.restored(group, is_undo) {
+        for (view, selections) in restored {
             ws.set_selections(view, selections);
-        }
-        if let Some((_, buffer, _)) = ws.text(view) {
-            let step = rewrites::subject(buffer, group);
-            if let Some(selections) = self.history.carried(step, view, is_undo, buffer.text()) {
-                ws.set_selections(view, selections);
-            }
         }
         reveal(ws, view, ws.dot(view).q0, Reveal::Undone);
     }
+}
 
-    /// Returns the selections after undoing or redoing a reload or a format, in case none were
-    /// recorded for this text: another UI has edited since, or this one did not see the step.
-    fn around_rewrite(
-        &self,
-        ws: &Workspace,
-        view: ViewId,
-        group: GroupId,
-        is_undo: bool,
-    ) -> Option<Selections> {
-        let (_, buffer, _) = ws.text(view)?;
-        let step =
-            Some(rewrites::subject(buffer, group)).filter(|it| rewrites::is_rewrite(ws, *it))?;
-        if is_undo && let Some(before) = self.history.restored(step, true).get(&view) {
-            return rewrites::carry(buffer, step, before);
-        }
-        let (_, selections) = self.before_command.as_ref().filter(|it| it.0 == view)?;
-        Some(selections.get(ws.node()))
-    }
+fn shared_text(ws: &Workspace, view: ViewId) -> Option<Text> {
+    ws.session
+        .has_company()
+        .then(|| Some(ws.buffer(view)?.text().clone()))?
 }
 
 /// Selects the spans that a command has found, if the buffer is still at `version`.

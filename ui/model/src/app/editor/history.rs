@@ -14,8 +14,6 @@ const SELECTION_COUNT_MAX: usize = 1 << 20;
 #[derive(Debug, Default)]
 pub(super) struct History {
     steps: VecDeque<Step>,
-    /// The text before and after the steps that were made beside other UIs.
-    texts: BTreeMap<(GroupId, ViewId), [Text; 2]>,
 }
 
 #[derive(Debug)]
@@ -24,6 +22,8 @@ pub(super) struct Step {
     pub(super) view: ViewId,
     pub(super) before: Selections,
     pub(super) after: Selections,
+    /// The texts that those selections are in, if others may edit around the step.
+    pub(super) texts: Option<[Text; 2]>,
 }
 
 impl History {
@@ -32,6 +32,8 @@ impl History {
         let is_continued = |last: &&mut Step| (last.group, last.view) == (step.group, step.view);
         if let Some(last) = self.steps.front_mut().filter(is_continued) {
             last.after = step.after;
+            let texts = last.texts.take().zip(step.texts);
+            last.texts = texts.map(|([before, _], [_, after])| [before, after]);
             return;
         }
         self.steps.push_front(step);
@@ -43,15 +45,6 @@ impl History {
         self.steps.truncate(fitting.count().max(1));
     }
 
-    /// Records the texts that a step's selections are in, because others may edit around the step.
-    pub(super) fn record_texts(&mut self, step: (GroupId, ViewId), before: Text, after: &Text) {
-        let texts = self.texts.entry(step).or_insert([before, Text::default()]);
-        texts[1].clone_from(after);
-        if self.texts.len() > STEP_COUNT_MAX {
-            self.texts.pop_first();
-        }
-    }
-
     /// Returns a view's selections for the text that Undo or Redo has left, if its step has texts.
     pub(super) fn carried(
         &self,
@@ -60,18 +53,19 @@ impl History {
         is_undo: bool,
         text: &Text,
     ) -> Option<Selections> {
-        let [before, after] = self.texts.get(&(group, view))?;
-        let since = diff::splices(if is_undo { before } else { after }, text);
-        Some(
-            self.restored(group, is_undo)
-                .get(&view)?
-                .map(&since, Bias::Left),
-        )
+        let is_part = |step: &&Step| (step.group, step.view) == (group, view);
+        let (selections, old) = if is_undo {
+            let first = self.steps.iter().rfind(is_part)?;
+            (&first.before, &first.texts.as_ref()?[0])
+        } else {
+            let last = self.steps.iter().find(is_part)?;
+            (&last.after, &last.texts.as_ref()?[1])
+        };
+        Some(selections.map(&diff::splices(old, text), Bias::Left))
     }
 
     /// Like [`Self::record`], but also replaces the selections from before a continued step.
     pub(super) fn replace(&mut self, step: Step) {
-        self.texts.remove(&(step.group, step.view));
         self.steps
             .pop_front_if(|last| (last.group, last.view) == (step.group, step.view));
         self.record(step);

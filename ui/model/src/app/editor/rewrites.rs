@@ -13,8 +13,8 @@ use apex_core::model::proposal::Change;
 use apex_core::model::records::{REDOES, UNDOES};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::replica::anchor::{Anchor, Gravity, Revision};
-use apex_core::text::edit::{self, Bias, Splice};
-use apex_core::text::{Span, Text, diff};
+use apex_core::text::edit::{Bias, Splice};
+use apex_core::text::{Span, Text};
 
 use super::history::{History, Step};
 use super::moved_lines::{self, MovedLines};
@@ -59,10 +59,9 @@ pub(super) fn watch_others(ws: &Workspace, view: ViewId, edit: &[Splice]) -> Vec
 /// Returns the buffer's other views with a cursor exactly where an edit in `view` inserts, and
 /// their selections after it. A logged cursor stays before the new text, and so must a local one.
 pub(super) fn twins(ws: &Workspace, view: ViewId, edit: &[Splice]) -> Vec<(ViewId, Selections)> {
-    let is_file = ws
-        .buffer(view)
-        .is_some_and(|it| it.kind() == BufferKind::File);
-    let buffer = ws.state().buffer_of(view).filter(|_| is_file).into_iter();
+    let is_file = |it: &Buffer| it.kind() == BufferKind::File;
+    let applies = ws.session.has_company() && ws.buffer(view).is_some_and(is_file);
+    let buffer = ws.state().buffer_of(view).filter(|_| applies).into_iter();
     let views = buffer.flat_map(|id| ws.state().windows_of(id).map(ViewId::Body));
     let is_at_edit = |dot: Span| dot.is_empty() && edit.iter().any(|it| it.at == dot);
     let twins = views.filter(|other| *other != view && is_at_edit(ws.dot(*other)));
@@ -141,6 +140,7 @@ impl Watched {
             view,
             before: self.selections,
             after: ws.selections(view),
+            texts: Some([self.text, text]),
         })
     }
 
@@ -199,16 +199,6 @@ pub(super) fn subject(buffer: &Buffer, group: GroupId) -> GroupId {
     links
         .find_map(|it| it.at(group).get(buffer))
         .unwrap_or(group)
-}
-
-/// Carries selections from the text before an earlier undo step into the current text.
-pub(super) fn carry(buffer: &Buffer, step: GroupId, selections: &Selections) -> Option<Selections> {
-    let depth = buffer.undo_groups().position(|it| it.id() == step)?;
-    let mut text = buffer.text().clone();
-    for group in buffer.undo_groups().take(depth + 1) {
-        edit::apply(&mut text, &group.reversal());
-    }
-    Some(selections.map(&diff::splices(&text, buffer.text()), Bias::Left))
 }
 
 fn show_end(ws: &mut Workspace, view: ViewId, text: &Text) {
