@@ -21,6 +21,7 @@ use apex_core::editing::motion::to_matching_bracket;
 use apex_core::editing::typing::{self, Extent};
 use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
 use apex_core::ids::{GroupId, Version, ViewId};
+use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::undo;
 use apex_core::text::{Span, Text};
@@ -277,9 +278,7 @@ impl Editor {
 
     /// Returns the held undo step. Another takes its place once any of it has been undone.
     fn held_group(&mut self, ws: &mut Workspace, view: ViewId) -> Option<GroupId> {
-        let can_redo = ws
-            .text(view)
-            .is_some_and(|(_, it, _)| it.redo_group().is_some());
+        let can_redo = ws.buffer(view).and_then(Buffer::redo_group).is_some();
         if can_redo && self.history.has(self.held?) {
             self.held = Some(ws.node_mut().new_group());
         }
@@ -295,7 +294,7 @@ impl Editor {
         group: GroupId,
         before: Selections,
     ) {
-        if ws.text(view).and_then(|(_, buffer, _)| buffer.undo_group()) == Some(group) {
+        if ws.buffer(view).and_then(Buffer::undo_group) == Some(group) {
             self.history.replace(Step {
                 group,
                 view,
@@ -399,9 +398,7 @@ pub(super) fn select_each(
     mut spans: Vec<Span>,
 ) {
     spans.sort_unstable();
-    if ws
-        .text(view)
-        .is_some_and(|(_, buffer, _)| buffer.version() == version)
+    if ws.buffer(view).map(Buffer::version) == Some(version)
         && spans.len() > 1
         && let Some(selections) = Selections::new(spans.iter().map(|at| (*at).into()), spans.len())
     {

@@ -204,9 +204,9 @@ impl Router {
         if self.leaves_terminal(ws, input)? {
             return Ok(());
         }
-        let had_dialog = self.overlays.dialogs.is_open();
+
         if !self.awaits_edit() || matches!(input, Input::Mouse(_)) {
-            self.running.move_on(had_dialog);
+            self.running.move_on(self.overlays.dialogs.is_open());
         }
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);

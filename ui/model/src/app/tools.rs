@@ -51,9 +51,7 @@ pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bo
         && ws.terminal(view).is_none()
         && !win::has_program(ws, view)
         && !ws.state().is_private_view(view)
-        && ws
-            .text(view)
-            .is_none_or(|(_, buffer, _)| !is_reserved(buffer.name()))
+        && ws.buffer(view).is_none_or(|it| !is_reserved(it.name()))
 }
 
 pub(super) fn completion_providers(ws: &Workspace) -> Vec<AttachmentId> {

@@ -251,8 +251,7 @@ impl Dialogs {
         let areas = dialog.picker.areas(cx.ws);
         let is_outside = |it: Mouse| !it.is_in(areas.main) && !it.is_in(areas.preview);
         let is_used = match bound {
-            Some(Input::Edit(Edit::Escape)) => true,
-            Some(Input::Edit(Edit::Copy)) => true,
+            Some(Input::Edit(Edit::Escape | Edit::Copy)) => true,
             Some(&Input::Mouse(mouse)) if mouse.is_press() && is_outside(mouse) => true,
             Some(Input::Mouse(_)) if is_waiting => return true,
             Some(Input::Action(Action::TAKE_OVER | Action::COMMAND_LINE | Action::HELP)) => false,
