@@ -38,6 +38,8 @@ pub use self::builtins::settings::is_indented;
 pub use self::dispatch::commit_rename;
 pub use self::effect::{Effect, Ticket, UiCommand};
 pub use self::engine::Engine;
+#[doc(hidden)]
+pub use self::env::is_being_read;
 pub use self::env::{Env, directory};
 pub use self::error::OFFLINE;
 pub use self::invocation::Invocation;

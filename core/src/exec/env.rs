@@ -200,14 +200,7 @@ impl<'a> Env<'a> {
         match &self.driver {
             Driver::Daemon(authority, _) => authority.is_loading(shard),
             Driver::Client(_) if self.state().awaits_text(buffer) => true,
-            // The lease is usable only once all entries before its grant have arrived.
-            Driver::Client(client) => {
-                client.can_lead()
-                    && !self.node().leads(shard)
-                    && self.node().log().lease(shard).is_some_and(|lease| {
-                        [SERVER, self.node().attachment()].contains(&lease.holder)
-                    })
-            }
+            Driver::Client(client) => is_being_read(client, buffer),
         }
     }
 
@@ -298,4 +291,19 @@ pub fn directory(node: &Node, view: ViewId, last_window: Option<WindowId>) -> St
     let named = window.and_then(|window| windows::directory_of(node, ViewId::Tag(window)));
     let state = node.state();
     state.directory_for(named.as_deref().unwrap_or("")).into()
+}
+
+/// Internal: returns whether the daemon has yet to hand a buffer to a UI. The lease is usable only
+/// once all entries before its grant have arrived.
+#[doc(hidden)]
+#[must_use]
+pub fn is_being_read(client: &Client, buffer: BufferId) -> bool {
+    let shard = Shard::Buffer(buffer);
+    let Some(node) = client.node() else {
+        return false;
+    };
+    let lease = node.log().lease(shard);
+    client.can_lead()
+        && !node.leads(shard)
+        && lease.is_some_and(|it| [SERVER, node.attachment()].contains(&it.holder))
 }

@@ -226,11 +226,8 @@ impl Router {
     /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether
     /// there was one.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> bool {
-        if self
-            .awaited_view
-            .take()
-            .is_some_and(|view| ws.focus != Some(view))
-        {
+        let awaited = self.awaited_view.take();
+        if awaited.is_some_and(|view| ws.focus != Some(view)) {
             let target = Target::File { is_private: false };
             self.gate
                 .refuse(ws, &self.bindings.keymap, target, CANCELLED);

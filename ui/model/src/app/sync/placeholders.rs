@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use apex_core::ids::{BufferId, SERVER, Shard, ViewId};
+use apex_core::exec::is_being_read;
+use apex_core::ids::{BufferId, Shard, ViewId};
 use apex_core::model::buffer::View;
 use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::ServerMessage;
@@ -26,10 +27,8 @@ pub(crate) fn is_reading(ws: &Workspace) -> bool {
         return false;
     };
     buffer.kind() == BufferKind::File
-        && !ws.node().leads(Shard::Buffer(id))
-        && [SERVER, ws.node().attachment()].contains(&ws.session.leader_of(id))
+        && is_being_read(&ws.session.client, id)
         && !ws.state().awaits_text(id)
-        && ws.session.client.can_lead()
         && !ws.session.is_offline()
 }
 
