@@ -250,6 +250,12 @@ pub const SETTINGS: &[Setting] = &[
         .help("`on` makes vim's searches ignore case, and `smart` unless they have a capital.")
         .switch()
         .choices(&["off", "smart", "on"]),
+    Setting::new("vim.highlight-search", "on")
+        .help("`off` does not highlight the matches after one of vim's searches.")
+        .switch(),
+    Setting::new("vim.wrap-search", "on")
+        .help("`off` stops vim's searches at the ends of the text.")
+        .switch(),
     Setting::new("title", "on")
         .help("`off` leaves the title of your terminal alone.")
         .switch(),

@@ -77,6 +77,18 @@ impl<'a> Context<'a> {
         self
     }
 
+    /// Internal: reads a text without a language as C.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn or_c(mut self) -> Self {
+        if self.language_name().is_none() {
+            // The style of indentation remains the text's own.
+            self.indent = self.indent().into();
+            self.settings.assume_language("c");
+        }
+        self
+    }
+
     /// Returns the context for other selections in the same text.
     #[must_use]
     pub fn with_selections(self, selections: Selections) -> Self {

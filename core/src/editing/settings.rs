@@ -69,6 +69,10 @@ impl<'a> BufferSettings<'a> {
         name.as_deref()
     }
 
+    pub(super) fn assume_language(&mut self, name: &str) {
+        self.language = Some(EcoString::from(name)).into();
+    }
+
     /// Returns a property of the buffer's language.
     #[must_use]
     pub fn property(&self, property: Property) -> Option<&'a str> {

@@ -168,6 +168,9 @@ pub enum Effect {
     },
     /// Put text on the clipboard.
     Copy(String),
+    /// Internal: the output of the command that `Engine::capture` has run.
+    #[doc(hidden)]
+    Captured(String),
     /// Show a status message.
     Message {
         /// One line.

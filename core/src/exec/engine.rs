@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::builtins::files;
+use super::builtins::{files, next_error};
 use super::context::{Context, Key, Purpose, Reply, Runtime, ThenWith, Wait};
 use super::dispatch;
 use super::effect::{Effect, Ticket};
@@ -16,7 +16,7 @@ use super::job::JobResult;
 use super::kind::Kind;
 use super::remote::{self, Subscription};
 use super::save::Save;
-use crate::ids::{BufferId, Millis, Shard, Version};
+use crate::ids::{BufferId, Millis, Shard, Version, ViewId};
 use crate::protocol::v2::ErrorMessage;
 use crate::protocol::v2::extension::exec::Submission;
 use crate::replica::client::ClientEvent;
@@ -54,6 +54,34 @@ impl Engine {
     /// Starts a command for the user.
     pub fn start(&mut self, env: Env<'_>, invocation: Invocation) -> Vec<Effect> {
         self.enter(env, |cx| dispatch::start(cx, invocation))
+    }
+
+    /// Internal: runs a shell command for the user, and delivers its output as an effect.
+    #[doc(hidden)]
+    pub fn capture(
+        &mut self,
+        env: Env<'_>,
+        view: ViewId,
+        directory: String,
+        command: &str,
+    ) -> Vec<Effect> {
+        self.enter(env, |cx| {
+            cx.spawn(view, |cx| {
+                cx.task().directory = directory;
+                next_error::collect(cx, view, command)
+            });
+        })
+    }
+
+    /// Internal: returns whether the last step through a list of locations has found one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_at_location(&self) -> bool {
+        self.runtime
+            .output
+            .list
+            .as_ref()
+            .is_some_and(|it| !it.is_exhausted)
     }
 
     /// Internal: makes the next command or follow-up end with an [`Effect::Ended`].

@@ -167,6 +167,10 @@ registry! {
     /// The paths of the files that were opened last, one per line and the latest first. They are
     /// stored in the top row's buffer.
     RECENT_FILES: Record<str> = "recent", Buffer, Leader, Permanent;
+    /// Internal: a register, a mark or a history of vim keys, in format 1. They are stored in the
+    /// top row's buffer.
+    #[doc(hidden)]
+    VIM_MEMORY: Family<str, str> = "vim.1.*", Buffer, Leader, Permanent;
     /// The group that an inverse edit has redone, by the group of that edit.
     REDOES: Family<GroupId, GroupId> = "redoes.*", Buffer, Leader, Permanent;
     /// The group that an inverse edit has undone, by the group of that edit.

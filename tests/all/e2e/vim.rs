@@ -18,6 +18,27 @@ fn keys_that_arrive_together_with_esc_are_not_alt_keys() {
 }
 
 #[test]
+fn commands_that_are_typed_ahead_run_in_many_files_and_leave_their_registers() {
+    let home = Home::new();
+    let files = [
+        ("a.c", "old\nx\nold\n"),
+        ("b c.c", "y\nold\n"),
+        ("d.h", "old\n"),
+    ]
+    .map(|(name, text)| home.file(name, text.as_bytes()));
+    let texts = || files.each_ref().map(|it| fs::read_to_string(it).unwrap());
+    let mut pty = Pty::apex(&home, &["--keys", "vim", text(&files[0]), text(&files[2])]);
+    pty.keys("j\"ayy:grep -w old %:h/*.c\r:cfdo normal o1\r:cdo s/old/new/\r");
+    pty.keys(":args %:h/**/*.h\r:argdo normal A;\r:wqa\r");
+    assert_eq!(pty.end().0, 0);
+    assert_eq!(texts(), ["new\n1\nx\nnew\n", "y\nnew\n1\n", "old;\n"]);
+    let mut pty = Pty::apex(&home, &["--keys", "vim", text(&files[2])]);
+    pty.keys("\"ap:wqa\r");
+    assert_eq!(pty.end().0, 0);
+    assert_eq!(texts()[2], "old;\nx\n");
+}
+
+#[test]
 fn a_terminal_gets_esc_and_its_copy_mode_has_vim_motions() {
     let home = Home::new();
     Terminal::new(

@@ -37,6 +37,12 @@ impl<'a> Reindenter<'a> {
         (new != code.written_margin(line)).then_some(new)
     }
 
+    /// Returns the margin for typing in the empty line at `q`.
+    pub(in crate::editing) fn for_typing(&self, q: u64) -> Option<Margin> {
+        self.margins
+            .wanted(self.margins.code().index(q)?, Lead::Plain)
+    }
+
     fn wanted(&mut self, line: usize) -> Option<Margin> {
         let statements = &self.margins.statements;
         let code = &statements.code;

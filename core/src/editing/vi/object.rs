@@ -3,7 +3,11 @@
 
 mod scope;
 
+mod arguments;
+
 mod blocks;
+
+mod functions;
 
 mod prose;
 
@@ -11,6 +15,7 @@ mod quotes;
 
 mod tags;
 
+pub use self::quotes::between;
 use self::scope::Scope;
 pub use self::scope::{Extent, Request};
 use super::brackets;
@@ -63,6 +68,12 @@ objects! {
     SINGLE_QUOTES: |scope| quotes::select(scope, '\'');
     /// The text between two backticks in a line.
     BACKTICKS: |scope| quotes::select(scope, '`');
+    /// Internal: an argument of a call, or an item of a list.
+    #[doc(hidden)]
+    ARGUMENT: arguments::select;
+    /// Internal: the definition of a function.
+    #[doc(hidden)]
+    FUNCTION: functions::select;
 }
 
 impl Object {

@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::locate::{self, Found, Reference};
-use super::look;
 use super::open::{self, Target};
+use super::{look, shell};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::effect::Effect;
@@ -30,6 +30,10 @@ use crate::text::{Span, Text};
 const BATCH_COUNT: usize = 128;
 /// The argument that passes over the lists.
 const ONLY_DIAGNOSTICS: &str = "diagnostics";
+/// The argument that starts the latest list again.
+const RESTART: &str = "restart";
+/// The argument that keeps to the current list, and does nothing at its end.
+const SAME_LIST: &str = "list";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
@@ -44,6 +48,8 @@ enum Source {
 struct Step {
     view: ViewId,
     is_forward: bool,
+    /// Whether reaching the end of the list is a success.
+    may_end: bool,
     sources: VecDeque<Source>,
     /// The first file that was skipped because it does not exist.
     missing: Option<String>,
@@ -57,6 +63,16 @@ pub(crate) fn previous(cx: &mut Context<'_>, call: &Call) -> Result {
     start(cx, call, false)
 }
 
+/// Runs a program that lists files or locations, and hands its output to the UI.
+pub(crate) fn collect(cx: &mut Context<'_>, view: ViewId, command: &str) -> Result {
+    let variables = shell::variables(&cx.env, view, false);
+    shell::capture(cx, command, None, variables, |cx, reply| {
+        reply.answer?;
+        cx.emit(Effect::Captured(reply.text));
+        Ok(())
+    })
+}
+
 fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     cx.env.require_lead()?;
     let view = cx.env.body(call.view)?;
@@ -68,14 +84,21 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
         .into_iter()
         .chain(output.fresh(&cx.env))
         .chain(current);
-    let mut sources: VecDeque<Source> = lists.map(Source::List).collect();
-    sources.push_back(Source::Diagnostics);
-    sources.extend(current.map(Source::WholeList));
-    sources.push_back(Source::List(view));
-    sources.retain(|source| call.argument != ONLY_DIAGNOSTICS || *source == Source::Diagnostics);
+    let sources = match call.argument.as_str() {
+        ONLY_DIAGNOSTICS => [Source::Diagnostics].into(),
+        RESTART => lists.map(Source::WholeList).collect(),
+        SAME_LIST => current.into_iter().map(Source::List).collect(),
+        _ => lists
+            .map(Source::List)
+            .chain([Source::Diagnostics])
+            .chain(current.map(Source::WholeList))
+            .chain([Source::List(view)])
+            .collect(),
+    };
     Step {
         view,
         is_forward,
+        may_end: call.argument == SAME_LIST,
         sources,
         missing: None,
     }
@@ -116,10 +139,13 @@ impl Step {
         if lines.is_empty() {
             if let Some(current) = &mut cx.runtime.output.list
                 && current.view == list
-                && !current.is_exhausted
+                && (!current.is_exhausted || self.may_end)
                 && !cx.env.dot(list).is_empty()
             {
                 current.is_exhausted = true;
+                if self.may_end {
+                    return Ok(());
+                }
                 return Err(Error::hint(self.noted("no more locations in this list")));
             }
             return self.try_next_source(cx);

@@ -368,8 +368,10 @@ impl Editor {
             return;
         };
         let step = rewrites::subject(buffer, group);
-        let mut restored = self.history.restored(group, is_undo);
-        if let Some(selections) = self.history.carried(step, view, is_undo, buffer.text()) {
+        // vim goes to the start of a change in both directions.
+        let is_before = is_undo || ws.has_vim_keys() && !rewrites::is_rewrite(ws, step);
+        let mut restored = self.history.restored(group, is_before);
+        if let Some(selections) = self.history.carried(step, view, is_before, buffer.text()) {
             restored.insert(view, selections);
         } else if rewrites::is_rewrite(ws, step)
             && let Some((_, kept)) = self.before_command.as_ref().filter(|it| it.0 == view)

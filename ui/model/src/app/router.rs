@@ -138,6 +138,7 @@ impl Router {
         router.media.is_supported = opening.shows_media;
         router.gate.queue.cause(std::mem::take(&mut opening.inputs));
         opening.complaint = opening.complaint.or_else(|| router.first_problem());
+        router.vim.set_arguments(&opening);
         router.startup = Startup::new(opening);
         router
     }
@@ -509,7 +510,9 @@ impl Router {
     }
 
     fn apply_edit(&mut self, ws: &mut Workspace, view: ViewId, edit: Edit) -> Result {
-        let edit = self.vim.adapt(ws, view, edit);
+        let Some(edit) = self.vim.adapt(ws, view, edit) else {
+            return Ok(());
+        };
         let assist = &mut self.overlays.assist;
         if assist.before_edit(ws, &mut self.editor, view, &edit) {
             self.jumps.follow(ws);

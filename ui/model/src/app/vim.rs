@@ -1,6 +1,9 @@
 //! Vim keys. The keymap turns keys into words, the grammar turns words into a command, and the
 //! command has its turn in the queue of pending input like any edit.
 
+mod archive;
+mod changes;
+mod delimiters;
 pub(super) mod ex;
 pub(super) mod grammar;
 mod insert;
@@ -13,6 +16,7 @@ mod registers;
 pub(super) mod scene;
 mod selecting;
 mod spot;
+mod surround;
 mod targets;
 mod undo;
 mod window;
@@ -24,14 +28,18 @@ use apex_core::editing::word::is_word;
 use apex_core::ids::{GroupId, ViewId};
 use apex_core::text::Span;
 
+use self::archive::Archive;
 use self::grammar::{Grammar, Parsed, Situation};
 use self::mode::{State, Visual};
 use self::recorder::Recorder;
 use self::scene::{Memory, Next, Parts, Scene};
 use super::editor::Editor;
+use super::editor::search::Search;
+use super::events::Opening;
 use super::failure::{Failure, Result, miss};
 use super::input::bindings::Keyboard;
 use super::input::queue::Step;
+use super::overlay::prompt::History;
 use super::sync::awaited;
 use super::terminal::win;
 use super::windows::scroll::{Reveal, reveal};
@@ -53,6 +61,7 @@ pub(super) struct Vim {
     typed: Vec<Key>,
     state: State,
     memory: Memory,
+    pub(super) archive: Archive,
     pub(super) recorder: Recorder,
     /// Where Ctrl-O has left Insert mode for one command.
     pause: Option<Pause>,
@@ -120,8 +129,15 @@ impl Vim {
     }
 
     /// Returns an edit as it applies in the current mode: text that is pasted over whole lines
-    /// keeps the last line's ending.
-    pub(super) fn adapt(&self, ws: &Workspace, view: ViewId, mut edit: Edit) -> Edit {
+    /// keeps the last line's ending, and arrows stop at the edges.
+    pub(super) fn adapt(&self, ws: &Workspace, view: ViewId, mut edit: Edit) -> Option<Edit> {
+        if let Edit::Move(motion) = edit
+            && self.keyboard(ws) == Some(Keyboard::Vim(Mode::Insert))
+            && insert::is_at_edge(ws, view, motion)
+        {
+            return None;
+        }
+
         if let Edit::Insert(pasted) = &mut edit
             && self.selected_shape() == Some(Shape::Lines)
             && pasted.ends_with(|last| !matches!(last, '\n' | '\r'))
@@ -130,7 +146,15 @@ impl Vim {
         {
             pasted.push('\n');
         }
-        edit
+        Some(edit)
+    }
+
+    /// Returns whether the last key was one that chooses among completions.
+    pub(super) fn has_browsed(&self) -> bool {
+        self.typed.last().is_some_and(|key| match key.code {
+            Code::Char('n' | 'p') => key.ctrl,
+            code => matches!(code, Code::Up | Code::Down),
+        })
     }
 
     /// Returns the position of the focused view's primary cursor.
@@ -320,6 +344,25 @@ impl Vim {
 
 /// Following the session.
 impl Vim {
+    pub(super) fn set_arguments(&mut self, opening: &Opening) {
+        self.memory.arguments.paths = opening.files.iter().map(|it| it.path.clone()).collect();
+        self.memory.arguments.is_private = opening.is_private;
+    }
+
+    pub(super) fn on_captured(&mut self, output: String) {
+        self.memory.captured = output;
+    }
+
+    /// Reads what earlier UIs have remembered, or stores what this one does.
+    pub(super) fn update_archive(
+        &mut self,
+        ws: &mut Workspace,
+        commands: &mut History,
+        search: &mut Search,
+    ) {
+        self.archive.update(ws, &mut self.memory, commands, search);
+    }
+
     /// Follows changes to the text, and to the selections and the focus that no command has made.
     pub(super) fn update(&mut self, ws: &mut Workspace, editor: &mut Editor) {
         if !ws.has_vim_keys() {
@@ -332,6 +375,11 @@ impl Vim {
             return;
         }
         self.memory.marks.update(ws);
+        self.memory.changes.forget_closed(ws);
+        // A macro can hold what was typed in any view since its recording began.
+        let registers = &mut self.memory.registers;
+        registers.is_transient &= self.recorder.register().is_some();
+        registers.is_transient |= scene::is_transient(ws, ws.command_view());
         if let State::Visual(visual) = &mut self.state {
             let has_text = visual.update(ws);
             if ws.focus != Some(visual.view) {
@@ -367,6 +415,7 @@ impl Vim {
     /// out of view.
     pub(super) fn after_playing(&mut self, ws: &mut Workspace) -> Option<u64> {
         self.memory.marked = None;
+        self.memory.tour = None;
         if let Some((view, cursor)) = self.memory.before_read.take() {
             ws.set_dot(view, Span::at(cursor.get(ws.node())));
         }
@@ -389,6 +438,9 @@ impl Vim {
         command: &Command,
     ) -> Result<Next> {
         self.memory.before_read = None;
+        if command.verb == Verb::Act(Act::AtLocation) && !parts.is_at_location {
+            self.memory.tour = None;
+        }
         let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
         let is_pausing = command.verb == Verb::Act(Act::InInsert(Typing::Pause));
         if !scene.state.is_insert() {
@@ -402,7 +454,12 @@ impl Vim {
         if !matches!(command.verb, Verb::Ex(_)) {
             scene.memory.filter = None;
         }
-        let next = dispatch(&mut scene, &mut self.recorder, command);
+        let advancing = self.pause.and_then(|_| put_and_advance(&scene, command));
+        let next = dispatch(
+            &mut scene,
+            &mut self.recorder,
+            advancing.as_ref().unwrap_or(command),
+        );
         if is_pausing && !scene.state.is_insert() {
             let q = scene.ws.dot(view).q0;
             let text = scene.cx()?.text().clone();
@@ -443,6 +500,22 @@ impl Vim {
     }
 }
 
+/// Returns a put of characters as it acts after Ctrl-O, where typing goes on after them.
+fn put_and_advance(scene: &Scene<'_>, command: &Command) -> Option<Command> {
+    let Verb::Operate(Operator::Put { side, .. }, target) = command.verb else {
+        return None;
+    };
+    let clip = scene.register(command.source()?).ok()?;
+    let put = Operator::Put {
+        side,
+        advances: true,
+    };
+    (clip.shape() == Shape::Characters).then(|| Command {
+        verb: Verb::Operate(put, target),
+        ..command.clone()
+    })
+}
+
 fn moves_cursor(command: &Command) -> bool {
     !matches!(
         command.verb,
@@ -470,6 +543,14 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
         Verb::Select(object) => moves::select(scene, object, count)?,
         Verb::Act(Act::InInsert(typing)) => return insert::run(scene, typing, command),
         Verb::Act(Act::NextMarkedLine) => return ex::next_marked_line(scene),
+        Verb::Capture(ref line) => return Ok(Next::Capture(line.clone())),
+        Verb::Act(Act::AtLocation) => return Ok(ex::at_location(scene)),
+        Verb::Act(Act::ListMatches) => return ex::list_matches(scene),
+        Verb::Act(Act::TakeArguments { is_adding }) => return ex::take_arguments(scene, is_adding),
+        Verb::Act(Act::RestoreLine) => match scene.memory.changes.take_line(scene.ws, scene.view) {
+            Some(plan) => scene.edit(plan)?,
+            None => return miss("there is no changed line to restore"),
+        },
         Verb::Act(Act::History(way)) => return Ok(step(scene, way, count)),
         Verb::Act(Act::Repeat) => return repeat(scene, command),
         Verb::Act(Act::Play) => return play(scene, recorder, character?, count),
@@ -516,7 +597,7 @@ fn step(scene: &mut Scene<'_>, way: Way, count: u64) -> Next {
 }
 
 /// Plays the last change again, with a new count if one is given.
-fn repeat(scene: &Scene<'_>, command: &Command) -> Result<Next> {
+fn repeat(scene: &mut Scene<'_>, command: &Command) -> Result<Next> {
     let mut steps = scene.memory.last_change.clone();
     let Some(Step::Input(Input::Vim(first))) = steps.first_mut() else {
         return miss("there is no change to repeat");
@@ -524,6 +605,11 @@ fn repeat(scene: &Scene<'_>, command: &Command) -> Result<Next> {
     if let Token::Command(first) = &mut first.0 {
         let is_sized = matches!(first.verb, Verb::Operate(_, Target::Size(_)));
         first.count = command.count.filter(|_| !is_sized).or(first.count);
+        if let Verb::Operate(_, Target::Motion(Move::Searched, _)) = first.verb
+            && let Some(search) = scene.memory.repeated_search.clone()
+        {
+            scene.search.return_to(search);
+        }
         // Repeating `"1p` goes through the earlier deletions.
         if let (Verb::Operate(Operator::Put { .. }, _), Some(number @ '1'..='8')) =
             (&first.verb, first.register)

@@ -73,6 +73,7 @@ impl Keymap {
     /// Reads the contents of `keys.toml`. Returns the lines that it had to ignore.
     pub fn load(&mut self, text: &str) -> Vec<Problem> {
         let (layers, problems) = file::parse(text, &self.actions, &self.defaults);
+        self.vim = vim::BuiltIn::new(layers.leader);
         self.user = layers;
         problems
     }
@@ -249,7 +250,7 @@ impl Keymap {
             Scope::Vim {
                 mode, is_mapped, ..
             } => {
-                let mapped = self.user.vim.get(&mode.mapped()).filter(|_| is_mapped);
+                let mapped = self.user.vim.get(&mode).filter(|_| is_mapped);
                 (mapped, self.vim.layer(mode, &self.actions))
             }
             _ => (self.mode(scope).map(|mode| &mode.layer), None),
@@ -273,16 +274,19 @@ impl Keymap {
                 Some(Lookup::Prefix(_))
             )
         };
-        is_prefix(self.user.vim.get(&mode.mapped()))
-            && !is_prefix(self.vim.layer(mode, &self.actions))
+        is_prefix(self.user.vim.get(&mode)) && !is_prefix(self.vim.layer(mode, &self.actions))
     }
 
     /// Returns whether a key with Alt is better taken for Esc and that key, with vim keys. That is
     /// so while Esc has something to end, and otherwise for characters and for unbound keys. In a
-    /// view that `has_modes`, it is also so for the keys that edit.
-    pub(crate) fn prefers_escape(&self, key: Key, is_busy: bool, has_modes: bool) -> bool {
+    /// view that has a `mode`, it is also so for the keys that edit.
+    pub(crate) fn prefers_escape(&self, key: Key, is_busy: bool, mode: Option<word::Mode>) -> bool {
+        let has_modes = mode.is_some();
         let keys = [key.canonical()];
-        let mut users = self.user.vim.values().chain([&self.user.editor]);
+        let mut users = mode
+            .and_then(|it| self.user.vim.get(&it))
+            .into_iter()
+            .chain([&self.user.editor]);
         if users.any(|layer| layer.lookup(&keys).is_some()) {
             return false;
         }

@@ -1,7 +1,10 @@
 //! The arguments and the result of a text object's function.
 
+use crate::editing::code::Code;
 use crate::editing::context::Context;
+use crate::editing::language::Property;
 use crate::editing::selection::Selection;
+use crate::editing::syntax::{LOOKBEHIND_COUNT, Syntax};
 use crate::editing::vi::lines;
 use crate::editing::vi::region::Reach;
 use crate::editing::vi::walk::Walk;
@@ -79,6 +82,16 @@ impl<'a> Scope<'a> {
 
     pub(super) fn walk(&self, q: u64) -> Walk<'a> {
         Walk::new(self.cx, q)
+    }
+
+    /// Returns the code around the cursor, whether braces make its blocks, and the cursor's index.
+    pub(super) fn code(&self) -> Option<(Code, bool, usize)> {
+        let q = self.extent.ends.span().q0;
+        let cx = self.cx.clone().with_selections(Span::at(q).into()).or_c();
+        let syntax = Syntax::of(&cx)?;
+        let code = Code::at_selections(&cx, syntax, LOOKBEHIND_COUNT);
+        let at = code.index(q)?;
+        Some((code, syntax.get(Property::Statements) == "braces", at))
     }
 
     pub(super) const fn set(&mut self, anchor: u64, head: u64, reach: Reach) {

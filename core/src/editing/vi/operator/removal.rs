@@ -2,11 +2,13 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::LazyCell;
 
-use super::edits::{Edits, Place, Regions, Rule, spaces};
+use super::edits::{Edits, Place, Regions, Rule, count_of, spaces};
 use crate::editing::clip::{Clip, Shape};
 use crate::editing::context::Context;
 use crate::editing::plan::Plan;
+use crate::editing::reindent::existing::Reindenter;
 use crate::editing::vi::lines;
 use crate::editing::vi::region::{END_OF_LINE, Region, Slice};
 use crate::text::Span;
@@ -111,6 +113,7 @@ pub fn change(cx: &Context<'_>, regions: &Regions) -> Plan {
         let places = delete_block(cx, &mut edits, block, Rule::Exact);
         return edits.finish(cx, &places, 0);
     }
+    let reindenter = LazyCell::new(|| cx.has_auto_indent().then(|| Reindenter::new(cx))?);
     regions.plan(cx, |edits, region| {
         let mut at = region.span;
         if region.shape != Shape::Characters {
@@ -120,8 +123,13 @@ pub fn change(cx: &Context<'_>, regions: &Regions) -> Plan {
                 false => lines::content(text, region.first).q0,
             };
         }
-        edits.replace(at, "");
-        Place::new(at.q0, 0, Rule::Exact)
+        let is_bare = region.shape == Shape::Lines && lines::content(text, region.first).is_empty();
+        let margin = is_bare
+            .then(|| reindenter.as_ref()?.for_typing(at.q0))
+            .flatten();
+        let margin: String = margin.into_iter().flatten().map(char::from).collect();
+        edits.replace(at, margin.as_str());
+        Place::new(at.q0, count_of(&margin), Rule::Exact)
     })
 }
 

@@ -72,6 +72,8 @@ impl Host for Guest {
             }
         }
         settings.remove(records::PROJECT_ID.key());
+        // A register can quote a buffer that this tool may not read.
+        settings.retain(|key, _| records::VIM_MEMORY.parameter(key).is_none());
         let effective = BufferSettings::new(&self.state, buffer);
         if let Some(name) = effective.language() {
             settings.extend(language_settings(effective.languages(), name));

@@ -3,6 +3,7 @@
 mod jump;
 mod matcher;
 mod motion;
+mod offset;
 mod pattern;
 mod replace;
 mod syntax;
@@ -18,6 +19,7 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
+use self::offset::Offset;
 pub(crate) use self::pattern::Pattern;
 use self::pattern::{SCAN_COUNT_MAX, Syntax};
 pub(crate) use self::replace::MATCH_COUNT_MAX;
@@ -43,9 +45,18 @@ pub(crate) struct Search {
     is_regex: bool,
     /// Whether `n` searches backwards.
     is_backward: bool,
-    history: History,
+    pub(crate) offset: Offset,
+    pub(crate) history: History,
     /// Matches are highlighted until Esc is pressed or the buffer changes.
     highlighted: Option<(ViewId, Version)>,
+}
+
+/// A search, kept in order to return to it.
+#[derive(Clone, Debug)]
+pub(crate) struct LastSearch {
+    pattern: Option<Rc<Pattern>>,
+    is_backward: bool,
+    offset: Offset,
 }
 
 #[derive(Debug)]
@@ -289,6 +300,7 @@ impl Search {
                 bar.warning = pattern.warning.map(String::from);
                 self.pattern = Some(pattern.into());
                 self.is_backward = false;
+                self.offset = Offset::None;
                 true
             }
             Err(error) => {

@@ -19,6 +19,10 @@ const HISTORY_COUNT_MAX: usize = 500;
 pub(crate) struct History(Vec<String>);
 
 impl History {
+    pub(crate) fn lines(&self) -> &[String] {
+        &self.0
+    }
+
     pub(crate) fn add(&mut self, command: &str) {
         self.0.retain(|known| known != command);
         if self.0.len() >= HISTORY_COUNT_MAX {
@@ -59,12 +63,20 @@ impl Prompt {
     }
 
     fn recall(&mut self, is_older: bool) {
+        // vim recalls only the lines that start with what was typed.
+        let typed = self.newer.first().unwrap_or(&self.entry.text);
+        let prefix = if self.is_vim {
+            typed.clone()
+        } else {
+            String::new()
+        };
         let (from, to) = if is_older {
             (&mut self.older, &mut self.newer)
         } else {
             (&mut self.newer, &mut self.older)
         };
-        if let Some(line) = from.pop() {
+        let found = from.iter().rposition(|it| it.starts_with(&prefix));
+        for line in from.drain(found.unwrap_or(from.len())..).rev() {
             self.entry.at = line.len();
             to.push(std::mem::replace(&mut self.entry.text, line));
         }

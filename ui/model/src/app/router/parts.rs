@@ -25,6 +25,7 @@ macro_rules! parts {
             $($router)+.pointer,
             $($router)+.overlays,
             $($router)+.completer,
+            $($router)+.vim.archive,
             // A notice can write to a window in the panel.
             $($router)+.notices,
             $($router)+.panel,
@@ -68,6 +69,8 @@ impl Router {
             self.parts().for_each(|part| part.settle(ws));
             let (help, config) = self.help();
             help.update(ws, config);
+            self.vim
+                .update_archive(ws, &mut self.ex_history, &mut self.overlays.search);
             if self.startup.is_finished() {
                 self.observe_jumps(ws);
             }

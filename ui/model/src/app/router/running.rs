@@ -188,6 +188,7 @@ impl Router {
                     let question = Question::before_running(line, danger, invocation);
                     self.overlays.trust.ask(question);
                 }
+                exec::Effect::Captured(output) => self.vim.on_captured(output),
                 exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
                 exec::Effect::Ui {
                     view, ref command, ..

@@ -8,6 +8,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 
 use super::Router;
+use crate::app::commands::running::Goal;
 use crate::app::failure::{Failure, Result};
 use crate::app::input::bindings::Keyboard;
 use crate::app::input::intent::Intent;
@@ -22,7 +23,7 @@ use crate::app::vim::scene::{Next, Parts};
 use crate::app::vim::{Vim, ex};
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
-use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb, Way};
+use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, Word};
 use crate::input::{Edit, Input};
@@ -32,28 +33,38 @@ impl Router {
     /// Returns the keys that an input stands for with vim keys, if it is not one key itself.
     ///
     /// An Alt key may be Esc and another key. Text from an on-screen keyboard or an input method is
-    /// the keys that type it. A key that ends a word first accepts the completion that was chosen.
+    /// the keys that type it. Most keys first accept the completion that was chosen.
     pub(super) fn keys_in(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
         let has_overlay = self.overlays.has_keyboard();
         match input {
             _ if !ws.has_vim_keys() || terminal::has_focus(ws) && !has_overlay => None,
             Input::Key(key) if key.may_follow_escape => {
                 let is_busy = !self.vim.is_idle() || self.bindings.is_in_sequence() || has_overlay;
-                let has_modes = !has_overlay && self.vim.keyboard(ws).is_some();
+                let mode = self
+                    .vim
+                    .keyboard(ws)
+                    .filter(|_| !has_overlay)
+                    .map(|it| match it {
+                        Keyboard::Vim(mode) => mode,
+                        _ => Mode::Operator,
+                    });
                 let keys = [Key::new(Code::Esc), key.after_escape()].map(Input::Key);
                 self.bindings
                     .keymap
-                    .prefers_escape(*key, is_busy, has_modes)
+                    .prefers_escape(*key, is_busy, mode)
                     .then(|| keys.into())
             }
             Input::Key(key) if !has_overlay && self.has_completion_to_accept() => {
                 let accept = Input::Edit(Edit::Newline);
-                match (key.text(), key.code) {
-                    (Some(c), _) => (!is_word(c)).then(|| vec![accept, input.clone()]),
-                    (_, Code::Esc) => Some(vec![accept, input.clone()]),
-                    (_, Code::Char('y')) if key.ctrl => Some(vec![accept]),
-                    _ => None,
-                }
+                let accepts = match key.code {
+                    Code::Char('y') if key.ctrl => return Some(vec![accept]),
+                    Code::Char('n' | 'p' | 'e' | ' ' | 'i' | 'j' | 'm') if key.ctrl => false,
+                    Code::Up | Code::Down | Code::Tab | Code::Enter => false,
+                    // These narrow a menu that has only been opened.
+                    Code::Backspace => self.vim.has_browsed(),
+                    _ => self.vim.has_browsed() || !key.text().is_some_and(is_word),
+                };
+                accepts.then(|| vec![accept, input.clone()])
             }
             Input::Edit(Edit::Type(text)) => Some(
                 text.chars()
@@ -214,7 +225,7 @@ impl Router {
     /// Goes on with the command that a search is the motion of.
     pub(super) fn after_search(&mut self, ws: &mut Workspace, is_accepted: bool) -> Result {
         let word = if is_accepted {
-            Word::Move(Move::SearchAgain(Way::Forward))
+            Word::Move(Move::Searched)
         } else {
             Word::Unknown
         };
@@ -268,6 +279,13 @@ impl Router {
             }
             Next::Nothing => {}
             Next::Play(steps) => self.play(ws, steps)?,
+            Next::Capture(line) => {
+                let directory = ws.start_directory();
+                self.watch(ws, Goal::Unknown);
+                self.call_engine(ws, |engine, env| {
+                    engine.capture(env, view, directory, &line)
+                });
+            }
             Next::Prompt(text) => self.overlays.push(Prompt::for_vim(&self.ex_history, &text)),
         }
         Ok(())
@@ -306,6 +324,7 @@ impl Router {
             clipboard: &mut self.clipboard,
             tools: &self.bindings.tools,
             is_playing: self.macros.is_playing(),
+            is_at_location: self.commands.engine.is_at_location(),
         };
         (&mut self.vim, parts)
     }

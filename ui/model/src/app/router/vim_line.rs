@@ -27,6 +27,8 @@ impl Router {
                 'p' => Some(Edit::Move(Motion::Up)),
                 'n' => Some(Edit::Move(Motion::Down)),
                 'd' | 'i' => Some(Edit::Tab),
+                // It is for the keys of `:normal`.
+                'o' if !shift => Some(Edit::Type('\x0f'.into())),
                 'm' => Some(Edit::Newline),
                 '[' => Some(Edit::Escape),
                 'a' | 'c' | 'e' | 'h' | 'j' | 'u' | 'w' if !shift => return None,

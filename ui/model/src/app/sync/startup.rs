@@ -40,7 +40,7 @@ pub(crate) struct Startup {
     unwanted: Option<WindowId>,
     opened_count: usize,
     /// The file that gets the focus, if there are several. They can arrive in any order.
-    last_path: Option<String>,
+    focused_path: Option<String>,
     /// The number of files that have been shown or have failed.
     ended_count: usize,
     has_shown: bool,
@@ -120,8 +120,11 @@ impl Startup {
             .map(|column| Placement::Column(column.id));
         let mut invocations = Vec::new();
         let mut has_private_name = false;
+        if let [first, .., last] = &self.opening.files[..] {
+            let focused = if ws.has_vim_keys() { first } else { last };
+            self.focused_path = Some(focused.path.clone());
+        }
         for file in self.opening.files.drain(..) {
-            self.last_path = (self.opened_count > 0).then(|| file.path.clone());
             self.opened_count += 1;
             has_private_name |= is_private_name(ws.state(), &file.path);
             invocations.push(Invocation::Open {
@@ -219,7 +222,7 @@ impl Startup {
         }
         let is_ready = (is_leading || ws.session.is_watcher) && !is_opening;
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
-        if let Some(path) = self.last_path.take_if(|_| self.is_finished)
+        if let Some(path) = self.focused_path.take_if(|_| self.is_finished)
             && let Some(buffer) = ws.state().buffer_named(&path)
             && let Some(window) = windows::window_of_buffer(ws.node(), buffer)
         {

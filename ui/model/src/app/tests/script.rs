@@ -24,6 +24,7 @@ impl World {
                 lines.sort_unstable();
                 (lines.concat(), 0)
             }
+            "printf new" => ("new".into(), 0),
             "upper" => (input.to_uppercase(), 0),
             "names" => ("b.txt:2\nc.txt\n".into(), 0),
             "killed" => ("half".into(), 128 + 15),

@@ -1,11 +1,13 @@
 //! Vim keys.
 
+mod archive;
 mod command_line;
 mod editing;
 mod fitting;
 mod keys;
 mod mappings;
 mod random;
+mod structure;
 mod vectors;
 
 use super::*;

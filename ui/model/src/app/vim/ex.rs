@@ -1,25 +1,31 @@
 //! The command line of vim keys. A line that is not in its table is for apex or a tool.
 
+mod arguments;
+mod blanks;
 mod call;
 mod files;
 mod global;
 mod line;
 mod lines;
+mod locations;
 mod options;
+mod sort;
 mod substitute;
 
 use apex_config::presets::{VIM_COMMANDS, VIM_PRINT_ADVICE};
 use apex_core::editing::vi::lines::{last, number};
 use apex_core::replica::feed::NOT_ARRIVED;
 
+pub(super) use self::arguments::take as take_arguments;
 use self::call::{Call, apex, play};
 pub(super) use self::global::next as next_marked_line;
-use self::line::Line;
+use self::line::{Line, is_among};
+pub(super) use self::locations::{at_location, list_matches};
 use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::window;
 use crate::app::editor::search::vim::split;
-use crate::app::failure::{Result, miss};
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
@@ -56,7 +62,13 @@ const TABLE: &[(&str, Work)] = &[
     ("j[oin]", Edit(lines::join)),
     (">", Edit(|scene, call| lines::shift(scene, call, Way::Forward))),
     ("<", Edit(|scene, call| lines::shift(scene, call, Way::Back))),
-    ("sor[t]", Edit(lines::sort)),
+    ("sor[t]", Edit(sort::run)),
+    ("le[ft]", Edit(blanks::left)),
+    ("ce[nter]", Edit(|scene, call| blanks::align(scene, call, 2))),
+    ("ri[ght]", Edit(|scene, call| blanks::align(scene, call, 1))),
+    ("ret[ab]", Edit(blanks::retab)),
+    ("ma[rk] k", Other(lines::mark)),
+    ("delm[arks]", Other(lines::unmark)),
     ("!", Other(files::bang)),
     ("r[ead]", Edit(files::read)),
     ("w[rite] W", Other(files::write)),
@@ -76,9 +88,24 @@ const TABLE: &[(&str, Work)] = &[
     ("clo[se]", Action("close-pane")),
     ("on[ly]", Action("close-other-panes")),
     ("b[uffer]", Other(files::switch)),
-    ("bn[ext] n[ext] tabn[ext]", Action("next-window")),
-    ("bp[revious] bN[ext] prev[ious] N[ext] tabp[revious]", Action("previous-window")),
+    ("bn[ext] tabn[ext]", Action("next-window")),
+    ("bp[revious] bN[ext] tabp[revious]", Action("previous-window")),
     ("bd[elete] bw[ipeout] tabc[lose]", Other(files::close)),
+    ("ar[gs]", Other(|scene, call| arguments::set(scene, call, false))),
+    ("arga[dd]", Other(|scene, call| arguments::set(scene, call, true))),
+    ("n[ext]", Other(|scene, call| arguments::step(scene, call, Way::Forward))),
+    ("prev[ious] N[ext]", Other(|scene, call| arguments::step(scene, call, Way::Back))),
+    ("wn[ext]", Other(|_, _| play([files::ex("write|next")]))),
+    ("fir[st] rew[ind]", Other(|scene, _| arguments::visit(scene, 0))),
+    ("la[st]", Other(|scene, _| arguments::visit(scene, usize::MAX))),
+    ("argdo", Other(arguments::in_each)),
+    ("bufd[o]", Other(arguments::in_open_files)),
+    ("gr[ep]", Other(locations::grep)),
+    ("vim[grep]", Other(locations::vimgrep)),
+    ("cdo", Other(|scene, call| locations::at_each(scene, call, false))),
+    ("cfd[o]", Other(|scene, call| locations::at_each(scene, call, true))),
+    ("cfir[st] cr[ewind]", Command("NextError restart")),
+    ("cla[st]", Command("PrevError restart")),
     ("ls buffers", Command("Windows")),
     ("noh[lsearch]", Other(|scene, _| { scene.search.clear_highlights(); Ok(Next::Nothing) })),
     ("u[ndo]", Other(|_, call| without_argument(call, "Undo"))),
@@ -96,24 +123,17 @@ const TABLE: &[(&str, Work)] = &[
         Advice("mappings go in keys.toml; see Help vim")),
     ("let cal[l] exe[cute] so[urce] au[tocmd] lua", Advice("Vim script and Lua are not supported")),
     ("sav[eas]", Advice("write the copy with :w FILE, and open it with :e FILE")),
-    ("ret[ab]", Advice("use :%!expand or :%!unexpand")),
     ("sy[ntax] filet[ype]", Advice("the language is detected; change it with :set ft=NAME")),
     ("tab", Advice("there are no tab pages; open a file with :e FILE")),
     ("cd lcd", Advice("the directory cannot be changed; start apex in the other one")),
 ];
 
 fn find(line: &Line<'_>) -> Option<Work> {
-    let is_named = |full: &str| {
-        let (short, rest) = full.split_once('[').unwrap_or((full, ""));
-        line.name
-            .strip_prefix(short)
-            .is_some_and(|typed| rest.starts_with(typed))
-    };
     // A name such as `close-pane` is not `close`.
     let goes_on = |c: char| c == '_' || c == '-' && line.name.len() > 2;
     let of_tools = VIM_COMMANDS.iter().map(|it| (it.0, Command(it.1)));
     let mut rows = TABLE.iter().copied().chain(of_tools);
-    let (_, work) = rows.find(|(names, _)| names.split(' ').any(is_named))?;
+    let (_, work) = rows.find(|(names, _)| is_among(line.name, names))?;
     (!line.rest.starts_with(goes_on) || line.name == "s").then_some(work)
 }
 
@@ -136,12 +156,30 @@ pub(super) fn source(text: &str) -> Option<char> {
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
+    let search = scene.search.last();
+    let result = run_line(scene, &line, text);
+    if line.modifiers.keeps_pattern && !scene.search.is_open() {
+        scene.search.return_to(search);
+    }
+    if line.modifiers.is_silent {
+        scene.ws.clear_message();
+    }
+    match result {
+        Err(Failure::Miss(_) | Failure::Evident) if line.modifiers.may_miss => {
+            let (_, following) = split_at_bar(line.name, line.rest.trim_start());
+            Ok(Next::Play(Vec::from_iter(following.map(files::ex))))
+        }
+        result => result,
+    }
+}
+
+fn run_line(scene: &mut Scene<'_>, line: &Line<'_>, text: &str) -> Result<Next> {
     if placeholders::awaited_in(scene.ws, scene.view).is_some() && needs_text(text) {
         return Err(NOT_ARRIVED.into());
     }
     let mut range = call::resolve(scene, &line.range)?;
     let cx = scene.cx()?;
-    let work = find(&line);
+    let work = find(line);
     let current = number(cx.text(), cx.selections().primary().head) + 1;
     let end = last(cx.text()) + 1;
     let (first, last) = range.unwrap_or((current, current));
@@ -191,7 +229,11 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
         }
     };
     Ok(match (next, following.map(files::ex)) {
-        (Next::Play(steps), following) => Next::Play(steps.into_iter().chain(following).collect()),
+        (Next::Play(mut steps), following) => {
+            steps.extend(line.modifiers.may_miss.then_some(Step::Barrier));
+            steps.extend(following);
+            Next::Play(steps)
+        }
         (_, Some(following)) => Next::Play(vec![following]),
         (next, None) => next,
     })
@@ -203,14 +245,15 @@ fn named(line: &str) -> Step {
 
 /// Splits an argument from the command that follows a `|`, unless the `|` is part of it.
 fn split_at_bar<'a>(name: &str, argument: &'a str) -> (&'a str, Option<&'a str>) {
-    let is_short_for = |full: &str, len| name.len() >= len && full.starts_with(name);
-    let takes_all = [("global", 1), ("vglobal", 1), ("normal", 4), ("!", 1)]
-        .iter()
-        .any(|(full, len)| is_short_for(full, *len));
-    if takes_all || argument.starts_with('!') && !is_short_for("substitute", 1) {
+    let takes_all = is_among(
+        name,
+        "g[lobal] v[global] norm[al] ! argdo bufd[o] cdo cfd[o] gr[ep]",
+    );
+    let is_substitute = is_among(name, "s[ubstitute]");
+    if takes_all || argument.starts_with('!') && !is_substitute {
         return (argument, None);
     }
-    let start = if is_short_for("substitute", 1) {
+    let start = if is_substitute {
         substitute::delimited_len(argument)
     } else {
         0
@@ -244,8 +287,7 @@ fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> R
         }
         ("d" | "delete", argument @ ("" | "_")) if is_plain => {
             call.lines = selected;
-            call.argument = argument;
-            lines::delete(scene, call)
+            lines::delete_each(scene, call, argument.chars().next())
         }
         ("s" | "substitute", _) if is_plain && !substitute::has_count(line.rest) => {
             call.lines = selected;

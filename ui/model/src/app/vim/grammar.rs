@@ -4,12 +4,15 @@
 
 use apex_core::editing::clip::Shape;
 
+use super::delimiters::{self, Reading};
 use crate::input::vim::command::{Act, Command, Move, Operator, Target, Textual, Typing, Verb};
+use crate::input::vim::table::RIGHT;
 use crate::input::vim::word::{Rest, Word};
 
 /// A larger count stays at this one.
 const COUNT_MAX: u64 = 999_999_999;
 
+const BACKSPACE: char = '\x08';
 const CTRL_C: char = '\x03';
 const CTRL_K: char = '\x0b';
 const CTRL_O: char = '\x0f';
@@ -30,8 +33,8 @@ pub(super) struct Grammar {
     register: Option<char>,
     operator: Option<(Operator, Option<Shape>)>,
     awaited: Option<Awaited>,
-    /// Set if the operator is unsupported: the number of keys that follow its motion.
-    refused: Option<u8>,
+    /// Whether the operator is unsupported.
+    is_refused: bool,
 }
 
 /// The use of the next character.
@@ -44,6 +47,8 @@ enum Awaited {
     Code(Verb, CharacterCode),
     /// The expression after `"=`, which another command follows.
     Expression,
+    /// The new delimiters of a command, with the keys so far.
+    Delimiters(Command, String),
     Skipped(Rest),
 }
 
@@ -91,7 +96,7 @@ impl Grammar {
 
     /// Returns whether it is reading the rest of an unsupported command.
     pub(super) const fn is_refusing(&self) -> bool {
-        self.refused.is_some()
+        self.is_refused
             || matches!(
                 self.awaited,
                 Some(Awaited::Skipped(_) | Awaited::Expression)
@@ -113,6 +118,25 @@ impl Grammar {
                 let count = self.digits.unwrap_or(0) * 10 + u64::from(digit);
                 self.digits = Some(count.min(COUNT_MAX));
                 return Parsed::Incomplete;
+            }
+            (Word::Delete, _) if self.digits.is_some() => {
+                self.digits = self.digits.map(|it| it / 10).filter(|it| *it > 0);
+                return Parsed::Incomplete;
+            }
+            (Word::Delete, None) => {
+                return self.feed(Word::Complete(Operator::Delete, RIGHT), situation);
+            }
+            (Word::Surround { has_own_lines }, Some((Operator::Yank, _))) if !self.is_refused => {
+                return self.begin(Operator::Surround { has_own_lines }, None);
+            }
+            (Word::Surround { .. }, Some((it @ Operator::Surround { .. }, _))) => {
+                Verb::Operate(it, Target::Lines)
+            }
+            (Word::Surround { .. }, Some((Operator::Delete, _))) => {
+                Verb::Operate(Operator::Unsurround, Target::Cursor)
+            }
+            (Word::Surround { .. }, Some((Operator::Change, _))) => {
+                Verb::Operate(Operator::Resurround, Target::Cursor)
             }
             (Word::Control(c), _) => return self.feed_control(c),
             (Word::Unsupported(rest), _) => return self.refuse(rest),
@@ -166,6 +190,17 @@ impl Grammar {
                 Some(code) => self.finish(verb, char::from_u32(code.value)),
                 None => self.refuse(Rest::Keys(0)),
             },
+            Some(Awaited::Delimiters(mut command, mut typed)) => {
+                typed.push(c);
+                match delimiters::read(&typed) {
+                    Reading::Incomplete => self.expect(Awaited::Delimiters(command, typed)),
+                    Reading::Invalid => Parsed::Unsupported,
+                    Reading::Complete(pair) => {
+                        command.delimiters = Some(pair.into());
+                        Parsed::Complete(command)
+                    }
+                }
+            }
             Some(Awaited::Register) => {
                 self.register = Some(c);
                 self.awaited = (c == '=').then_some(Awaited::Expression);
@@ -193,6 +228,10 @@ impl Grammar {
                 Some(Awaited::Argument(verb @ Verb::Operate(Operator::Overwrite, _))),
                 CTRL_Q | CTRL_V,
             ) => self.expect(Awaited::Literal(verb)),
+            (Some(Awaited::Delimiters(command, mut typed)), BACKSPACE) => {
+                typed.pop();
+                self.expect(Awaited::Delimiters(command, typed))
+            }
             (Some(Awaited::Argument(_)), CTRL_K) => self.refuse(Rest::Keys(2)),
             (Some(line @ (Awaited::Skipped(Rest::Line) | Awaited::Expression)), _)
                 if !matches!(c, ESC | CTRL_C) =>
@@ -208,17 +247,10 @@ impl Grammar {
 
     /// Drops the words so far, and goes on to skip the rest of the command.
     fn refuse(&mut self, rest: Rest) -> Parsed {
-        let dropped = std::mem::take(self);
+        *self = Self::default();
         match rest {
-            Rest::Surround => self.refuse(match (dropped.refused, dropped.operator) {
-                (Some(count), _) => Rest::Keys(count),
-                (_, Some((Operator::Yank, _))) => Rest::Motion(1),
-                (_, Some((Operator::Delete, _))) => Rest::Keys(1),
-                (_, Some((Operator::Change, _))) => Rest::Keys(2),
-                _ => Rest::Keys(0),
-            }),
-            Rest::Motion(count) => {
-                self.refused = Some(count);
+            Rest::Motion => {
+                self.is_refused = true;
                 // Any operator serves to read the motion.
                 self.begin(Operator::Yank, None)
             }
@@ -246,16 +278,22 @@ impl Grammar {
     }
 
     fn finish(&mut self, verb: Verb, character: Option<char>) -> Parsed {
-        if let Some(count) = self.refused {
-            return self.refuse(Rest::Keys(count));
+        if self.is_refused {
+            return self.refuse(Rest::Keys(0));
         }
         let register = self.register;
-        Parsed::Complete(Command {
-            verb,
+        let command = Command {
             count: self.reset(),
             register,
             character,
-        })
+            ..verb.into()
+        };
+        match command.verb {
+            Verb::Operate(Operator::Surround { .. } | Operator::Resurround, _) => {
+                self.expect(Awaited::Delimiters(command, String::new()))
+            }
+            _ => Parsed::Complete(command),
+        }
     }
 }
 

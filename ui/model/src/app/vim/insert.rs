@@ -6,6 +6,7 @@ use apex_core::editing::vi::motion::{self, Purpose, Request};
 use apex_core::editing::vi::operator::Side;
 use apex_core::editing::vi::region::END_OF_LINE;
 use apex_core::editing::{Context, Plan, Selection, Selections, typing};
+use apex_core::ids::ViewId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Gravity;
@@ -16,10 +17,11 @@ use super::mode::{Afterwards, Insertion, State};
 use super::scene::{Next, Scene};
 use super::{marks, window};
 use crate::app::editor::splices;
-use crate::app::failure::{Failure, Result};
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::queue::Step;
+use crate::app::workspace::Workspace;
 use crate::input::vim::command::{Act, Command, Entrance, Typing, Way};
-use crate::input::{Edit, Erase, Input};
+use crate::input::{Edit, Erase, Input, Motion};
 
 /// The register that holds the last typed text.
 const TYPED: char = '.';
@@ -65,6 +67,7 @@ pub(super) fn begin<'a>(
     count: Option<u64>,
 ) -> &'a mut Insertion {
     let start = scene.ws.selections(scene.view).primary().head;
+    scene.memory.changes.keep_line(scene.ws, scene.view, start);
     *scene.state = State::Insert(Insertion {
         steps: vec![command.into()],
         repeat_count: count.unwrap_or(1) - 1,
@@ -125,6 +128,8 @@ pub(super) fn run(scene: &mut Scene<'_>, typing: Typing, command: &Command) -> R
                 .map(inserting)
                 .ok_or(Failure::Evident);
         }
+        Typing::CompleteLine => return rest_of_line(&scene.cx()?).map(inserting),
+        Typing::Outdent => outdent(scene)?,
         Typing::EraseWord | Typing::EraseLine => erase(scene, typing)?,
         Typing::Overwrite => overwrite(scene, command.character.ok_or(Failure::Evident)?)?,
         Typing::Restore => restore(scene)?,
@@ -149,6 +154,69 @@ fn neighbour(cx: &Context<'_>, way: Way) -> Option<String> {
     let at = lines::at_column(cx, line, lines::column(cx, q));
     let end = lines::content(text, line).q1;
     (at < end).then(|| text.slice(Span::new(at, lines::after_character(cx, at))))
+}
+
+/// Returns the rest of the nearest earlier line that starts like the cursor's, wrapping around.
+fn rest_of_line(cx: &Context<'_>) -> Result<String> {
+    let text = cx.text();
+    let q = cx.selections().primary().head;
+    let own = lines::number(text, q);
+    let typed = text.slice(Span::new(lines::indent_end(text, own).min(q), q));
+    let found = (own + 1..=lines::last(text))
+        .chain(0..own)
+        .rev()
+        .find_map(|line| {
+            let other = text.slice(lines::content(text, line));
+            let rest = other.trim_start().strip_prefix(&typed)?;
+            (!rest.is_empty()).then(|| rest.to_owned())
+        });
+    found.map_or_else(|| miss("no other line starts like this one"), Ok)
+}
+
+/// Removes one level of indentation, or all of it together with a `0` or `^` that was just typed.
+fn outdent(scene: &mut Scene<'_>) -> Result {
+    let last = scene.state.insertion().and_then(|it| it.steps.last());
+    let is_total =
+        matches!(last, Some(Step::Input(Input::Edit(Edit::Type(it)))) if it == "0" || it == "^");
+    let cx = scene.cx()?;
+    if !is_total {
+        return scene.edit(apex_core::editing::lines::outdent(&cx));
+    }
+    let text = cx.text();
+    let mut spans: Vec<Span> = cx
+        .selections()
+        .iter()
+        .flat_map(|it| {
+            let line = lines::number(text, it.head);
+            [
+                Span::new(lines::content(text, line).q0, lines::indent_end(text, line)),
+                Span::new(lines::before(&cx, it.head), it.head),
+            ]
+        })
+        .filter(|it| !it.is_empty())
+        .collect();
+    spans.sort_unstable();
+    spans.dedup();
+    let splices = spans.into_iter().map(|it| Splice::new(it, ""));
+    scene.edit(Plan::following(splices.collect(), cx.selections()))
+}
+
+/// Returns whether an arrow would leave the line sideways, or the text.
+pub(super) fn is_at_edge(ws: &Workspace, view: ViewId, motion: Motion) -> bool {
+    let Some((buffer, (flow, _))) = ws.buffer(view).zip(ws.flow(view)) else {
+        return false;
+    };
+    let text = buffer.text();
+    let dot = ws.dot(view);
+    let is_in_row_of = |q| flow.row_start(text, q) == flow.row_start(text, dot.q0);
+    dot.is_empty()
+        && match motion {
+            Motion::Left => dot.q0 == lines::around(text, dot.q0).q0,
+            Motion::Right => dot.q0 == lines::around(text, dot.q0).q1,
+            Motion::Up => is_in_row_of(text.content_start()),
+            Motion::Down => is_in_row_of(lines::around(text, text.len()).q1),
+            _ => false,
+        }
 }
 
 /// Ends the last line of a file that was empty, because vim's files always have that ending.

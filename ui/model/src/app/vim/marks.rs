@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::buffer::Buffer;
 
 use super::spot::Spot;
 use crate::app::failure::{Result, miss};
+use crate::app::sync::placeholders;
 use crate::app::workspace::Workspace;
 
 /// The place before the last jump.
@@ -19,29 +19,57 @@ pub(super) const CHANGED: [char; 2] = ['[', ']'];
 pub(super) const SELECTED: [char; 2] = ['<', '>'];
 
 #[derive(Debug, Default)]
-pub(super) struct Marks(BTreeMap<(Option<BufferId>, char), Mark>);
+pub(super) struct Marks {
+    open: BTreeMap<(Option<BufferId>, char), Mark>,
+    /// The letters in files that are closed, or that have not had the focus yet.
+    pub(super) dormant: Vec<FileMark>,
+}
 
 #[derive(Debug)]
 struct Mark {
     at: Spot,
-    /// The file of a capital letter, which outlasts its buffer.
-    path: Option<String>,
+    /// Set for a letter, which outlasts its buffer.
+    file: Option<FileMark>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct FileMark {
+    pub(super) name: char,
+    pub(super) path: String,
+    pub(super) position: u64,
+    pub(super) is_private: bool,
 }
 
 impl Marks {
     pub(super) fn set(&mut self, ws: &Workspace, view: ViewId, name: char, q: u64) {
-        let at = Spot::new(ws, view, q);
-        let file = ws.text(view).filter(|_| name.is_ascii_uppercase());
-        let path = file.map(|(_, buffer, _)| buffer.name().into());
-        self.0
-            .extend(at.map(|at| (key(ws, view, name), Mark { at, path })));
+        let buffer = ws.buffer(view).filter(|_| name.is_ascii_alphabetic());
+        let file = buffer.map(|it| FileMark {
+            name,
+            path: it.name().into(),
+            position: q,
+            is_private: it.is_private(),
+        });
+        if name.is_ascii_uppercase() {
+            self.remove(ws, view, name);
+        }
+        let mark = Spot::new(ws, view, q).map(|at| Mark { at, file });
+        self.open.extend(mark.map(|it| (key(ws, view, name), it)));
+    }
+
+    pub(super) fn remove(&mut self, ws: &Workspace, view: ViewId, name: char) {
+        self.open.remove(&key(ws, view, name));
+        self.dormant
+            .retain(|it| it.name != name || !name.is_ascii_uppercase());
     }
 
     /// Returns a mark's position in a view's buffer.
     pub(super) fn get(&self, ws: &Workspace, view: ViewId, name: char) -> Result<u64> {
-        match self.0.get(&key(ws, view, name)) {
+        match self.open.get(&key(ws, view, name)) {
             _ if self.elsewhere(ws, view, name).is_some() => {
                 miss(format!("the mark {name} is in another file"))
+            }
+            Some(mark) if name.is_ascii_lowercase() && mark.at.has_lost_line(ws) => {
+                miss(format!("the line of the mark {name} was deleted"))
             }
             Some(mark) => Ok(mark.at.get(ws)),
             None => miss(format!("the mark {name} is not set")),
@@ -55,32 +83,68 @@ impl Marks {
         view: ViewId,
         name: char,
     ) -> Option<(String, u64)> {
-        let Mark { at, path } = self.0.get(&(None, name))?;
-        let (id, own, _) = ws.text(view)?;
-        let path = ws
-            .node()
-            .shown(at.buffer())
-            .map(Buffer::name)
-            .or(path.as_deref())?;
-        (id != at.buffer() || own.name() != path).then(|| (path.into(), at.get(ws)))
+        name.is_ascii_uppercase().then_some(())?;
+        let Some(Mark { at, file }) = self.open.get(&(None, name)) else {
+            let mark = self.dormant.iter().find(|it| it.name == name)?;
+            return Some((mark.path.clone(), mark.position));
+        };
+        let file = file
+            .as_ref()
+            .filter(|_| ws.state().buffer_of(view) != Some(at.buffer()))?;
+        Some((file.path.clone(), at.get(ws)))
     }
 
     /// Returns the names of the marks that apply in a view.
     pub(super) fn names(&self, ws: &Workspace, view: ViewId) -> impl Iterator<Item = char> {
         let own = ws.state().buffer_of(view);
         let keys = self
-            .0
+            .open
             .keys()
             .filter(move |(buffer, _)| buffer.is_none() || *buffer == own);
-        keys.map(|(_, name)| *name)
+        let capitals = self
+            .dormant
+            .iter()
+            .map(|it| it.name)
+            .filter(char::is_ascii_uppercase);
+        keys.map(|(_, name)| *name).chain(capitals)
     }
 
-    /// Follows the changes to all buffers, and forgets the marks of closed ones.
+    /// Returns the letters of all files, the open ones first.
+    pub(super) fn letters(&self, ws: &Workspace) -> impl Iterator<Item = &FileMark> {
+        let open = self.open.values().filter(|it| !it.at.has_lost_line(ws));
+        open.filter_map(|it| it.file.as_ref()).chain(&self.dormant)
+    }
+
+    /// Follows the changes to all buffers, and the closing and opening of files.
     pub(super) fn update(&mut self, ws: &Workspace) {
-        self.0.retain(|_, mark| {
+        self.open.retain(|_, mark| {
+            let Some(buffer) = ws.state().buffer(mark.at.buffer()) else {
+                self.dormant
+                    .extend(mark.file.take().filter(|it| !it.path.is_empty()));
+                return false;
+            };
             mark.at.update(ws);
-            ws.state().buffer(mark.at.buffer()).is_some() || mark.path.is_some()
+            if let Some(file) = &mut mark.file {
+                buffer.name().clone_into(&mut file.path);
+                file.position = mark.at.get(ws);
+                file.is_private |= buffer.is_private();
+            }
+            true
         });
+        if !self.dormant.is_empty()
+            && let Some(view) = ws.focused_body()
+            && let Some(buffer) = ws.buffer(view)
+            && !placeholders::is_reading(ws)
+            && placeholders::awaited_in(ws, view).is_none()
+        {
+            let own: Vec<_> = self
+                .dormant
+                .extract_if(.., |it| it.path == buffer.name())
+                .collect();
+            for mark in own {
+                self.set(ws, view, mark.name, mark.position.min(buffer.text().len()));
+            }
+        }
     }
 }
 

@@ -87,16 +87,25 @@ pub(super) fn land(
         }
         Move::ToMark(shape) => {
             let name = command.character.unwrap_or(marks::PREVIOUS);
-            let q = scene.marked(name)?;
-            let cx = scene.cx()?;
-            Ok(match shape {
-                Shape::Lines => to_line(&cx, lines::number(cx.text(), q)),
-                _ => vec![
-                    Landing::new(placed(&cx, q, purpose), Reach::Exclusive);
-                    cx.selections().len()
-                ],
-            })
+            Ok(to_position(
+                &scene.cx()?,
+                scene.marked(name)?,
+                shape,
+                purpose,
+            ))
         }
+        Move::NextMark(way, shape) => {
+            let q = next_mark(scene, (way, count), shape)?;
+            Ok(to_position(&scene.cx()?, q, shape, purpose))
+        }
+        Move::Change(way) => {
+            let q = scene
+                .memory
+                .changes
+                .step(scene.ws, scene.view, way.signed(count))?;
+            Ok(to_position(&scene.cx()?, q, Shape::Characters, purpose))
+        }
+        Move::Searched => search(scene, (Way::Forward, count), None, purpose),
         Move::SearchAgain(way) => {
             scene.search.follow_case_setting(scene.ws)?;
             search(scene, (way, count), None, purpose)
@@ -107,6 +116,7 @@ pub(super) fn land(
             search(scene, (Way::Forward, count), Some(start), purpose)
         }
         Move::Row(way) => by_rows(scene, way, count, purpose),
+        Move::InRow(motion) => in_own_row(scene, motion),
         Move::Window(edge) => {
             let line = window::line_at(scene.ws, scene.view, edge, count);
             Ok(to_line(&scene.cx()?, line.ok_or(Failure::Evident)?))
@@ -143,6 +153,45 @@ fn placed(cx: &Context<'_>, q: u64, purpose: Purpose) -> u64 {
         Purpose::Move => lines::on_character(cx, q),
         _ => cx.text().align(q.min(lines::around(cx.text(), q).q1)),
     }
+}
+
+fn to_position(cx: &Context<'_>, q: u64, shape: Shape, purpose: Purpose) -> Vec<Landing> {
+    match shape {
+        Shape::Lines => to_line(cx, lines::number(cx.text(), q)),
+        _ => vec![Landing::new(placed(cx, q, purpose), Reach::Exclusive); cx.selections().len()],
+    }
+}
+
+/// Returns a later or an earlier mark with a small letter, or the cursor if there is none.
+fn next_mark(scene: &Scene<'_>, (way, count): (Way, u64), shape: Shape) -> Result<u64> {
+    let cx = scene.cx()?;
+    let cursor = scene.cursor()?;
+    let rank = |q: &u64| {
+        way.signed(if shape == Shape::Lines {
+            lines::number(cx.text(), *q)
+        } else {
+            *q
+        })
+    };
+    let mut ahead: Vec<u64> = ('a'..='z').flat_map(|name| scene.marked(name)).collect();
+    ahead.retain(|q| rank(q) > rank(&cursor));
+    ahead.sort_by_key(rank);
+    ahead.dedup_by_key(|q| rank(q));
+    Ok((0..count).zip(ahead).last().map_or(cursor, |(_, q)| q))
+}
+
+fn in_own_row(scene: &Scene<'_>, motion: Motion) -> Result<Vec<Landing>> {
+    let cx = scene.cx()?;
+    let (flow, _) = scene.ws.flow(scene.view).ok_or(Failure::Evident)?;
+    let land = |from: &Selection| {
+        let row = flow.row_of(cx.text(), from.head);
+        let to = motion.land(&cx, *from, Request::new(None, Purpose::Move));
+        Landing::new(
+            to.at.min(lines::before(&cx, row.end)).max(row.start),
+            to.reach,
+        )
+    };
+    Ok(cx.selections().iter().map(land).collect())
 }
 
 fn to_line(cx: &Context<'_>, line: u64) -> Vec<Landing> {
@@ -220,13 +269,14 @@ fn search(
         found.push(
             scene
                 .search
-                .nth_match(&cx, q, way, count)
+                .destination(scene.ws, &cx, q, (way, count))
                 .map_err(Failure::Miss)?,
         );
     }
     let landings = found
         .iter()
-        .map(|it| Landing::new(placed(&cx, it.q0, purpose), Reach::Exclusive));
+        .map(|it| scene.search.offset.apply(&cx, *it))
+        .map(|(q, reach)| Landing::new(placed(&cx, q, purpose), reach));
     let landings = landings.collect();
     let own = found[cx.selections().primary_index()];
     if !scene.is_playing {

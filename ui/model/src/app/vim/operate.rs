@@ -1,17 +1,18 @@
 //! Carries out operators.
 
-use apex_core::editing::clip::Shape;
+use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::operator::{self, Put, Regions, Side};
 use apex_core::editing::vi::region::Region;
 use apex_core::editing::vi::{lines, motion};
 use apex_core::editing::{
     Context, Plan, PlanError, Selection, Selections, comment, reflow, typing,
 };
+use apex_core::text::Span;
 
 use super::mode::Afterwards;
 use super::registers::{self, Cause, UNNAMED};
 use super::scene::{Next, Scene};
-use super::{insert, marks, targets, window};
+use super::{insert, marks, surround, targets, window};
 use crate::app::failure::{Failure, Result};
 use crate::input::vim::command::{Command, Move, Operator, Target, Verb};
 
@@ -31,6 +32,9 @@ pub(super) fn run(
     }
     let regions = targets::regions(scene, (operator, target), command)?;
     let mut repeated = command.clone();
+    if operator != Operator::Yank && matches!(target, Target::Motion(Move::Searched, _)) {
+        scene.memory.repeated_search = Some(scene.search.last());
+    }
     if scene.state.visual().is_some() {
         let cx = scene.cx()?;
         let size = targets::size_of(&cx, cx.selections()[0], &regions[0]);
@@ -46,6 +50,9 @@ pub(super) fn run(
             return Ok(Next::Prompt(format!("{},{}!", first + 1, last + 1)));
         }
         _ => {
+            if let Operator::Join { .. } = operator {
+                scene.pass_joined(regions[0].lines().into_inner());
+            }
             scene.memory.last_change = vec![repeated.into()];
             change_as_step(scene, (operator, target), &regions, command)?;
         }
@@ -184,8 +191,16 @@ fn change(
             regions,
             way.signed(if is_selection { count } else { 1 }),
         ),
-        Operator::Reindent => operator::reindent(&cx, regions)
+        Operator::Reindent => reindent(&cx, regions)
             .ok_or("these lines are not code in one known language; indent them with > and <")?,
+        Operator::Surround { has_own_lines } => {
+            surround::add(scene, regions, (target, has_own_lines), command)?
+        }
+        Operator::Unsurround | Operator::Resurround => surround::replace(scene, command)?,
+        Operator::PutIndented(side) => {
+            let clip = scene.register(command.register.unwrap_or(UNNAMED))?;
+            operator::put(&cx, &indented(&cx, &clip), Put::new(side, count, false))?
+        }
         Operator::Case(case) => operator::convert(&cx, regions, case, advances),
         Operator::Join { is_spaced } => match operator::join(&cx, regions, is_spaced) {
             Some(plan) => plan,
@@ -228,6 +243,46 @@ fn change(
         }
     };
     scene.apply(regions.starts(&cx), plan)
+}
+
+/// As in vim, a text without a language is indented like C, but only if it has a block.
+fn reindent(cx: &Context<'_>, regions: &Regions) -> Option<Plan> {
+    operator::reindent(cx, regions).or_else(|| {
+        ["{\n", "{\r\n"]
+            .iter()
+            .find_map(|it| cx.text().find(it, 0))?;
+        operator::reindent(&cx.clone().or_c(), regions)
+    })
+}
+
+/// Shifts the lines of a clip so that the first has the indentation of the cursor's line.
+fn indented(cx: &Context<'_>, clip: &Clip) -> Clip {
+    if clip.shape() != Shape::Lines {
+        return clip.clone();
+    }
+    let text = cx.text();
+    let line = lines::number(text, cx.selections().primary().head);
+    let margin = text.slice(Span::new(
+        lines::content(text, line).q0,
+        lines::indent_end(text, line),
+    ));
+    let depth = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
+    let first = clip
+        .text()
+        .lines()
+        .find(|it| !it.is_empty())
+        .map_or(0, depth);
+    let shifted = clip.text().split_inclusive('\n').flat_map(|line| {
+        let removed = depth(line).min(first);
+        match line.starts_with(['\r', '\n']) {
+            true => ["", line],
+            false => [
+                &margin[..margin.len().saturating_sub(first - removed)],
+                &line[removed..],
+            ],
+        }
+    });
+    Clip::new(shifted.collect(), Shape::Lines)
 }
 
 /// Reflows, and leaves the cursors on the last lines.

@@ -91,6 +91,8 @@ impl Recorder {
             _ => Vec::new(),
         });
         let text = notation::print(&keys.collect::<Vec<_>>());
+        // The next UI would have only the text, and play it differently.
+        registers.is_transient |= steps.iter().any(|it| !matches!(it, Step::Input(_)));
         registers.set(name, Clip::new(text.clone(), Shape::Characters).into());
         self.recorded.insert(name, (text, steps.into()));
         Ok(())

@@ -1,4 +1,4 @@
-//! The registers. They belong to this UI, and end with it.
+//! The registers. Each UI has its own.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -11,9 +11,17 @@ const BLACK_HOLE: char = '_';
 
 #[derive(Debug, Default)]
 pub(super) struct Registers {
-    clips: BTreeMap<char, Rc<Clip>>,
+    clips: BTreeMap<char, Contents>,
+    /// Whether text that is stored now must end with this UI.
+    pub(super) is_transient: bool,
     /// Whether any has had text of a private buffer, which must not be printed to a journaled one.
     pub(super) has_private: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Contents {
+    clip: Rc<Clip>,
+    is_transient: bool,
 }
 
 /// The command that fills a register.
@@ -41,20 +49,33 @@ pub(super) fn check_writable(name: Option<char>) -> Result {
 
 impl Registers {
     pub(super) fn get(&self, name: char) -> Option<Rc<Clip>> {
-        self.clips.get(&name.to_ascii_lowercase()).cloned()
+        self.clips
+            .get(&name.to_ascii_lowercase())
+            .map(|it| Rc::clone(&it.clip))
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (char, &Clip)> {
-        self.clips.iter().map(|(name, clip)| (*name, &**clip))
+        self.clips.iter().map(|(name, it)| (*name, &*it.clip))
     }
 
-    /// Sets one register. A capital letter appends to the small one. Returns its new contents.
-    pub(super) fn set(&mut self, name: char, clip: Rc<Clip>) -> Rc<Clip> {
-        let old = self.get(name).filter(|_| name.is_ascii_uppercase());
-        let new = old.map(|old| joined(&old, &clip).into()).unwrap_or(clip);
-        self.clips
-            .insert(name.to_ascii_lowercase(), Rc::clone(&new));
-        new
+    /// Returns those that may outlive this UI.
+    pub(super) fn lasting(&self) -> impl Iterator<Item = (char, &Clip)> {
+        self.iter().filter(|(name, _)| {
+            !self.clips[name].is_transient && check_writable(Some(*name)).is_ok()
+        })
+    }
+
+    /// Sets one register. A capital letter appends to the small one.
+    pub(super) fn set(&mut self, name: char, clip: Rc<Clip>) {
+        let key = name.to_ascii_lowercase();
+        let old = self.clips.get(&key).filter(|_| key != name);
+        let new = Contents {
+            is_transient: self.is_transient || old.is_some_and(|it| it.is_transient),
+            clip: old
+                .map(|old| joined(&old.clip, &clip).into())
+                .unwrap_or(clip),
+        };
+        self.clips.insert(key, new);
     }
 
     /// Stores text in the named register, and in those that keep recent text. Returns false for
@@ -66,7 +87,10 @@ impl Registers {
         }
         let is_large = clip.shape() == Shape::Lines || clip.text().contains('\n');
         if cause == Cause::Delete && is_large {
-            let mut moved = Some(Rc::clone(clip));
+            let mut moved = Some(Contents {
+                clip: Rc::clone(clip),
+                is_transient: self.is_transient,
+            });
             for number in '1'..='9' {
                 moved = moved.and_then(|clip| self.clips.insert(number, clip));
             }
@@ -77,7 +101,8 @@ impl Registers {
             (None, Cause::Delete) if !is_large => '-',
             _ => UNNAMED,
         };
-        let new = self.set(name, Rc::clone(clip));
+        self.set(name, Rc::clone(clip));
+        let new = self.clips[&name.to_ascii_lowercase()].clone();
         self.clips.insert(UNNAMED, new);
         true
     }

@@ -7,17 +7,18 @@ use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::Motion;
 use apex_core::editing::{Context, Plan, Selection, Selections};
-use apex_core::ids::{GroupId, ViewId};
+use apex_core::ids::{BufferId, GroupId, ViewId};
 use apex_core::replica::anchor::Anchor;
 use apex_core::text::Span;
 
+use super::changes::Changes;
 use super::marks::{self, Marks};
 use super::mode::{State, Visual};
 use super::registers::{self, Cause, Registers, UNNAMED};
 use super::undo::EmptySteps;
 use crate::app::editor::Editor;
 use crate::app::editor::clipboard::Clipboard;
-use crate::app::editor::search::Search;
+use crate::app::editor::search::{LastSearch, Search};
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::queue::Step;
@@ -37,6 +38,8 @@ pub(crate) struct Parts<'a> {
     pub(crate) tools: &'a ToolKeymaps,
     /// Whether a macro is playing, so that nobody reads reports.
     pub(crate) is_playing: bool,
+    /// Whether the last step through a list of locations has found one.
+    pub(crate) is_at_location: bool,
 }
 
 /// The results of earlier commands.
@@ -44,17 +47,24 @@ pub(crate) struct Parts<'a> {
 pub(super) struct Memory {
     pub(super) registers: Registers,
     pub(super) marks: Marks,
+    pub(super) changes: Changes,
+    pub(super) arguments: Arguments,
+    pub(super) tour: Option<Tour>,
+    /// The output of the last [`Next::Capture`].
+    pub(super) captured: String,
     pub(super) last_find: Option<(Motion, char)>,
     pub(super) last_visual: Option<LastVisual>,
     /// The view whose file was empty when the typing began.
     pub(super) filling: Option<ViewId>,
     /// The steps that `.` plays. The first is a command.
     pub(super) last_change: Vec<Step>,
+    /// The search that was typed as the motion of the last change.
+    pub(super) repeated_search: Option<LastSearch>,
     /// The `!` operator that has opened the command line.
     pub(super) filter: Option<Command>,
     pub(super) substitution: Option<Substitution>,
     pub(super) marked: Option<Marked>,
-    /// The place to which the cursor returns if the `:read` in progress fails.
+    /// The place to which the cursor returns after `:w !`, or if a `:read` fails.
     pub(super) before_read: Option<(ViewId, Anchor<u64>)>,
     pub(super) empty_steps: EmptySteps,
     /// The groups that this UI has undone or redone.
@@ -89,6 +99,22 @@ pub(super) struct Marked {
     pub(super) step: Step,
 }
 
+/// The files of the command line, or of `:args`.
+#[derive(Debug, Default)]
+pub(super) struct Arguments {
+    pub(super) paths: Vec<String>,
+    pub(super) index: usize,
+    pub(super) is_private: bool,
+}
+
+/// The progress of `:cdo` or `:cfdo`.
+#[derive(Debug)]
+pub(super) struct Tour {
+    pub(super) step: Step,
+    /// The files so far, if the step is played once in each.
+    pub(super) files: Option<BTreeSet<BufferId>>,
+}
+
 /// The work that a command leaves to the router.
 #[derive(Debug)]
 pub(crate) enum Next {
@@ -96,6 +122,8 @@ pub(crate) enum Next {
     Play(Vec<Step>),
     /// Opens the command line with this text.
     Prompt(String),
+    /// Runs this shell command, and keeps its output.
+    Capture(String),
 }
 
 #[derive(Debug)]
@@ -114,6 +142,11 @@ pub(super) struct Scene<'a> {
 /// Returns whether a register stands for the system clipboard.
 pub(crate) fn uses_clipboard(ws: &Workspace, name: char) -> bool {
     registers::is_clipboard(name) || name == UNNAMED && ws.session.is_on(CLIPBOARD_SETTING)
+}
+
+/// Returns whether text from a view must not be stored in the session.
+pub(super) fn is_transient(ws: &Workspace, view: ViewId) -> bool {
+    ws.state().is_private_view(view) || ws.terminal(view).is_some()
 }
 
 /// Returns whether a view is a list, a tree or the help.
@@ -153,6 +186,7 @@ impl<'a> Scene<'a> {
             clipboard,
             tools,
             is_playing,
+            ..
         } = parts;
         Self {
             ws,
@@ -218,12 +252,31 @@ impl<'a> Scene<'a> {
     pub(super) fn mark<const N: usize>(&mut self, names: [char; N], positions: [u64; N]) {
         for (name, q) in names.into_iter().zip(positions) {
             self.memory.marks.set(self.ws, self.view, name, q);
+            if name == marks::LAST_CHANGE {
+                self.memory.changes.add(self.ws, self.view, q);
+            }
         }
     }
 
     /// Returns the position of a mark in this buffer.
     pub(super) fn marked(&self, name: char) -> Result<u64> {
         self.memory.marks.get(self.ws, self.view, name)
+    }
+
+    /// Has `:global` pass over the lines after `first` that are about to be joined to it. If that
+    /// line is empty, the edit alone would look like its deletion.
+    pub(super) fn pass_joined(&mut self, (first, last): (u64, u64)) {
+        if let Some((marked, buffer)) = self.memory.marked.as_mut().zip(self.ws.buffer(self.view)) {
+            let joined = first + 1..=last.max(first + 1);
+            let rest = marked
+                .lines
+                .get(self.ws.node())
+                .into_iter()
+                .skip(marked.done_count);
+            marked.done_count += rest
+                .take_while(|it| joined.contains(&buffer.text().line_of(it.q0)))
+                .count();
+        }
     }
 
     /// Fails in a view whose text the user cannot change.
@@ -241,6 +294,9 @@ impl<'a> Scene<'a> {
         let ends = plan.splices.first().zip(plan.splices.last());
         let old_len = self.ws.end_of(self.view);
         let changed = ends.map(|(first, last)| (first.at.q0, old_len - last.at.q1));
+        self.memory
+            .changes
+            .before_edit(self.ws, self.view, &plan.splices);
         self.editor.commit(self.ws, self.view, before, plan)?;
         if let Some((start, rest)) = changed {
             let last = (self.ws.end_of(self.view) - rest)
@@ -278,6 +334,7 @@ impl<'a> Scene<'a> {
     pub(super) fn store(&mut self, name: Option<char>, clip: Clip, cause: Cause) {
         let clip = Rc::new(clip);
         self.memory.registers.has_private |= self.ws.state().is_private_view(self.view);
+        self.memory.registers.is_transient |= is_transient(self.ws, self.view);
         // A terminal's output is copied in order to paste it elsewhere.
         let is_shared = uses_clipboard(self.ws, name.unwrap_or(UNNAMED))
             || name.is_none() && self.ws.terminal(self.view).is_some();

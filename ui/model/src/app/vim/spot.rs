@@ -18,6 +18,8 @@ pub(super) struct Spot {
     /// The character, or all that has taken its place.
     successor: Anchor<Span>,
     origin: Origin,
+    /// Whether its whole line was deleted, and nothing has taken its place.
+    is_gone: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -40,6 +42,7 @@ impl Spot {
             character: Anchor::new(revision, span, Gravity::Inward),
             successor: Anchor::new(revision, span, Gravity::Outward),
             origin: Origin::Present(text.clone()),
+            is_gone: false,
         })
     }
 
@@ -60,14 +63,15 @@ impl Spot {
         }
     }
 
+    pub(super) fn has_lost_line(&self, ws: &Workspace) -> bool {
+        let mut spot = self.clone();
+        spot.update(ws);
+        spot.is_gone
+    }
+
     /// Follows the buffer's changes.
     pub(super) fn update(&mut self, ws: &Workspace) {
         let Some(text) = ws.node().shown(self.buffer()).map(Buffer::text) else {
-            // A mark that outlasts its buffer must not keep the text in memory.
-            self.origin = Origin::Deleted {
-                depth: 0,
-                column: 0,
-            };
             return;
         };
         let old = self.character.last_known().q0;
@@ -91,6 +95,17 @@ impl Spot {
             Origin::Deleted { depth, column } => (*depth, *column),
         };
         if successor.is_empty() {
+            if let Origin::Present(before) = &self.origin {
+                let Span { q0, q1 } = lines::around(before, old);
+                let is_deleted = |span: Span| {
+                    Anchor::new(revision, span, Gravity::Outward)
+                        .get(ws.node())
+                        .is_empty()
+                };
+                // The last line goes with the ending before it.
+                self.is_gone = q1 < before.len() && is_deleted(Span::new(q0, q1 + 1))
+                    || q0 > 0 && is_deleted(Span::new(q0 - 1, q1));
+            }
             self.successor.update(ws.node());
             self.origin = Origin::Deleted { depth, column };
         } else {

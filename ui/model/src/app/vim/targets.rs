@@ -11,7 +11,7 @@ use apex_core::text::Span;
 use super::scene::Scene;
 use super::{moves, window};
 use crate::app::failure::{Failure, Result};
-use crate::input::vim::command::{Command, Operator, Size, Target, Way};
+use crate::input::vim::command::{Command, Move, Operator, Size, Target, Way};
 
 /// A region, or else the place where a failed motion has left its cursor.
 type Found = std::result::Result<Region, u64>;
@@ -63,7 +63,12 @@ fn find(
 ) -> Result<Vec<Found>> {
     let count = command.count.unwrap_or(1);
     if let Target::Motion(to, shape) = target {
-        let purpose = if operator == Operator::Change {
+        // Backspace deletes the line ending before the cursor.
+        let is_erasing = target == Target::Motion(Move::Text(motion::BACK), None)
+            && matches!(operator, Operator::Change | Operator::Delete);
+        let purpose = if is_erasing {
+            Purpose::Select
+        } else if operator == Operator::Change {
             Purpose::Change
         } else {
             Purpose::Operate
@@ -76,6 +81,7 @@ fn find(
             .zip(landings)
             .map(|(from, to)| match to.has_failed {
                 true => Err(to.at),
+                false if is_erasing => Ok(Region::of_characters(&cx, Span::new(to.at, from.head))),
                 false => Ok(passed(
                     &cx,
                     Selection::new(from.head, to.at),
@@ -123,13 +129,16 @@ fn find(
 }
 
 /// Returns the text that a motion has passed. Forcing characters swaps inclusive and exclusive.
-fn passed(cx: &Context<'_>, ends: Selection, reach: Reach, forced: Option<Shape>) -> Region {
+fn passed(cx: &Context<'_>, mut ends: Selection, reach: Reach, forced: Option<Shape>) -> Region {
     let reach = match (forced, reach) {
         (None, _) => reach,
         (Some(Shape::Block), _) => return Region::selected(cx, ends, Shape::Block),
         (Some(Shape::Lines), _) => Reach::Lines,
         (_, Reach::Exclusive) => Reach::Inclusive,
-        _ => Reach::Exclusive,
+        _ => {
+            ends.head = lines::on_character(cx, ends.head);
+            Reach::Exclusive
+        }
     };
     Region::between(cx, ends, reach)
 }

@@ -28,6 +28,8 @@ pub(super) struct Layers {
     pub(super) vim: BTreeMap<word::Mode, Layer>,
     /// Whether the file chooses vim keys, if it overrides the session's setting.
     pub(super) has_vim_keys: Option<bool>,
+    /// The key that `<Leader>` stands for, unless it is Space.
+    pub(super) leader: Option<Key>,
 }
 
 /// A line of `keys.toml` that was ignored.
@@ -113,6 +115,14 @@ pub(super) fn parse(
             reader.problems.push(Problem::new(entry.line, cause));
         }
     }
+    if let Some(normal) = reader.layers.vim.get(&word::Mode::Normal) {
+        let shared = normal
+            .iter()
+            .filter(|it| !vim::is_for_panels(it.keys[0]))
+            .cloned()
+            .collect();
+        reader.layers.vim.insert(word::Mode::Panel, shared);
+    }
     reader.problems.sort_by_key(|problem| problem.line);
     (reader.layers, reader.problems)
 }
@@ -143,6 +153,17 @@ impl<'a> Reader<'a> {
             let cause = || format!("{KEYS} must be {:?} or {VIM_KEYS:?}", KEYMAPS[0]);
             self.problems
                 .extend(keymap.is_none().then(|| Problem::new(line, cause())));
+            return None;
+        }
+        if path == [VIM_KEYS] && name.as_deref().is_none_or(|it| it == "leader") {
+            match *vim::sequence(value.as_str().unwrap_or_default()) {
+                [key] => self.layers.leader = Some(key).filter(|it| it.text() != Some(' ')),
+                _ if name.is_none() => {}
+                _ => self.problems.push(Problem::new(
+                    line,
+                    r#"leader must be one key, such as ",""#.into(),
+                )),
+            }
             return None;
         }
         let Some((place, kind)) = section(&path) else {
@@ -180,7 +201,9 @@ impl<'a> Reader<'a> {
             return Ok(());
         }
         let keys = match entry.place {
-            Place::Vim(_) if !entry.name.is_empty() => vim::sequence(&entry.name),
+            Place::Vim(_) if !entry.name.is_empty() => {
+                vim::sequence(&vim::with_leader(&entry.name, self.layers.leader))
+            }
             _ => Sequence::parse(&entry.name)?,
         };
         let types = keys[0].text().is_some() && keys[0].code != Code::Char(' ');
@@ -272,7 +295,7 @@ impl<'a> Reader<'a> {
             let target = match kind {
                 Kind::Actions => self.action(value)?,
                 Kind::Same => self.default_binding(value)?,
-                Kind::Mapping => vim::pressing(value),
+                Kind::Mapping => vim::pressing(&vim::with_leader(value, self.layers.leader)),
                 Kind::Execute => Input::command((*value).to_owned()).into(),
             };
             all.inputs.extend(target.inputs);

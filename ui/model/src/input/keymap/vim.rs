@@ -5,18 +5,31 @@ use std::sync::OnceLock;
 
 use super::layer::{Binding, Layer, Target};
 use crate::input::action::{Definition, Input};
-use crate::input::key::{Key, Sequence};
+use crate::input::key::{Code, Key, Sequence};
 use crate::input::vim::notation;
 use crate::input::vim::table::{self, Meaning};
 use crate::input::vim::word::{Mode, Token};
 
 /// The layers are built on first use, so that they cost a modeless UI nothing.
 #[derive(Clone, Debug, Default)]
-pub(super) struct BuiltIn(OnceLock<BTreeMap<Mode, Layer>>);
+pub(super) struct BuiltIn {
+    layers: OnceLock<BTreeMap<Mode, Layer>>,
+    /// A key that opens the menu as Space does.
+    leader: Option<Key>,
+}
 
 impl BuiltIn {
+    pub(super) const fn new(leader: Option<Key>) -> Self {
+        Self {
+            layers: OnceLock::new(),
+            leader,
+        }
+    }
+
     pub(super) fn layer(&self, mode: Mode, actions: &[Definition]) -> Option<&Layer> {
-        self.0.get_or_init(|| build(actions)).get(&mode)
+        self.layers
+            .get_or_init(|| build(actions, self.leader))
+            .get(&mode)
     }
 }
 
@@ -44,7 +57,27 @@ pub(super) fn pressing(text: &str) -> Target {
     }
 }
 
-fn build(actions: &[Definition]) -> BTreeMap<Mode, Layer> {
+/// Replaces each `<Leader>` by the user's key, if there is one.
+pub(super) fn with_leader(text: &str, leader: Option<Key>) -> String {
+    let mut replaced = text.to_owned();
+    if let Some(leader) = leader {
+        for (at, name) in text.to_ascii_lowercase().rmatch_indices("<leader>") {
+            replaced.replace_range(at..at + name.len(), &notation::print(&[leader]));
+        }
+    }
+    replaced
+}
+
+/// Returns whether lists and the help have their own use for a key, which no mapping may take.
+pub(super) fn is_for_panels(key: Key) -> bool {
+    let mut own = table::rows()
+        .filter(|row| row.modes == [Mode::Panel])
+        .flat_map(|row| row.keys.split(' '));
+    key == Key::new(key.code) && !matches!(key.code, Code::Char(_) | Code::F(_))
+        || own.any(|keys| sequence(keys)[0] == key)
+}
+
+fn build(actions: &[Definition], leader: Option<Key>) -> BTreeMap<Mode, Layer> {
     let mut layers = BTreeMap::<Mode, Layer>::new();
     for row in table::rows() {
         for (keys, meaning) in row.bindings() {
@@ -64,8 +97,16 @@ fn build(actions: &[Definition]) -> BTreeMap<Mode, Layer> {
                 source: row.help.into(),
                 is_vim: true,
             };
+            let in_menu = keys.strip_prefix("<Space>").filter(|rest| !rest.is_empty());
+            let twin = leader.zip(in_menu).map(|(leader, rest)| Binding {
+                keys: sequence(&(notation::print(&[leader]) + rest)),
+                ..binding.clone()
+            });
             for mode in row.modes {
-                layers.entry(*mode).or_default().extend([binding.clone()]);
+                layers
+                    .entry(*mode)
+                    .or_default()
+                    .extend([binding.clone()].into_iter().chain(twin.clone()));
             }
         }
     }

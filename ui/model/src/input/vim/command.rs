@@ -12,6 +12,8 @@ pub(crate) struct Command {
     pub(crate) register: Option<char>,
     /// The argument of `f`, `r`, `m` and the like.
     pub(crate) character: Option<char>,
+    /// The texts that `ys` or `cs` puts before and after.
+    pub(crate) delimiters: Option<Box<[String; 2]>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +25,8 @@ pub(crate) enum Verb {
     Act(Act),
     /// A line for the command line, without its colon.
     Ex(String),
+    /// A shell command whose output the next step uses.
+    Capture(String),
 }
 
 /// A motion of core, or one that depends on the UI's state.
@@ -32,6 +36,12 @@ pub(crate) enum Move {
     /// The last `f`, `F`, `t` or `T`.
     FindAgain(Way),
     ToMark(Shape),
+    /// The nearest mark with a small letter.
+    NextMark(Way, Shape),
+    /// An older or a newer entry of the change list.
+    Change(Way),
+    /// The search that was just typed.
+    Searched,
     /// The last search.
     SearchAgain(Way),
     /// The word at the cursor, or the selection.
@@ -41,6 +51,8 @@ pub(crate) enum Move {
     },
     /// A row of the screen, of which a wrapped line has several.
     Row(Way),
+    /// A motion within the line, limited to the cursor's row.
+    InRow(Motion),
     Window(Edge),
     Scroll(Way, Distance),
 }
@@ -100,6 +112,15 @@ pub(crate) enum Operator {
         side: Side,
         advances: bool,
     },
+    /// Puts lines with the indentation of the cursor's.
+    PutIndented(Side),
+    Surround {
+        has_own_lines: bool,
+    },
+    /// Removes the delimiters that the command's character names.
+    Unsurround,
+    /// Replaces them.
+    Resurround,
     /// Starts typing beside the selection.
     Open(Side),
 }
@@ -143,6 +164,8 @@ pub(crate) enum Act {
     Escape,
     /// Undo, or going forward Redo.
     History(Way),
+    /// Takes back the latest changes within one line.
+    RestoreLine,
     Repeat,
     Record,
     Play,
@@ -155,6 +178,14 @@ pub(crate) enum Act {
     Abort,
     /// Goes on with `:global`.
     NextMarkedLine,
+    /// Goes on with `:cdo`.
+    AtLocation,
+    /// Goes on with `:grep`.
+    ListMatches,
+    /// Goes on with `:args` or `:argadd`.
+    TakeArguments {
+        is_adding: bool,
+    },
     /// Goes to a line for `:normal`, or to the last if there are fewer.
     StartOfLine(u64),
     InInsert(Typing),
@@ -182,6 +213,8 @@ pub(crate) enum Typing {
     Resume(Option<u64>),
     EraseWord,
     EraseLine,
+    Outdent,
+    CompleteLine,
     Register,
     /// Inserts the next key's character, without indentation or pairs.
     Literal,
@@ -200,8 +233,8 @@ impl Command {
             Verb::Act(Act::InInsert(typing)) => {
                 !matches!(typing, Typing::End | Typing::Pause | Typing::Resume(_))
             }
-            Verb::Act(Act::Insert(_)) | Verb::Ex(_) => true,
-            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) => false,
+            Verb::Act(Act::Insert(_) | Act::RestoreLine) | Verb::Ex(_) => true,
+            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) | Verb::Capture(_) => false,
         }
     }
 
@@ -223,7 +256,9 @@ impl Command {
     /// Returns the register that the command reads, if it does. `"` is the unnamed one.
     pub(crate) fn source(&self) -> Option<char> {
         match self.verb {
-            Verb::Operate(Operator::Put { .. }, _) => self.register.or(Some('"')),
+            Verb::Operate(Operator::Put { .. } | Operator::PutIndented(_), _) => {
+                self.register.or(Some('"'))
+            }
             Verb::Act(Act::Play | Act::InInsert(Typing::Register)) => self.character,
             _ => None,
         }
@@ -237,6 +272,7 @@ impl From<Verb> for Command {
             count: None,
             register: None,
             character: None,
+            delimiters: None,
         }
     }
 }
@@ -254,7 +290,10 @@ impl Verb {
                 Move::Text(motion) => motion.reversed_find().is_some(),
                 other => matches!(other, Move::ToMark(_)),
             },
-            Self::Operate(operator, _) => *operator == Operator::Overwrite,
+            Self::Operate(operator, _) => matches!(
+                operator,
+                Operator::Overwrite | Operator::Unsurround | Operator::Resurround
+            ),
             Self::Act(act) => matches!(
                 act,
                 Act::Record
@@ -262,7 +301,7 @@ impl Verb {
                     | Act::SetMark
                     | Act::InInsert(Typing::Register | Typing::Literal)
             ),
-            Self::Select(_) | Self::Ex(_) => false,
+            Self::Select(_) | Self::Ex(_) | Self::Capture(_) => false,
         }
     }
 }
@@ -274,10 +313,17 @@ impl Move {
     pub(crate) const fn is_jump(self) -> bool {
         match self {
             Self::Text(motion) => motion.is_jump(),
-            Self::ToMark(_) | Self::SearchAgain(_) | Self::SearchWord { .. } | Self::Window(_) => {
-                true
-            }
-            Self::FindAgain(_) | Self::Row(_) | Self::Scroll(..) => false,
+            Self::ToMark(_)
+            | Self::NextMark(..)
+            | Self::Searched
+            | Self::SearchAgain(_)
+            | Self::SearchWord { .. }
+            | Self::Window(_) => true,
+            Self::FindAgain(_)
+            | Self::Change(_)
+            | Self::Row(_)
+            | Self::InRow(_)
+            | Self::Scroll(..) => false,
         }
     }
 }

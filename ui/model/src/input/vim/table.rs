@@ -49,7 +49,7 @@ const NVO: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Operator];
 const NVI: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Insert];
 const NVP: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Panel];
 
-const RIGHT: Target = Target::Motion(Move::Text(m::RIGHT), None);
+pub(crate) const RIGHT: Target = Target::Motion(Move::Text(m::RIGHT), None);
 const LEFT: Target = Target::Motion(Move::Text(m::LEFT), None);
 const REST: Target = Target::Motion(Move::Text(m::LINE_END), None);
 
@@ -134,6 +134,9 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         keys(O, "<C-p>", "", "k"),
         to("gj g<Down>", "a row down", Move::Row(Forward)),
         to("gk g<Up>", "a row up", Move::Row(Back)),
+        to("g0", "the row's start", Move::InRow(m::LINE_START)),
+        to("g^", "the start of the row's text", Move::InRow(m::FIRST_NON_BLANK)),
+        to("g$", "the row's end", Move::InRow(m::LINE_END)),
         motion("w <C-Right> <S-Right> <C-S-Right>", "the next word", m::NEXT_WORD),
         motion("W", "the next WORD", m::NEXT_BIG_WORD),
         motion("b <C-Left> <S-Left> <C-S-Left>", "the start of a word", m::PREVIOUS_WORD),
@@ -189,7 +192,12 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         act(NV, "m", "set a mark", Act::SetMark),
         to("` g`", "a mark", Move::ToMark(Shape::Characters)),
         to("' g'", "a mark's line", Move::ToMark(Shape::Lines)),
-        keys(N, "g;", "the last change", "`."),
+        to("]`", "the next mark", Move::NextMark(Forward, Shape::Characters)),
+        to("[`", "the previous mark", Move::NextMark(Back, Shape::Characters)),
+        to("]'", "the next line with a mark", Move::NextMark(Forward, Shape::Lines)),
+        to("['", "the previous line with a mark", Move::NextMark(Back, Shape::Lines)),
+        word(N, "g;", "an older change", Word::Move(Move::Change(Back))),
+        word(N, "g,", "a newer change", Word::Move(Move::Change(Forward))),
         counted(N, "<C-o> <C-t>", "go back to before a jump", "jump-back"),
         counted(N, "<Tab> <C-i>", "go forward again", "jump-forward"),
         scroll("<C-d>", "half a page down", Move::Scroll(Forward, Distance::HalfPage)),
@@ -217,6 +225,9 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         operator(NVO, "gw", "reflow, and stay", Operator::Reflow { advances: false }),
         operator(NVO, "=", "correct the indentation", Operator::Reindent),
         operator(NVO, "!", "filter through a shell command", Operator::Filter),
+        word(O, "s", "after y, c or d: add, change or delete delimiters",
+            Word::Surround { has_own_lines: false }),
+        word(O, "S", "", Word::Surround { has_own_lines: true }),
         operator(O, "q", "", Operator::Reflow { advances: true }),
         word(NV, "\"", "name the register for the next command", Word::Register),
     ]),
@@ -233,6 +244,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         row(VO, "\"", "double quotes", Meaning::Object(object::DOUBLE_QUOTES)),
         row(VO, "'", "single quotes", Meaning::Object(object::SINGLE_QUOTES)),
         row(VO, "`", "backticks", Meaning::Object(object::BACKTICKS)),
+        row(VO, "a", "an argument", Meaning::Object(object::ARGUMENT)),
+        row(VO, "f", "a function", Meaning::Object(object::FUNCTION)),
     ]),
     ("Changes", &[
         insert("i <Insert>", "insert before the cursor", Entrance::Character(Before)),
@@ -244,7 +257,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         insert("o", "open a line below", Entrance::NewLine(After)),
         insert("O", "open a line above", Entrance::NewLine(Before)),
         insert("R gR", "replace as you type", Entrance::Replace),
-        whole(NV, "x <Del> <C-Del>", "delete the character", Operator::Delete, RIGHT),
+        whole(NV, "x", "delete the character", Operator::Delete, RIGHT),
+        word(NVO, "<Del> <C-Del>", "", Word::Delete),
         whole(N, "X", "delete the previous character", Operator::Delete, LEFT),
         whole(N, "D", "delete the rest of the line", Operator::Delete, REST),
         whole(NV, "s", "change the character", Operator::Change, RIGHT),
@@ -263,11 +277,13 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         at_cursor("<C-x>", "subtract from it", Operator::Add { way: Back, is_series: false }),
         act(N, "u", "undo", Act::History(Back)),
         act(N, "<C-r>", "redo", Act::History(Forward)),
+        act(N, "U", "undo the latest changes in one line", Act::RestoreLine),
         act(N, ".", "repeat the last change", Act::Repeat),
         keys(N, "&", "repeat the last :s on this line", ":&<CR>"),
         keys(N, "g&", "repeat it on all lines", ":%s//~/&<CR>"),
-        keys(N, "]p", "", "p"),
-        keys(N, "[p", "", "P"),
+        whole(N, "]p", "put after, indented alike", Operator::PutIndented(After), Target::Cursor),
+        whole(N, "[p [P ]P", "put before, indented alike",
+            Operator::PutIndented(Before), Target::Cursor),
         act(NV, "q", "record a macro, or stop", Act::Record),
         act(NV, "@", "play a macro", Act::Play),
     ]),
@@ -284,7 +300,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         operator(VO, "u", "change to lower case", Operator::Case(Case::Lower)),
         operator(VO, "~", "swap the case", Operator::Case(Case::Opposite)),
         whole(V, "D X", "delete the lines", Operator::Delete, Target::SelectedLines),
-        whole(V, "C S R", "change the lines", Operator::Change, Target::SelectedLines),
+        operator(V, "S", "surround the selection", Operator::Surround { has_own_lines: false }),
+        whole(V, "C R", "change the lines", Operator::Change, Target::SelectedLines),
         whole(V, "Y", "yank the lines", Operator::Yank, Target::SelectedLines),
         operator(V, "g<C-a>", "count up", Operator::Add { way: Forward, is_series: true }),
         operator(V, "g<C-x>", "count down", Operator::Add { way: Back, is_series: true }),
@@ -314,7 +331,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         keys(I, "<C-S-Home>", "", "<C-Home>"),
         keys(I, "<C-S-End>", "", "<C-End>"),
         action(I, "<C-t>", "indent the line", "indent"),
-        action(I, "<C-d>", "unindent the line", "outdent"),
+        typing("<C-d>", "unindent the line", Typing::Outdent),
+        typing("<C-x><C-l>", "complete the line", Typing::CompleteLine),
         action(I, "<C-n> <C-p> <C-x><C-o> <C-x><C-n> <C-x><C-f>", "complete", "complete"),
     ]),
     ("Lists and the help", &[
@@ -337,13 +355,13 @@ const BUILT_IN: &[(&str, &[Row])] = &[
 /// change or select text where vim does not.
 #[rustfmt::skip]
 const UNSUPPORTED: &[Row] = &[
-    refuse(N, "zf zy g? g@", Rest::Motion(0)),
-    refuse(O, "s S", Rest::Surround),
+    refuse(N, "zf zy g? g@", Rest::Motion),
     refuse(O, ":", Rest::Line),
     refuse(O, "z <C-w>", Rest::Count),
     refuse(NV, "z1 z2 z3 z4 z5 z6 z7 z8 z9", Rest::Count),
     refuse(NVP, "<C-w>1 <C-w>2 <C-w>3 <C-w>4 <C-w>5 <C-w>6 <C-w>7 <C-w>8 <C-w>9", Rest::Count),
     refuse(NV, "zu <C-w>g <C-w><C-g>", Rest::Keys(1)),
+    refuse(NV, "zp zP", Rest::Keys(0)),
     refuse(V, "gr", Rest::Keys(1)),
     refuse(I, "<C-k> <C-S-k>", Rest::Keys(2)),
     refuse(NVI, "<C-Up> <C-Down> <C-/>", Rest::Keys(0)),

@@ -18,6 +18,12 @@ pub(crate) enum Token {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Word {
     Digit(u8),
+    /// Removes the last digit of a count, and is `x` without one.
+    Delete,
+    /// The second key of `ys`, `cs` or `ds`.
+    Surround {
+        has_own_lines: bool,
+    },
     /// Precedes the name of a register.
     Register,
     Move(Move),
@@ -50,10 +56,8 @@ pub(crate) enum Rest {
     Count,
     /// Everything up to Enter.
     Line,
-    /// A motion or an object, and then this many keys.
-    Motion(u8),
-    /// Those of `ys`, `cs` or `ds`, which the surround plugin has made a habit.
-    Surround,
+    /// A motion or an object.
+    Motion,
 }
 
 /// A layer of bindings.
@@ -76,13 +80,4 @@ impl Mode {
         ("operator", Self::Operator),
         ("insert", Self::Insert),
     ];
-
-    /// Returns the mode whose mappings of the user's apply.
-    pub(crate) fn mapped(self) -> Self {
-        if self == Self::Panel {
-            Self::Normal
-        } else {
-            self
-        }
-    }
 }

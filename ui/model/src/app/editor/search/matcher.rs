@@ -4,10 +4,12 @@
 //! whole range if a match can span lines. A copy has LF for CRLF, and no BOM.
 
 use std::iter::successors;
+use std::ops::Range;
 
 use apex_core::sam::regexp::Submatches;
 use apex_core::text::{Span, Text};
 use regex_automata::meta::Regex;
+use regex_automata::util::captures::Captures;
 use regex_automata::{Anchored, Input};
 use regex_syntax::hir::{Class, Hir, HirKind, Look, LookSet};
 
@@ -15,6 +17,9 @@ use super::syntax::{Parsed, PatternError};
 
 /// The characters in a block, which is then extended to the end of its line.
 pub(super) const BLOCK_COUNT: u64 = 1 << 16;
+/// These start the names of the empty groups that narrow a match, for vim's `\zs` and `\ze`.
+pub(super) const START_MARK: &str = "__start";
+pub(super) const END_MARK: &str = "__end";
 
 #[derive(Debug)]
 pub(super) struct Matcher {
@@ -24,6 +29,8 @@ pub(super) struct Matcher {
     relaxed: Option<Regex>,
     pub(super) is_multiline: bool,
     keeps_cr: bool,
+    /// The indices of the groups that narrow a match, at its start and at its end.
+    marks: [Vec<usize>; 2],
     /// Whether the pattern has `\z`.
     pub(super) names_end: bool,
 }
@@ -36,8 +43,17 @@ impl Matcher {
         };
         let looks = parsed.hir.properties().look_set();
         let relaxed = looks.contains_word_unicode().then(|| relax(&parsed.hir));
+        let regex = build(&parsed.hir)?;
+        let marks = [START_MARK, END_MARK].map(|mark| {
+            let named = regex
+                .group_info()
+                .all_names()
+                .filter(|(.., name)| name.is_some_and(|it| it.starts_with(mark)));
+            named.map(|(_, index, _)| index).collect()
+        });
         Ok(Self {
-            regex: build(&parsed.hir)?,
+            regex,
+            marks,
             relaxed: relaxed.as_ref().map(build).transpose()?,
             is_multiline: matches_newline(&parsed.hir),
             keeps_cr: parsed.names_cr,
@@ -46,7 +62,49 @@ impl Matcher {
     }
 
     pub(super) fn group_count(&self) -> usize {
-        self.regex.captures_len() - 1
+        self.groups().count()
+    }
+
+    /// Returns the indices of the groups that the user has written.
+    fn groups(&self) -> impl Iterator<Item = usize> {
+        (1..self.regex.captures_len()).filter(|it| !self.marks.iter().any(|all| all.contains(it)))
+    }
+
+    fn is_narrowed(&self) -> bool {
+        self.marks.iter().any(|it| !it.is_empty())
+    }
+
+    /// Returns the text that decides the matches in a span.
+    fn surroundings(&self, text: &Text, span: Span) -> Span {
+        match (self.is_narrowed(), self.is_multiline) {
+            (false, _) => span,
+            (true, true) => Span::new(text.content_start(), text.len()),
+            (true, false) => Span::new(text.line_content(span.q0).q0, text.line_end(span.q1)),
+        }
+    }
+
+    /// Returns the narrowed matches, with their groups. Each search starts at the last one's end.
+    fn narrowed(&self, input: Input<'_>) -> impl Iterator<Item = (Range<usize>, Captures)> {
+        let first = input.start();
+        let search = move |from: usize| {
+            let rest = (from <= input.end()).then(|| input.clone().range(from..input.end()))?;
+            let mut captures = self.regex.create_captures();
+            self.regex.search_captures(&rest, &mut captures);
+            let whole = captures.get_match()?;
+            let [start, end] = self.marks.each_ref().map(|all| {
+                all.iter()
+                    .filter_map(|it| captures.get_group(*it))
+                    .map(|it| it.start)
+                    .max()
+            });
+            let start = start.unwrap_or(whole.start());
+            Some((start..end.unwrap_or(whole.end()).max(start), captures))
+        };
+        let mut last = None;
+        let all = successors(search(first), move |(found, captures)| {
+            search(found.end.max(captures.get_match()?.start() + 1))
+        });
+        all.filter(move |(found, _)| last.replace(found.clone()).as_ref() != Some(found))
     }
 
     /// Returns the first `count_max` matches in a range. Assertions see the text around it.
@@ -56,6 +114,8 @@ impl Matcher {
         } else {
             Span::new(text.align_forward(range.q0), text.align(range.q1))
         };
+        let wanted = range;
+        let range = self.surroundings(text, wanted);
         let block_at = |q: u64| {
             let end = text.line_end(q + BLOCK_COUNT).min(range.q1);
             (q <= range.q1).then(|| Span::new(q, if self.is_multiline { range.q1 } else { end }))
@@ -65,9 +125,21 @@ impl Matcher {
             let haystack = Haystack::new(text, block, self.keeps_cr);
             let mut position = haystack.positions();
             let candidates = self.candidates(&haystack);
-            let found = candidates.flat_map(|input| self.regex.find_iter(input));
-            let found = found.map(|at| Span::new(position(at.start()), position(at.end())));
-            all.extend(found.take(count_max - all.len()));
+            let span = |at: Range<usize>| Span::new(position(at.start), position(at.end));
+            let count = count_max - all.len();
+            if self.is_narrowed() {
+                let found = candidates
+                    .flat_map(|input| self.narrowed(input))
+                    .map(|it| it.0)
+                    .map(span);
+                let found = found
+                    .skip_while(|it| it.q0 < wanted.q0)
+                    .take_while(|it| it.q1 <= wanted.q1);
+                all.extend(found.take(count));
+            } else {
+                let found = candidates.flat_map(|input| self.regex.find_iter(input));
+                all.extend(found.map(|it| it.range()).map(span).take(count));
+            }
             if all.len() == count_max {
                 break;
             }
@@ -95,12 +167,23 @@ impl Matcher {
 
     /// Returns the groups of a match that [`Self::find_all`] has found.
     pub(super) fn submatches(&self, text: &Text, found: Span) -> Submatches {
-        let haystack = Haystack::new(text, found, self.keeps_cr);
+        if self.group_count() == 0 {
+            return Submatches::default();
+        }
+        let haystack = Haystack::new(text, self.surroundings(text, found), self.keeps_cr);
         let mut captures = self.regex.create_captures();
-        let input = haystack.input().anchored(Anchored::Yes);
-        self.regex.search_captures(&input, &mut captures);
+        if self.is_narrowed() {
+            let mut position = haystack.positions();
+            let same = self
+                .narrowed(haystack.input())
+                .find(|(at, _)| Span::new(position(at.start), position(at.end)) == found);
+            captures = same.map_or(captures, |it| it.1);
+        } else {
+            let input = haystack.input().anchored(Anchored::Yes);
+            self.regex.search_captures(&input, &mut captures);
+        }
         std::array::from_fn(|index| {
-            let at = captures.get_group(index + 1)?;
+            let at = captures.get_group(self.groups().nth(index)?)?;
             let mut position = haystack.positions();
             Some(Span::new(position(at.start), position(at.end)))
         })
@@ -136,7 +219,7 @@ fn matches_newline(hir: &Hir) -> bool {
 struct Haystack {
     copy: String,
     /// The span's bytes in `copy`.
-    bytes: std::ops::Range<usize>,
+    bytes: Range<usize>,
     /// The span's start in the text.
     start: u64,
     /// The offset in `copy` of each newline that is a CRLF in the text, in order.

@@ -4,11 +4,13 @@ use std::rc::Rc;
 
 use apex_core::editing::Context;
 use apex_core::ids::ViewId;
+use apex_core::model::switch::truth;
 use apex_core::text::Span;
 
+use super::offset::{Offset, last_of};
 use super::pattern::{Pattern, Syntax};
 use super::vim::{self, Case};
-use super::{Bar, Outcome, Search, Stage, jump};
+use super::{Bar, LastSearch, Outcome, Search, Stage, jump};
 use crate::app::failure::Result;
 use crate::app::overlay::prompt::Prompt;
 use crate::app::workspace::Workspace;
@@ -16,8 +18,24 @@ use crate::input::vim::command::Way;
 use crate::input::{Edit, Erase, Input};
 
 const CASE_SETTING: &str = "vim.ignore-case";
+const HIGHLIGHT_SETTING: &str = "vim.highlight-search";
+const WRAP_SETTING: &str = "vim.wrap-search";
 
 impl Search {
+    pub(crate) fn last(&self) -> LastSearch {
+        LastSearch {
+            pattern: self.pattern.clone(),
+            is_backward: self.is_backward,
+            offset: self.offset,
+        }
+    }
+
+    pub(crate) fn return_to(&mut self, last: LastSearch) {
+        self.pattern = last.pattern;
+        self.is_backward = last.is_backward;
+        self.offset = last.offset;
+    }
+
     /// Opens the bar for `/` or `?`, with the cursor at `from`. Unless `is_shown`, as in a macro,
     /// the matches are not looked for while the pattern is typed.
     pub(crate) fn open_for_motion(
@@ -113,8 +131,39 @@ impl Search {
         };
         self.use_query(ws, query, Some(case))?;
         self.history.add(query);
+        self.offset = Offset::None;
         self.is_backward = way == Way::Back;
         Ok(())
+    }
+
+    /// Like [`Self::nth_match`], for a motion from a cursor that the offset may have placed.
+    pub(crate) fn destination(
+        &self,
+        ws: &Workspace,
+        cx: &Context<'_>,
+        cursor: u64,
+        (way, mut count): (Way, u64),
+    ) -> Result<Span, String> {
+        let is_forward = self.is_forward(way);
+        let mut from = self.offset.undo(cx, cursor);
+        if let Offset::End(_) = self.offset
+            && let Some(here) = self.match_at(cx, from)
+        {
+            count -= u64::from(is_forward && from < last_of(cx, here));
+            if count == 0 {
+                return Ok(here);
+            }
+            from = here.q0;
+        }
+        let mut found = self.nth_match(cx, from, way, count)?;
+        if matches!(self.offset, Offset::Lines(_)) && self.offset.apply(cx, found).0 == cursor {
+            found = self.nth_match(cx, found.q0, way, 1)?;
+        }
+        let has_wrapped = found.q0 == from || (found.q0 > from) != is_forward;
+        if has_wrapped && is_off(ws, WRAP_SETTING) {
+            return Err("no more matches in this direction; :set wrapscan goes around".into());
+        }
+        Ok(found)
     }
 
     /// Returns a match of the last search, in its own direction unless `way` is back.
@@ -169,7 +218,7 @@ impl Search {
     ) {
         if let Some((pattern, (_, buffer, _))) = self.pattern.as_ref().zip(ws.text(view)) {
             let wrapped = super::wrap_note(found.q0.cmp(&from), self.is_forward(way));
-            self.highlighted = Some((view, buffer.version()));
+            self.highlighted = (!is_off(ws, HIGHLIGHT_SETTING)).then_some((view, buffer.version()));
             ws.info(pattern.position(buffer.text(), found) + wrapped);
         }
     }
@@ -207,6 +256,7 @@ impl Search {
                 self.is_backward = way == Way::Back;
                 if !typed.is_empty() {
                     self.history.add(&typed);
+                    self.offset = accepted.as_ref().map_or(self.offset, |it| it.1);
                 }
                 return Outcome::Searched(accepted.is_ok());
             }
@@ -223,14 +273,19 @@ impl Search {
         Outcome::Keep
     }
 
-    fn use_typed(&mut self, ws: &Workspace, typed: &str, way: Way) -> Result<Rc<Pattern>, String> {
+    fn use_typed(
+        &mut self,
+        ws: &Workspace,
+        typed: &str,
+        way: Way,
+    ) -> Result<(Rc<Pattern>, Offset), String> {
         let delimiter = if way == Way::Forward { '/' } else { '?' };
-        match vim::split(typed, delimiter, true) {
-            (query, None | Some("")) => self.use_query(ws, &query, None),
-            _ => Err(format!(
-                "search offsets are not supported; write \\{delimiter} for a {delimiter}"
-            )),
-        }
+        let (query, rest) = vim::split(typed, delimiter, true);
+        let rest = rest.unwrap_or_default();
+        let offset = Offset::parse(rest).ok_or_else(|| {
+            format!("{rest} is not an offset such as e+1; write \\{delimiter} for a {delimiter}")
+        })?;
+        Ok((self.use_query(ws, &query, None)?, offset))
     }
 
     /// Shows the match of what has been typed so far, and returns a note about it.
@@ -241,7 +296,7 @@ impl Search {
         from: u64,
         way: Way,
     ) -> Result<String, String> {
-        let pattern = self.use_typed(ws, &line.entry().text, way)?;
+        let (pattern, _) = self.use_typed(ws, &line.entry().text, way)?;
         let text = ws.text(view).ok_or_else(String::new)?.1.text();
         let found = if text.len() > super::SCAN_COUNT_MAX {
             let ahead = Span::new(from + 1, from + super::SCAN_COUNT_MAX);
@@ -254,6 +309,10 @@ impl Search {
         self.show(ws, view, found);
         Ok(note)
     }
+}
+
+fn is_off(ws: &Workspace, key: &str) -> bool {
+    ws.session.setting(key).and_then(truth) == Some(false)
 }
 
 fn case_in(ws: &Workspace) -> Case {

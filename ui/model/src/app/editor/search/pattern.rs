@@ -75,7 +75,7 @@ impl Pattern {
         })
     }
 
-    pub(super) fn find(&self, text: &Text, range: Span) -> Option<Span> {
+    pub(crate) fn find(&self, text: &Text, range: Span) -> Option<Span> {
         self.all(text, range, 1).pop()
     }
 

@@ -3,6 +3,7 @@
 use std::iter::Peekable;
 use std::str::Chars;
 
+use super::matcher::{END_MARK, START_MARK};
 use super::syntax::{Parsed, PatternError, explain};
 
 /// The treatment of letter case, unless the pattern has `\c` or `\C`.
@@ -139,7 +140,7 @@ impl Translator<'_> {
         let is_at_end = || {
             matches!(
                 self.clone().next(),
-                None | Some(('|' | ')' | 'n' | 'c' | 'C', true))
+                None | Some(('|' | ')' | 'n' | 'c' | 'C' | 'z', true))
             )
         };
         let translated = match c {
@@ -153,7 +154,11 @@ impl Translator<'_> {
             'n' | 't' | 'r' => &format!(r"\{c}"),
             'e' => r"\x1b",
             '{' => &self.counted()?,
-            '%' => self.percent()?,
+            '%' => &self.percent()?,
+            'z' => {
+                self.is_at_start = is_at_start;
+                return self.mark();
+            }
             '_' => &self.with_newline()?,
             'c' | 'C' | 'v' | 'm' | 'M' | 'V' => {
                 self.set_option(c);
@@ -211,13 +216,33 @@ impl Translator<'_> {
         }
     }
 
-    fn percent(&mut self) -> Result<&'static str, PatternError> {
-        match self.chars.next_if(|c| "(^$".contains(*c)) {
-            Some('(') => Ok("(?:"),
-            Some('^') => Ok(r"\A"),
-            Some(_) => Ok(r"\z"),
-            None => Err(self.unsupported('%')),
-        }
+    /// Translates `\zs` or `\ze` to an empty group.
+    fn mark(&mut self) -> Result<(), PatternError> {
+        let name = match self.chars.next_if(|c| "se".contains(*c)) {
+            Some('s') => START_MARK,
+            Some(_) => END_MARK,
+            None => return Err(self.unsupported('z')),
+        };
+        self.out += &format!("(?<{name}{}>)", self.out.len());
+        Ok(())
+    }
+
+    fn percent(&mut self) -> Result<String, PatternError> {
+        let (radix, len) = match self.chars.next_if(|c| "(^$doxuU".contains(*c)) {
+            Some('(') => return Ok("(?:".into()),
+            Some('^') => return Ok(r"\A".into()),
+            Some('$') => return Ok(r"\z".into()),
+            Some('d') => (10, 7),
+            Some('o') => (8, 3),
+            Some('x') => (16, 2),
+            Some('u') => (16, 4),
+            Some(_) => (16, 8),
+            None => return Err(self.unsupported('%')),
+        };
+        let digits = std::iter::from_fn(|| self.chars.next_if(|c| c.is_digit(radix)));
+        let code = u32::from_str_radix(&digits.take(len).collect::<String>(), radix);
+        code.map(|code| format!(r"\x{{{code:x}}}"))
+            .map_err(|_| self.unsupported('%'))
     }
 
     /// Translates what follows `\{`, in which a leading `-` asks for the shortest match.
@@ -243,7 +268,7 @@ impl Translator<'_> {
     fn unsupported(&mut self, c: char) -> PatternError {
         let next = self.chars.next_if(|_| "z%@_".contains(c));
         let cause = match c {
-            'z' | '@' | '&' => r"look-around is not supported; match more, and keep it with \( \)",
+            '@' | '&' => r"look-around is not supported; use \zs or \ze",
             '1'..='9' => "back-references are not supported in a pattern",
             _ => "this part of vim's syntax is not supported",
         };

@@ -44,6 +44,14 @@ fn patterns_and_replacements_have_vims_syntax() {
         ("a\nb", "%norm I<del>", "<del>a\n<del>b"),
         ("a\nb", "%norm A (\"", "a (\"\nb (\""),
         ("abc", "norm 0 x", "ac"),
+        ("aaa", r"s/a\zea/x/g", "xxa"),
+        ("aaaa", r"s/a\zsa/x/g", "axax"),
+        ("é é", r"s/\zeé/x/g", "xé xé"),
+        ("ab cd", r"s/a\zsb\|\<c\zs\(d\)/[&\1]/g", "a[b] c[dd]"),
+        ("a,\nb,\n)", r"%s/,\ze\n)//", "a,\nb\n)"),
+        ("a", "silent! s/z/y/|s/a/b/", "b"),
+        ("a 2\nb 1", "sort /. /", "b 1\na 2"),
+        ("ab", "ce 6", "  ab"),
         ("b\n10\n9\nb", "sort! nu", "10\n9\nb"),
     ] {
         let (mut world, view) = with_file("/t/f", &format!("{text}\n").replace('|', "¦"));
@@ -72,7 +80,10 @@ fn patterns_and_replacements_have_vims_syntax() {
 #[test]
 fn a_mistake_is_named_and_changes_nothing() {
     for (command, complaint) in [
-        (r"s/a\zsb/x/", r"\zs: look-around is not supported"),
+        ("bufdo s/a/b/gc", "one file at a time"),
+        ("argdo d", "is empty"),
+        ("cdo d", "no errors"),
+        (r"s/a\@=b/x/", r"\@=: look-around is not supported"),
         (r"s/\(a\)\1/x/", r"\1: back-references are not supported"),
         (
             r"s/\%Va/x/",
@@ -281,8 +292,9 @@ fn other_lines_are_actions_and_commands() {
 fn an_unknown_command_suggests_the_shell_but_never_reaches_it() {
     for keys in [
         ":git status<CR>",
-        ":bufdo %s/a->b /c /<CR>",
-        ":silent! !rm f<CR>",
+        ":tabdo %s/a->b /c /<CR>",
+        ":silent! rm f<CR>",
+        ":bufdo rm f<CR>",
         ":%|upper<CR>",
         ":>_f<CR>",
         ":<lt>_f<CR>",
@@ -305,4 +317,57 @@ fn an_unknown_command_suggests_the_shell_but_never_reaches_it() {
         assert!(world.ran.is_empty() && world.piped.is_empty(), "{keys}");
         assert_eq!(world.text_in(view), "a\n", "{keys}");
     }
+}
+
+#[test]
+fn a_search_can_narrow_its_match_and_move_off_it() {
+    check(&[
+        ("|ab ab ab\n", r"/a\zsb<CR>nN", "a|b ab ab\n"),
+        ("|ab ab ab\n", "/ab/e<CR>n", "ab a|b ab\n"),
+        ("|ab ab ab\n", "/ab/e<CR>2nN", "ab a|b ab\n"),
+        ("|x. ab ab\n", "/ab/s-1<CR>n", "x. ab| ab\n"),
+        ("|x\na\ny\na\nz\n", "/a/+<CR>n", "x\na\ny\na\n|z\n"),
+        ("|x\ny\na\n", "d/a/-1<CR>", "|a\n"),
+        ("|ab ab\n", "/ab/e<CR>*", "ab |ab\n"),
+        ("|ab a/z\n", "d/a/z<CR>", "|ab a/z\n"),
+        ("a |b\n", ":set nows<CR>/a<CR>", "a |b\n"),
+        ("|a b a b\n", "/b<CR>:keepp s/a/x/<CR>n", "x |b a b\n"),
+        ("|é=b\r\n", r":s/\(.\)=\zs\(.\)\ze$/\2\1/<CR>", "|é=bé\r\n"),
+    ]);
+}
+
+#[test]
+fn options_are_switched_and_shown() {
+    for (words, query, answer) in [
+        ("rnu nu", "rnu", "rnu"),
+        ("nonu nornu", "nu", "nonu"),
+        ("wrap!", "wrap", "nowrap"),
+        ("noscs", "ic", "noic"),
+        ("invhls mouse=a", "hls", "nohls"),
+        ("ts=8 sw=2 et", "sw", "sw=2"),
+        ("noet sw=2", "et", "noet"),
+        ("cc=80,100", "cc", "cc=80 100"),
+    ] {
+        let (mut world, _) = with_file("/t/f", "|a\n");
+        world.vim(0, &format!(":set {words}<CR>:set {query}?<CR>"));
+        assert_eq!(world.status(0), answer, "{words}");
+    }
+}
+
+#[test]
+fn a_command_runs_in_each_argument_or_open_file() {
+    let (mut world, _) = with_file("/t/f", "|a\n");
+    world.disk.insert("/t/g".into(), "b\n".into());
+    world.disk.insert("/t/h".into(), "a\n".into());
+    let saved = |world: &World| {
+        ["/t/f", "/t/g", "/t/h"]
+            .map(|it| world.disk[it].clone())
+            .concat()
+    };
+    world.vim(0, ":args g h<CR>:n<CR>:n<CR>");
+    assert_eq!(world.focused_name(0), "/t/h");
+    world.vim(0, ":argdo %s/a/x/ | update<CR>");
+    assert_eq!(saved(&world), "a\nb\nx\n");
+    world.vim(0, ":sp<CR>:bufdo normal A;<CR>:wa<CR>");
+    assert_eq!(saved(&world), "a;\nb;\nx;\n");
 }

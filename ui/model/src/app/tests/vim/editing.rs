@@ -342,3 +342,25 @@ fn equals_changes_only_the_indentation_of_its_lines() {
         check_in(name, &[(before, "=G", after)]);
     }
 }
+
+#[test]
+fn changes_are_revisited_and_a_line_is_restored() {
+    check(&[
+        ("|ab\ncd\n", "xA!<Esc>jU", "|ab\ncd\n"),
+        ("|ab\ncd\n", "xxUu", "|\ncd\n"),
+        ("|\n", "iab<Esc>U", "|\n"),
+        ("|ab\ncd\n", "xddU", "|cd\n"),
+        ("|ab\n", "A<CR>c<Esc>U", "ab\n|c\n"),
+        ("|ab\ncd\nef\n", "xjA!<Esc>jx9g;g,", "b\ncd|!\ne\n"),
+    ]);
+}
+
+#[test]
+fn a_chosen_completion_stays_whichever_key_follows() {
+    check(&[
+        ("|foobar\n", "ofoo<C-n>s<Esc>", "foobar\nfoobar|s\n"),
+        ("|foobar\n", "ofoo<C-n><C-c>", "foobar\nfooba|r\n"),
+        ("|foobar\n", "ofoo<C-n><BS><Esc>", "foobar\nfoob|a\n"),
+        ("|foobar\n", "ofoo<C-n><C-o>0<Esc>", "foobar\n|foobar\n"),
+    ]);
+}

@@ -25,7 +25,7 @@ fn mappings_apply_once_and_fall_back_to_the_keys_that_they_start_with() {
         ("a|bc\n", "dL", "|a\n"),
         ("|a\n", "V>><Esc>u", "|\ta\n"),
         ("|\n", "ijJjjk.", "jJjJ|jj\n"),
-        ("|abc\n", "oa<C-n>j <Esc>", "abc\naj| \n"),
+        ("|abc\n", "oa<C-n>j <Esc>", "abc\nabcj| \n"),
         ("|a\nb\n", "<C-e>x", "a\n|\n"),
         ("|a\nb\n", "fj:normal! j<CR>", "a\n|b\n"),
     ] {
@@ -118,4 +118,23 @@ fn each_key_for_a_tool_is_in_the_table_once_and_runs_a_declared_command() {
             "{name}"
         );
     }
+}
+
+#[test]
+fn the_leader_can_be_changed_and_mappings_keep_to_their_mode() {
+    let (mut world, view) = with_file("/t/f", "|a\nb\nc\n");
+    let keys = include_str!("../../../../../../tests/data/vim/keys-2.toml");
+    world.event(0, Event::Keys(keys.into()));
+    assert_eq!(world.uis[0].app.router.first_problem(), None);
+    let mut alt_j = notation::parse("<A-j>")[0];
+    alt_j.may_follow_escape = true;
+    world.input(0, alt_j.into());
+    world.vim(0, "A!");
+    world.input(0, alt_j.into());
+    world.vim(0, ",D,h");
+    assert_eq!(world.text_in(view), "b\na!\n");
+    let help = world.uis[0].app.ws.focus.unwrap();
+    let before = world.shown(0, help);
+    world.vim(0, "j");
+    assert!(help != view && world.shown(0, help) != before);
 }

@@ -8,6 +8,7 @@ use serde::Deserialize;
 use super::*;
 
 const AGREED: &str = include_str!("../../../../../../tests/data/vim/agreed.jsonl");
+const FURTHER: &str = include_str!("../../../../../../tests/data/vim/agreed-2.jsonl");
 const RECORDED: &str = include_str!("../../../../../../tests/data/vim/recorded.jsonl");
 
 #[derive(Deserialize)]
@@ -23,8 +24,16 @@ struct Vector {
 /// The vectors that record a fault of vim's: `g~0` in the first column changes the whole line.
 const FAULTY: [&str; 1] = ["operator-696"];
 
-/// Returns the text and the cursor after a vector's keys, in a file with this line ending.
-fn run(world: &mut World, vector: &Vector, ending: &str) -> (String, [u64; 2]) {
+/// The vectors that apex refuses, with a part of its message.
+const REFUSED: [(&str, &str); 4] = [
+    ("pattern-3", "look-around is not supported"),
+    ("pattern-6", "syntax is not supported"),
+    ("pattern-26", "back-references are not supported"),
+    ("block-337", "zp is not supported"),
+];
+
+/// Returns the text, the cursor and the message after a vector's keys, with this line ending.
+fn run(world: &mut World, vector: &Vector, ending: &str) -> (String, [u64; 2], String) {
     let app = &mut world.uis[0].app;
     (app.router.vim, app.router.overlays.search) = Default::default();
     let node = app.ws.node_mut();
@@ -39,12 +48,19 @@ fn run(world: &mut World, vector: &Vector, ending: &str) -> (String, [u64; 2]) {
     let start = app.ws.text(view).unwrap().1.text().line_start(line);
     app.ws.set_dot(view, Span::at(start + column));
     app.ws.set_focus(view);
-    for key in notation::parse(&vector.keys)
-        .into_iter()
-        .chain(notation::parse("<Esc>"))
-    {
-        app.update(world.now, Event::Input(key.into()));
+    app.update(world.now, Event::Due);
+    for key in notation::parse(&vector.keys) {
+        world.uis[0].app.update(world.now, Event::Input(key.into()));
+        if vector.id.starts_with("filter") {
+            world.run();
+        }
     }
+    let app = &mut world.uis[0].app;
+    let message = app.ws.message.text.clone();
+    app.update(
+        world.now,
+        Event::Input(notation::of_character('\x1b').into()),
+    );
     let (text, q) = (
         app.ws.text(view).unwrap().1.text(),
         app.router.vim.cursor(&app.ws).unwrap(),
@@ -52,6 +68,7 @@ fn run(world: &mut World, vector: &Vector, ending: &str) -> (String, [u64; 2]) {
     let result = (
         text.to_string(),
         [text.line_of(q), q - text.line_start(text.line_of(q))],
+        message,
     );
     app.ws.node_mut().close_window(window).unwrap();
     world.run();
@@ -65,7 +82,12 @@ fn check(vectors: &str, ending: &str, step: usize) {
     }
     for line in vectors.lines().step_by(step) {
         let it: Vector = serde_json::from_str(line).unwrap();
-        let (text, cursor) = run(&mut world, &it, ending);
+        let (text, cursor, message) = run(&mut world, &it, ending);
+        if let Some((id, cause)) = REFUSED.iter().find(|(id, _)| *id == it.id) {
+            assert_eq!(text, it.text.replace('\n', ending), "{id}");
+            assert!(message.contains(cause), "{id}: {message}");
+            continue;
+        }
         let is_same = text == it.result.replace('\n', ending)
             && it.result_cursor.is_none_or(|it| it == cursor);
         if is_same == FAULTY.contains(&it.id.as_str()) {
@@ -87,6 +109,13 @@ fn check(vectors: &str, ending: &str, step: usize) {
 fn the_results_on_which_vim_and_neovim_agree_are_reproduced() {
     assert_eq!(AGREED.lines().count(), 1609);
     check(AGREED, "\n", 1);
+}
+
+#[test]
+fn further_results_are_reproduced_or_their_commands_refused() {
+    assert_eq!(FURTHER.lines().count(), 118);
+    check(FURTHER, "\n", 1);
+    check(FURTHER, "\r\n", 1);
 }
 
 #[test]

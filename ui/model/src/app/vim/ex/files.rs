@@ -59,7 +59,7 @@ fn own_name<'a>(scene: &Scene<'_>, mut rest: &'a str) -> Result<(String, &'a str
 }
 
 /// Returns the absolute path that an argument names.
-fn file(scene: &Scene<'_>, argument: &str) -> Result<String> {
+pub(super) fn file(scene: &Scene<'_>, argument: &str) -> Result<String> {
     let name = match argument.strip_prefix('%') {
         Some(rest) => own_name(scene, rest).map(|(name, rest)| name + rest)?,
         None => name::unquote(argument).replace(r"\ ", " "),
@@ -115,6 +115,17 @@ fn shell(scene: &Scene<'_>, sign: &str, line: &str) -> Result<Step> {
     })
 }
 
+/// Returns the step that runs a shell command, and keeps its output for the next one.
+pub(super) fn capture(scene: &Scene<'_>, line: &str) -> Result<Step> {
+    let shell = if line.contains("**") {
+        "bash -O globstar"
+    } else {
+        "sh"
+    };
+    let line = format!("{shell} -c {}", name::quote(&shell_line(scene, line)?));
+    Ok(Command::from(Verb::Capture(line)).into())
+}
+
 fn read_lines(scene: &Scene<'_>, source: String) -> Step {
     Step::Run(Invocation::ReadLines {
         view: scene.view,
@@ -162,15 +173,22 @@ pub(super) fn read(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         ],
     };
     let at = cx.text().line_start(above).max(cx.text().content_start());
-    let cursor = scene.ws.anchor(scene.view, scene.cursor()?, Gravity::Right);
-    scene.memory.before_read = cursor.map(|it| (scene.view, it));
+    keep_cursor(scene)?;
     scene.go(Span::at(at).into());
     play(steps)
+}
+
+/// Has the cursor return when the steps end, unless one of them is a command of vim keys.
+fn keep_cursor(scene: &mut Scene<'_>) -> Result {
+    let cursor = scene.ws.anchor(scene.view, scene.cursor()?, Gravity::Right);
+    scene.memory.before_read = cursor.map(|it| (scene.view, it));
+    Ok(())
 }
 
 fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Step> {
     if let Some(line) = call.argument.strip_prefix('!') {
         call.or_whole(&scene.cx()?);
+        keep_cursor(scene)?;
         select(scene, call)?;
         return shell(scene, ">", line);
     }

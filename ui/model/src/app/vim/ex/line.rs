@@ -1,4 +1,4 @@
-//! The syntax of a command line: `[range] name[!] [argument]`.
+//! The syntax of a command line: `[modifiers] [range] name[!] [argument]`.
 
 use crate::app::editor::search::vim::split;
 use crate::app::failure::Result;
@@ -6,12 +6,21 @@ use crate::input::vim::command::Way;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Line<'a> {
+    pub(super) modifiers: Modifiers,
     pub(super) range: Vec<Address>,
     pub(super) name: &'a str,
     /// Everything after the name.
     pub(super) rest: &'a str,
     /// The name and the rest.
     pub(super) command: &'a str,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Modifiers {
+    pub(super) is_silent: bool,
+    /// Whether finding nothing to act on is a success.
+    pub(super) may_miss: bool,
+    pub(super) keeps_pattern: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -33,6 +42,20 @@ pub(super) enum Base {
 
 impl<'a> Line<'a> {
     pub(super) fn parse(text: &'a str) -> Result<Self> {
+        let mut modifiers = Modifiers::default();
+        let mut line = Self::unmodified(text)?;
+        while line.range.is_empty()
+            && is_among(line.name, "sil[ent] keepp[atterns] keepj[umps] noa[utocmd]")
+        {
+            modifiers.is_silent |= line.name.starts_with("sil");
+            modifiers.may_miss |= line.rest.starts_with('!');
+            modifiers.keeps_pattern |= line.name.starts_with("keepp");
+            line = Self::unmodified(line.rest.strip_prefix('!').unwrap_or(line.rest))?;
+        }
+        Ok(Self { modifiers, ..line })
+    }
+
+    fn unmodified(text: &'a str) -> Result<Self> {
         let (range, command) = range(text.trim_start_matches([' ', '\t', ':']))?;
         let command = command.trim_start();
         let len = match command.chars().next() {
@@ -43,12 +66,22 @@ impl<'a> Line<'a> {
         };
         let (name, rest) = command.split_at(len);
         Ok(Self {
+            modifiers: Modifiers::default(),
             range,
             name,
             rest,
             command,
         })
     }
+}
+
+/// Returns whether a name is one of several, each with a `[` after its shortest form.
+pub(super) fn is_among(name: &str, names: &str) -> bool {
+    names.split(' ').any(|full| {
+        let (short, rest) = full.split_once('[').unwrap_or((full, ""));
+        name.strip_prefix(short)
+            .is_some_and(|typed| rest.starts_with(typed))
+    })
 }
 
 /// Reads the addresses at the start of a text, and returns the rest.
@@ -60,6 +93,9 @@ pub(super) fn range(mut text: &str) -> Result<(Vec<Address>, &str)> {
     };
     if let Some(rest) = text.strip_prefix('%') {
         return Ok((vec![plain(Base::Number(1)), plain(Base::Last)], rest));
+    }
+    if let Some(rest) = text.strip_prefix('*') {
+        return Ok((vec![plain(Base::Mark('<')), plain(Base::Mark('>'))], rest));
     }
     let mut all = Vec::new();
     loop {

@@ -2,15 +2,15 @@
 
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
-use apex_core::editing::vi::operator::{self, Put, Side};
+use apex_core::editing::vi::operator::{self, Put, Regions, Side};
+use apex_core::editing::vi::region::Region;
 use apex_core::editing::{Context, Plan, Selections};
 use apex_core::text::Span;
-use apex_core::text::edit::Splice;
 
 use super::call::{self, Call};
 use super::line;
 use crate::app::failure::{Failure, Result};
-use crate::app::vim::registers::{self, UNNAMED};
+use crate::app::vim::registers::{self, Cause, UNNAMED};
 use crate::app::vim::scene::{Next, Scene};
 use crate::app::vim::{marks, operate};
 use crate::input::vim::command::Way;
@@ -51,6 +51,29 @@ pub(super) fn delete(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next>
     let regions = call.regions(&cx);
     let plan = single(operator::delete(&cx, &regions));
     operate::remove(scene, &regions, plan, register).map(|()| Next::Nothing)
+}
+
+/// Deletes lines in one edit, but fills the registers as if they were deleted one by one.
+pub(super) fn delete_each(
+    scene: &mut Scene<'_>,
+    call: &mut Call<'_>,
+    register: Option<char>,
+) -> Result<Next> {
+    let cx = scene.cx()?;
+    let last = call.lines.iter().cloned().flatten().rev().take(9);
+    let copy = |line| {
+        operator::copy(
+            &cx,
+            &Regions::new(vec![Region::of_lines(&cx, line..=line)], 0),
+        )
+    };
+    let clips: Vec<Clip> = last.map(copy).collect();
+    call.argument = "_";
+    delete(scene, call)?;
+    for clip in clips.into_iter().rev() {
+        scene.store(register, clip, Cause::Delete);
+    }
+    Ok(Next::Nothing)
 }
 
 pub(super) fn yank(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
@@ -175,6 +198,7 @@ pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         return stay(scene, first);
     }
     let plan = operator::join(&cx, &call.regions(&cx), !call.is_forced).ok_or(Failure::Evident)?;
+    scene.pass_joined((first, last));
     scene.edit(plan)?;
     stay(scene, first)
 }
@@ -189,48 +213,26 @@ pub(super) fn shift(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Res
     stay(scene, call.ends().1)
 }
 
-/// Sorts by the characters' codes. The flags ignore case, use the first number, and drop repeats.
-pub(super) fn sort(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let cx = scene.cx()?;
-    let flags = call.argument;
-    if flags.contains(|c| !"inu ".contains(c)) {
-        return Err(format!("sort {flags}: only the flags i, n and u are supported").into());
-    }
-    call.or_whole(&cx);
-    let text = cx.text();
-    let (first, last) = call.ends();
-    let at = call.content(&cx);
-    let mut all: Vec<String> = (first..=last)
-        .map(|it| text.slice(lines::content(text, it)))
-        .collect();
-    let folded = |line: &String| {
-        if flags.contains('i') {
-            line.to_lowercase()
-        } else {
-            line.clone()
-        }
-    };
-    match flags.contains('n') {
-        true => all.sort_by_cached_key(|line| first_number(line)),
-        false => all.sort_by_cached_key(folded),
-    }
-    if call.is_forced {
-        all.reverse();
-    }
-    all.dedup_by(|a, b| flags.contains('u') && folded(a) == folded(b));
-    let sorted = all.join(text.line_ending_at(at.q0).map_or("\n", |it| it.as_str()));
-    // With one splice, marks keep their line numbers, as in vim.
-    let splices = (sorted != text.slice(at)).then(|| Splice::new(at, sorted));
-    scene.edit(Plan::new(Vec::from_iter(splices), Span::at(at.q0).into()))?;
-    stay(scene, first)
+pub(super) fn mark(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let name = call.argument.parse().ok().filter(char::is_ascii_alphabetic);
+    let q = lines::first_non_blank(&scene.cx()?, call.ends().1);
+    scene.mark([name.ok_or("name the mark with one letter")?], [q]);
+    Ok(Next::Nothing)
 }
 
-fn first_number(line: &str) -> Option<i128> {
-    let start = line.find(|c: char| c.is_ascii_digit())?;
-    let number = i128::from(line::number(&line[start..]).0?);
-    Some(if line[..start].ends_with('-') {
-        -number
-    } else {
-        number
-    })
+pub(super) fn unmark(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let names = match call.argument {
+        "" if call.is_forced => "a-z",
+        "" => return Err("name the marks to delete, as in a b or a-z".into()),
+        names => names,
+    };
+    let names: Vec<char> = names.chars().collect();
+    let ranges = names
+        .windows(3)
+        .filter(|it| it[1] == '-')
+        .flat_map(|it| it[0]..it[2]);
+    for name in ranges.chain(names.iter().copied()) {
+        scene.memory.marks.remove(scene.ws, scene.view, name);
+    }
+    Ok(Next::Nothing)
 }

@@ -7,88 +7,168 @@ use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::vi::lines;
 use apex_core::exec::Invocation;
+use apex_core::model::records::{ENCODING, EOL};
+use apex_core::model::switch::truth;
 use apex_core::text::name::one_line;
 
 use super::call::{Call, apex, play};
+use super::files::ex;
 use crate::app::commands::settings;
-use crate::app::failure::Result;
+use crate::app::failure::{Failure, Result};
 use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene};
 
-/// vim's switches: their names, apex's setting, and its values for on and off.
-const SWITCHES: [(&str, &str, [&str; 2]); 8] = [
-    ("number nu", "line-numbers", ["on", "off"]),
-    ("relativenumber rnu", "line-numbers", ["relative", "on"]),
-    ("wrap", "wrap", ["words", "off"]),
-    ("list", "whitespace", ["on", "off"]),
-    ("ignorecase ic", "vim.ignore-case", ["on", "off"]),
-    ("smartcase scs", "vim.ignore-case", ["smart", "on"]),
-    ("autoindent ai", "indent", ["on", "off"]),
-    ("title", "title", ["on", "off"]),
+/// vim's switches: their names, apex's setting, the values that count as on, and the one for off.
+/// Switching on sets the first of those values.
+#[rustfmt::skip]
+const SWITCHES: &[(&str, &str, &[&str], &str)] = &[
+    ("number nu", "line-numbers", &["on", "relative"], "off"),
+    ("relativenumber rnu", "line-numbers", &["relative"], "on"),
+    ("wrap", "wrap", &["words", "characters", "on"], "off"),
+    ("linebreak lbr", "wrap", &["words", "on", "off"], "characters"),
+    ("breakindent bri", "wrap-indent", &["on"], "off"),
+    ("list", "whitespace", &["on"], "off"),
+    ("ignorecase ic", "vim.ignore-case", &["on", "smart"], "off"),
+    ("smartcase scs", "vim.ignore-case", &["smart"], "on"),
+    ("hlsearch hls", "vim.highlight-search", &["on"], "off"),
+    ("wrapscan ws", "vim.wrap-search", &["on"], "off"),
+    ("autoindent ai smartindent si cindent cin", "indent", &["on"], "off"),
+    ("title", "title", &["on"], "off"),
 ];
-/// The switches that describe what apex does anyway.
-const ALWAYS_ON: [&str; 7] = [
-    "hlsearch",
-    "hls",
-    "incsearch",
-    "is",
-    "hidden",
-    "paste",
-    "nopaste",
+/// The options whose value is that of a setting.
+const VALUES: &[(&str, &str)] = &[
+    ("textwidth tw", "reflow.width"),
+    ("scrolloff so", "scroll-margin"),
+    ("colorcolumn cc", "rulers"),
+    ("makeprg mp", "build.command"),
 ];
+/// The options whose value is the argument of a command.
+const COMMANDS: &[(&str, &str)] = &[
+    ("tabstop ts", "Tab"),
+    (SHIFT_WIDTH, "Indent"),
+    ("filetype ft syntax syn", "Language"),
+    ("fileencoding fenc", "Encoding"),
+    ("background bg", "Theme"),
+];
+const SHIFT_WIDTH: &str = "shiftwidth sw softtabstop sts";
+const EXPAND_TAB: &str = "expandtab et";
+/// The words that describe what apex does anyway.
+const ALWAYS: &str = "incsearch is hidden hid paste nopaste nocompatible nocp ruler ru showcmd sc \
+    showmode smd showmatch sm wildmenu wmnu autoread ar smarttab sta splitbelow sb splitright spr \
+    termguicolors tgc undofile udf noswapfile noswf nobackup nobk nowritebackup nowb noerrorbells \
+    noeb nospell magic nojoinspaces nojs startofline sol mouse=a encoding=utf-8 enc=utf-8 \
+    laststatus=2 ls=2 backspace=indent,eol,start bs=2";
 /// The characters of a register or a line that are listed.
 const LISTED_COUNT_MAX: usize = 200;
 
 pub(super) fn set(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let mut steps = Vec::new();
-    for word in call.argument.split_whitespace() {
-        steps.extend(set_one(scene, word)?);
-    }
-    Ok(Next::Play(if call.argument.is_empty() {
-        vec![apex("Settings")]
-    } else {
-        steps
-    }))
-}
-
-fn set_one(scene: &mut Scene<'_>, word: &str) -> Result<Option<Step>> {
-    let switch = |name: &str| {
-        SWITCHES
-            .iter()
-            .find(|it| it.0.split(' ').any(|known| known == name))
-    };
-    let (key, value) = match word.split_once('=') {
-        Some(("tabstop" | "ts", width)) => return Ok(Some(apex(format!("Tab {width}")))),
-        Some(("textwidth" | "tw", width)) => ("reflow.width", width),
-        Some(("shiftwidth" | "sw" | "softtabstop" | "sts", width)) => {
-            return Ok(Some(apex(format!("Indent {width}"))));
-        }
-        Some(("filetype" | "ft", name)) => return Ok(Some(apex(format!("Language {name}")))),
-        Some(("fileformat" | "ff", "unix")) => return Ok(Some(apex("Eol lf"))),
-        Some(("fileformat" | "ff", "dos")) => return Ok(Some(apex("Eol crlf"))),
-        Some(("scrolloff" | "so", rows)) => ("scroll-margin", rows),
-        Some(("clipboard" | "cb", value)) => {
-            ("vim.clipboard", if value.is_empty() { "off" } else { "on" })
-        }
-        Some((key, value)) if SETTINGS.iter().any(|it| it.key == key) => (key, value),
-        None if matches!(word, "noexpandtab" | "noet") => return Ok(Some(apex("Indent tabs"))),
-        None if matches!(word, "expandtab" | "et") => return Ok(expand_tabs(scene)),
-        None if ALWAYS_ON.contains(&word) => return Ok(None),
-        _ => match (switch(word), word.strip_prefix("no").and_then(switch)) {
-            (Some((_, key, [on, _])), _) => (*key, *on),
-            (_, Some((_, key, [_, off]))) => (*key, *off),
-            _ => return Err(format!("{word} is not a supported option; see Help vim").into()),
+    let mut words: Vec<_> = call.argument.split_whitespace().collect();
+    // A width would switch to spaces again.
+    words.sort_by_key(|it| matches!(*it, "noexpandtab" | "noet"));
+    match words[..] {
+        [] => play([apex("Settings")]),
+        [word] if lists(ALWAYS, word) => Ok(Next::Nothing),
+        [word] => match word.split_once('=') {
+            Some((name, value)) => assign(scene, name, value),
+            None => switch(scene, word),
         },
-    };
-    settings::set(scene.ws, key, value)?;
-    Ok(None)
+        // Each word must see the result of the one before.
+        _ => Ok(Next::Play(
+            words.iter().map(|it| ex(&format!("set {it}"))).collect(),
+        )),
+    }
 }
 
-/// Returns the step that indents by as many spaces as a tab is wide, unless the file has spaces.
-fn expand_tabs(scene: &Scene<'_>) -> Option<Step> {
-    let settings = BufferSettings::new(scene.ws.state(), scene.ws.buffer(scene.view)?);
-    let has_tabs = indent::unit(&settings) == Indent::Tab;
-    has_tabs.then(|| apex(format!("Indent {}", indent::tab_stop(&settings))))
+fn lists(names: &str, name: &str) -> bool {
+    names.split(' ').any(|it| it == name)
+}
+
+fn unsupported(name: &str) -> Failure {
+    format!("{name} is not a supported option; see Help vim").into()
+}
+
+fn setting_for(name: &str) -> Result<&str> {
+    let own = SETTINGS.iter().any(|it| it.key == name).then_some(name);
+    let key = VALUES.iter().find(|it| lists(it.0, name)).map(|it| it.1);
+    key.or(own).ok_or_else(|| unsupported(name))
+}
+
+fn assign(scene: &mut Scene<'_>, name: &str, value: &str) -> Result<Next> {
+    if let Some((_, command)) = COMMANDS.iter().find(|it| lists(it.0, name)) {
+        return play([apex(format!("{command} {value}"))]);
+    }
+    match (name, value) {
+        ("fileformat" | "ff", "unix") => return play([apex("Eol lf")]),
+        ("fileformat" | "ff", "dos") => return play([apex("Eol crlf")]),
+        ("clipboard" | "cb", "") => settings::set(scene.ws, "vim.clipboard", "off")?,
+        ("clipboard" | "cb" | "clipboard+" | "clipboard^", _) => {
+            settings::set(scene.ws, "vim.clipboard", "on")?;
+        }
+        ("textwidth" | "tw" | "colorcolumn" | "cc", "0") => {
+            settings::set(scene.ws, setting_for(name)?, "")?;
+        }
+        ("colorcolumn" | "cc", _) => settings::set(scene.ws, "rulers", &value.replace(',', " "))?,
+        _ => settings::set(scene.ws, setting_for(name)?, value)?,
+    }
+    Ok(Next::Nothing)
+}
+
+/// Carries out `name`, `noname`, `invname`, `name!` or `name?`.
+fn switch(scene: &mut Scene<'_>, word: &str) -> Result<Next> {
+    let bare = word.trim_end_matches(['!', '?']);
+    let name = bare
+        .strip_prefix("no")
+        .or(bare.strip_prefix("inv"))
+        .unwrap_or(bare);
+    let buffer = scene.ws.buffer(scene.view).ok_or(Failure::Evident)?;
+    let own = BufferSettings::new(scene.ws.state(), buffer);
+    let row = SWITCHES.iter().find(|it| lists(it.0, name));
+    let was_on = match row {
+        Some((_, key, on, _)) => {
+            let value = value_of(scene, &own, key);
+            on.contains(&truth(value).map_or(value, |it| if it { "on" } else { "off" }))
+        }
+        None if lists(EXPAND_TAB, name) => indent::unit(&own) != Indent::Tab,
+        None => {
+            let value = describe(scene, &own, bare)?;
+            scene.ws.info(format!("{bare}={value}"));
+            return Ok(Next::Nothing);
+        }
+    };
+    let is_change =
+        word.ends_with('!') || word.starts_with("inv") || word.starts_with("no") == was_on;
+    match row {
+        _ if word.ends_with('?') => scene
+            .ws
+            .info(format!("{}{name}", if was_on { "" } else { "no" })),
+        _ if !is_change => {}
+        Some((_, key, on, off)) => settings::set(scene.ws, key, if was_on { off } else { on[0] })?,
+        None if was_on => return play([apex("Indent tabs")]),
+        None => return play([apex(format!("Indent {}", indent::tab_stop(&own)))]),
+    }
+    Ok(Next::Nothing)
+}
+
+fn value_of<'a>(scene: &Scene<'_>, own: &BufferSettings<'a>, key: &str) -> &'a str {
+    let setting = SETTINGS.iter().find(|it| it.key == key);
+    own.get(key)
+        .or(setting.map(|it| it.default_in(scene.ws.session.is_acme())))
+        .unwrap_or_default()
+}
+
+/// Returns the value of an option that is not a switch.
+fn describe(scene: &Scene<'_>, own: &BufferSettings<'_>, name: &str) -> Result<String> {
+    Ok(match (name, indent::unit(own)) {
+        (_, Indent::Spaces(width)) if lists(SHIFT_WIDTH, name) => width.to_string(),
+        _ if lists(SHIFT_WIDTH, name) || lists("tabstop ts", name) => {
+            indent::tab_stop(own).to_string()
+        }
+        ("filetype" | "ft", _) => own.language().unwrap_or_default().into(),
+        ("fileformat" | "ff", _) if EOL.get(own.buffer()) == Some("crlf") => "dos".into(),
+        ("fileformat" | "ff", _) => "unix".into(),
+        ("fileencoding" | "fenc", _) => ENCODING.get(own.buffer()).unwrap_or("utf-8").into(),
+        _ => value_of(scene, own, setting_for(name)?).into(),
+    })
 }
 
 pub(super) fn list_registers(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
@@ -111,10 +191,10 @@ pub(super) fn list_marks(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next
     for name in marks.names(scene.ws, scene.view) {
         let place = match marks.elsewhere(scene.ws, scene.view, name) {
             Some((path, q)) => format!("{path}:#{q}"),
-            None => format!(
-                "{own}:{}",
-                lines::number(cx.text(), marks.get(scene.ws, scene.view, name)?) + 1
-            ),
+            None => match marks.get(scene.ws, scene.view, name) {
+                Ok(q) => format!("{own}:{}", lines::number(cx.text(), q) + 1),
+                Err(_) => continue,
+            },
         };
         writeln!(text, "{name}  {place}").ok();
     }

@@ -24,6 +24,11 @@ pub(super) fn has_count(argument: &str) -> bool {
     argument[delimited_len(argument)..].contains(|c: char| c.is_ascii_digit())
 }
 
+pub(super) fn asks(argument: &str) -> bool {
+    let flags = argument[delimited_len(argument)..].split('|').next();
+    flags.is_some_and(|it| it.contains('c'))
+}
+
 /// Returns the pattern, the replacement and the rest, or `None` if there is no delimiter.
 fn read(argument: &str) -> Option<(String, String, &str)> {
     let mut chars = argument.chars();
