@@ -94,3 +94,12 @@ impl Presence {
         if is_shown { self } else { Self::Hidden }
     }
 }
+
+/// Returns how far a key moves in a list, whatever it is bound to elsewhere.
+pub(super) const fn list_motion(input: &Input) -> Option<isize> {
+    match input {
+        Input::Key(key) if key.is_ctrl('n') => Some(1),
+        Input::Key(key) if key.is_ctrl('p') || key.is_back_tab() => Some(-1),
+        _ => None,
+    }
+}

@@ -20,7 +20,7 @@ use apex_core::replica::viewer::READ_ONLY;
 
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
-use super::{Context, Overlay, Presence, Response};
+use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::commands::settings;
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::bindings::Bindings;
@@ -592,15 +592,6 @@ pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
         Kind::Windows => Some(UiCommand::Windows),
         Kind::Themes => Some(UiCommand::Theme(String::new())),
         Kind::Sessions => Some(UiCommand::Sessions(String::new())),
-        _ => None,
-    }
-}
-
-/// Returns how far a key moves in a list, whatever it is bound to elsewhere.
-pub(crate) const fn list_motion(input: &Input) -> Option<isize> {
-    match input {
-        Input::Key(key) if key.is_ctrl('n') => Some(1),
-        Input::Key(key) if key.is_ctrl('p') || key.is_back_tab() => Some(-1),
         _ => None,
     }
 }
