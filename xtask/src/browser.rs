@@ -12,7 +12,7 @@ pub(crate) fn set_up() -> Result<(), ProcessError> {
     if env::var_os("APEX_CHROMIUM").is_none() {
         toolchain::require("chromium")?;
     }
-    toolchain::require("openssl tmux")
+    toolchain::require("openssl tmux /usr/sbin/nginx")
 }
 
 /// Runs the tests whose names match a pattern, with the programs and the page in these directories.

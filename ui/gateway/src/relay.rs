@@ -9,10 +9,10 @@ use std::process::Stdio;
 use std::rc::Rc;
 
 use futures_util::{Sink, SinkExt as _, Stream, StreamExt as _};
-use hyper::upgrade::{OnUpgrade, Upgraded};
-use hyper_util::rt::TokioIo;
 use serde_json::{Map, Value};
-use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::io::{
+    AsyncBufReadExt as _, AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, BufReader,
+};
 use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command};
 use tokio::time::{Instant, interval_at, timeout};
 use tokio_tungstenite::WebSocketStream;
@@ -31,11 +31,15 @@ const READ_LEN: usize = 16 << 10;
 /// The longest reason that fits in a close frame.
 const REASON_LEN_MAX: usize = 123;
 
-type WebSocket = WebSocketStream<TokioIo<Upgraded>>;
+type WebSocket = WebSocketStream<Box<dyn Transport>>;
+
+/// A plain or encrypted connection. With one type for both, hyper is compiled only once.
+pub(crate) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
 
 /// An accepted request for a WebSocket.
 pub(crate) struct Upgrade {
-    pub(crate) connection: OnUpgrade,
     pub(crate) cookies: Vec<String>,
     /// Whether to start the daemon if it is not running.
     pub(crate) may_start: bool,
@@ -43,15 +47,17 @@ pub(crate) struct Upgrade {
 
 /// Checks the page's key, and then starts a task that relays its bytes. A refusal is a close code,
 /// because a page cannot see the HTTP status of a failed handshake.
-pub(crate) async fn open(upgrade: Upgrade, gateway: Rc<Gateway>) {
-    let Ok(connection) = upgrade.connection.await else {
-        return;
-    };
+pub(crate) async fn open(
+    stream: Box<dyn Transport>,
+    already_read: Vec<u8>,
+    upgrade: Upgrade,
+    gateway: Rc<Gateway>,
+) {
     let config = WebSocketConfig::default()
         .max_frame_size(Some(MESSAGE_LEN_MAX))
         .max_message_size(Some(MESSAGE_LEN_MAX));
-    let connection = TokioIo::new(connection);
-    let mut socket = WebSocket::from_raw_socket(connection, Role::Server, Some(config)).await;
+    let mut socket =
+        WebSocket::from_partially_read(stream, already_read, Role::Server, Some(config)).await;
     match authenticate(&mut socket, &upgrade.cookies, &gateway).await {
         Ok(admission) => {
             tokio::task::spawn_local(relay(socket, admission, upgrade.may_start, gateway));

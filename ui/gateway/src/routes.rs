@@ -89,7 +89,7 @@ async fn route(
     }
     match (request.method(), path) {
         (&Method::POST, "/login") => log_in(request, peer, &origin.unwrap_or(own), gateway).await,
-        (&Method::GET, "/ws") => accept_websocket(request, upgrade),
+        (&Method::GET, "/ws") => accept_websocket(&request, upgrade),
         (&Method::GET | &Method::HEAD, _) => asset(&request, gateway),
         _ => error(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed."),
     }
@@ -143,7 +143,7 @@ fn welcome(secrets: &Secrets, origin: &Origin, gateway: &Gateway) -> Response {
     response(StatusCode::OK, &headers, body.to_string().into())
 }
 
-fn accept_websocket(mut request: Request, upgrade: &Cell<Option<Upgrade>>) -> Response {
+fn accept_websocket(request: &Request, upgrade: &Cell<Option<Upgrade>>) -> Response {
     let headers = request.headers();
     let protocol = single(headers, &header::UPGRADE).unwrap_or_default();
     let is_websocket = protocol.eq_ignore_ascii_case("websocket")
@@ -159,7 +159,6 @@ fn accept_websocket(mut request: Request, upgrade: &Cell<Option<Upgrade>>) -> Re
     upgrade.set(Some(Upgrade {
         cookies: cookies(headers).map(Into::into).collect(),
         may_start: request.uri().query() != Some("no-start"),
-        connection: hyper::upgrade::on(&mut request),
     }));
     let headers = [
         (header::CONNECTION, "upgrade"),

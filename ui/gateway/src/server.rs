@@ -10,16 +10,17 @@ use std::time::Duration;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
-use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::io::AsyncWriteExt as _;
 use tokio::net::TcpStream;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
 use crate::gateway::Gateway;
-use crate::limits::{ANONYMOUS_COUNT_MAX, HEAD_LEN_MAX, REQUEST_TIME};
+use crate::limits::{ANONYMOUS_COUNT_MAX, CLOSE_TIME, HEAD_LEN_MAX, REQUEST_TIME};
 use crate::listener::Listener;
-use crate::{relay, routes};
+use crate::relay::{self, Transport};
+use crate::routes;
 
 /// The pause after a failure to accept, such as a lack of descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
@@ -58,11 +59,6 @@ async fn connection(
     }
 }
 
-/// A plain or encrypted connection. With one type for both, hyper is compiled only once.
-trait Transport: AsyncRead + AsyncWrite + Send + Unpin {}
-
-impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
-
 async fn http(stream: Box<dyn Transport>, peer: IpAddr, gateway: Rc<Gateway>) {
     let upgrade = Rc::new(Cell::new(None));
     let shared = (gateway.clone(), upgrade.clone());
@@ -75,10 +71,14 @@ async fn http(stream: Box<dyn Transport>, peer: IpAddr, gateway: Rc<Gateway>) {
         .header_read_timeout(REQUEST_TIME)
         .max_buf_size(HEAD_LEN_MAX)
         .serve_connection(TokioIo::new(stream), service)
-        .with_upgrades();
-    if connection.await.is_ok()
-        && let Some(upgrade) = upgrade.take()
-    {
-        relay::open(upgrade, gateway).await;
+        .without_shutdown();
+    // hyper's own upgrades exclude HTTP/1.0, which nginx speaks by default.
+    let Ok(parts) = connection.await else {
+        return;
+    };
+    let mut stream = parts.io.into_inner();
+    match upgrade.take() {
+        Some(upgrade) => relay::open(stream, parts.read_buf.into(), upgrade, gateway).await,
+        None => drop(timeout(CLOSE_TIME, stream.shutdown()).await),
     }
 }

@@ -7,9 +7,11 @@ import { showBanner } from "./notice";
 /** The delay before the progress appears, and its interval. */
 const PROGRESS_MS = 200;
 
+/** Some browsers share no memory even with an isolated page. A command then runs to its end. */
+const IS_SHARED = crossOriginIsolated && "SharedArrayBuffer" in globalThis;
+
 export class Jobs {
-  /** Without isolation, browsers share no memory, and a command then runs to its end. */
-  readonly memory = crossOriginIsolated
+  readonly memory = IS_SHARED
     ? new Int32Array(new SharedArrayBuffer(JOB.count * Int32Array.BYTES_PER_ELEMENT))
     : new Int32Array(JOB.count);
   private timer = 0;
@@ -24,7 +26,7 @@ export class Jobs {
 
   /** Returns whether an event was used to cancel the command. */
   intercept(report: Report): boolean {
-    if (!this.isShown || !crossOriginIsolated) return false;
+    if (!this.isShown || !IS_SHARED) return false;
     if (typeof report !== "object" || !("key" in report)) return false;
     const [name, { ctrl }] = report.key;
     const cancels = name === "Esc" || (name === "c" && ctrl);
@@ -36,6 +38,6 @@ export class Jobs {
     this.isShown = true;
     const percent = Atomics.load(this.memory, JOB.percent);
     const progress = percent > 0 ? `: ${String(percent)}%` : "";
-    showBanner(`Running the command${progress}${crossOriginIsolated ? " (Esc cancels)" : ""}`);
+    showBanner(`Running the command${progress}${IS_SHARED ? " (Esc cancels)" : ""}`);
   };
 }
