@@ -31,6 +31,9 @@ pub mod win;
 
 mod markdown;
 
+#[doc(hidden)]
+pub mod html;
+
 mod app;
 
 mod model;

@@ -130,15 +130,15 @@ export interface Embed {
   sourceLine: number | null;
 }
 
-/** The elements that a preview can open by name. */
-type Tag =
-  | ("blockquote" | "br" | "code" | "del" | "div" | "em" | "hr" | "li" | "p" | "pre" | "span")
-  | ("strong" | "sup" | "table" | "td" | "th" | "tr" | "ul" | `h${1 | 2 | 3 | 4 | 5 | 6}`);
-
 /** An instruction for building a block of a preview. */
-export type Step = Opening | { text: string } | { checkbox: boolean } | "close";
+export type Step =
+  | Opening
+  | { text: string }
+  | { attribute: [name: string, value: string] }
+  | { checkbox: boolean }
+  | "close";
 export type Opening =
-  | { open: [tag: Tag, className: string] }
+  | { open: [tag: keyof HTMLElementTagNameMap, className: string] }
   | { list: number }
   | { link: string }
   | { picture: string };

@@ -32,10 +32,16 @@ export class Preview {
   splice({ start, removed, added, lines }: Splice): void {
     const { article } = this;
     const isEdit = added.length <= 2 && article.hasChildNodes();
+    const wereOpen = Array.from(article.querySelectorAll("details"), (it) => it.open);
     for (let count = 0; count < removed; count++) article.children[start]?.remove();
     const next = article.children[start] ?? null;
     const blocks = added.map((steps) => article.insertBefore(this.build(steps), next));
     this.lines = lines;
+    // Typing in a section must not close it.
+    const sections = article.querySelectorAll("details");
+    if (sections.length === wereOpen.length) {
+      sections.forEach((it, index) => (it.open = wereOpen[index] ?? false));
+    }
     const last = blocks.at(-1);
     const isShort = last && last.offsetHeight < this.element.clientHeight;
     if (isEdit && isShort) last.scrollIntoView({ block: "nearest" });
@@ -103,7 +109,8 @@ export class Preview {
     }
     const slug = (text: string) => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
     const headings = [...this.article.querySelectorAll("h1, h2, h3, h4, h5, h6")];
-    headings.find((it) => slug(it.textContent) === slug(url))?.scrollIntoView();
+    const anchor = this.article.querySelector(`[data-anchor="${CSS.escape(url.slice(1))}"]`);
+    (anchor ?? headings.find((it) => slug(it.textContent) === slug(url)))?.scrollIntoView();
   }
 
   private build(steps: Step[]): HTMLElement {
@@ -116,6 +123,8 @@ export class Preview {
         if (closed?.className === "picture") this.showPicture(closed);
       } else if ("text" in step) {
         parent.append(step.text);
+      } else if ("attribute" in step) {
+        open.at(-1)?.setAttribute(...step.attribute);
       } else if ("checkbox" in step) {
         const box = { type: "checkbox", checked: step.checkbox, disabled: true };
         parent.append(Object.assign(create("input"), box));
@@ -130,7 +139,12 @@ export class Preview {
   /** Replaces a picture's description by the picture, if that has arrived. */
   private showPicture(stub: HTMLElement): void {
     const src = this.pictures.get(stub.title);
-    if (src) stub.replaceWith(Object.assign(create("img"), { src, alt: stub.textContent }));
+    if (!src) return;
+    const picture = Object.assign(create("img"), { src, alt: stub.textContent });
+    for (const { name, value } of stub.attributes) {
+      if (name !== "class" && name !== "title") picture.setAttribute(name, value);
+    }
+    stub.replaceWith(picture);
   }
 }
 

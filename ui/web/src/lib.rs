@@ -8,6 +8,8 @@ mod imports;
 
 mod frame;
 
+mod elements;
+
 mod markdown;
 
 mod media;

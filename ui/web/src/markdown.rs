@@ -1,32 +1,15 @@
 //! Turns Markdown into instructions from which the page builds elements.
-//!
-//! No HTML is produced or parsed, so HTML in the source can only ever be text. The instructions are
-//! a flat list, because deep nesting would overflow the stack of a recursive one.
 
-use pulldown_cmark::{Alignment, Event, HeadingLevel, Options, Parser, Tag};
+use pulldown_cmark::{Alignment, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 use serde::Serialize;
+
+use crate::elements::{Elements, Step};
 
 const OPTIONS: Options = Options::ENABLE_TABLES
     .union(Options::ENABLE_STRIKETHROUGH)
     .union(Options::ENABLE_TASKLISTS)
     .union(Options::ENABLE_FOOTNOTES)
     .union(Options::ENABLE_YAML_STYLE_METADATA_BLOCKS);
-
-/// One instruction. See `Step` in `page/messages.ts`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) enum Step {
-    Text(String),
-    /// Starts an element by its tag and class.
-    Open(&'static str, &'static str),
-    /// Starts a numbered list.
-    List(u64),
-    Link(String),
-    /// Starts a picture, whose contents are its description.
-    Picture(String),
-    Close,
-    Checkbox(bool),
-}
 
 /// The difference between two versions of a document's top-level blocks.
 #[derive(Debug, Serialize)]
@@ -61,29 +44,35 @@ impl Document {
 
 /// Returns the top-level blocks and their first lines.
 fn parse(source: &str) -> (Vec<Vec<Step>>, Vec<usize>) {
-    let (mut blocks, mut lines) = (Vec::new(), Vec::new());
-    let (mut builder, mut depth, mut line, mut counted) = (Builder::default(), 0, 0, 0);
+    let mut blocks = Vec::new();
+    let mut lines = Vec::new();
+    let mut builder = Builder::default();
+    let mut line = 0;
+    let mut counted = 0;
     for (event, range) in Parser::new_ext(source, OPTIONS).into_offset_iter() {
-        if depth == 0 {
+        if builder.is_at_top() {
             line += source
                 .get(counted..range.start)
                 .map_or(0, |it| it.matches('\n').count());
             counted = counted.max(range.start);
             lines.push(line);
         }
-        depth += i32::from(matches!(event, Event::Start(_)));
-        depth -= i32::from(matches!(event, Event::End(_)));
         builder.add(event);
-        if depth == 0 {
-            blocks.push(std::mem::take(&mut builder.steps));
+        if builder.is_at_top() {
+            blocks.push(std::mem::take(&mut builder.elements.steps));
         }
+    }
+    if !builder.is_at_top() {
+        blocks.push(builder.elements.steps);
     }
     (blocks, lines)
 }
 
 #[derive(Default)]
 struct Builder {
-    steps: Vec<Step>,
+    elements: Elements,
+    /// The lines of the current block of HTML, in which a tag can span several.
+    html: Option<String>,
     /// The alignments of the current table, and the position in it.
     alignments: Vec<Alignment>,
     column: usize,
@@ -91,35 +80,38 @@ struct Builder {
 }
 
 impl Builder {
-    fn add(&mut self, event: Event<'_>) {
-        match event {
-            Event::Start(tag) => {
-                let step = self.start(tag);
-                self.steps.push(step);
-            }
-            Event::End(_) => self.steps.push(Step::Close),
-            Event::Text(text)
-            | Event::Html(text)
-            | Event::InlineMath(text)
-            | Event::DisplayMath(text) => {
-                self.steps.push(Step::Text(text.into_string()));
-            }
-            Event::SoftBreak => self.steps.push(Step::Text("\n".into())),
-            Event::InlineHtml(html) if ["<br>", "<br/>", "<br />"].contains(&&*html) => {
-                self.leaf("br", "", "");
-            }
-            Event::InlineHtml(html) => self.leaf("span", "html", &html),
-            Event::Code(code) => self.leaf("code", "", &code),
-            Event::FootnoteReference(label) => self.leaf("sup", "", &label),
-            Event::HardBreak => self.leaf("br", "", ""),
-            Event::Rule => self.leaf("hr", "", ""),
-            Event::TaskListMarker(is_checked) => self.steps.push(Step::Checkbox(is_checked)),
-        }
+    const fn is_at_top(&self) -> bool {
+        self.html.is_none() && self.elements.is_at_top()
     }
 
-    fn leaf(&mut self, tag: &'static str, class: &'static str, text: &str) {
-        self.steps
-            .extend([Step::Open(tag, class), Step::Text(text.into()), Step::Close]);
+    fn add(&mut self, event: Event<'_>) {
+        let elements = &mut self.elements;
+        match event {
+            Event::Start(Tag::HtmlBlock) => self.html = Some(String::new()),
+            Event::Html(line) => self.html.get_or_insert_default().push_str(&line),
+            Event::End(TagEnd::HtmlBlock) => {
+                elements.add_html(&self.html.take().unwrap_or_default());
+            }
+            Event::InlineHtml(html) => elements.add_html(&html),
+            Event::Start(Tag::FootnoteDefinition(label)) => {
+                elements.start(Step::Open("div", "footnote"));
+                elements.leaf("sup", "", &label);
+            }
+            Event::Start(tag) => {
+                let step = self.start(tag);
+                self.elements.start(step);
+            }
+            Event::End(_) => elements.end(),
+            Event::Text(text) | Event::InlineMath(text) | Event::DisplayMath(text) => {
+                elements.steps.push(Step::Text(text.into_string()));
+            }
+            Event::SoftBreak => elements.steps.push(Step::Text("\n".into())),
+            Event::Code(code) => elements.leaf("code", "", &code),
+            Event::FootnoteReference(label) => elements.leaf("sup", "", &label),
+            Event::HardBreak => elements.leaf("br", "", ""),
+            Event::Rule => elements.leaf("hr", "", ""),
+            Event::TaskListMarker(is_checked) => elements.steps.push(Step::Checkbox(is_checked)),
+        }
     }
 
     fn start(&mut self, tag: Tag<'_>) -> Step {
@@ -127,15 +119,7 @@ impl Builder {
             Tag::List(Some(first)) => return Step::List(first),
             Tag::Link { dest_url, .. } => return Step::Link(dest_url.into_string()),
             Tag::Image { dest_url, .. } => return Step::Picture(dest_url.into_string()),
-            Tag::HtmlBlock => return Step::Open("pre", "html"),
             Tag::TableCell => return self.cell(),
-            Tag::FootnoteDefinition(label) => {
-                self.steps.push(Step::Open("div", "footnote"));
-                self.steps
-                    .extend([Step::Open("sup", ""), Step::Text(label.into_string())]);
-                // This ends the label. The definition's own end closes the `div`.
-                return Step::Close;
-            }
             Tag::Table(alignments) => {
                 self.alignments = alignments;
                 "table"

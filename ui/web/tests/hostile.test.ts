@@ -91,15 +91,20 @@ scenario("hostile Markdown and SVG can neither run scripts nor load anything", a
   user.write("evil.svg", svg);
   const markdown = `[script](javascript:alert(8)) ![remote](http://localhost:1/leak.png)
 ![own](/leak.png) ![local](evil.svg) inline ${EVIL}\n\n${">".repeat(5000)} deep\n\n`;
-  user.write("evil.md", markdown + DOCUMENT);
+  const html = `<table background=/leak style="background: url(/leak)" onclick=alert(9)></table>
+<picture><source srcset=/leak><img src=/leak.png srcset=/leak></picture>
+<a href=/leak ping=/leak>link</a><video poster=/leak></video><style>@import "/leak"</style>\n\n`;
+  user.write("evil.md", markdown + html + DOCUMENT);
   const [tab, check] = await openGuarded(user, "evil.md");
   await command(tab, "Preview");
   const preview = tab.page.frameLocator("#media iframe");
-  for (const text of [`inline ${EVIL}`, "<script>alert(2)</script>", "remote", "deep"]) {
+  for (const text of ["inline <x-evil>", "<script>alert(2)</script>", "remote", "deep"]) {
     await preview.locator("article", { hasText: text }).waitFor();
   }
   await preview.getByAltText("local").waitFor();
   assert.equal(await preview.locator("img").count(), 1);
+  const active = "[style], [onclick], [onerror], [background], [srcset], [href], video, style";
+  assert.equal(await preview.locator("article").locator(active).count(), 0);
   assert.equal(await tab.page.getAttribute("#media iframe", "sandbox"), "allow-same-origin");
   await preview.getByText("script", { exact: true }).click();
   await tab.waitFor("opens only http, https and mailto links");

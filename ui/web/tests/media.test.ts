@@ -49,3 +49,29 @@ scenario("Preview follows the source as it is typed and scrolled", async (user) 
   await command(tab, "Preview");
   await tab.page.locator("#media iframe").waitFor({ state: "detached" });
 });
+
+scenario("Preview shows the HTML of a README", async (user) => {
+  user.write("dot.gif", GIF);
+  const blocks = [
+    '<p align="center">\n<IMG alt="logo"\n  src="dot.gif" width=60><br>A &amp; B<!-- hidden -->',
+    "<details><summary>More</summary>",
+    "Press <kbd>F1</kbd> for <b>*help*</details>",
+    "<table><tr><td>one<td colspan=2>two</table></div>",
+    "# After",
+    "<div>unclosed",
+  ];
+  user.write("a.md", blocks.join("\n\n"));
+  const tab = await user.open("a.md");
+  await tab.waitFor("unclosed");
+  await command(tab, "Preview");
+  const preview = tab.page.frameLocator("#media iframe");
+  assert.equal((await preview.locator("p[align=center] > img").boundingBox())?.width, 60);
+  const text = await preview.locator("article").innerText();
+  assert.equal(text.trim().replace(/\s+/g, " "), "A & B More one two After unclosed");
+  await preview.locator("article > div > h1").waitFor();
+  await preview.locator("tr > td[colspan]").waitFor();
+  await preview.getByText("More").click();
+  await preview.locator("details kbd").waitFor();
+  await command(tab, "Edit ,s/F1/F2/");
+  await preview.locator("details kbd", { hasText: "F2" }).waitFor();
+});

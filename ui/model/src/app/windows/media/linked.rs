@@ -13,6 +13,7 @@ use super::formats::{PICTURE_LEN_MAX, picture_type};
 use crate::app::events::{Effect, Media, Picture};
 use crate::app::part::Reply;
 use crate::app::workspace::Workspace;
+use crate::html::{self, Token};
 
 /// The most pictures in one preview.
 const COUNT_MAX: usize = 100;
@@ -47,18 +48,16 @@ impl LinkedPictures {
         let Media::Markdown(text) = media else {
             return;
         };
-        if !text.contains("![") {
+        if !text.contains("![") && !text.contains('<') {
             return;
         }
         let urls = &mut self.previews.entry(window).or_default().urls;
-        for event in Parser::new_ext(text, Options::ENABLE_TABLES) {
-            if let Event::Start(Tag::Image { dest_url, .. }) = event
-                && let Some(path) = relative_path(&dest_url)
+        for url in picture_urls(text) {
+            if let Some(path) = relative_path(&url)
                 && let Some(media_type) = picture_type(&path)
                 && urls.len() < COUNT_MAX
-                && !urls.contains(&*dest_url)
+                && !urls.contains(&url)
             {
-                let url = dest_url.to_string();
                 urls.insert(url.clone());
                 let path = join(directory_of(source), &path);
                 self.waiting.push_back(Wanted {
@@ -134,6 +133,27 @@ impl LinkedPictures {
         }
         self.request_next(ws);
     }
+}
+
+/// Returns the addresses of the pictures in Markdown and in its HTML.
+fn picture_urls(markdown: &str) -> Vec<String> {
+    let mut urls = Vec::new();
+    let mut markup = String::new();
+    for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {
+        match event {
+            Event::Start(Tag::Image { dest_url, .. }) => urls.push(dest_url.into_string()),
+            Event::Html(piece) | Event::InlineHtml(piece) => markup.push_str(&piece),
+            _ => {}
+        }
+    }
+    for token in html::tokens(&markup) {
+        if let Token::Tag(tag) = token
+            && tag.name == "img"
+        {
+            urls.extend(tag.attribute("src"));
+        }
+    }
+    urls
 }
 
 /// Returns the path in a relative URL, or `None` for an absolute or remote one.
