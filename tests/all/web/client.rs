@@ -123,17 +123,25 @@ impl Link {
 impl Login {
     /// Asks for a WebSocket with these `Host` and `Origin` lines.
     pub(super) fn upgrade(&self, headers: &str) -> Response {
+        self.upgrade_at("/ws", headers)
+    }
+
+    fn upgrade_at(&self, path: &str, headers: &str) -> Response {
         let headers = format!(
             "{headers}Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
              Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nCookie: other=\u{e9}; {}\r\n",
             self.cookie
         );
-        request(&self.host, "GET /ws", &headers, "")
+        request(&self.host, &format!("GET {path}"), &headers, "")
     }
 
     /// Opens a WebSocket and sends the key.
     pub(super) fn knock(&self) -> Socket {
-        let response = self.upgrade(&own_headers(&self.host));
+        self.knock_at("/ws")
+    }
+
+    pub(super) fn knock_at(&self, path: &str) -> Socket {
+        let response = self.upgrade_at(path, &own_headers(&self.host));
         assert_eq!(response.status, 101);
         assert_eq!(
             response.header("sec-websocket-accept"),
@@ -206,6 +214,20 @@ impl Socket {
                 }
                 (Message::Ping(_), _) => {}
                 (other, _) => panic!("the gateway sent {other:?}"),
+            }
+        }
+    }
+
+    /// Sends a request of a transfer, and reads until `expected` has arrived.
+    #[track_caller]
+    pub(super) fn transfer(&mut self, request: &Value, bytes: &str, expected: &str) {
+        self.send(format!("{request}\n{bytes}").into());
+        let mut replies = String::new();
+        while !replies.contains(expected) {
+            match self.inner.read().unwrap() {
+                Message::Binary(bytes) => replies.push_str(&String::from_utf8_lossy(&bytes)),
+                Message::Close(frame) => panic!("{frame:?} after {replies}"),
+                _ => {}
             }
         }
     }

@@ -227,6 +227,12 @@ fn a_remote_session_is_served_through_ssh() {
         .connect()
         .0
         .ping();
+    let file = there.path().join("download");
+    fs::write(&file, "from afar").unwrap();
+    let mut files = Link::new(&run(&["start"]))
+        .log_in()
+        .knock_at("/ws?transfer");
+    files.transfer(&json!({ "read": file }), "", "from afar");
     sshd.cut();
     assert_eq!(socket.close_code(), 4502);
     drop(sshd);

@@ -355,6 +355,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
             | Command::Replay(_),
         ) => return Ok(context),
         Some(Command::Tool(ref tool)) if tool.is_test() => return Ok(context),
+        Some(Command::Web(ref web)) if web.is_sessionless() => return Ok(context),
         Some(Command::Web(ref web)) if !web.is_start() => Missing::Fail,
         Some(Command::Ls(_) | Command::Status(_) | Command::Tool(_)) => Missing::Fail,
         None if arguments.read_only => Missing::Fail,

@@ -3,6 +3,8 @@
 mod control;
 mod describe;
 mod start;
+mod transfer;
+mod upload;
 
 use std::io;
 
@@ -57,12 +59,20 @@ enum Action {
     /// Prints the configuration files that a page needs. The gateway runs it for each page.
     #[command(hide = true)]
     Preferences,
+    /// Uploads and downloads files for a page. The gateway runs it on the daemon's machine.
+    #[command(hide = true)]
+    Transfer,
 }
 
 impl Arguments {
     /// Returns whether this is `start`, the only command that needs the daemon.
     pub(super) const fn is_start(&self) -> bool {
         matches!(self.action, Action::Start(_))
+    }
+
+    /// Returns whether the command concerns no session.
+    pub(super) const fn is_sessionless(&self) -> bool {
+        matches!(self.action, Action::Preferences | Action::Transfer)
     }
 }
 
@@ -81,6 +91,9 @@ pub(super) async fn run(
     match arguments.action {
         Action::Start(arguments) => start::run(context, &arguments, output).await,
         Action::Preferences => preferences(output),
+        Action::Transfer => {
+            transfer::serve(io::stdin().lock(), io::stdout()).map_err(CliError::Output)
+        }
         Action::Status { json } => status(json, output).await,
         Action::Stop { all, json } => stop(&select(all)?, json, output).await,
         Action::Revoke { id, all, json } => {

@@ -1,6 +1,7 @@
 //! The state that all connections share.
 
 use std::cell::RefCell;
+use std::ffi::OsString;
 use std::net::IpAddr;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -16,6 +17,8 @@ use crate::site::Site;
 /// One session's gateway.
 pub(crate) struct Gateway {
     pub(crate) config: Config,
+    /// The command that uploads and downloads files.
+    pub(crate) transfer: Vec<OsString>,
     pub(crate) site: Site,
     pub(crate) assets: Assets,
     credentials: RefCell<Credentials>,
@@ -27,6 +30,8 @@ pub(crate) struct Gateway {
 pub(crate) enum Close {
     /// The cookie or the key is missing, wrong, expired or revoked.
     Unauthorized,
+    /// A viewer has asked for a transfer.
+    ReadOnly,
     /// The browser has logged in again, and has a new key.
     Renewed,
     TooManySockets,
@@ -52,12 +57,14 @@ struct Socket {
 impl Gateway {
     pub(crate) fn new(
         config: Config,
+        transfer: Vec<OsString>,
         site: Site,
         assets: Assets,
         credentials: Credentials,
     ) -> Self {
         Self {
             config,
+            transfer,
             site,
             assets,
             credentials: credentials.into(),

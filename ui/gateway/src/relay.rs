@@ -41,8 +41,18 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
 /// An accepted request for a WebSocket.
 pub(crate) struct Upgrade {
     pub(crate) cookies: Vec<String>,
-    /// Whether to start the daemon if it is not running.
-    pub(crate) may_start: bool,
+    pub(crate) purpose: Purpose,
+}
+
+/// What a page wants its socket connected to.
+#[derive(Clone, Copy)]
+pub(crate) enum Purpose {
+    /// The daemon, which is started if necessary.
+    Start,
+    /// A running daemon.
+    Join,
+    /// `apex web transfer`, which then takes the place of the proxy.
+    Transfer,
 }
 
 /// Checks the page's key, and then starts a task that relays its bytes. A refusal is a close code,
@@ -60,7 +70,7 @@ pub(crate) async fn open(
         WebSocket::from_partially_read(stream, already_read, Role::Server, Some(config)).await;
     match authenticate(&mut socket, &upgrade.cookies, &gateway).await {
         Ok(admission) => {
-            tokio::task::spawn_local(relay(socket, admission, upgrade.may_start, gateway));
+            tokio::task::spawn_local(relay(socket, admission, upgrade.purpose, gateway));
         }
         Err(reason) => close(socket, reason).await,
     }
@@ -83,14 +93,16 @@ async fn authenticate(
 async fn relay(
     mut socket: WebSocket,
     mut admission: Admission,
-    may_start: bool,
+    purpose: Purpose,
     gateway: Rc<Gateway>,
 ) {
     let (config, grant) = (&gateway.config, &admission.grant);
-    let command = match (grant.read_only, may_start) {
+    let command = match (grant.read_only, purpose) {
+        (true, Purpose::Transfer) => return close(socket, Close::ReadOnly).await,
         (true, _) => &config.proxies.read_only,
-        (false, true) => &config.proxies.starting,
-        (false, false) => &config.proxies.joining,
+        (false, Purpose::Start) => &config.proxies.starting,
+        (false, Purpose::Join) => &config.proxies.joining,
+        (false, Purpose::Transfer) => &gateway.transfer,
     };
     let mut proxy = match spawn(command) {
         Ok(proxy) => proxy,
@@ -238,6 +250,7 @@ async fn close(mut socket: WebSocket, reason: Close) {
             format!("the limit of {SOCKET_COUNT_MAX} open pages is reached; close one"),
         ),
         Close::Unauthorized => (4401, "the login is not valid".into()),
+        Close::ReadOnly => (4403, "a viewer cannot upload or download".into()),
         Close::Proxy(line) if line.is_empty() => (4502, "the daemon closed the connection".into()),
         Close::Proxy(line) => (4502, line),
     };

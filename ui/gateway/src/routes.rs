@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use crate::credentials::{Refusal, Secrets};
 use crate::gateway::Gateway;
 use crate::limits::{BODY_LEN_MAX, LOGIN_SECONDS, REQUEST_TIME};
-use crate::relay::Upgrade;
+use crate::relay::{Purpose, Upgrade};
 use crate::site::Origin;
 
 type Request = hyper::Request<Incoming>;
@@ -158,7 +158,11 @@ fn accept_websocket(request: &Request, upgrade: &Cell<Option<Upgrade>>) -> Respo
     );
     upgrade.set(Some(Upgrade {
         cookies: cookies(headers).map(Into::into).collect(),
-        may_start: request.uri().query() != Some("no-start"),
+        purpose: match request.uri().query() {
+            Some("transfer") => Purpose::Transfer,
+            Some("no-start") => Purpose::Join,
+            _ => Purpose::Start,
+        },
     }));
     let headers = [
         (header::CONNECTION, "upgrade"),

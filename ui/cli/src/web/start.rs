@@ -9,7 +9,7 @@ use std::time::Duration;
 use apex_client::client::browser::Browser;
 use apex_client::link::route::Route;
 use apex_gateway_control::{
-    Answer, Config, Directory, Link, LinkOptions, Listen, Proxies, Request, Tls,
+    Answer, Config, Directory, Link, LinkOptions, Listen, Proxies, Request, Setup, Tls,
 };
 use tokio::time::timeout;
 
@@ -177,6 +177,7 @@ async fn ensure_gateway(
             })?;
     }
     let apex = std::env::current_exe().map_err(CliError::System)?;
+    let transfer = beside_daemon(context, &apex, &[super::NAME, "transfer"]);
     let config = Config {
         directory: directory.clone(),
         target: control::target(context),
@@ -185,7 +186,7 @@ async fn ensure_gateway(
         proxies: proxies(context, &apex),
         preferences: vec![apex.into(), super::NAME.into(), "preferences".into()],
     };
-    for warning in control::launch(&config).await? {
+    for warning in control::launch(&Setup { config, transfer }).await? {
         complain(&format!("apex: {warning}\n"));
     }
     Ok(())
@@ -200,26 +201,28 @@ async fn ensure_session(context: &Context) -> Result<(), CliError> {
 }
 
 fn proxies(context: &Context, apex: &Path) -> Proxies {
-    let proxy = |options: &[&str]| -> Vec<OsString> {
-        let words = ["proxy"].iter().chain(options);
-        match &context.route {
-            Route::Socket(..) => [apex.into()]
-                .into_iter()
-                .chain(words.map(Into::into))
-                .collect(),
-            Route::Ssh(remote) => {
-                let words: Vec<String> = words.map(|word| shell_word(word)).collect();
-                remote
-                    .clone()
-                    .unattended()
-                    .command_line(&format!("apex {}", words.join(" ")))
-            }
-        }
-    };
+    let proxy = |options: &[&str]| beside_daemon(context, apex, &[&["proxy"], options].concat());
     Proxies {
         starting: proxy(&[]),
         joining: proxy(&["--no-start"]),
         read_only: proxy(&["--read-only", &format!("--session={}", context.session)]),
+    }
+}
+
+/// Returns the command that runs `apex` with these arguments on the daemon's machine.
+fn beside_daemon(context: &Context, apex: &Path, words: &[&str]) -> Vec<OsString> {
+    match &context.route {
+        Route::Socket(..) => [apex.into()]
+            .into_iter()
+            .chain(words.iter().map(Into::into))
+            .collect(),
+        Route::Ssh(remote) => {
+            let words: Vec<String> = words.iter().map(|word| shell_word(word)).collect();
+            remote
+                .clone()
+                .unattended()
+                .command_line(&format!("apex {}", words.join(" ")))
+        }
     }
 }
 

@@ -80,6 +80,18 @@ pub struct Config {
     pub preferences: Vec<OsString>,
 }
 
+/// Internal: a [`Config`] with the settings that were added after its release.
+#[doc(hidden)]
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Setup {
+    /// The released settings.
+    #[serde(flatten)]
+    pub config: Config,
+    /// The command that uploads and downloads files on the daemon's machine.
+    #[serde(default)]
+    pub transfer: Vec<OsString>,
+}
+
 /// The options of `apex web start` that cannot change while a gateway runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listen {
