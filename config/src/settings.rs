@@ -256,6 +256,11 @@ pub const SETTINGS: &[Setting] = &[
     Setting::new("vim.wrap-search", "on")
         .help("`off` stops vim's searches at the ends of the text.")
         .switch(),
+    Setting::new("browser.font", UNSET)
+        .help("The monospaced font in a browser, or several with commas between them."),
+    Setting::new("browser.font-size", UNSET)
+        .help("The size of that font in pixels, from 6 to 72. Unset follows the browser.")
+        .checked(check_font_size),
     Setting::new("title", "on")
         .help("`off` leaves the title of your terminal alone.")
         .switch(),
@@ -427,6 +432,14 @@ fn check_rulers(value: &str) -> Option<String> {
         None => (rulers(value).count() > RULER_COUNT_MAX)
             .then(|| format!("too many rulers; use at most {RULER_COUNT_MAX}")),
     }
+}
+
+fn check_font_size(value: &str) -> Option<String> {
+    let is_valid = value.is_empty()
+        || value
+            .parse::<f32>()
+            .is_ok_and(|size| (6.0..=72.0).contains(&size));
+    (!is_valid).then(|| format!("invalid font size {value:?}; use a number from 6 to 72"))
 }
 
 fn check_margin(value: &str) -> Option<String> {

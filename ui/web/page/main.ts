@@ -1,6 +1,7 @@
 // The page's entry point. It connects the devices to the session, and the session to the screen.
 
 import { Clipboard } from "./clipboard";
+import { setFont } from "./font";
 import { fillKeyBar } from "./key-bar";
 import { Keyboard } from "./keyboard";
 import { MediaLayer } from "./media";
@@ -26,7 +27,7 @@ new Fingers(screen, keyboard, new Scroller(screen, report), report);
 new Reader(screen);
 fillKeyBar(keyboard);
 watchColourScheme(report);
-watchMetrics((cell, columns, rows) => {
+const measure = watchMetrics((cell, columns, rows) => {
   screen.setCell(cell);
   report({ resize: [columns, rows] });
 });
@@ -39,6 +40,7 @@ addEventListener("beforeunload", (event) => {
 function present(message: Presented): void {
   switch (message.type) {
     case "frame":
+      if (setFont(message.font, report)) measure();
       screen.show(message);
       break;
     case "embeds":

@@ -119,6 +119,7 @@ export interface Frame {
   cursorShape: number;
   regions: Region[];
   status: string;
+  font: [families: string | null, size: string | null];
 }
 
 /** The place of a window's picture or preview, in cells. */

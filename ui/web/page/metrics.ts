@@ -8,10 +8,13 @@ const SAMPLE = "M".repeat(100);
 /** Keeps the frames of a window that is zoomed far out small. */
 const COUNT_MAX = 1000;
 
-/** Calls `onChange` now, and whenever the cells or their number may have changed. */
+/**
+ * Calls `onChange` now, and whenever the cells or their number may have changed. Returns a function
+ * to call after a change of font.
+ */
 export function watchMetrics(
   onChange: (cell: CellSize, columns: number, rows: number) => void,
-): void {
+): () => void {
   const screen = element("screen");
   const update = () => {
     followKeyboard();
@@ -28,6 +31,7 @@ export function watchMetrics(
   new ResizeObserver(update).observe(screen);
   visualViewport?.addEventListener("resize", update);
   watchDensity();
+  return update;
 }
 
 /** Safari lays its on-screen keyboard over the page instead of shrinking it. */

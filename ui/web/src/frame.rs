@@ -40,6 +40,8 @@ pub(crate) struct Frame {
     cursor_shape: u8,
     regions: Vec<Body>,
     status: String,
+    /// The settings for the family and the size.
+    font: [Option<String>; 2],
 }
 
 /// Text, its width in cells and its style. The text is either ASCII or a single character, so that
@@ -115,6 +117,8 @@ impl Encoder {
             cursor_shape: grid.cursor_shape,
             regions: model.regions().into_iter().map(Body::from).collect(),
             status: model.status().text,
+            font: ["browser.font", "browser.font-size"]
+                .map(|key| model.state()?.meta().settings.get(key).cloned()),
         };
         if is_fresh {
             *self = Self::default();

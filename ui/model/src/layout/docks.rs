@@ -9,6 +9,8 @@ use super::{Rect, shares};
 const CENTRE_WIDTH_MIN: u16 = 20;
 /// A side that would be narrower is hidden. Its panel fills the screen while it has the focus.
 const WIDTH_MIN: u16 = 12;
+/// On a narrower screen, such as that of a phone, both sides are hidden in that way.
+const SCREEN_WIDTH_MIN: u16 = 56;
 /// The tag and the rows of a panel at the bottom that has no size of its own.
 const HEIGHT_DEFAULT: u16 = 11;
 
@@ -65,6 +67,9 @@ impl Docks {
 
     /// Returns the part of an area that is between the sides.
     pub(crate) fn centre(&self, area: Rect) -> Rect {
+        if area.width < SCREEN_WIDTH_MIN {
+            return area;
+        }
         let mut room = area.width.saturating_sub(CENTRE_WIDTH_MIN);
         let [left, right] = [0, 1].map(|index| {
             let sizes = self.at(Side::ALL[index]).map(|it| it.size);
