@@ -35,6 +35,10 @@ pub struct Declaration {
     pub fallback_for: Option<String>,
     /// Whether it gets the selected lines as `FIRST,LAST` when it does.
     pub takes_lines: bool,
+    /// Its label in the context menu of a file.
+    pub file_label: Option<String>,
+    /// Its label in the context menu of the tool's panel.
+    pub panel_label: Option<String>,
 }
 
 type Declarations = BTreeMap<String, Declaration>;
@@ -110,10 +114,23 @@ fn parse_row(name: &str, row: &Value) -> Result<Declaration, &'static str> {
                 declaration.takes_lines =
                     value.as_bool().ok_or("takes-lines must be true or false")?;
             }
-            _ => return Err("unknown key; use effect, fallback-for or takes-lines"),
+            "file-menu" => declaration.file_label = Some(parse_label(value)?),
+            "panel-menu" => declaration.panel_label = Some(parse_label(value)?),
+            _ => {
+                return Err(
+                    "unknown key; use effect, fallback-for, takes-lines, file-menu or panel-menu",
+                );
+            }
         }
     }
     Ok(declaration)
+}
+
+fn parse_label(value: &Value) -> Result<String, &'static str> {
+    let label = value.as_str().filter(|it| is_name(&it.replace(' ', "-")));
+    label
+        .map(Into::into)
+        .ok_or("a menu's label must be a few words")
 }
 
 fn is_name(name: &str) -> bool {
@@ -150,16 +167,22 @@ pub fn find(
     meta: &Meta,
     is_wanted: impl Fn(&Declaration) -> bool,
 ) -> Option<(String, Declaration)> {
-    let offered = TOOL_COMMANDS.members(meta).flat_map(|(tool, record)| {
+    let offered = offered(meta).map(|(_, name, it)| (name, it));
+    let bundled = BUNDLED.iter().flat_map(|it| it.commands.clone());
+    offered.chain(bundled).find(|(_, it)| is_wanted(it))
+}
+
+/// Returns the tool, name and declaration of each command that its tool offers.
+pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)> {
+    TOOL_COMMANDS.members(meta).flat_map(move |(tool, record)| {
         // A tool must not make the UI run a built-in command or a program.
         let is_own =
             move |name: &str| meta.offers(tool, name) && apex_core::exec::find(name).is_none();
         decode(record)
             .into_iter()
             .filter(move |(name, _)| is_own(name))
-    });
-    let bundled = BUNDLED.iter().flat_map(|it| it.commands.clone());
-    offered.chain(bundled).find(|(_, it)| is_wanted(it))
+            .map(move |(name, it)| (tool, name, it))
+    })
 }
 
 /// Returns the bundled tool that declares a command.
@@ -220,6 +243,8 @@ mod tests {
             "A.fallback-for = 'A'",
             "A.takes-lines = 1",
             "A.b = 1",
+            "A.file-menu = ''",
+            "A.panel-menu = 1",
         ] {
             let error = parse(&row.parse().unwrap()).unwrap_err();
             assert!(error.starts_with("[commands] \"A"), "{error}");
