@@ -3,6 +3,7 @@
 //!
 //! Front ends reach it only through [`crate::Model`], which calls its methods in the right order.
 
+mod browser;
 mod commands;
 mod editor;
 mod events;
@@ -98,6 +99,7 @@ impl App {
         ws.session.delivery.next_stream = seed;
         ws.peers.name = opening.name.take();
         ws.own_vim_keys = vim_keys;
+        ws.geometry.is_browser = opening.shows_media;
         Self {
             ws,
             router: Router::new(opening, bindings, actions::functions()),
@@ -141,6 +143,7 @@ impl App {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
             Event::Connected(features) => self.connect(features),
+            Event::Browser(event) => self.router.on_browser_event(ws, event),
             Event::Fatal(why) => self.end(why),
             Event::Rest => {
                 for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {

@@ -34,6 +34,9 @@ mod markdown;
 #[doc(hidden)]
 pub mod html;
 
+#[doc(hidden)]
+pub mod browser;
+
 mod app;
 
 mod model;

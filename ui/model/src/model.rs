@@ -82,7 +82,8 @@ impl Model {
         self.now = now;
         let mut retry = None;
         match (&event, &mut self.phase) {
-            (_, Phase::Done) | (Event::Input(_) | Event::Mouse(..), Phase::Ending { .. }) => {
+            (_, Phase::Done)
+            | (Event::Input(_) | Event::Mouse(..) | Event::Browser(_), Phase::Ending { .. }) => {
                 return false;
             }
             (Event::Connected(_), _) => self.backoff.on_connected(now),

@@ -66,9 +66,14 @@ let refusal: string | null = null;
 
 /** Connects. With `mayStart`, the gateway starts the daemon if it is not running. */
 export async function connect(handlers: Handlers, mayStart = true): Promise<Link> {
-  const opened = await open(await requireKey(), handlers, mayStart);
+  const opened = await open(await requireKey(), handlers, mayStart ? "" : "?no-start");
   refusal = null;
   return opened;
+}
+
+/** Connects to `apex web transfer` instead of the daemon. */
+export async function connectForTransfer(handlers: Handlers): Promise<Link> {
+  return open(await requireKey(), handlers, "?transfer");
 }
 
 /** Logs in if there is a link, and returns this tab's key. */
@@ -136,10 +141,8 @@ async function logIn(): Promise<void> {
   store("sessionStorage", TAB_ROLE, role);
 }
 
-function open(key: string, handlers: Handlers, mayStart: boolean): Promise<Link> {
-  const socket = new WebSocket(
-    `${location.origin.replace(/^http/, "ws")}/ws${mayStart ? "" : "?no-start"}`,
-  );
+function open(key: string, handlers: Handlers, query: string): Promise<Link> {
+  const socket = new WebSocket(`${location.origin.replace(/^http/, "ws")}/ws${query}`);
   socket.binaryType = "arraybuffer";
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {

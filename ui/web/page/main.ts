@@ -2,9 +2,12 @@
 
 import { Clipboard } from "./clipboard";
 import { setFont } from "./font";
+import { FileSources } from "./file-sources";
 import { fillKeyBar } from "./key-bar";
 import { Keyboard } from "./keyboard";
 import { MediaLayer } from "./media";
+import { Menu } from "./menu";
+import type { BrowserEffect } from "./messages";
 import { watchMetrics } from "./metrics";
 import { Mouse } from "./mouse";
 import { Reader } from "./reader";
@@ -13,6 +16,7 @@ import { Scroller } from "./scroll";
 import { type Presented, Session } from "./session";
 import { watchColourScheme } from "./styles";
 import { Fingers } from "./touch";
+import { download, hasTransfers, upload } from "./transfers";
 
 const BELL_MS = 120;
 
@@ -23,6 +27,8 @@ const media = new MediaLayer(screen, openUrl);
 const keyboard = new Keyboard(report);
 const clipboard = new Clipboard(report);
 const mouse = new Mouse(screen, keyboard, report);
+const menu = new Menu(screen, keyboard, report);
+const files = new FileSources(screen, report);
 new Fingers(screen, keyboard, new Scroller(screen, report), report);
 new Reader(screen);
 fillKeyBar(keyboard);
@@ -33,6 +39,7 @@ const measure = watchMetrics((cell, columns, rows) => {
 });
 
 addEventListener("beforeunload", (event) => {
+  if (hasTransfers()) event.preventDefault();
   // Ctrl-W deletes a word in the editor and in shells, but a tab does not get it.
   if (session.isAtRisk || (session.isOpen && keyboard.isShortcutHeld)) event.preventDefault();
 });
@@ -48,6 +55,9 @@ function present(message: Presented): void {
       break;
     case "media":
       media.change(message);
+      break;
+    case "browser":
+      carryOut(message.effect);
       break;
     case "ring":
       screen.element.animate({ opacity: [0.7, 1] }, BELL_MS);
@@ -69,6 +79,17 @@ function present(message: Presented): void {
       break;
     case "openUrl":
       openUrl(message.url);
+  }
+}
+
+function carryOut(effect: BrowserEffect): void {
+  if ("menu" in effect) {
+    menu.show(...effect.menu);
+  } else if ("download" in effect) {
+    download(effect.download);
+  } else {
+    const [place, drop] = effect.upload;
+    files.take(drop, (sources) => upload(place, sources));
   }
 }
 

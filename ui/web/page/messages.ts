@@ -25,6 +25,7 @@ export type Report =
   | { mouse: [x: number, y: number, gesture: Gesture, held: Modifiers] }
   | { sideWheel: [x: number, y: number, columns: number] }
   | { resize: [width: number, height: number] }
+  | { browser: { chose: number } | { dropped: [x: number, y: number, serial: number] } }
   | { foreground: boolean }
   | { background: Rgb }
   | { clipboard: string }
@@ -93,6 +94,7 @@ export interface Region {
   text: Area;
   isFocused: boolean;
   isTerminal: boolean;
+  isPanel: boolean;
 }
 
 export interface Style {
@@ -164,6 +166,23 @@ export interface MediaChange {
   bytes: Bytes;
 }
 
+export interface MenuItem {
+  id: number;
+  label: string;
+  key: string | null;
+}
+
+/** A path, and the rows of a panel that lead down from it. */
+export interface FilePlace {
+  path: string;
+  rows: string[];
+}
+
+export type BrowserEffect =
+  | { menu: [groups: MenuItem[][], cell: [x: number, y: number] | null] }
+  | { upload: [place: FilePlace, drop: number | null] }
+  | { download: FilePlace };
+
 export interface Ended {
   type: "ended";
   message: string;
@@ -177,6 +196,7 @@ type Forwarded =
   | Ended
   | MediaChange
   | { type: "embeds"; embeds: Embed[] }
+  | { type: "browser"; effect: BrowserEffect }
   | { type: "ring" }
   | { type: "title"; title: string | null }
   | { type: "trackMotion"; isWanted: boolean }

@@ -84,6 +84,10 @@ export class Preview {
       if (link) this.open(link.title);
       if (frame.getSelection()?.isCollapsed) input.focus();
     });
+    // Files that are dragged over the frame are the page's, which then covers it.
+    frame.addEventListener("dragenter", ({ dataTransfer }) => {
+      dispatchEvent(new DragEvent("dragenter", { dataTransfer }));
+    });
     // A selection keeps the focus here so that it can be copied. Other keys are the editor's.
     frame.addEventListener("keydown", (event) => {
       const isCopy = (event.ctrlKey || event.metaKey) && event.key === "c";

@@ -19,6 +19,7 @@ export type Presented = FromWorker & {
     | "frame"
     | "embeds"
     | "media"
+    | "browser"
     | "ring"
     | "title"
     | "trackMotion"
@@ -213,6 +214,6 @@ export class Session {
 }
 
 function isUserInput(report: Report): boolean {
-  const kinds = ["key", "cmdKey", "paste", "action", "mouse"];
+  const kinds = ["key", "cmdKey", "paste", "action", "mouse", "browser"];
   return typeof report === "object" && kinds.some((kind) => kind in report);
 }

@@ -1,5 +1,5 @@
-// Makes a finger a mouse. A tap clicks. In a body, a swipe scrolls and a long press selects.
-// Anywhere else, a finger drags.
+// Makes a finger a mouse. A tap clicks. In a body, a swipe scrolls and a long press selects
+// and opens the context menu. Anywhere else, a finger drags.
 
 import { contains, type Point } from "./cells";
 import type { Keyboard } from "./keyboard";
@@ -20,7 +20,7 @@ const SPEED_MAX = 6;
 const REST_MS = 80;
 
 interface Contact {
-  kind: "undecided" | "scroll" | "drag";
+  kind: "undecided" | "scroll" | "drag" | "select";
   cell: Point;
   /** The last position that was used, in pixels, and its time. */
   position: Point;
@@ -75,8 +75,13 @@ export class Fingers {
     this.contact = contact;
     if (!this.isInBody(contact.cell)) return;
     this.longPress = window.setTimeout(() => {
+      if (this.isInPanel(contact.cell)) {
+        this.contact = undefined;
+        this.press(contact.cell, { down: 2 }, { up: 2 });
+        return;
+      }
       // A double click selects the word, and dragging then extends that.
-      contact.kind = "drag";
+      contact.kind = "select";
       this.press(contact.cell, { down: 0 }, { up: 0 }, { down: 0 });
     }, LONG_PRESS_MS);
   };
@@ -91,7 +96,7 @@ export class Fingers {
       contact.kind = this.isInBody(contact.cell) ? "scroll" : "drag";
       if (contact.kind === "drag") this.press(contact.cell, { down: 0 });
     }
-    if (contact.kind === "drag") this.press(this.cellOf(event), "drag");
+    if (contact.kind !== "scroll") this.press(this.cellOf(event), "drag");
     else this.scroller.scroll(contact.cell, by);
     const shortest = Math.hypot(by.x, by.y) / SPEED_MAX;
     const elapsed = Math.max(event.timeStamp - contact.time, shortest, 1);
@@ -105,13 +110,15 @@ export class Fingers {
     const { contact } = this;
     this.contact = undefined;
     clearTimeout(this.longPress);
-    if (contact?.kind === "drag") {
+    if (contact?.kind === "drag" || contact?.kind === "select") {
       this.press(this.cellOf(event), { up: 0 });
+      if (contact.kind === "select") this.report({ action: "context-menu" });
     } else if (!contact || event.type === "pointercancel") {
       return;
     } else if (contact.kind === "undecided") {
       this.press(contact.cell, { down: 0 }, { up: 0 });
-      this.keyboard.focus();
+      // An on-screen keyboard would cover half of the rows.
+      if (!this.isInPanel(contact.cell)) this.keyboard.focus();
     } else if (event.timeStamp - contact.time < REST_MS) {
       this.coast(contact.cell, contact.speed, performance.now());
     }
@@ -135,6 +142,10 @@ export class Fingers {
   private isInBody(cell: Point): boolean {
     const region = this.screen.contents.regionAt(cell);
     return region !== undefined && !contains({ ...region.body, width: 1 }, cell);
+  }
+
+  private isInPanel(cell: Point): boolean {
+    return this.screen.contents.regionAt(cell)?.isPanel === true;
   }
 
   private press({ x, y }: Point, ...gestures: Gesture[]): void {

@@ -260,6 +260,7 @@ impl Driver {
                 return self.report(Event::Kept(Err("a browser has no state directory".into())));
             }
             Effect::Media(window, media) => Output::Media(self.previews.encode(window, media)),
+            Effect::Browser(effect) => Output::Browser { effect },
             Effect::Ring => Output::Ring,
             Effect::Title(title) => Output::Title { title },
             Effect::TrackMotion(is_wanted) => Output::TrackMotion { is_wanted },

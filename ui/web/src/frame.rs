@@ -70,6 +70,7 @@ struct Body {
     text: Area,
     is_focused: bool,
     is_terminal: bool,
+    is_panel: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -215,6 +216,7 @@ impl From<Region> for Body {
             text: region.text.into(),
             is_focused: region.is_focused,
             is_terminal: region.is_terminal,
+            is_panel: region.is_panel,
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use apex_ui_model::browser::BrowserEvent;
 use apex_ui_model::input::key::{Code, Key};
 use apex_ui_model::input::{self, Button, Buttons, Edit, MouseKind, MouseReport};
 use apex_ui_model::layout::Size;
@@ -60,6 +61,7 @@ pub(crate) enum Report {
     Action(String),
     Mouse(u16, u16, Gesture, Modifiers),
     SideWheel(u16, u16, i8),
+    Browser(BrowserEvent),
     Resize(u16, u16),
     Foreground(bool),
     /// The colour of the page, which says whether the system is light or dark.
@@ -125,6 +127,7 @@ impl Report {
                 Event::SpoolFailed(io::Error::new(io::ErrorKind::QuotaExceeded, reason))
             }
             Self::SpoolFailed(reason, false) => Event::SpoolFailed(io::Error::other(reason)),
+            Self::Browser(event) => Event::Browser(event),
             Self::Rest => Event::Rest,
             Self::Due => Event::Due,
             Self::Quit => Event::Quit,

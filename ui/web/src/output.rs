@@ -1,5 +1,6 @@
 //! The module's messages to the page.
 
+use apex_ui_model::browser::BrowserEffect;
 use serde::Serialize;
 
 use crate::frame::Frame;
@@ -19,6 +20,9 @@ pub(crate) enum Output {
         embeds: Vec<Place>,
     },
     Media(MediaChange),
+    Browser {
+        effect: BrowserEffect,
+    },
     Ring,
     Title {
         title: Option<String>,

@@ -32,4 +32,7 @@ scenario("on a phone, the tree and the file take turns", async (user) => {
   await tab.page.touchscreen.tap(x, y);
   await tab.waitFor("second text");
   await tab.waitUntilGone("unopened");
+  await tab.press("ContextMenu");
+  await tab.page.getByRole("menuitem", { name: "Show in the tree" }).tap();
+  await tab.waitFor("unopened");
 });

@@ -1,7 +1,7 @@
 // Editing with the keyboard, the mouse and fingers.
 
 import assert from "node:assert/strict";
-import { command, find, pointAt, type Position } from "./gestures.ts";
+import { choose, command, find, pointAt, type Position } from "./gestures.ts";
 import { scenario, until } from "./harness.ts";
 
 scenario("the keyboard types, completes, composes, saves and reaches a terminal", async (user) => {
@@ -88,6 +88,7 @@ scenario("the three buttons, the chords and the system clipboard work", async (u
 
   const other = await find(tab, "other");
   await mouse.click(other.x, other.y, { button: "right" });
+  await choose(tab, "Open or find");
   await tab.waitFor("the other file");
 });
 

@@ -39,3 +39,22 @@ export async function command(tab: Tab, line: string): Promise<void> {
 export async function settle(tab: Tab): Promise<void> {
   await tab.page.waitForSelector("body[data-settled]", { state: "attached" });
 }
+
+export async function rightClick(tab: Tab, text: string): Promise<void> {
+  const { x, y } = await find(tab, text);
+  await tab.page.mouse.click(x, y, { button: "right" });
+  await tab.page.getByRole("menu").waitFor();
+}
+
+export async function choose(tab: Tab, name: string): Promise<void> {
+  await tab.page.getByRole("menuitem", { name, exact: true }).click();
+}
+
+/** Drags files from the desktop to a text. */
+export async function drop(tab: Tab, text: string, ...files: string[]): Promise<void> {
+  const device = await tab.page.context().newCDPSession(tab.page);
+  const event = { ...(await find(tab, text)), data: { items: [], files, dragOperationsMask: 1 } };
+  for (const type of ["dragEnter", "dragOver", "drop"] as const) {
+    await device.send("Input.dispatchDragEvent", { type, ...event });
+  }
+}

@@ -12,6 +12,7 @@ use apex_core::protocol::v2::{ClientMessage, ErrorMessage, ServerMessage};
 use apex_core::replica::draft::stored::Stored;
 
 use crate::backoff::Retry;
+use crate::browser::{BrowserEffect, BrowserEvent};
 use crate::input::{Input, Mouse, MouseReport};
 use crate::layout::Size;
 use crate::shutdown::Shutdown;
@@ -79,6 +80,9 @@ pub enum Event {
     Quit,
     /// The UI cannot go on. The text gives the reason and a remedy.
     Fatal(String),
+    /// Internal: the user has used one of a browser's own controls.
+    #[doc(hidden)]
+    Browser(BrowserEvent),
 }
 
 /// Something that the front end must do.
@@ -154,6 +158,9 @@ pub enum Effect {
     /// Internal: stop the UI's job once the other effects are done, until its shell continues it.
     #[doc(hidden)]
     Suspend,
+    /// Internal: show a menu or transfer files.
+    #[doc(hidden)]
+    Browser(BrowserEffect),
 }
 
 /// Why the UI ends, with a message for the user.

@@ -1,5 +1,6 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
+mod browser;
 mod events;
 mod functions;
 mod held;
@@ -18,6 +19,8 @@ use apex_core::exec::{Engine, Invocation, Kind, kind_of};
 use apex_core::ids::ViewId;
 use apex_core::text::name::last_word;
 
+use super::browser::buttons::CloseButtons;
+use super::browser::menu::ContextMenu;
 use super::commands::Commands;
 use super::commands::help::{Configuration, Help};
 use super::commands::obstacles::Obstacles;
@@ -91,6 +94,8 @@ pub(super) struct Router {
     pub(super) media: MediaWindows,
     editor: Editor,
     pub(super) pointer: Pointer,
+    context_menu: ContextMenu,
+    close_buttons: CloseButtons,
     find: Find,
     help: Help,
     jumps: Jumps,
@@ -391,7 +396,8 @@ impl Router {
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
         let is_for_program = self.pointer.is_idle() && self.terminal.mouse(ws, mouse);
-        if is_for_program {
+        let is_used = is_for_program || self.click_in_browser(ws, mouse)?;
+        if is_used {
             return Ok(());
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, mouse);

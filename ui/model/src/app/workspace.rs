@@ -465,6 +465,13 @@ impl Workspace {
         Ok(())
     }
 
+    pub(super) fn require_browser(&self) -> Result {
+        if !self.geometry.is_browser {
+            return fail("this action needs a browser; run `apex web start` to open one");
+        }
+        Ok(())
+    }
+
     pub(super) fn require_connection(&self) -> Result {
         if self.session.is_offline() {
             return fail(exec::OFFLINE);
@@ -510,6 +517,8 @@ impl Workspace {
             return self.geometry.follow_focus(None);
         };
         let mut options = Options::of(state);
+        options.has_buttons =
+            self.geometry.is_browser && options.has_trim && !self.session.is_viewer();
         options.project = self.own_project().cloned();
         let has_company = self.session.has_company();
         if let Some(tag @ ViewId::Tag(_)) = self.focus

@@ -33,6 +33,14 @@ const NAME_WIDTH_MIN: usize = 16;
 /// Narrower bodies have no line numbers.
 const NUMBERED_WIDTH_MIN: u16 = 24;
 
+pub(crate) const CLOSE_BUTTON: &str = "× ";
+
+/// Returns the cells of the close button, at the end of a tag.
+pub(crate) fn close_button(tag: Rect) -> Rect {
+    tag.lowered(tag.height.saturating_sub(1))
+        .indented(tag.width.saturating_sub(2))
+}
+
 /// The value of the setting `layout`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Layout {
@@ -59,6 +67,8 @@ impl Layout {
 pub(crate) struct Options {
     /// Gaps, shortened paths and indicators: everything that `preset = "acme"` leaves out.
     pub(crate) has_trim: bool,
+    /// Whether tags and the row of files have close buttons.
+    pub(crate) has_buttons: bool,
     pub(crate) layout: Layout,
     pub(crate) preferences: Preferences,
     /// The tag that shows its whole path, because the cursor is in it.
@@ -74,6 +84,7 @@ impl Options {
             has_trim,
             layout: Layout::of(state),
             preferences: Preferences::of(state, None),
+            has_buttons: false,
             expanded: None,
             project: None,
         }

@@ -5,7 +5,7 @@ use apex_core::model::entry::BufferKind;
 
 use super::expected::Expected;
 use super::grid::Grid;
-use super::metrics::{shape, text_of};
+use super::metrics::{CLOSE_BUTTON, close_button, shape, text_of};
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::text::{Key, Painted, TextView};
 use super::{file_row, indicators, overlays, panels};
@@ -102,14 +102,14 @@ impl Painter<'_> {
         self.grid
             .words(window.tag.first_column(), handle, Role::plain(surface));
         if let Some(tag) = self.text(ViewId::Tag(window.id), window.tag, role.surface) {
-            indicators::window(
-                &mut self.grid,
-                scene,
-                self.extras,
-                window.id,
-                tag.free,
-                role,
-            );
+            let mut free = tag.free;
+            if self.extras.options.has_buttons {
+                let button = close_button(window.tag);
+                self.grid.words(button, CLOSE_BUTTON, role);
+                free.x = free.x.min(button.x);
+                free.width = button.x - free.x;
+            }
+            indicators::window(&mut self.grid, scene, self.extras, window.id, free, role);
         }
         let bar = window.body.first_column();
         let Some((body, buffer)) = self.text(view, window.body, Surface::Body).zip(buffer) else {

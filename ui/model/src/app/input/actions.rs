@@ -19,6 +19,7 @@ use apex_core::editing::{
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
+use crate::app::browser::transfer;
 use crate::app::commands::settings;
 use crate::app::editor::folding;
 use crate::app::events::Effect;
@@ -252,6 +253,9 @@ const TABLE: &[(&str, &[Row])] = &[
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
             |_, ws| { settings::toggle_vim_keys(ws); Ok(()) }),
         call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
+        call("context-menu", "", "open the context menu in a browser", Router::open_context_menu),
+        call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws)),
+        call("download", "", "download the file in a browser", |_, ws| transfer::download(ws)),
         call("suspend", "", "stop the UI and return to the shell, until fg",
             |_, ws| { ws.effects.push(Effect::Suspend); Ok(()) }),
         call("redraw", "Ctrl-L", "redraw the screen",

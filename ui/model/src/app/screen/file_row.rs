@@ -9,6 +9,7 @@ use crate::app::windows::geometry::catalog::{Catalog, Tab, last_component};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
 use crate::view::file_row::{Part, Segment, shortened};
+use crate::view::metrics::CLOSE_BUTTON;
 use crate::view::{self, Status};
 
 const LABEL_WIDTH_MAX: usize = 28;
@@ -41,7 +42,10 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
             is_focused: own == current,
             is_visible: ws.geometry.visible_windows().any(|id| buffer(id) == own),
         };
-        let text = format!(" {}{} ", label(ws, tabs[index]), mark(ws, window));
+        let mut text = format!(" {}{} ", label(ws, tabs[index]), mark(ws, window));
+        if ws.geometry.options.has_buttons {
+            text += CLOSE_BUTTON;
+        }
         Segment::new(part, text)
     };
     let mut row = fit(tabs.len(), anchor, room, &segment);

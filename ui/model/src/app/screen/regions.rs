@@ -21,6 +21,9 @@ pub struct Region {
     pub is_focused: bool,
     /// Whether it shows a terminal.
     pub is_terminal: bool,
+    /// Internal: whether it is a tool's panel.
+    #[doc(hidden)]
+    pub is_panel: bool,
 }
 
 pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
@@ -35,6 +38,7 @@ pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
                 body: window.body,
                 text: ws.geometry.text_area(view)?,
                 is_focused: ws.focus == Some(view),
+                is_panel: ws.state().dock_of(view).is_some(),
                 is_terminal: ws.terminal(view).is_some(),
             })
         })

@@ -19,6 +19,8 @@ use crate::view::metrics::{Layout, Options};
 #[derive(Debug, Default)]
 pub(crate) struct Geometry {
     pub(crate) size: Size,
+    /// Whether the screen is a page, which has menus and close buttons.
+    pub(crate) is_browser: bool,
     /// The layout of all windows that have a place. Those behind panes have none.
     pub(crate) screen: Screen,
     /// The same without hidden windows.

@@ -1,0 +1,117 @@
+//! Says where an upload goes and what a download takes. The page moves the bytes.
+
+use std::iter::successors;
+
+use apex_core::exec::path::directory_of;
+use apex_core::ids::ViewId;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::panel;
+use apex_core::text::Span;
+
+use crate::app::events::Effect;
+use crate::app::failure::{Result, fail};
+use crate::app::workspace::Workspace;
+use crate::browser::{BrowserEffect, FilePlace};
+
+/// Asks for files to put beside the focused one.
+pub(crate) fn upload(ws: &mut Workspace) -> Result {
+    require_access(ws)?;
+    let view = ws.focused_body().unwrap_or(ViewId::Top);
+    let place = current_row(ws, view).unwrap_or_else(|| at_path(ws.directory(view)));
+    ws.effects
+        .push(Effect::Browser(BrowserEffect::Upload(place, None)));
+    Ok(())
+}
+
+/// Sends dropped files to the directory of the row or the window at a cell.
+pub(crate) fn drop_at(ws: &mut Workspace, x: u16, y: u16, serial: u32) -> Result {
+    require_access(ws)?;
+    let window = ws
+        .geometry
+        .visible
+        .windows()
+        .find(|it| it.area.contains(x, y));
+    let view = window.map_or(ws.command_view(), |it| ViewId::Body(it.id));
+    let pointed = || {
+        let (_, buffer, shown) = ws.text(view)?;
+        let offset = y.checked_sub(window?.body.y)?;
+        in_row(
+            ws,
+            view,
+            buffer.text().line_of(shown.origin) + u64::from(offset),
+        )
+    };
+    let place = pointed().unwrap_or_else(|| at_path(ws.directory(view)));
+    ws.effects
+        .push(Effect::Browser(BrowserEffect::Upload(place, Some(serial))));
+    Ok(())
+}
+
+/// Downloads the focused file as it is on the disk.
+pub(crate) fn download(ws: &mut Workspace) -> Result {
+    require_access(ws)?;
+    let view = ws.focused_body().unwrap_or(ViewId::Top);
+    let Some(place) = file_of(ws, view) else {
+        return fail("nothing to download: this window has no file; save it with Put NAME");
+    };
+    if ws.text(view).is_some_and(|(_, it, _)| it.is_unsaved()) {
+        return fail("not downloaded: the file has unsaved changes; save it first");
+    }
+    ws.effects
+        .push(Effect::Browser(BrowserEffect::Download(place)));
+    Ok(())
+}
+
+pub(super) fn file_of(ws: &Workspace, view: ViewId) -> Option<FilePlace> {
+    let buffer = ws.buffer(view)?;
+    if buffer.kind() == BufferKind::File && buffer.name().starts_with('/') {
+        return Some(at_path(buffer.name().into()));
+    }
+    current_row(ws, view)
+}
+
+fn require_access(ws: &Workspace) -> Result {
+    ws.require_browser()?;
+    if !ws.session.is_attached() {
+        return fail("the session is still loading; try again");
+    }
+    if ws.session.is_viewer() {
+        return fail("a viewer cannot upload or download");
+    }
+    ws.require_connection()
+}
+
+const fn at_path(path: String) -> FilePlace {
+    FilePlace {
+        path,
+        rows: Vec::new(),
+    }
+}
+
+fn current_row(ws: &Workspace, view: ViewId) -> Option<FilePlace> {
+    let row = panel::row_at(ws.buffer(view)?.text(), ws.dot(view).q0)?;
+    in_row(ws, view, row)
+}
+
+/// Returns the file in a panel's row. A panel lists files if its root is named like its directory.
+fn in_row(ws: &Workspace, view: ViewId, row: u64) -> Option<FilePlace> {
+    ws.state().dock_of(view)?;
+    let buffer = ws.buffer(view)?;
+    let text = buffer.text();
+    let label = |row| {
+        let line = text.line_content(text.line_start(row));
+        let start = (line.q0 + panel::outline(text, row).1).min(line.q1);
+        text.slice(Span::new(start, line.q1))
+            .trim_start_matches('\u{a0}')
+            .to_owned()
+    };
+    let first = (row < panel::row_count(text)).then_some(row);
+    let mut rows: Vec<_> = successors(first, |it| panel::parent(text, *it))
+        .map(label)
+        .collect();
+    let root = rows.pop()?;
+    rows.reverse();
+    let path = directory_of(buffer.name()).to_owned();
+    let lists_files = path.trim_end_matches('/').rsplit('/').next() == Some(root.as_str());
+    lists_files.then_some(FilePlace { path, rows })
+}

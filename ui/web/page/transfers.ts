@@ -1,0 +1,120 @@
+// Uploads and downloads. Each has a card with its progress, its questions and its result. A card
+// never takes the keyboard, so a key that is meant for a file cannot answer a question.
+
+import { create, element } from "./dom";
+import { describe } from "./errors";
+import type { Sources } from "./file-sources";
+import type { FilePlace } from "./messages";
+import { TransferLink } from "./transfer-link";
+
+/** How long a card shows a success. */
+const RESULT_MS = 5000;
+/** How long the browser has to start saving a download. */
+const SAVE_MS = 60_000;
+
+let runningCount = 0;
+
+export function hasTransfers(): boolean {
+  return runningCount > 0;
+}
+
+export function upload(place: FilePlace, sources: Sources): void {
+  void new Card("upload").run(async (card, link) => {
+    const directory = (await link.find(place)).directory.replace(/\/?$/, "/");
+    const names: string[] = [];
+    let answer = "";
+    for await (const [name, file] of sources) {
+      const path = directory + name;
+      card.begin(`Uploading ${name}`, name);
+      const isNew = await link.create(path);
+      if (!isNew) {
+        if (!answer.endsWith(" all")) {
+          const question = `${name} already exists in ${directory}. Replace it?`;
+          answer = await card.ask(question, "Skip", "Skip all", "Replace", "Replace all");
+        }
+        if (answer.startsWith("Skip")) continue;
+        card.begin(`Replacing ${name}`, name);
+        await link.replace(path);
+      }
+      await link.write(file, card.advance);
+      names.push(name);
+    }
+    if (names.length === 0) return "Nothing was uploaded";
+    return `Uploaded ${names.length === 1 ? names[0] : `${names.length} files`} to ${directory}`;
+  });
+}
+
+export function download(place: FilePlace): void {
+  void new Card("download").run(async (card, link) => {
+    const { path } = await link.find(place);
+    const name = path.slice(path.lastIndexOf("/") + 1);
+    card.begin(`Downloading ${name}`, name);
+    const href = URL.createObjectURL(await link.read(path, card.advance));
+    Object.assign(create("a"), { href, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
+    return `Downloaded ${name}`;
+  });
+}
+
+class Card {
+  private readonly element = element("transfers").appendChild(create("div"));
+  private readonly text = create("p");
+  private readonly bar = create("progress");
+  private readonly cancel = create("button", "Cancel");
+  private subject = "";
+
+  constructor(private readonly verb: string) {
+    this.element.onmousedown = (event) => event.preventDefault();
+  }
+
+  /** Shows the work until it ends, and then the text that it returns or its error. */
+  async run(work: (card: Card, link: TransferLink) => Promise<string>): Promise<void> {
+    const link = new TransferLink();
+    this.cancel.onclick = () => {
+      link.close("cancelled");
+      this.element.remove();
+    };
+    this.begin("Connecting…", "the file");
+    runningCount++;
+    try {
+      await link.open();
+      this.show(await work(this, link));
+      setTimeout(() => this.element.remove(), RESULT_MS);
+    } catch (error) {
+      this.cancel.textContent = "Close";
+      this.show(`Cannot ${this.verb} ${this.subject}: ${describe(error)}`, this.cancel);
+    }
+    runningCount--;
+    link.close("finished");
+  }
+
+  begin(text: string, subject: string): void {
+    this.subject = subject;
+    // Replacing the button between a press and its release would lose the click.
+    if (this.bar.isConnected) this.text.textContent = text;
+    else this.show(text, this.bar, this.cancel);
+  }
+
+  readonly advance = (fraction: number) => {
+    this.bar.value = fraction;
+  };
+
+  ask(question: string, ...answers: string[]): Promise<string> {
+    return new Promise((resolve) => {
+      const buttons = answers.map((answer) => {
+        const button = create("button", answer);
+        // The second half of a double click would answer for the next file.
+        button.onclick = ({ detail }) => {
+          if (detail < 2) resolve(answer);
+        };
+        return button;
+      });
+      this.show(question, ...buttons);
+    });
+  }
+
+  private show(text: string, ...controls: HTMLElement[]): void {
+    this.text.textContent = text;
+    this.element.replaceChildren(this.text, ...controls);
+  }
+}

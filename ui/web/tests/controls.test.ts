@@ -1,0 +1,117 @@
+// The context menu, close buttons, uploads and downloads.
+
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { choose, command, drop, find, rightClick } from "./gestures.ts";
+import { scenario, type Tab, until } from "./harness.ts";
+
+function answer(tab: Tab, name: string): Promise<void> {
+  return tab.page.getByRole("button", { name, exact: true }).click();
+}
+
+scenario("the menu acts on the selections, or where it was opened", async (user) => {
+  user.write("notes", "one two one\nlast\n");
+  const tab = await user.open("notes");
+  await tab.waitFor("last");
+  await tab.press("Control+d", "Control+d");
+  await rightClick(tab, "ne");
+  await choose(tab, "Cut");
+  await tab.press("Control+s");
+  await user.waitForFile("notes", " two \nlast\n");
+
+  await tab.page.evaluate(() => navigator.clipboard.writeText("at "));
+  await rightClick(tab, "last");
+  await tab.press("ArrowDown", "ArrowDown", "ArrowDown", "Enter", "ContextMenu");
+  await tab.page.getByRole("menu").waitFor();
+  await tab.press("b", "Control+s");
+  await user.waitForFile("notes", " two \nat blast\n");
+
+  await user.apex("set", "keys", "vim");
+  await tab.waitFor("NORMAL");
+  await tab.type("ggve");
+  await rightClick(tab, "w");
+  await choose(tab, "Cut");
+  await tab.type(":w\n");
+  await user.waitForFile("notes", "  \nat blast\n");
+
+  await rightClick(tab, "blast");
+  await user.apex("open", user.write("other", "innocent\n"));
+  await tab.waitFor("innocent");
+  await choose(tab, "Cut");
+  await tab.waitFor("the focus has moved");
+});
+
+scenario("a double click closes one file, and discards nothing", async (user) => {
+  for (const name of ["a1", "a2", "a3"]) user.write(name, `text of ${name}\n`);
+  const tab = await user.open("a1", "a2", "a3");
+  await tab.waitFor("a1 ×  a2 ×  a3 ×");
+  const close = async (label: string) => {
+    const { x, y } = await find(tab, label);
+    const cell = x - (await find(tab, ` ${label}`)).x;
+    const marks = (await tab.text()).includes("•") ? 1 : 0;
+    await tab.page.mouse.dblclick(x + (3 + marks) * cell, y);
+  };
+  await close("a1");
+  await tab.waitUntilGone("a1 ×");
+  await tab.type("my ");
+  await tab.waitFor("a2 ×  a3• ×");
+  await close("a3");
+  await choose(tab, "Save and close");
+  await user.waitForFile("a3", "my text of a3\n");
+  await tab.waitFor("text of a2");
+});
+
+scenario("files go up and come down unchanged, and replacing asks", async (user) => {
+  const bytes = randomBytes(1_500_000);
+  user.write("notes", "mine\n");
+  user.write("pictures/kept", "");
+  await user.addTool("tree");
+  await user.addTool("watch");
+  const tab = await user.open("notes");
+  await tab.waitFor("mine");
+  await command(tab, "Tree");
+  user.write("../desk/album/deep/empty", "");
+  await drop(tab, "pictures", user.write("../desk/é 1.bin", bytes), join(user.home, "desk/album"));
+  await tab.page.getByText("Uploaded 2 files").waitFor();
+  assert.equal(user.read("pictures/album/deep/empty"), "");
+
+  const { x, y } = await find(tab, "pictures");
+  await tab.page.mouse.click(x, y);
+  await rightClick(tab, "1.bin");
+  await tab.page.getByRole("menuitem", { name: "Rename…" }).waitFor();
+  const [saved] = await Promise.all([tab.page.waitForEvent("download"), choose(tab, "Download")]);
+  assert.ok(readFileSync(await saved.path()).equals(bytes));
+
+  const theirs = user.write("../desk/notes", "theirs\n");
+  await drop(tab, "mine", theirs);
+  await answer(tab, "Skip");
+  await tab.page.getByText("Nothing was uploaded").waitFor();
+  assert.equal(user.read("notes"), "mine\n");
+  const picker = tab.page.waitForEvent("filechooser");
+  await rightClick(tab, "mine");
+  await choose(tab, "Upload files…");
+  await (await picker).setFiles(theirs);
+  await answer(tab, "Replace");
+  await tab.waitFor("theirs");
+
+  const viewer = await user.visit(await user.link("--read-only"));
+  await rightClick(viewer, "heirs");
+  assert.doesNotMatch(await viewer.page.innerText("#menu"), /load|Cut|Paste/);
+  await drop(viewer, "heirs", theirs);
+  await viewer.waitFor("a viewer cannot upload");
+});
+
+scenario("a lost connection ends an upload, and keeps the old file", async (user) => {
+  user.write("notes", "mine\n");
+  const tab = await user.open("notes");
+  await drop(tab, "mine", user.write("../desk/notes", Buffer.alloc(30 << 20)));
+  user.network.delayMs = 100;
+  await answer(tab, "Replace");
+  await until("the upload to start", () => readdirSync(user.files).length === 2);
+  user.network.cut();
+  await tab.page.getByText("Cannot upload notes").waitFor();
+  await until("the clean-up", () => readdirSync(user.files).length === 1);
+  assert.equal(user.read("notes"), "mine\n");
+});
