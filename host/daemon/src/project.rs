@@ -16,6 +16,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use apex_core::model::records::{self, PathDigest};
+use apex_core::text::charset::Charset;
 pub use apex_sys::project::{is_marked, is_repository, is_vcs_metadata, resolve, root};
 
 use crate::storage::files::name_of;
@@ -55,6 +56,13 @@ pub fn settings(file: &Path) -> BTreeMap<String, String> {
         Err(error) => settings.extend([records::PROJECT_ERROR.entry(&error.to_string())]),
     }
     settings
+}
+
+/// Returns the encoding that `.editorconfig` declares for a file.
+pub fn charset(file: &Path) -> Option<Charset> {
+    let properties = editorconfig::properties(&resolve(file)).ok()?;
+    let (_, name) = properties.into_iter().find(|(key, _)| key == "charset")?;
+    Charset::named(&name)
 }
 
 /// Returns the settings to store in a new buffer for clients. They are journaled, so they are

@@ -284,3 +284,32 @@ fn a_large_file_opens_is_edited_and_put_whole() {
         "the file changed"
     );
 }
+
+#[test]
+fn the_charset_in_editorconfig_applies_unless_the_file_contradicts_it() {
+    let home = Home::new();
+    let names = ["latin1", "utf-8-bom", "utf-16be", "unset"];
+    let sections = names.map(|name| format!("[*.{name}]\ncharset = {name}\n"));
+    home.file(".editorconfig", sections.concat().as_bytes());
+    let check = |name: &str, old: Option<&[u8]>, new: &[u8]| {
+        let path = old.map_or_else(|| home.files().join(name), |old| home.file(name, old));
+        let (mut pty, mut peer) = open(&home, &path);
+        peer.wait_buffer(&path, |it| !it.is_modified());
+        pty.keys("é");
+        pty.keys(PUT);
+        peer.wait_buffer(&path, |it| {
+            it.saved().is_some_and(|it| it.cause == SaveCause::Put)
+        });
+        assert_eq!(fs::read(&path).unwrap(), new, "{name}");
+    };
+    check("old.latin1", Some(b"\xfc"), b"\xe9\xfc");
+    check("new.latin1", None, b"\xe9");
+    check("other.latin1", Some("ü".as_bytes()), "éü".as_bytes());
+    check("old.utf-8-bom", Some(b"a"), "éa".as_bytes());
+    check("new.utf-8-bom", None, "\u{feff}é".as_bytes());
+    check("empty.utf-8-bom", Some(b""), "\u{feff}é".as_bytes());
+    check("old.utf-16be", Some(b"\0a"), b"\0\xe9\0a");
+    check("new.utf-16be", None, b"\xfe\xff\0\xe9");
+    check("other.utf-16be", Some(b"ab"), "éab".as_bytes());
+    check("new.unset", None, "é".as_bytes());
+}

@@ -9,7 +9,7 @@ use apex_core::text::charset::Charset;
 use apex_core::text::lines::BOM;
 
 use super::{Loaded, PIECE_BYTES_LEN, Reader};
-use crate::storage::disk::{self, DiskError};
+use crate::storage::disk::{self, Digest, DiskError};
 
 /// An open file whose encoding has been chosen.
 #[derive(Debug)]
@@ -34,11 +34,32 @@ impl Reader {
 }
 
 impl TextFile {
-    /// Chooses by the byte order mark, else by the buffer that is being reloaded, else UTF-8.
-    pub fn detect(mut reader: Reader, buffer: Option<&Buffer>) -> Result<Self, DiskError> {
+    /// Chooses by the byte order mark, else by the buffer that is being reloaded.
+    pub(crate) fn reload(reader: Reader, buffer: &Buffer) -> Result<Self, DiskError> {
         // A file that has lost its BOM is no longer in the encoding that the BOM announced.
-        let chosen = buffer.filter(|buffer| buffer.text().char_at(0) != Some(BOM));
-        let charset = reader.bom().or(chosen.map(format::charset_of));
+        let chosen = (buffer.text().char_at(0) != Some(BOM)).then(|| format::charset_of(buffer));
+        let charset = reader.bom().or(chosen);
+        Self::decode(reader, charset, |bytes, digest, charset| {
+            buffer.saved().is_some_and(|saved| saved.digest != digest)
+                && is_utf8_instead(bytes, charset)
+        })
+    }
+
+    /// Chooses by the byte order mark, else as the project has declared, else UTF-8.
+    pub fn detect(reader: Reader, declared: Option<Charset>) -> Result<Self, DiskError> {
+        let charset = reader.bom().or(declared);
+        Self::decode(reader, charset, |bytes, _, charset| {
+            let is_binary = charset.is_legacy() && bytes.contains(&0);
+            is_binary || !bytes.is_empty() && is_utf8_instead(bytes, charset)
+        })
+    }
+
+    /// Falls back on UTF-8 if the contents show that `charset` is wrong.
+    fn decode(
+        mut reader: Reader,
+        charset: Option<Charset>,
+        is_wrong: impl FnOnce(&[u8], Digest, Charset) -> bool,
+    ) -> Result<Self, DiskError> {
         let Some(charset) = charset.filter(|charset| *charset != Charset::UTF_8) else {
             return Ok(Self::Streamed(reader));
         };
@@ -48,13 +69,9 @@ impl TextFile {
             true
         })?;
         let digest = digest.expect("nothing stopped the reading");
-        let is_changed = buffer
-            .and_then(Buffer::saved)
-            .is_some_and(|saved| saved.digest != digest);
-        let is_converted = is_changed && has_become_utf8(&bytes, charset);
         let (text, charset) = [charset, Charset::UTF_8]
             .into_iter()
-            .skip(usize::from(is_converted))
+            .skip(usize::from(is_wrong(&bytes, digest, charset)))
             .find_map(|charset| Some((charset.decode(&bytes)?, charset)))
             .expect("any bytes decode as UTF-8 with escapes");
         let loaded = Loaded {
@@ -66,6 +83,26 @@ impl TextFile {
             charset,
             loaded,
         })
+    }
+
+    /// Gives an empty file a byte order mark, which its first save writes.
+    pub(crate) fn with_bom_if_empty(mut self) -> Self {
+        match &mut self {
+            Self::Streamed(reader) if reader.stamp.len == 0 => {
+                let loaded = Loaded {
+                    digest: *blake3::hash(&[]).as_bytes(),
+                    stamp: reader.stamp,
+                };
+                return Self::Decoded {
+                    text: BOM.into(),
+                    charset: Charset::UTF_8,
+                    loaded,
+                };
+            }
+            Self::Decoded { text, .. } if text.is_empty() => text.push(BOM),
+            Self::Streamed(_) | Self::Decoded { .. } => {}
+        }
+        self
     }
 
     pub(crate) const fn charset(&self) -> Charset {
@@ -104,12 +141,12 @@ impl TextFile {
     }
 }
 
-/// Returns whether another program has evidently converted a file from `previous` to UTF-8.
-fn has_become_utf8(bytes: &[u8], previous: Charset) -> bool {
-    let is_unlike_previous = if previous.is_utf16() {
+/// Returns whether a file is evidently in UTF-8, and not in the expected encoding.
+fn is_utf8_instead(bytes: &[u8], expected: Charset) -> bool {
+    let is_unexpected = if expected.is_utf16() {
         !bytes.contains(&0)
     } else {
         !bytes.is_ascii()
     };
-    is_unlike_previous && str::from_utf8(bytes).is_ok()
+    is_unexpected && str::from_utf8(bytes).is_ok()
 }

@@ -81,7 +81,7 @@ impl Host for Guest {
         let len = path.metadata().map_or(0, |data| data.len());
         let len = usize::try_from(len).unwrap_or(usize::MAX);
         check_limit(len, READ_LEN_MAX, "bytes in a file")?;
-        let file = TextFile::detect(reader, None).map_err(failed)?;
+        let file = TextFile::detect(reader, project::charset(&path)).map_err(failed)?;
         let (text, _) = file.read_all().map_err(failed)?;
         Ok(text.to_string())
     }

@@ -327,7 +327,8 @@ fn read(path: &Path, name: &str) -> Result<Content> {
         ))),
         Found::File(_) if len > SENT_LEN_MAX => Ok(Content::Large),
         Found::File(reader) => {
-            let read = TextFile::detect(reader, None).and_then(TextFile::read_all);
+            let read =
+                TextFile::detect(reader, project::charset(path)).and_then(TextFile::read_all);
             Ok(Content::Disk(
                 read.map_err(|error| unreadable(&error))?.0.to_string(),
             ))

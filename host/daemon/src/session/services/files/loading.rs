@@ -106,7 +106,7 @@ impl Loader {
             buffer.kind() == BufferKind::File
                 && buffer.saved().is_none()
                 && buffer.undo_group().is_none()
-                && !buffer.text().is_empty()
+                && buffer.text().len() > buffer.text().content_start()
         });
         self.incomplete.extend(incomplete.map(|(id, _)| id));
     }

@@ -9,6 +9,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::format::{ENCODING, EOL};
 use apex_core::model::records::{EDITORCONFIG, OPENED_PATH};
 use apex_core::model::state::State;
+use apex_core::text::charset::Charset;
 
 use crate::storage::disk::DiskError;
 use crate::storage::files::decoding::TextFile;
@@ -41,7 +42,7 @@ pub(super) struct Unopened {
 pub(super) enum Contents {
     File(TextFile),
     Directory(String),
-    Missing,
+    Missing { has_bom: bool },
 }
 
 impl Unopened {
@@ -63,13 +64,20 @@ pub(super) fn look_up(state: State, name: &str) -> Result<Lookup, DiskError> {
     if let Some(id) = named(&state, &name).or_else(|| buffers_at(&state, &path).next()) {
         return Ok(Lookup::Open(id));
     }
-    let contents = match files::find(&files::path_of(&name))? {
-        Found::File(reader) => Contents::File(TextFile::detect(reader, None)?),
-        Found::Directory(listing) => Contents::Directory(listing),
-        Found::New => Contents::Missing,
+    let found = files::find(&files::path_of(&name))?;
+    let mut settings = match found {
+        Found::Directory(_) => BTreeMap::new(),
+        Found::File(_) | Found::New => file_settings(&path),
     };
+    if files::path_of(&name) != path {
+        settings.extend([OPENED_PATH.entry(&files::name_of(&path))]);
+    }
+    let (contents, charset) = decode(found, EDITORCONFIG.at("charset").get(&settings))?;
+    if let Some(encoding) = charset.and_then(Charset::setting) {
+        settings.insert(ENCODING.into(), encoding.into());
+    }
     Ok(Lookup::Unopened(Box::new(Unopened {
-        settings: initial_settings(&name, &path, &contents),
+        settings,
         name,
         contents,
         canonical: files::name_of(&path),
@@ -77,20 +85,27 @@ pub(super) fn look_up(state: State, name: &str) -> Result<Lookup, DiskError> {
     })))
 }
 
-/// Returns the settings that a buffer gets before any text is loaded.
-fn initial_settings(name: &str, canonical: &Path, contents: &Contents) -> BTreeMap<String, String> {
-    let mut settings = match contents {
-        Contents::Directory(_) => BTreeMap::new(),
-        Contents::File(_) | Contents::Missing => crate::project::stored_settings(canonical),
-    };
-    if files::path_of(name) != canonical {
-        settings.extend([OPENED_PATH.entry(&files::name_of(canonical))]);
-    }
-    if let Contents::File(file) = contents
-        && let Some(encoding) = file.charset().setting()
-    {
-        settings.insert(ENCODING.into(), encoding.into());
-    }
+/// Chooses the encoding. `declared` is the EditorConfig property.
+fn decode(found: Found, declared: Option<&str>) -> Result<(Contents, Option<Charset>), DiskError> {
+    let charset = declared.and_then(Charset::named);
+    let has_bom = declared == Some("utf-8-bom") || charset.is_some_and(Charset::is_utf16);
+    Ok(match found {
+        Found::File(reader) => {
+            let mut file = TextFile::detect(reader, charset)?;
+            if has_bom {
+                file = file.with_bom_if_empty();
+            }
+            let charset = file.charset();
+            (Contents::File(file), Some(charset))
+        }
+        Found::Directory(listing) => (Contents::Directory(listing), None),
+        Found::New => (Contents::Missing { has_bom }, charset),
+    })
+}
+
+/// Returns the settings that a file's buffer gets before any text is loaded.
+fn file_settings(canonical: &Path) -> BTreeMap<String, String> {
+    let mut settings = crate::project::stored_settings(canonical);
     // The file's own line endings, if it has any, override this while it loads.
     if EDITORCONFIG.at("end_of_line").get(&settings) == Some("crlf") {
         settings.insert(EOL.into(), "crlf".into());

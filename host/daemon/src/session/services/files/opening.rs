@@ -300,7 +300,11 @@ fn create_buffer(
             }
             tracker.set_listing(ctx.state(), buffer, listing);
         }
-        Contents::Missing => {}
+        Contents::Missing { has_bom: true } => {
+            let text = apex_core::text::lines::BOM.into();
+            node.append_buffer(buffer, BufferOp::Load { text })?;
+        }
+        Contents::Missing { has_bom: false } => {}
     }
     ctx.authority.grant_to_leading_ui(Shard::Buffer(buffer));
     ctx.settle();

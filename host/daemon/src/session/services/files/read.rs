@@ -113,7 +113,7 @@ fn read_pieces(path: &Path, mut take: impl FnMut(String) -> bool) -> Result<(), 
         }
         Found::File(reader) => {
             let mut len = 0;
-            let file = TextFile::detect(reader, None).map_err(system)?;
+            let file = TextFile::detect(reader, crate::project::charset(path)).map_err(system)?;
             let is_utf16 = file.charset().is_utf16();
             let read = file.read(|mut piece| {
                 // The BOM describes this file, not the buffer that receives the text.

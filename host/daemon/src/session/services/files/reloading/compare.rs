@@ -107,7 +107,7 @@ pub(super) fn compare(
             let file = if is_raw {
                 TextFile::Streamed(reader)
             } else {
-                TextFile::detect(reader, Some(buffer)).map_err(system)?
+                TextFile::reload(reader, buffer).map_err(system)?
             };
             let encoding = ENCODING.replace(file.charset().setting());
             let (text, loaded) = file.read_all().map_err(system)?;
