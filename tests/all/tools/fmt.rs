@@ -174,3 +174,22 @@ fn only_the_selected_lines_are_formatted() {
     pty.keys("\x1b[B\x1b[1;2B\x1b=");
     wait_end(&mut peer, &path, "var  x\nvar y\nvar  z\n");
 }
+
+#[test]
+fn a_formatter_in_a_virtual_environment_runs_only_in_a_trusted_project() {
+    let home = Home::new();
+    let _daemon = daemon(&home);
+    fs::create_dir_all(home.files().join(".venv/bin")).unwrap();
+    let copy = home.file(".venv/bin/gofmt", b"#!/bin/sh\ntr a-z A-Z\n");
+    fs::set_permissions(copy, fs::Permissions::from_mode(0o755)).unwrap();
+    let path = home.file("a.go", b"a  b\n");
+    let _ui = screen(&home, &path);
+    Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Fmt").map(drop));
+    let format = || {
+        home.ok(&["window", "-w", &home.window_id("a.go"), "exec", "Fmt"]);
+        home.ok(&["cat", text(&path)])
+    };
+    assert_eq!(format(), "a b\n");
+    home.ok(&["trust", text(&home.files())]);
+    assert_eq!(format(), "A B\n");
+}

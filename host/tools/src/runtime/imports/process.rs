@@ -1,12 +1,15 @@
 //! The `process` and `programs` interfaces, and the checks before a program starts.
 
+use std::path::Path;
+
 use apex_core::text::wildcard;
 use apex_daemon::environment::Environment;
 use apex_daemon::project;
 use apex_daemon::storage::files::path_of;
+use apex_daemon::trust::TrustStatus;
 
 use crate::limits;
-use crate::permissions::capability::Cap;
+use crate::permissions::capability::{Cap, TRUSTED_PROJECT};
 use crate::permissions::programs::{self, Program};
 use crate::runtime::bindings::{Code, Result, wit};
 use crate::runtime::children::Launch;
@@ -80,9 +83,11 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
     };
     let (name, directory) = (program.words[0].clone(), &subject.directory);
     let permissions = &guest.identity.permissions;
-    let needs_trust = permissions.needs_trust(&subject, &given.to_string())?;
+    let mut needs_trust = permissions.needs_trust(&subject, &given.to_string())?;
+    let root = project::root(directory).unwrap_or(directory);
+    needs_trust = needs_trust || uses_project_copy(&guest.identity, &program, root, &environment);
     if needs_trust {
-        program.prefer_project_copy(project::root(directory).unwrap_or(directory));
+        program.prefer_project_copy(root);
     }
     // There is no point in asking about a program that is not installed.
     if program.file(environment.path()).is_none() {
@@ -94,6 +99,27 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
         environment,
         trusted_root: needs_trust.then(check).transpose()?,
     }))
+}
+
+/// Returns whether a program that may run anywhere gives way to the project's copy, which needs
+/// trust. That is only for a tool that may run the code of trusted projects anyway.
+fn uses_project_copy(
+    identity: &Identity,
+    program: &Program,
+    root: &Path,
+    environment: &Environment,
+) -> bool {
+    let granted = identity.permissions.granted(Cap::Run);
+    if program.words[0].contains('/') || granted.iter().all(|it| it.directory != TRUSTED_PROJECT) {
+        return false;
+    }
+    let mut copy = program.clone();
+    copy.prefer_project_copy(root);
+    if copy == *program {
+        return false;
+    }
+    let status = identity.trust.as_ref().map(|store| store.status(root));
+    matches!(status, Some(Ok(TrustStatus::Trusted))) || program.file(environment.path()).is_none()
 }
 
 /// Checks a command line, and resolves its directory, because a grant applies to the real path.
