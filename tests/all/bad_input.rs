@@ -7,4 +7,5 @@
 
 mod files;
 mod rights;
+mod sudo;
 mod wire;

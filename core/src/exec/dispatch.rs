@@ -132,6 +132,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             edit::read_lines(cx, view, source)
         }),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
+        Invocation::SudoSave(save) => cx.spawn(ViewId::Top, |cx| files::sudo::write(cx, save)),
         Invocation::Discard { views, own } => cx.spawn(ViewId::Top, |cx| {
             history::discard(cx, views, &own);
             Ok(())

@@ -6,9 +6,10 @@ use alloc::vec::Vec;
 use super::invocation::Invocation;
 use super::job::Job;
 use crate::ids::{BufferId, GroupId, RequestId, TermId, Version, ViewId};
-use crate::protocol::v2::ClientMessage;
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::exec::Report;
+use crate::protocol::v2::extension::sudo::SudoSave;
+use crate::protocol::v2::{ClientMessage, ErrorMessage};
 use crate::text::Span;
 
 /// Identifies a command that waits for the driver to resume it.
@@ -201,4 +202,10 @@ pub enum Effect {
         focused: Option<ViewId>,
         result: Result<(), String>,
     },
+    /// Internal: ask whether to repeat a failed save through `sudo`.
+    #[doc(hidden)]
+    OfferSudo(SudoSave),
+    /// Internal: a save through `sudo` has ended, with this error if any.
+    #[doc(hidden)]
+    SudoEnded(BufferId, Option<ErrorMessage>),
 }

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::ids::{Version, ViewId};
+use crate::protocol::v2::extension::sudo::SudoSave;
 use crate::replica::undo::discarding::OwnEdits;
 use crate::replica::windows::Placement;
 use crate::text::Span;
@@ -112,4 +113,7 @@ pub enum Invocation {
     /// Internal: take back a UI's unsaved edits in these bodies.
     #[doc(hidden)]
     Discard { views: Vec<ViewId>, own: OwnEdits },
+    /// Internal: save through `sudo`. No command line leads here, only the answer to a question.
+    #[doc(hidden)]
+    SudoSave(SudoSave),
 }

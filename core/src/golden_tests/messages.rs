@@ -755,7 +755,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with the heartbeat", read("with the heartbeat")),
         ("with compression", read("with compression")),
         ("with the feed", read("with the feed")),
-        ("with causes", Features::ALL),
+        ("with causes", read("with causes")),
+        ("with sudo", Features::ALL),
     ];
     check_lines(
         file,

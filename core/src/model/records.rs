@@ -181,6 +181,9 @@ registry! {
     #[doc(hidden)]
     BLANK_CONTENT: Record<Version> = "undo-blank", Buffer, Leader, Permanent;
 
+    /// Internal: why the user could not write the file when it was last read or saved.
+    #[doc(hidden)]
+    UNWRITABLE: Record<str> = "unwritable", Buffer, Daemon, Permanent, optional;
     /// The directories in which Look finds `<name>`, one per line.
     INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;
     /// Text that an attachment shows in the window's tag, by author and name.

@@ -81,10 +81,13 @@ pub enum Feature {
     /// Internal: the daemon tells UIs which command has caused a proposal or a notice.
     #[doc(hidden)]
     Causes,
+    /// Internal: the daemon saves through `sudo` for a UI.
+    #[doc(hidden)]
+    Sudo,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 26] = [
+const NAMES: [(Feature, &str); 27] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -111,6 +114,7 @@ const NAMES: [(Feature, &str); 26] = [
     (Feature::Compression, "compression"),
     (Feature::Feed, "feed"),
     (Feature::Causes, "causes"),
+    (Feature::Sudo, "sudo"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -215,6 +215,9 @@ pub struct Save {
     pub is_forced: bool,
     /// Recorded in the buffer's `Saved` entry.
     pub cause: SaveCause,
+    /// Internal: writes through `sudo` with this password, which may be empty.
+    #[doc(hidden)]
+    pub sudo: Option<Bytes>,
 }
 
 impl Save {
@@ -229,6 +232,7 @@ impl Save {
             part: None,
             is_forced: false,
             cause,
+            sudo: None,
         }
     }
 }

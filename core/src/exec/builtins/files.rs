@@ -1,6 +1,7 @@
 //! Saving and reloading files, and the diff that is shown when a file has changed on disk.
 
 mod exit;
+pub(crate) mod sudo;
 
 use alloc::borrow::ToOwned as _;
 use alloc::format;
@@ -227,7 +228,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
                 cx.attempt(|cx| show_diff(cx, buffer));
             }
         }
-        Err(error.into())
+        Err(sudo::offer(cx, &save, error.into()))
     })
 }
 

@@ -77,12 +77,12 @@ fn from_message(message: ClientMessage) -> Result<(RequestId, Request), ClientMe
         }
         M::FileGet { request, buffer } => (request, file(FileRequest::Reload(buffer))),
         M::FilePut { request, buffer, version, epoch, path, is_forced, cause } => {
-            let save = Save { buffer, version, epoch, path, part: None, is_forced, cause };
+            let save = Save { path, is_forced, ..Save::new(buffer, version, epoch, cause) };
             (request, file(FileRequest::Save(save)))
         }
         M::FileWrite { request, buffer, version, epoch, at, path } => {
             let (path, part, cause) = (Some(path), Some(at), SaveCause::Put);
-            let save = Save { buffer, version, epoch, path, part, is_forced: false, cause };
+            let save = Save { path, part, ..Save::new(buffer, version, epoch, cause) };
             (request, file(FileRequest::Save(save)))
         }
         M::Run { request, run } => (request, process(ProcessRequest::Run(run))),
@@ -160,6 +160,12 @@ fn from_extension(request: extension::Request) -> Request {
         E::ToTool(message) => Request::Tool(ToolRequest::Message(message)),
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
         E::Feed(request) => Request::Feed(request),
+        E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {
+            path: Some(save.path),
+            is_forced: save.is_forced,
+            sudo: Some(save.password),
+            ..Save::new(save.buffer, save.version, epoch, SaveCause::Put)
+        })),
         E::Share => Request::Share,
         E::Active(buffer) => Request::Active(buffer),
         E::Restrict(session) => Request::Restrict(session),

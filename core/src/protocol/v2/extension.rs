@@ -18,6 +18,8 @@ pub mod overlay;
 pub mod payload;
 pub mod presence;
 pub mod shell;
+#[doc(hidden)]
+pub mod sudo;
 pub mod terminal;
 pub mod trust;
 
@@ -28,7 +30,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::bytes::Bytes;
-use crate::ids::{BufferId, RequestId, SessionId, TermId, WindowId};
+use crate::ids::{BufferId, Epoch, RequestId, SessionId, TermId, WindowId};
 use crate::protocol::features::Feature;
 
 /// The shell command that replaces the running daemon with the installed one.
@@ -149,6 +151,9 @@ pub enum Request {
     /// Internal: controls the order in which a remote UI gets bulk data.
     #[doc(hidden)]
     Feed(feed::FeedRequest),
+    /// Internal: like `FilePut`, through `sudo`. The error is `Denied` if a password may help.
+    #[doc(hidden)]
+    SudoSave(sudo::SudoSave, Epoch),
 }
 
 impl Request {
@@ -195,6 +200,7 @@ impl Request {
             Self::Presence(_) => Feature::Presence,
             Self::RequireTrust(_) => Feature::RequireTrust,
             Self::Feed(_) => Feature::Feed,
+            Self::SudoSave(..) => Feature::Sudo,
             _ => Feature::Extensions,
         }
     }

@@ -29,6 +29,9 @@ impl Authority {
     pub fn check_request(&self, from: AttachmentId, request: &Request) -> Result<(), ErrorMessage> {
         let action = match request {
             Request::File(FileRequest::Save(save)) => {
+                if save.sudo.is_some() && (from == SERVER || self.is_tool(from)) {
+                    return deny("only a person at a UI can save through sudo");
+                }
                 self.may_put(from, save.buffer, save.epoch)?;
                 "make changes"
             }

@@ -2,6 +2,7 @@
 
 pub(crate) mod backup;
 pub(crate) mod save;
+pub(crate) mod sudo;
 pub(crate) mod temporary;
 #[cfg(test)]
 pub(crate) mod testing;

@@ -131,7 +131,7 @@ def handle(message):
     if "raw" in script:
         write(script["raw"].encode())
     elif "id" in message and not script.get("silent"):
-        result = script.get("result", default_result(method, params))
+        result = script["result"] if "result" in script else default_result(method, params)
         send({"id": message["id"], "result": result}, script.get("split"))
 
 

@@ -8,6 +8,7 @@ pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
 pub(super) mod stack;
+mod sudo;
 pub(super) mod trust;
 
 use std::fmt::Debug;

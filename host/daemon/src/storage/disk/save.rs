@@ -139,7 +139,7 @@ fn overwrite<T>(mut file: &File, write: impl FnOnce(&File) -> io::Result<T>) -> 
     Ok(result)
 }
 
-fn fill(file: &File, pieces: impl Iterator<Item = Vec<u8>>) -> io::Result<Digest> {
+pub(super) fn fill(file: &File, pieces: impl Iterator<Item = Vec<u8>>) -> io::Result<Digest> {
     let mut hasher = blake3::Hasher::new();
     let mut writer = io::BufWriter::with_capacity(READ_LEN, file);
     for piece in pieces {

@@ -6,6 +6,7 @@ use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
 use super::dialog::Dialogs;
+use super::sudo::SudoPrompt;
 use super::trust::TrustPrompt;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::search::Search;
@@ -26,6 +27,7 @@ pub(crate) struct Overlays {
     pub(crate) search: Search,
     pub(crate) dialogs: Dialogs,
     pub(crate) trust: TrustPrompt,
+    pub(crate) sudo: SudoPrompt,
     pushed: Vec<Box<dyn Overlay>>,
 }
 
@@ -39,12 +41,13 @@ pub(crate) enum Outcome {
 
 impl Overlays {
     fn layers(&self) -> impl Iterator<Item = &dyn Overlay> {
-        let fixed: [&dyn Overlay; 5] = [
+        let fixed: [&dyn Overlay; _] = [
             &self.copy_mode,
             &self.assist,
             &self.search,
             &self.dialogs,
             &self.trust,
+            &self.sudo,
         ];
         let pushed = self.pushed.iter().map(|overlay| &**overlay as &dyn Overlay);
         fixed.into_iter().chain(pushed)
@@ -88,12 +91,13 @@ impl Overlays {
         raw: &Input,
         mut bound: Option<Input>,
     ) -> Result<Outcome> {
-        let fixed: [&mut dyn Overlay; 5] = [
+        let fixed: [&mut dyn Overlay; _] = [
             &mut self.copy_mode,
             &mut self.assist,
             &mut self.search,
             &mut self.dialogs,
             &mut self.trust,
+            &mut self.sudo,
         ];
         for index in (0..fixed.len() + self.pushed.len()).rev() {
             let pushed = index.checked_sub(fixed.len());

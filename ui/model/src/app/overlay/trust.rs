@@ -1,5 +1,5 @@
-//! Asks whether to trust a project, to let one tool access its files or to run text from a file,
-//! and then continues the command that needed it.
+//! Asks whether to trust a project, to let one tool access its files, to run text from a file or
+//! to save through `sudo`, and then continues the command that needed it.
 //!
 //! A yes can let the project run code as the user, so it must not be given by accident:
 //!
@@ -13,6 +13,7 @@ use apex_core::exec::Invocation;
 use apex_core::ids::{Millis, RequestId};
 use apex_core::model::records::{FILES_QUESTION, TRUST_QUESTION};
 use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::text::name::{one_line, quote};
 
@@ -58,6 +59,8 @@ pub(crate) enum Need {
     },
     /// Consent to run text once, which is not stored. The text completes "it can".
     Consent(String),
+    /// Consent to one save through `sudo`.
+    Sudo,
 }
 
 /// The root that an answer applies to, and the tool if it applies to only one.
@@ -75,9 +78,20 @@ impl Question {
         }
     }
 
+    pub(crate) fn before_sudo(save: SudoSave) -> Self {
+        Self {
+            subject: one_line(&save.path).into(),
+            need: Need::Sudo,
+            command: Some(Command {
+                name: "Put".into(),
+                invocation: Invocation::SudoSave(save),
+            }),
+        }
+    }
+
     fn topic(&self) -> Topic {
         let tool = match &self.need {
-            Need::Code(_) | Need::Consent(_) => None,
+            Need::Code(_) | Need::Consent(_) | Need::Sudo => None,
             Need::Files { tool, .. } => Some(tool.clone()),
         };
         (self.subject.clone(), tool)
@@ -103,6 +117,11 @@ impl Question {
                 let detail = format!("{tool} wants to {verb} files in this project{waiting}");
                 (title, "Allow?", detail)
             }
+            Need::Sudo => (
+                "Save this file as root, with sudo?",
+                "Use sudo?",
+                "is read-only and was not saved".into(),
+            ),
             Need::Consent(danger) => (
                 "Run this text as a command?",
                 "Run?",
@@ -258,7 +277,7 @@ impl TrustPrompt {
         let Some(question) = self.question.take() else {
             return;
         };
-        if matches!(question.need, Need::Consent(_)) {
+        if matches!(question.need, Need::Consent(_) | Need::Sudo) {
             if action == Action::Trust {
                 self.approved = question.command;
             }
@@ -338,7 +357,7 @@ impl Overlay for TrustPrompt {
         };
         let (title, short_title, detail) = asked.wording();
         let answers: &[_] = match asked.need {
-            Need::Consent(_) => &[(YES, "yes"), ("Esc", "no")],
+            Need::Consent(_) | Need::Sudo => &[(YES, "yes"), ("Esc", "no")],
             Need::Code(_) | Need::Files { .. } => &[(YES, "yes"), (NO, "no"), ("Esc", "later")],
         };
         let contents = Contents {
@@ -354,7 +373,9 @@ impl Overlay for TrustPrompt {
             detail: &detail,
             detail_width_min: match asked.need {
                 Need::Code(_) => 0,
-                Need::Files { .. } | Need::Consent(_) => DETAIL_WIDTH.min(grid.size.width / 2),
+                Need::Files { .. } | Need::Consent(_) | Need::Sudo => {
+                    DETAIL_WIDTH.min(grid.size.width / 2)
+                }
             },
         };
         question::paint(grid, &contents);

@@ -170,6 +170,10 @@ impl Router {
     /// Presses a new input, holds it, or takes it as a request to stop waiting.
     pub(crate) fn accept(&mut self, ws: &mut Workspace, input: Input) -> Result {
         ws.unseen = None;
+        if self.overlays.sudo.is_open() {
+            let attempt = self.overlays.sudo.on_arrival(&input);
+            return self.route(ws, attempt);
+        }
         // Esc and a letter must not answer the question, whatever the mode is by their turn.
         let may_be_two = matches!(input, Input::Key(key) if key.may_follow_escape)
             && ws.has_vim_keys()
@@ -178,6 +182,7 @@ impl Router {
         if let Some(invocation) = self.overlays.trust.take_approved() {
             ws.clear_message();
             self.commands.engine.approve();
+            self.overlays.sudo.on_approved(&invocation);
             self.route(ws, Some(Intent::Run(invocation)))?;
         }
         if is_answer || self.interrupts_macro(ws, &input)? {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use apex_core::editing::clip::Shape;
 use apex_core::exec::Engine;
 use apex_core::model::buffer::Buffer;
+use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
 use crate::app::events::Opening;
@@ -64,6 +65,9 @@ impl Router {
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
         let hint = awaited::hint(ws, &self.bindings);
         let mut line = status::line(ws, &self.notices, warning, progress, hint, is_block);
+        let file = ws.focused_body().and_then(|view| ws.buffer(view));
+        let is_read_only =
+            ws.session.is_viewer() || file.is_some_and(|it| UNWRITABLE.get(it).is_some());
         let marked = attention::summary(ws);
         let mode = self.bindings.mode(ws);
         for state in mode
@@ -74,7 +78,7 @@ impl Router {
             .chain(marked.as_deref())
             .chain(hung.as_deref())
             .chain(presence::summary(ws, ws.message.text.is_empty()).as_deref())
-            .chain(ws.session.is_viewer().then_some("read-only"))
+            .chain(is_read_only.then_some("read-only"))
         {
             line.status.text = format!("{} [{state}]", line.status.text)
                 .trim_start()

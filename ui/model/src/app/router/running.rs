@@ -189,6 +189,14 @@ impl Router {
                     self.overlays.trust.ask(question);
                 }
                 exec::Effect::Captured(output) => self.vim.on_captured(output),
+                exec::Effect::OfferSudo(save)
+                    if self.gate.is_empty() && !self.macros.is_playing() =>
+                {
+                    self.overlays.trust.ask(Question::before_sudo(save));
+                }
+                exec::Effect::SudoEnded(buffer, error) => {
+                    self.overlays.sudo.on_ended(buffer, error);
+                }
                 exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
                 exec::Effect::Ui {
                     view, ref command, ..

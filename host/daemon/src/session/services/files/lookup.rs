@@ -7,11 +7,11 @@ use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::format::{ENCODING, EOL};
-use apex_core::model::records::{EDITORCONFIG, OPENED_PATH};
+use apex_core::model::records::{EDITORCONFIG, OPENED_PATH, UNWRITABLE};
 use apex_core::model::state::State;
 use apex_core::text::charset::Charset;
 
-use crate::storage::disk::DiskError;
+use crate::storage::disk::{DiskError, sudo};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, Known, paths};
 
@@ -106,6 +106,7 @@ fn decode(found: Found, declared: Option<&str>) -> Result<(Contents, Option<Char
 /// Returns the settings that a file's buffer gets before any text is loaded.
 fn file_settings(canonical: &Path) -> BTreeMap<String, String> {
     let mut settings = crate::project::stored_settings(canonical);
+    settings.extend(sudo::obstacle(canonical).map(|it| UNWRITABLE.entry(it)));
     // The file's own line endings, if it has any, override this while it loads.
     if EDITORCONFIG.at("end_of_line").get(&settings) == Some("crlf") {
         settings.insert(EOL.into(), "crlf".into());

@@ -15,7 +15,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, SaveCause, Saved};
 use apex_core::model::format::Eol;
 use apex_core::model::proposal::Change;
-use apex_core::model::records::{EOL, LATEST_MERGE};
+use apex_core::model::records::{EOL, LATEST_MERGE, UNWRITABLE};
 use apex_core::model::state::State;
 use apex_core::protocol::request::Save;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
@@ -30,7 +30,7 @@ use crate::channels::reply::Reply;
 use crate::config::PUT_WAIT_MS;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
-use crate::storage::disk::{Written, backup, temporary};
+use crate::storage::disk::{Written, backup, sudo, temporary};
 use crate::storage::files::{Known, paths};
 
 #[derive(Debug)]
@@ -144,7 +144,13 @@ impl Saves {
         }
     }
 
-    fn write(&mut self, state: &State, tracker: &Tracker, save: Prepared, reloaded: Option<Known>) {
+    fn write(
+        &mut self,
+        state: &State,
+        tracker: &Tracker,
+        mut save: Prepared,
+        reloaded: Option<Known>,
+    ) {
         let id = save.request.buffer;
         let job = Job {
             state: state.clone(),
@@ -156,11 +162,15 @@ impl Saves {
             is_forced: save.request.is_forced,
             is_incomplete: save.is_incomplete && reloaded.is_none(),
             backups: self.backups.clone(),
+            sudo: save.request.sudo.take(),
         };
         tracker.known.begin_write(id);
         self.writing.insert(id);
-        self.mailbox
-            .post_result(move || Event::Written(Box::new(save), job.run()));
+        self.mailbox.post_result(move || {
+            let result = job.run();
+            save.obstacle = sudo::obstacle(&paths::canonical(&save.name));
+            Event::Written(Box::new(save), result)
+        });
     }
 
     /// Records and answers a write. Returns the buffer if its own file was replaced.
@@ -175,6 +185,10 @@ impl Saves {
         // Recorded first, so that the buffer is clean by the time the command finishes.
         if let Ok(Done::OwnFile { written, eol }) = result {
             record(ctx, tracker, save, written, *eol);
+        }
+        if save.name == save.buffer.name() && UNWRITABLE.get(&save.buffer) != save.obstacle {
+            let change = Change::set(id, save.request.version, UNWRITABLE.replace(save.obstacle));
+            ctx.propose_then(vec![change], Then::Log("recording a file's permissions"));
         }
         answer(ctx, save, result.as_ref().err());
         self.writing.remove(&id);

@@ -14,7 +14,7 @@ use apex_core::protocol::v2::extension::feed::FeedRequest;
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::presence::{Position, PresenceRequest};
 use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
-use apex_core::protocol::v2::extension::{Request, call, exec, overlay, terminal, trust};
+use apex_core::protocol::v2::extension::{Request, call, exec, overlay, sudo, terminal, trust};
 use apex_core::protocol::v2::{
     ClientMessage, ErrorCode, Pipe, PipeOutput, Query, Run, ServerMessage, ToolOrder,
 };
@@ -104,10 +104,14 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
     let (buffer, window) = (editor.id, editor.view.window().unwrap());
     let (file, root) = (|| editor.daemon.path("file"), || editor.daemon.root());
     let (action, bytes) = (trust::Action::Trust, || Bytes::from(b"x".to_vec()));
+    let sudo = sudo::SudoSave {
+        buffer, version: Version::default(), path: file(), is_forced: true, password: bytes(),
+    };
     vec![
         R::Unknown,
         R::ListTrust,
         R::RequireTrust(root()),
+        R::SudoSave(sudo, Epoch::default()),
         R::Feed(FeedRequest::Received(0)),
         R::SetTrust { action, directory: root(), is_explicit: true },
         R::ResolvePaths(vec![root()]),

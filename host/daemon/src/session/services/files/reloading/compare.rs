@@ -6,7 +6,7 @@ use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::format::EolCounts;
-use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting};
+use apex_core::model::records::{ENCODING, EOL, LATEST_MERGE, Setting, UNWRITABLE};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::edit::{self, Splice};
@@ -113,7 +113,8 @@ pub(super) fn compare(
             let (text, loaded) = file.read_all().map_err(system)?;
             let eol = EolCounts::of(&text).majority();
             let eol = eol.map(|eol| EOL.replace(eol.setting()));
-            difference.settings = [encoding].into_iter().chain(eol).collect();
+            let access = UNWRITABLE.replace(disk::sudo::obstacle(&path));
+            difference.settings = [encoding, access].into_iter().chain(eol).collect();
             let known = Known {
                 digest: loaded.digest,
                 stamp: Some(loaded.stamp),

@@ -5,6 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
+use apex_core::bytes::Bytes;
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, Saved};
@@ -19,6 +20,7 @@ use apex_core::text::{Span, Text};
 use crate::lock::lock;
 use crate::session::services::files::{lookup, merge_mark};
 use crate::storage::disk::save::save;
+use crate::storage::disk::sudo::{self, SudoError};
 use crate::storage::disk::{self, DiskError, Written};
 use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
 
@@ -37,6 +39,8 @@ pub(super) struct Job {
     /// Whether loading the buffer stopped before the end of its file.
     pub(super) is_incomplete: bool,
     pub(super) backups: PathBuf,
+    /// The password, for a save through `sudo`.
+    pub(super) sudo: Option<Bytes>,
 }
 
 /// A successful write.
@@ -52,6 +56,8 @@ enum JobError {
     Guard(#[from] GuardError),
     #[error(transparent)]
     Disk(#[from] DiskError),
+    #[error(transparent)]
+    Sudo(#[from] SudoError),
     #[error("{0}; remove it, or convert the file with `Encoding utf-8`")]
     Encode(#[from] EncodeError),
     #[error(
@@ -98,14 +104,21 @@ impl Job {
             let code = match error {
                 JobError::Guard(GuardError::Disk(_))
                 | JobError::Disk(_)
+                | JobError::Sudo(SudoError::Disk(_))
                 | JobError::NoDirectory(_) => ErrorCode::System,
                 JobError::Guard(_) | JobError::AlreadyOpen(_) | JobError::Unmerged => {
                     ErrorCode::ChangedOnDisk
                 }
-                JobError::Encode(_) | JobError::Mixed | JobError::Incomplete => ErrorCode::Denied,
+                JobError::Encode(_)
+                | JobError::Mixed
+                | JobError::Incomplete
+                | JobError::Sudo(SudoError::Refused(_)) => ErrorCode::Denied,
                 JobError::Part => ErrorCode::BadOp,
             };
-            if matches!(error, JobError::Guard(_) | JobError::Disk(_)) {
+            if matches!(
+                error,
+                JobError::Guard(_) | JobError::Disk(_) | JobError::Sudo(_)
+            ) {
                 return ErrorMessage::new(code, format!("{error}{}", error.advice()));
             }
             ErrorMessage::new(code, format!("{} was not written: {error}", self.name))
@@ -141,9 +154,13 @@ impl Job {
         self.ensure_directory(&canonical)?;
         let is_private = self.buffer.is_private();
         let backups = (!is_private).then_some(self.backups.as_path());
-        let written = match encoded {
-            Some(bytes) => save(&path, std::iter::once(bytes), backups)?,
-            None => save(&path, text.byte_pieces(), backups)?,
+        let pieces: Box<dyn Iterator<Item = Vec<u8>>> = match encoded {
+            Some(bytes) => Box::new(std::iter::once(bytes)),
+            None => Box::new(text.byte_pieces()),
+        };
+        let written = match &self.sudo {
+            Some(password) => sudo::save(&canonical, pieces, backups, password)?,
+            None => save(&path, pieces, backups)?,
         };
         if !is_own {
             return Ok(Done::OtherFile);

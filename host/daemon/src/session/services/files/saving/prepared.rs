@@ -22,6 +22,8 @@ pub(in crate::session) struct Prepared {
     pub(super) is_incomplete: bool,
     /// Whether it passed the fence and then waited for hooks, which must not make it fail.
     pub(super) was_held: bool,
+    /// Why the user may not write the file, as found after the write.
+    pub(super) obstacle: Option<&'static str>,
     /// Later requests for the same text, which this write also answers.
     pub(super) merged: Vec<(Reply, SaveCause)>,
 }
@@ -66,6 +68,7 @@ impl Prepared {
             name: path,
             is_incomplete: loader.is_incomplete(id),
             was_held: false,
+            obstacle: None,
             merged: Vec::new(),
         })
     }
