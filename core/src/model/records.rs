@@ -75,6 +75,9 @@ registry! {
     /// Internal: the `[commands]` table in a tool's manifest.
     #[doc(hidden)]
     TOOL_COMMANDS: Family<str, str> = "tool-commands.*", Session, Daemon, Mirror;
+    /// Internal: exists for each granted tool that ships with the daemon.
+    #[doc(hidden)]
+    BUNDLED_TOOL: Family<str, str> = "tool-bundled.*", Session, Daemon, Mirror;
     /// The keymaps of running tools, by attachment and a name that the daemon chooses. One whose
     /// attachment has left is void.
     TOOL_KEYMAP: Family<(AttachmentId, &'static str), Keymap> = "tool-keymap.*",

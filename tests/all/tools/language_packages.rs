@@ -46,7 +46,11 @@ fn use_syntax(editor: &mut Editor, tool: &str) {
     editor.sync();
     wait_colours(editor, ["remark", "return"], false);
     editor.ui.keys("\x1buarea");
-    editor.ui.wait_for(&format!("via {tool}"));
+    editor.ui.wait_for("┐");
+    match tool {
+        "syntax" => assert!(!editor.ui.text().contains("via ")),
+        _ => _ = editor.ui.wait_for(&format!("via {tool}")),
+    }
     editor.ui.keys("\r");
     editor.wait_selection(Span::at(13));
     editor.ui.keys("\x1bv");

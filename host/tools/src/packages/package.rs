@@ -1,6 +1,9 @@
 //! One version of a tool: a component or script with a valid manifest.
 
 use std::path::Path;
+use std::sync::Mutex;
+
+use apex_daemon::lock::lock;
 
 use super::bundled;
 use super::manifest::Manifest;
@@ -30,6 +33,19 @@ impl Package {
 
     pub(crate) fn of(contents: &Contents) -> Result<Self, String> {
         Self::new(contents.sha256.clone(), contents.manifest.clone()?)
+    }
+
+    /// Returns whether it ships with the daemon. A yes is remembered, as it can take a hash.
+    pub(crate) fn is_bundled(&self, path: &Path) -> bool {
+        static KNOWN: Mutex<Vec<Package>> = Mutex::new(Vec::new());
+        let mut known = lock(&KNOWN);
+        if !known.contains(self)
+            && (bundled::is_original(&self.manifest, path)
+                || bundled::is_bundled(&self.manifest, &self.sha256))
+        {
+            known.push(self.clone());
+        }
+        known.contains(self)
     }
 
     /// Like [`Self::of`] for a filter, which may lack a manifest.

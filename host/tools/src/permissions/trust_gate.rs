@@ -61,6 +61,7 @@ impl Need {
     /// Returns the line that tells the user what a tool needs consent for.
     pub(crate) fn reason(&self, tool: &str) -> String {
         match self {
+            Self::Program(program) if program == tool => format!("trusting it starts {program}"),
             Self::Program(program) => format!("{tool} wants to run {program}"),
             Self::Files { may_change: true } => format!("{tool} wants to change files"),
             Self::Files { may_change: false } => format!("{tool} wants to read files"),

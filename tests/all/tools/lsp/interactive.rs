@@ -42,6 +42,7 @@ fn diagnostics_and_hover_survive_disruptions() {
         on(&editor.home, HOVER, &json!({"result": {"contents": text}}));
         editor.ui.keys("\x0b");
         editor.ui.wait_for(&text);
+        assert!(!editor.ui.text().contains("via lsp"));
     });
 }
 

@@ -38,8 +38,12 @@ pub(super) fn name(ws: &Workspace, tool: AttachmentId) -> &str {
 }
 
 /// Returns the mark in the frame of a tool's overlays, which tells them from apex's own.
-pub(super) fn badge(name: &str) -> String {
-    format!("via {name}")
+/// A bundled tool is part of apex, and has none.
+pub(super) fn badge(ws: &Workspace, name: &str) -> String {
+    match records::BUNDLED_TOOL.at(name).get(ws.state().meta()) {
+        Some(_) => String::new(),
+        None => format!("via {name}"),
+    }
 }
 
 /// Returns whether a tool's keymaps and actions may apply in a view: a body that is neither private

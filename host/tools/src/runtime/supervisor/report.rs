@@ -47,7 +47,7 @@ impl<'a> Report<'a> {
         running.or_else(|| self.slot.package())
     }
 
-    /// Returns the records with the keys and commands in the manifest of a running or granted tool.
+    /// Returns the records with the keys, the commands and the origin of a running or granted tool.
     pub(super) fn declarations(&self) -> Vec<(String, String)> {
         let is_enabled = self.running.is_some() || self.slot.status.is_granted();
         let Some(package) = self.current().filter(|_| is_enabled) else {
@@ -55,7 +55,11 @@ impl<'a> Report<'a> {
         };
         let keys = keys::setting(&self.slot.name, &package.manifest_text);
         let commands = apex_config::commands::record(&self.slot.name, &package.manifest_text);
-        keys.into_iter().chain(commands).collect()
+        let record = records::BUNDLED_TOOL.at(&self.slot.name);
+        let bundled = package
+            .is_bundled(&self.slot.path)
+            .then(|| record.entry("on"));
+        keys.into_iter().chain(commands).chain(bundled).collect()
     }
 
     /// Returns the row of `apex tools`.

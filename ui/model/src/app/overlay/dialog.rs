@@ -202,7 +202,7 @@ impl Dialogs {
         let is_offered = command.is_offered(ws);
         if !is_offered || command.opens_dialog(ws) {
             let title = command.line.clone();
-            let origin = tools::badge(&command.tool);
+            let origin = tools::badge(ws, &command.tool);
             let status = waiting::status(ws, &command);
             let unsent = (!is_offered).then(|| invocation.clone());
             let inquiry = (!is_offered).then(|| ws.session.query(Query::Tools));
@@ -425,7 +425,7 @@ impl Dialogs {
             .take_if(|dialog| matches!(dialog.owner, Owner::Expected { .. }));
         let shape = if is_prompt { Shape::Line } else { Shape::List };
         let mut picker = Picker::new(options, shape, ws.now);
-        picker.origin = tools::badge(name);
+        picker.origin = tools::badge(ws, name);
         picker.is_prompt = is_prompt;
         self.replace(ws, picker, Owner::Tool { tool, id });
     }

@@ -8,6 +8,7 @@ use apex_core::ids::{AttachmentId, NoticeId, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Meta;
+use apex_core::model::records::BUNDLED_TOOL;
 use apex_core::model::reserved::NOTICES_WINDOW;
 use apex_core::model::role::Role;
 use apex_core::replica::rewriting;
@@ -16,7 +17,7 @@ use apex_core::text::Span;
 
 use crate::app::failure::Result;
 use crate::app::part::Part;
-use crate::app::tools::badge;
+
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
@@ -88,7 +89,7 @@ impl Notices {
             text.push('…');
         }
         if newest.is_from_tool {
-            text = format!("{}: {text}", badge(&newest.sender));
+            text = format!("via {}: {text}", newest.sender);
         }
         let text = match self.unread().count() {
             1 => format!("{text} (F3: Notices)"),
@@ -175,7 +176,7 @@ fn is_tool(meta: &Meta, id: AttachmentId) -> bool {
         Role::Editor => false,
         // A tool's file can be named like a command.
         Role::Command => meta.grants.contains_key(&client.name),
-        _ => true,
+        _ => BUNDLED_TOOL.at(&client.name).get(meta).is_none(),
     }
 }
 

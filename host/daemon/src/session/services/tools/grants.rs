@@ -32,16 +32,25 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
             wants: grant.wants.clone(),
         })
     });
-    let declared = host.keys.borrow().clone().into_iter();
-    let (keys, commands) =
-        declared.partition(|(key, _)| records::TOOL_KEYS.parameter(key).is_some());
-    let keys = records::TOOL_KEYS.mirror(meta, &keys);
-    let commands = records::TOOL_COMMANDS.mirror(meta, &commands);
+    let declared = host.keys.borrow().clone();
+    let part = |is_member: fn(&str) -> bool| {
+        let mut part = declared.clone();
+        part.retain(|key, _| is_member(key));
+        part
+    };
+    let keys = part(|key| records::TOOL_KEYS.parameter(key).is_some());
+    let commands = part(|key| records::TOOL_COMMANDS.parameter(key).is_some());
+    let bundled = part(|key| records::BUNDLED_TOOL.parameter(key).is_some());
+    let declarations = [
+        records::BUNDLED_TOOL.mirror(meta, &bundled),
+        records::TOOL_COMMANDS.mirror(meta, &commands),
+        records::TOOL_KEYS.mirror(meta, &keys),
+    ];
     let details = records::GRANT_DETAILS.mirror(meta, &host.details.borrow());
     let ops = decided
         .chain(details.into_iter().map(MetaOp::from))
         .chain(asked)
-        .chain(commands.into_iter().chain(keys).map(MetaOp::from));
+        .chain(declarations.into_iter().flatten().map(MetaOp::from));
     for op in ops.collect::<Vec<_>>() {
         ctx.append_meta(op);
     }

@@ -134,7 +134,10 @@ impl ToolKeymaps {
     pub(crate) fn mode_label(&self, ws: &Workspace) -> Option<String> {
         let (tool, _) = self.mode.as_ref()?;
         let mode = self.at_focus(ws).into_iter().find_map(ToolKeymap::mode)?;
-        Some(format!("{}: {mode}", tools::name(ws, *tool)))
+        Some(match tools::name(ws, *tool) {
+            name if name == mode => name.into(),
+            name => format!("{name}: {mode}"),
+        })
     }
 
     /// Returns the input that a tool binds to the key for saving in a view.

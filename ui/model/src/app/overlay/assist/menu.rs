@@ -462,7 +462,9 @@ impl Menu {
     fn origin(&self, ws: &Workspace) -> String {
         let index = self.rows.get(self.row().unwrap_or(0));
         match index.map(|index| &self.candidates[*index]) {
-            Some(it) if let Some(origin) = it.origin => tools::badge(tools::name(ws, origin.tool)),
+            Some(it) if let Some(origin) = it.origin => {
+                tools::badge(ws, tools::name(ws, origin.tool))
+            }
             Some(candidate) if candidate.is_user_snippet() => "snippets".into(),
             _ => "words".into(),
         }

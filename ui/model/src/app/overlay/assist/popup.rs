@@ -97,7 +97,7 @@ impl Popup {
         styles: &[StyledSpan],
     ) {
         let note = Note {
-            origin: &tools::badge(tools::name(ws, self.tool)),
+            origin: &tools::badge(ws, tools::name(ws, self.tool)),
             text: &self.contents.text,
             emphasis: self.contents.emphasis,
             styles,
