@@ -19,6 +19,12 @@ const ORIGINALS: [(&str, &str); 5] = [
     ("typescript-language-server", "javascript"),
 ];
 
+const JSON_WITH_COMMENTS: [&str; 3] = [
+    "*.{jsonc,code-workspace,code-snippets}",
+    "{tsconfig*.json,jsconfig*.json,*devcontainer.json,.eslintrc*,.babelrc,.swcrc,bun.lock}",
+    "**/{.vscode,.zed}/*.json",
+];
+
 /// One `[server.NAME]` table. `docs/language-servers.md` describes the keys.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
@@ -118,6 +124,13 @@ impl ServerConfig {
             (None, "tsx") => "typescriptreact",
             (None, "javascript") if extension == "jsx" => "javascriptreact",
             (None, "bash") => "shellscript",
+            (None, "json") if JSON_WITH_COMMENTS.into_iter().any(matches) => "jsonc",
+            (None, "xml") if matches("*.{xsl,xslt}") => "xsl",
+            (None, "batch") => "bat",
+            (None, "make") => "makefile",
+            (None, "pug") => "jade",
+            (None, "raku") => "perl6",
+            (None, "visual-basic") => "vb",
             (None, language) => language,
         }
     }

@@ -88,6 +88,9 @@ fn each_server_gets_the_language_ids_that_it_knows() {
         ("tsc", "/p/a.jsx", "javascript", "javascriptreact"),
         ("clangd", "/p/a.inc", "", "c"),
         ("mine", "/p/a.y", "", "y"),
+        ("mine", "/p/tsconfig.json", "json", "jsonc"),
+        ("mine", "/p/Makefile", "make", "makefile"),
+        ("mine", "/p/a.bat", "batch", "bat"),
     ] {
         let file = SourceFile {
             path: path.into(),
