@@ -249,7 +249,8 @@ impl Transaction {
             }
             let since_request =
                 millis(self.snapshot.taken_at) - CLOCK_LAG_MS..=millis(SystemTime::now());
-            if since_request.contains(&files::modified(path)?) {
+            // A server may create an empty file and then fill it. That cannot misplace an edit.
+            if buffer.length > 0 && since_request.contains(&files::modified(path)?) {
                 return Err(stale());
             }
             (buffer.id, base)

@@ -9,6 +9,7 @@ mod protocol;
 mod queries;
 mod reading;
 mod real;
+mod requests;
 mod scripted;
 mod servers;
 mod unconfigured;

@@ -105,6 +105,11 @@ impl Operations {
         let planned = match operation {
             FileOperation::Create { uri } => {
                 let path = self.changeable_path(uri)?;
+                let is_empty =
+                    self.planned.is_empty() && files::read(&path).is_ok_and(|it| it.is_empty());
+                if is_empty && options.overwrite && !is_modified(&path) {
+                    return Ok(());
+                }
                 self.is_free(&path, options)?.then(|| Operation::Create {
                     path,
                     text: Rope::new(),
@@ -176,4 +181,10 @@ impl Operations {
         }
         Ok(done)
     }
+}
+
+fn is_modified(path: &str) -> bool {
+    session::buffers()
+        .iter()
+        .any(|it| it.name == path && it.is_modified())
 }
