@@ -214,6 +214,7 @@ async fn gather(served: &Served, cursor: &Cursor, typed: &str) -> Candidates {
         };
         let Some((server, reply)) = next else {
             candidates.is_incomplete |= !replies.is_empty();
+            items::distinguish(&mut candidates.items);
             return candidates;
         };
         candidates.is_incomplete |= server.progress.borrow().is_indexing();

@@ -246,3 +246,22 @@ fn a_hung_server_is_reported_and_its_late_answer_is_not_followed() {
     send(&window, &[progress(json!({"kind": "end"}))]);
     ui.wait_gone("Indexing");
 }
+
+#[test]
+fn completions_of_one_name_show_their_modules() {
+    let mut editor = open();
+    let items = json!([
+        {"label": "Path", "detail": "Auto-import", "labelDetails": {"description": "pathlib"}},
+        {"label": "Path", "detail": "./paths"},
+    ]);
+    on(
+        &editor.home,
+        "textDocument/completion",
+        &json!({"result": items}),
+    );
+    editor.ui.keys(&format!("{TO_END}Pa"));
+    editor.ui.wait_for("Path  pathlib");
+    editor.ui.wait_for("Path  ./paths");
+    editor.ui.keys("\t");
+    wait_buffer(&editor, "a.x", "one two\nthree\nPath");
+}

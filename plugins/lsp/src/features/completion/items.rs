@@ -1,5 +1,6 @@
 //! Converts a server's completion items into rows of the menu.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_sdk::overlays::Completion;
@@ -140,6 +141,21 @@ impl Candidates {
             }
         }
         Ok(())
+    }
+}
+
+/// Adds the detail to labels that repeat. For an import, that is its module.
+pub fn distinguish(items: &mut [Completion]) {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for item in &*items {
+        *counts.entry(item.label.clone()).or_default() += 1;
+    }
+    for item in items {
+        if counts[&item.label] > 1 && !item.detail.is_empty() {
+            // gopls puts the module after the type, where the menu would cut it off.
+            let start = item.detail.rfind("(from ").unwrap_or(0);
+            item.label = format!("{}  {}", item.label, &item.detail[start..]);
+        }
     }
 }
 
