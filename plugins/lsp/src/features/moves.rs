@@ -15,6 +15,7 @@ use lsp_types::request::{Request as _, WillRenameFiles};
 use serde::Deserialize;
 
 use super::context::{Context, Need, notice};
+use crate::document::parent;
 use crate::edit::{Snapshot, Transaction};
 use crate::protocol::renames::Move;
 use crate::protocol::types::{DocumentChange, FileOperation, WorkspaceEdit};
@@ -33,6 +34,11 @@ const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// Results of [`files::kind`].
 const MISSING: u32 = 0;
 const DIRECTORY: u32 = 2;
+/// The extensions of files that other files import by their path.
+const IMPORTED: &str = "cjs cts dart h hh hpp hs java js jsx lua mjs mts py pyi rb rs svelte \
+    ts tsx vue zig";
+/// The files that make a directory importable.
+const PACKAGE_FILES: [&str; 4] = ["__init__.py", "index.js", "index.ts", "mod.rs"];
 
 #[derive(Default)]
 pub struct Moves {
@@ -50,6 +56,8 @@ struct Plan {
     made_at: Instant,
     moved: Move,
     answers: Vec<(Rc<Server>, Result<Edits>)>,
+    /// Why imports may be broken if no server has edits.
+    gap: Option<&'static str>,
 }
 
 /// A server's edits, with the paths that the files have after the move.
@@ -173,12 +181,14 @@ fn resolve(request: &Request, workspace: &Workspace) -> Request {
 impl Plan {
     async fn new(Request { from, to }: Request, servers: Vec<Rc<Server>>) -> Option<Self> {
         // Looking at a file of another project would ask for trust.
-        servers.first()?;
-        let kind = files::kind(&from).ok().filter(|kind| *kind != MISSING)?;
+        let kind = match servers[..] {
+            [] => None,
+            _ => Some(files::kind(&from).ok().filter(|kind| *kind != MISSING)?),
+        };
         let moved = Move {
             from,
             to,
-            is_directory: kind == DIRECTORY,
+            is_directory: kind == Some(DIRECTORY),
         };
         let asked = servers.iter().map(|server| async {
             let late = || server.error(&format!("no answer within {} s", WAIT.as_secs()));
@@ -188,6 +198,7 @@ impl Plan {
         let answers = join_all(asked).await;
         Some(Self {
             made_at: Instant::now(),
+            gap: gap(&moved, &servers),
             moved,
             answers: servers.into_iter().zip(answers).collect(),
         })
@@ -195,7 +206,7 @@ impl Plan {
 
     /// Tells the servers of the move and applies their edits. Returns the answer for the caller.
     async fn finish(self) -> Result<String> {
-        if files::kind(&self.moved.from)? != MISSING {
+        if !self.answers.is_empty() && files::kind(&self.moved.from)? != MISSING {
             return Err(Error::failed("the file has not been moved"));
         }
         let (mut edited, mut answer) = (BTreeSet::new(), Ok(String::new()));
@@ -227,8 +238,44 @@ impl Plan {
                 }
             }
         }
+        if let Some(gap) = self.gap
+            && edited.is_empty()
+            && answer.is_ok()
+        {
+            let message = format!("imports were not updated: {gap}");
+            logged(notice(Level::Warning, &message));
+            return Err(Error::failed(message));
+        }
         answer
     }
+}
+
+/// Returns why no server will update the imports of a source file or a package.
+fn gap(moved: &Move, servers: &[Rc<Server>]) -> Option<&'static str> {
+    let follows = |server: &Rc<Server>| server.follows_move(WillRenameFiles::METHOD, moved);
+    let leaves_directory = parent(&moved.from) != parent(&moved.to);
+    if servers.iter().any(follows) {
+        let is_unsupported = moved.from.ends_with(".rs") && leaves_directory;
+        return is_unsupported.then_some("the module has moved to another directory");
+    }
+    let is_imported = |path: &str| match path.rsplit('.').next() {
+        Some("go") => leaves_directory || moved.is_directory,
+        extension => IMPORTED.split(' ').any(|it| Some(it) == extension),
+    };
+    let is_source = if moved.is_directory {
+        let has = |name| matches!(files::kind(&format!("{}/{name}", moved.from)), Ok(1..));
+        let mut open = servers.iter().flat_map(|server| server.documents());
+        PACKAGE_FILES.into_iter().any(has)
+            || open.any(|it| {
+                uri::relative(&it.file.path, &moved.from).is_some() && is_imported(&it.file.path)
+            })
+    } else {
+        is_imported(&moved.from)
+    };
+    is_source.then_some(match servers {
+        [] => "no language server is running",
+        _ => "no running server supports that",
+    })
 }
 
 async fn ask(server: &Server, moved: &Move) -> Result<Edits> {

@@ -96,3 +96,23 @@ fn a_file_moves_whatever_happens_to_its_imports() {
     assert_eq!(rename("4.x"), "");
     assert_eq!(Window::open(&home, "b.x").text(), SOURCE);
 }
+
+#[test]
+fn a_rename_says_when_no_server_can_update_the_imports() {
+    let home = start();
+    write(&home, "a.zig", "");
+    let window = Window::open(&home, "a.zig");
+    assert_contains(
+        &window.run("RenameFile b.zig").stderr,
+        "imports were not updated: no language server is running",
+    );
+    scripted::assert_synchronized(&Window::open(&home, "a.x"));
+    assert_contains(
+        &window.run("RenameFile c.zig").stderr,
+        "no running server supports that",
+    );
+    assert_eq!(
+        Window::open(&home, "notes").run("RenameFile text").stderr,
+        ""
+    );
+}
