@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::context::{Context, Need, report};
 use super::places::picker;
+use crate::document::Document;
 use crate::edit::{Snapshot, Transaction};
 use crate::markup::one_line;
 use crate::protocol::types::WorkspaceEdit;
@@ -172,6 +173,60 @@ async fn apply(context: &Context, action: &Action<'_>) -> Result<String> {
         if has_edit { &summary } else { &action.title },
     )
     .await
+}
+
+/// Applies and saves a server's action of one kind for a whole file. Returns false if the user has
+/// typed meanwhile.
+pub(super) async fn apply_on_put(server: &Server, document: &Document, kind: &str) -> Result<bool> {
+    let Some(options) = server.options(METHOD, document) else {
+        return Ok(true);
+    };
+    let base = document.current();
+    let mut transaction = Transaction::new(server.snapshot());
+    transaction.saves = true;
+    let all = (0..base.text().len_chars()).into();
+    let trigger = CodeActionTriggerKind::AUTOMATIC;
+    let params = json!({
+        "textDocument": document.identifier(),
+        "range": server.encoding().range(base.text(), all),
+        "context": {"diagnostics": [], "only": [kind], "triggerKind": trigger},
+    });
+    let bodies: Option<Vec<Value>> = server.parse(&server.request(METHOD, params).await?)?;
+    // Some servers ignore `only`.
+    let is_wanted = |body: &Value| {
+        let rest = body["kind"].as_str().and_then(|it| it.strip_prefix(kind));
+        body["disabled"].is_null() && rest.is_some_and(|it| it.is_empty() || it.starts_with('.'))
+    };
+    let mut body = bodies
+        .into_iter()
+        .flatten()
+        .find(is_wanted)
+        .unwrap_or_default();
+    if body.is_object() && body["edit"].is_null() && options["resolveProvider"] == true {
+        body = server.parse(
+            &server
+                .request(CodeActionResolveRequest::METHOD, body)
+                .await?,
+        )?;
+    }
+    if document.version() != base.version() {
+        return Ok(false);
+    }
+    let edit: Option<WorkspaceEdit> =
+        serde_json::from_value(body["edit"].clone()).map_err(|error| server.invalid(&error))?;
+    if let Some(edit) = edit {
+        let changes = edit.into_changes();
+        if changes
+            .iter()
+            .any(|it| it.path().as_ref() != Some(&document.file.path))
+        {
+            return Err(server.error(&format!("{kind} would change other files")));
+        }
+        transaction.apply(changes).await?;
+    } else if body["command"].is_object() {
+        execute(server, &body["command"], "").await?;
+    }
+    Ok(document.version() <= base.version() + 1)
 }
 
 /// Runs a command in the server. Returns the summary of its edits, or else `summary`.

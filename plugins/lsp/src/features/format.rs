@@ -1,4 +1,4 @@
-//! `Format`, and formatting before Put.
+//! `Format`, and the actions and formatting before Put.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -13,6 +13,7 @@ use lsp_types::request::{Formatting, RangeFormatting, Request as _};
 use ropey::Rope;
 use serde_json::json;
 
+use super::actions;
 use super::context::{Context, report};
 use crate::document::Document;
 use crate::edit::Transaction;
@@ -22,7 +23,8 @@ use crate::server::Server;
 use crate::workspace::{Served, Workspace};
 use crate::{tasks, text};
 
-const HOOK_ORDER: u32 = 200;
+/// Before `fmt`, which then formats what the actions have changed.
+const HOOK_ORDER: u32 = 190;
 const HOOK_DEADLINE_MS: u32 = 2000;
 /// Leaves most of a call's host requests for other work.
 const UPDATE_COUNT_MAX: usize = 8;
@@ -174,7 +176,11 @@ impl FormatOnPut {
             put_formatter(&served.servers, &served.document).map(|_| *buffer)
         });
         let wanted = BTreeSet::from_iter(wanted);
-        if !wanted.is_empty() && !self.is_hooked {
+        let has_actions = workspace
+            .servers()
+            .iter()
+            .any(|it| !it.config.actions_on_put.is_empty());
+        if (has_actions || !wanted.is_empty()) && !self.is_hooked {
             editor::hook_put(HOOK_ORDER, HOOK_DEADLINE_MS)?;
             self.is_hooked = true;
         }
@@ -194,11 +200,16 @@ impl FormatOnPut {
     pub fn before_put(&self, put: u64, served: &Served) -> Progress {
         let document = Rc::clone(&served.document);
         let server = put_formatter(&served.servers, &document).cloned();
-        let Some(server) = server.filter(|_| self.claimed.contains(&document.buffer)) else {
+        let formatter = server.filter(|_| self.claimed.contains(&document.buffer));
+        let mut actors = served.servers.clone();
+        actors.retain(|it| {
+            !it.config.actions_on_put.is_empty() && it.project == document.file.project
+        });
+        if formatter.is_none() && actors.is_empty() {
             return Progress::Done;
-        };
+        }
         tasks::spawn(async move {
-            let result = format_and_save(&server, &document).await;
+            let result = prepare(&actors, formatter.as_deref(), &document).await;
             editor::continue_put(put);
             result.or_else(|error| {
                 let message = format!("not formatted: {}", error.message);
@@ -209,10 +220,26 @@ impl FormatOnPut {
     }
 }
 
-async fn format_and_save(server: &Server, document: &Document) -> Result {
+/// Applies the actions of some servers, and then formats. Each step is saved.
+async fn prepare(actors: &[Rc<Server>], formatter: Option<&Server>, document: &Document) -> Result {
     if exemption(document)?.is_some() {
         return Ok(());
     }
+    // An action cannot spare the line in which someone else is typing.
+    let is_shared = session::buffer(document.buffer)?
+        .settings()?
+        .contains_key("typing-lines");
+    for server in actors.iter().filter(|_| !is_shared) {
+        for kind in &server.config.actions_on_put {
+            let is_undisturbed = actions::apply_on_put(server, document, kind).await?;
+            if !is_undisturbed {
+                return Ok(());
+            }
+        }
+    }
+    let Some(server) = formatter else {
+        return Ok(());
+    };
     let version = document.version();
     let mut transaction = begin(server, document, ALL_LINES)?;
     transaction.saves = true;
