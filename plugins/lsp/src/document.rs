@@ -21,7 +21,8 @@ const LARGE_EDIT: usize = 100_000;
 pub struct SourceFile {
     /// The buffer's name.
     pub name: String,
-    /// The same with symbolic links resolved. Servers see only this path.
+    /// The same with symbolic links resolved. Servers see only this path. For a source that is
+    /// not a file, it is the URI.
     pub path: String,
     pub project: String,
     pub language: String,
@@ -100,7 +101,10 @@ impl Document {
     }
 
     pub fn identifier(&self) -> Value {
-        json!({"uri": uri::from_path(&self.file.path)})
+        match &self.file.path {
+            path if path.starts_with('/') => json!({"uri": uri::from_path(path)}),
+            uri => json!({"uri": uri}),
+        }
     }
 
     /// Applies an edit. Returns the previous text if lines and columns describe the edit

@@ -17,8 +17,10 @@ pub mod hover;
 pub mod moves;
 pub mod navigation;
 pub mod query;
+pub mod questions;
 pub mod rename;
 pub mod signature;
+pub mod sources;
 pub mod status;
 pub mod symbols;
 

@@ -7,9 +7,10 @@ mod documents;
 mod folders;
 mod incoming;
 pub mod lifecycle;
+pub mod questions;
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::{Rc, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -32,6 +33,7 @@ use self::connection::Connection;
 use self::diagnostics::{Delivery, Diagnostics};
 use self::documents::Documents;
 use self::folders::Folders;
+use self::questions::Question;
 use crate::config::ServerConfig;
 use crate::document::{Document, SourceFile};
 use crate::edit::Snapshot;
@@ -61,6 +63,11 @@ pub struct RunningCommand {
     pub outcome: RefCell<Result<String>>,
 }
 
+/// A message from a server that takes more than that server to handle.
+pub enum Forwarded {
+    ShowDocument { id: Value, params: Value },
+}
+
 pub struct Server {
     pub config: Rc<ServerConfig>,
     /// The directory of its process, which is also its first workspace folder.
@@ -72,6 +79,11 @@ pub struct Server {
     pub progress: RefCell<Progress>,
     /// Library files that this server has pointed to. It also serves those.
     pub libraries: RefCell<BTreeSet<String>>,
+    /// The URIs of the sources that it has supplied, by the names of their windows.
+    pub sources: RefCell<BTreeMap<String, String>>,
+    /// Oldest first.
+    pub questions: RefCell<Vec<Rc<Question>>>,
+    pub forwarded: RefCell<Vec<Forwarded>>,
     pub running_command: RefCell<Weak<RunningCommand>>,
     /// Notified after every event of the process.
     pub changed: Signal,
@@ -105,6 +117,9 @@ impl Server {
             log: RefCell::default(),
             progress: RefCell::default(),
             libraries: RefCell::default(),
+            sources: RefCell::default(),
+            questions: RefCell::default(),
+            forwarded: RefCell::default(),
             running_command: RefCell::default(),
             changed: Signal::default(),
             touched_at: Instant::now().into(),
@@ -252,6 +267,19 @@ impl Server {
                 self.config.timeout_seconds
             ))),
         }
+    }
+
+    pub fn respond(&self, id: &Value, result: Value) {
+        self.connection.respond(id, Ok(result));
+    }
+
+    /// Answers a question, unless it has been answered or its process has ended.
+    pub fn answer(&self, question: &Rc<Question>, choice: Value) -> Result {
+        let mut open = self.questions.borrow_mut();
+        let index = open.iter().position(|it| Rc::ptr_eq(it, question));
+        open.remove(index.ok_or_else(|| self.error("the question is no longer open"))?);
+        self.respond(&question.id, choice);
+        Ok(())
     }
 
     /// Sends any text that the server lacks. Returns whether it is up to date.

@@ -18,7 +18,10 @@ use crate::features::navigation::find;
 use crate::features::signature::Signatures;
 use crate::features::status::{self, Indicator};
 use crate::features::switches::Switchboard;
-use crate::features::{Context, actions, diagnostics, freshness, hover, query, rename, symbols};
+use crate::features::{
+    Context, actions, diagnostics, freshness, hover, query, questions, rename, sources, symbols,
+};
+use crate::server::{Forwarded, Server};
 use crate::tasks::{self, logged};
 use crate::workspace::Workspace;
 
@@ -40,6 +43,7 @@ impl Tool for Lsp {
     const COMMANDS: &[(&str, &str)] = &[
         ("Actions", "offers fixes and refactorings for the selection"),
         ("AllSymbols", "searches the project's symbols"),
+        ("Answer", "answers a language server's question"),
         ("Callees", "lists the functions that a function calls"),
         ("Callers", "lists the calls of a function"),
         ("Completions", "prints the completions at the cursor"),
@@ -86,13 +90,22 @@ impl Tool for Lsp {
         if call.name() == "Lsp" {
             return status::run(&call, &mut self.workspace).map(|()| Progress::Done);
         }
+        if call.name() == "Answer" {
+            return questions::run(call, self.workspace.servers());
+        }
         if call.name() == "InlayHints" {
             return hints::switch(&call, &mut self.switches).map(|()| Progress::Done);
         }
         if let ("Diagnostics", Some(ids)) = (call.name(), call.arguments().strip_prefix("--wait")) {
             return freshness::run(call.clone(), ids, &mut self.workspace);
         }
-        let served = match self.workspace.require(call.body()?.id) {
+        let body = call.body()?;
+        let navigates = matches!(
+            call.name(),
+            "Decl" | "Def" | "Hover" | "Impl" | "Refs" | "Type"
+        );
+        let supplier = self.workspace.supplier(&body).filter(|_| navigates);
+        let served = match supplier.map_or_else(|| self.workspace.require(body.id), Ok) {
             Err(error) if call.name() == "Format" => {
                 return Err(format::without_server(error));
             }
@@ -168,6 +181,7 @@ impl Tool for Lsp {
         self.workspace.flush();
         logged(tasks::run());
         // These depend on what the tasks did, and may start others.
+        forward(self.workspace.servers());
         self.indicator.update(&self.workspace);
         logged(self.format_on_put.update(&self.workspace));
         self.hints.update(&self.workspace, &mut self.switches);
@@ -184,5 +198,21 @@ impl Tool for Lsp {
         Ok(served.map_or(Progress::Done, |served| {
             self.format_on_put.before_put(put, served)
         }))
+    }
+}
+
+/// Starts a task for each message that a server could not handle alone.
+fn forward(servers: &[Rc<Server>]) {
+    for server in servers {
+        for message in server.forwarded.take() {
+            let server = Rc::clone(server);
+            match message {
+                Forwarded::ShowDocument { id, params } => tasks::spawn(async move {
+                    let result = sources::show_document(&server, &params).await;
+                    server.respond(&id, serde_json::json!({"success": result.is_ok()}));
+                    result
+                }),
+            }
+        }
     }
 }

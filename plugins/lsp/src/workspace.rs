@@ -141,6 +141,26 @@ impl Workspace {
         }
     }
 
+    /// Returns the server that has supplied a buffer's text, and so need not be sent it.
+    pub fn supplier(&self, buffer: &BufferInfo) -> Option<Served> {
+        self.servers().iter().find_map(|server| {
+            let file = SourceFile {
+                path: server.sources.borrow().get(&buffer.name)?.clone(),
+                name: buffer.name.clone(),
+                language: buffer
+                    .settings()
+                    .ok()?
+                    .remove("language")
+                    .unwrap_or_default(),
+                ..SourceFile::default()
+            };
+            Some(Served {
+                document: Rc::new(Document::load(buffer, file).ok()?),
+                servers: vec![Rc::clone(server)],
+            })
+        })
+    }
+
     /// Returns the servers that have been started and suit a file. It starts none.
     pub fn started_for(&self, file: &SourceFile) -> Vec<Rc<Server>> {
         let configs = self.definitions.of(&file.project).unwrap_or_default();

@@ -7,6 +7,7 @@ use serde_json::json;
 use super::context::{Context, Need, position_params};
 use super::places::{Locator, PLACE_COUNT_MAX, Places, present};
 use super::several::ask_in_turn;
+use super::sources;
 use crate::protocol::message::List;
 use crate::protocol::types::Location;
 use crate::protocol::uri;
@@ -37,7 +38,7 @@ pub async fn find(context: &Context, method: &str, noun: &str) -> Result {
     let mut locator = Locator::new(server);
     let items = Vec::from_iter(found.iter().map(|(path, at)| locator.place(path, *at)));
     match &items[..] {
-        [] if omitted > 0 => return Err(server.error("the result is not in a local file")),
+        [] if omitted > 0 => return sources::visit(context, server, &list.items).await,
         [] => return context.nothing(&format!("no {noun} found")),
         [only] if !is_references && context.call.is_interactive() => return only.open().await,
         _ => {}

@@ -209,6 +209,24 @@ impl Places {
     }
 }
 
+/// Lets the user pick a row, and returns its index.
+pub async fn choose(call: &Call, options: &Picker, labels: &[String]) -> Result<Option<usize>> {
+    let items = labels.iter().map(|label| Item {
+        label: label.clone(),
+        detail: String::new(),
+        location: None,
+    });
+    let id = overlays::pick(call.call, options)?;
+    overlays::add_items(id, 0, &Vec::from_iter(items), true)?;
+    Ok(match Events::of(Source::Overlay(id)).next_overlay().await {
+        OverlayEvent::Picked(choice) => choice
+            .index
+            .map(|index| index as usize)
+            .filter(|index| *index < labels.len()),
+        _ => None,
+    })
+}
+
 /// Returns the options of a plain picker that is named after its command.
 pub fn picker(call: &Call, project: &str) -> Picker {
     Picker {

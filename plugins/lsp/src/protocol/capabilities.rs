@@ -93,6 +93,7 @@ impl Capabilities {
             "textDocument/prepareCallHierarchy" => &self.declared["callHierarchyProvider"],
             "workspace/willRenameFiles" => &operations["willRename"],
             "workspace/didRenameFiles" => &operations["didRename"],
+            "workspace/textDocumentContent" => &self.declared["workspace"]["textDocumentContent"],
             "workspace/symbol" => &self.declared["workspaceSymbolProvider"],
             _ => &self.declared[format!("{}Provider", method.split_once('/')?.1)],
         };

@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use lsp_types::notification::{
-    LogMessage, Notification as _, Progress, PublishDiagnostics, ShowMessage,
+    Cancel, LogMessage, Notification as _, Progress, PublishDiagnostics, ShowMessage,
 };
 use lsp_types::request::{
-    ApplyWorkspaceEdit, InlayHintRefreshRequest, RegisterCapability, Request as _,
+    ApplyWorkspaceEdit, InlayHintRefreshRequest, RegisterCapability, Request as _, ShowDocument,
     ShowMessageRequest, UnregisterCapability, WorkDoneProgressCreate, WorkspaceConfiguration,
     WorkspaceDiagnosticRefresh, WorkspaceFoldersRequest,
 };
@@ -17,7 +17,8 @@ use serde_json::{Value, json};
 
 use super::activity::Failure;
 use super::diagnostics::Delivery;
-use super::{Server, Status};
+use super::questions::{self, Question};
+use super::{Forwarded, Server, Status};
 use crate::edit::Transaction;
 use crate::protocol::message::{
     INVALID_PARAMS, List, METHOD_NOT_FOUND, Message, ResponseError, parse,
@@ -90,6 +91,18 @@ fn notification(server: &Rc<Server>, method: &str, params: &RawValue) -> serde_j
                 server.log.borrow_mut().add(&message);
             }
         }
+        Cancel::METHOD => {
+            let params: Value = parse(params)?;
+            let question = server
+                .questions
+                .borrow()
+                .iter()
+                .find(|it| it.id == params["id"])
+                .cloned();
+            if let Some(question) = question {
+                tasks::logged(server.answer(&question, Value::Null));
+            }
+        }
         "experimental/serverStatus" => {
             let status: Value = parse(params)?;
             server.progress.borrow_mut().is_quiescent = status["quiescent"].as_bool();
@@ -148,7 +161,24 @@ fn request(
         WorkspaceFoldersRequest::METHOD => result = Ok(server.folders.borrow().describe()),
         WorkspaceDiagnosticRefresh::METHOD => server.schedule_pull(None),
         InlayHintRefreshRequest::METHOD => server.hint_refresh_count.update(|count| count + 1),
-        ShowMessageRequest::METHOD => notification(server, method, params)?,
+        ShowMessageRequest::METHOD => {
+            if server.questions.borrow().len() < questions::COUNT_MAX {
+                let question = Question::new(&server.config.name, id, &parse(params)?);
+                if let Some(question) = question {
+                    server.questions.borrow_mut().push(Rc::new(question));
+                    return Ok(());
+                }
+            }
+            notification(server, method, params)?;
+        }
+        ShowDocument::METHOD => {
+            let request = Forwarded::ShowDocument {
+                id: id.clone(),
+                params: parse(params)?,
+            };
+            server.forwarded.borrow_mut().push(request);
+            return Ok(());
+        }
         WorkDoneProgressCreate::METHOD => {}
         // An offer to rename what was just extracted. Refusing it would fail the refactoring.
         "_typescript.rename" => {}

@@ -245,6 +245,7 @@ fn mark_down(server: &Server, reason: &str) {
     server.pull.cancel();
     server.capabilities.take();
     server.progress.take();
+    server.questions.take();
     server.documents.borrow_mut().reset(None);
     server.diagnostics.borrow_mut().clear();
     server.changed.notify();

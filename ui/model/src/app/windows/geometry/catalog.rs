@@ -16,7 +16,7 @@ pub(crate) const KEYS_WINDOW: &str = "+Keys";
 /// Follows a file's name in that of its preview, which a pane shows.
 pub(crate) const PREVIEW_SUFFIX: &str = "+Preview";
 /// The starts of the names of scratch windows that are read like files. `win` uses a dash.
-const PAGES: [&str; 4] = [STDIN_WINDOW, HELP_WINDOW, KEYS_WINDOW, "-"];
+const PAGES: [&str; 5] = ["+Source", STDIN_WINDOW, HELP_WINDOW, KEYS_WINDOW, "-"];
 
 /// An entry of the file row.
 #[derive(Clone, Copy, Debug)]

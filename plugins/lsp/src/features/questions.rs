@@ -1,0 +1,86 @@
+//! `Answer`, and the questions that a server asks during a command.
+
+use std::pin::pin;
+use std::rc::Rc;
+
+use apex_sdk::{Call, Error, Progress, Result};
+use futures::future::{Either, join, select};
+
+use super::places::{choose, picker};
+use crate::markup::one_line;
+use crate::server::Server;
+use crate::server::questions::Question;
+use crate::tasks::{self, logged};
+
+const DISMISS: &str = "Dismiss";
+
+/// Answers the newest question, which the top row shows. Those of this file's servers come first.
+pub fn run(call: Call, servers: &[Rc<Server>]) -> Result<Progress> {
+    let buffer = call.body().ok().map(|body| body.id);
+    let open = servers
+        .iter()
+        .filter_map(|server| Some((Rc::clone(server), newest(server)?)));
+    let found = open.max_by_key(|(server, _)| {
+        server
+            .documents()
+            .iter()
+            .any(|it| Some(it.buffer) == buffer)
+    });
+    let (server, question) =
+        found.ok_or_else(|| Error::failed("no language server is waiting for an answer"))?;
+    tasks::spawn(async move {
+        call.finish(ask(&call, &server, &question, call.arguments()).await);
+        Ok(())
+    });
+    Ok(Progress::Pending)
+}
+
+/// Does a command's work. The user is waiting for it, so a new question opens at once.
+pub(super) async fn during<T>(call: &Call, server: &Server, work: impl Future<Output = T>) -> T {
+    let count = server.questions.borrow().len();
+    let is_asking = || call.is_interactive() && server.questions.borrow().len() > count;
+    let work = pin!(work);
+    let asked = pin!(server.changed.wait_until(is_asking));
+    let work = match select(work, asked).await {
+        Either::Left((output, _)) => return output,
+        Either::Right((_, work)) => work,
+    };
+    let answering = async {
+        if let Some(question) = newest(server) {
+            logged(ask(call, server, &question, "").await);
+        }
+    };
+    join(work, answering).await.0
+}
+
+fn newest(server: &Server) -> Option<Rc<Question>> {
+    server.questions.borrow().last().cloned()
+}
+
+/// Gives the answer with a title or number. Without one, asks the user or prints the question.
+async fn ask(call: &Call, server: &Server, question: &Rc<Question>, wanted: &str) -> Result {
+    let titles = question
+        .choices
+        .iter()
+        .map(|it| it["title"].as_str().unwrap_or_default());
+    let titles = Vec::from_iter(titles.chain([DISMISS]).map(one_line));
+    let mut numbered = titles.iter().zip(1_usize..);
+    let index = if !wanted.is_empty() {
+        let found = numbered.position(|(title, n)| title == wanted || wanted.parse() == Ok(n));
+        found.ok_or_else(|| Error::failed(format!("no answer {wanted:?}; `Answer` lists them")))?
+    } else if call.is_interactive() {
+        let mut options = picker(call, &server.project);
+        options.title = question.text.clone();
+        let Some(index) = choose(call, &options, &titles).await? else {
+            return Ok(());
+        };
+        index
+    } else {
+        let lines = String::from_iter(numbered.map(|(title, n)| format!("{n}\t{title}\n")));
+        return call.print(&format!("{}\n{lines}", question.text));
+    };
+    server.answer(
+        question,
+        question.choices.get(index).cloned().unwrap_or_default(),
+    )
+}
