@@ -101,10 +101,13 @@ for server; do
   ty) from_pypi ty ty==0.0.104 ;;
   pylsp) from_pypi pylsp python-lsp-server==1.15.0 pyflakes==4.1.0 ;;
   vscode)
-    for language in json css html; do
+    for language in json css html eslint; do
       from_npm "vscode-$language-language-server" vscode-langservers-extracted@4.10.0
     done
     ;;
+  eslint) from_npm eslint eslint@9.9.1 ;;
+  tailwindcss-language-server) from_npm "$server" @tailwindcss/language-server@0.16.0 ;;
+  vue-language-server) from_npm "$server" @vue/language-server@3.3.14 typescript@5 ;;
   # Later versions need Node.js 22.
   yaml-language-server) from_npm "$server" "$server@1.19.2" ;;
   bash-language-server) from_npm "$server" "$server@5.8.1" ;;

@@ -18,6 +18,11 @@ use toml::Spanned;
 pub use self::server::ServerConfig;
 use self::settings::merge;
 
+/// The programs that need more than their tables.
+pub const ESLINT: &str = "vscode-eslint-language-server";
+pub const TYPESCRIPT: &str = "typescript-language-server";
+pub const VUE: &str = "vue-language-server";
+
 const BUILT_IN: &str = include_str!("servers.toml");
 /// The keys that describe a program, and so apply under whatever name the user runs it.
 const PROGRAM_KEYS: [&str; 3] = ["interpreter", "language-ids", "section"];

@@ -64,6 +64,13 @@ pub fn find<'a>(
     root.to_str().unwrap_or(project)
 }
 
+/// Returns whether a directory, or one above it in the project, has one of some files.
+pub fn has_any(files: &impl Files, names: &[String], project: &str, directory: &str) -> bool {
+    let directories = ancestors(project, directory).into_iter();
+    let mut all = directories.flat_map(|it| names.iter().map(move |name| it.join(name)));
+    all.any(|path| files.exists(&path))
+}
+
 /// Returns whether a file belongs to an installed package.
 pub fn is_dependency(path: &str) -> bool {
     DEPENDENCY_DIRECTORIES.iter().any(|it| path.contains(it))

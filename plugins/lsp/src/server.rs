@@ -8,6 +8,7 @@ mod folders;
 mod incoming;
 pub mod lifecycle;
 pub mod questions;
+pub mod vue;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,7 +35,7 @@ use self::diagnostics::{Delivery, Diagnostics};
 use self::documents::Documents;
 use self::folders::Folders;
 use self::questions::Question;
-use crate::config::ServerConfig;
+use crate::config::{ServerConfig, TYPESCRIPT};
 use crate::document::{Document, SourceFile};
 use crate::edit::Snapshot;
 use crate::protocol::capabilities::Capabilities;
@@ -65,7 +66,12 @@ pub struct RunningCommand {
 
 /// A message from a server that takes more than that server to handle.
 pub enum Forwarded {
-    ShowDocument { id: Value, params: Value },
+    ShowDocument {
+        id: Value,
+        params: Value,
+    },
+    /// A request from Vue's server to TypeScript's.
+    TypeScript(Value),
 }
 
 pub struct Server {
@@ -189,6 +195,10 @@ impl Server {
     /// Returns whether the language's formatter is to be used instead: one that the user has
     /// chosen, or the usual one if it is installed.
     fn yields_formatting(&self, file: &SourceFile) -> bool {
+        // It knows only the scripts in such a file.
+        if file.language == "vue" && self.config.program() == TYPESCRIPT {
+            return true;
+        }
         let (usual, chosen) = (&self.config.yields_to, &file.formatter);
         if usual.is_empty() || chosen.is_empty() || chosen == self.config.program() {
             return false;

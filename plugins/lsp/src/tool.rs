@@ -21,7 +21,7 @@ use crate::features::switches::Switchboard;
 use crate::features::{
     Context, actions, diagnostics, freshness, hover, query, questions, rename, sources, symbols,
 };
-use crate::server::{Forwarded, Server};
+use crate::server::{Forwarded, Server, vue};
 use crate::tasks::{self, logged};
 use crate::workspace::Workspace;
 
@@ -207,6 +207,13 @@ fn forward(servers: &[Rc<Server>]) {
         for message in server.forwarded.take() {
             let server = Rc::clone(server);
             match message {
+                Forwarded::TypeScript(request) => {
+                    let servers = servers.to_vec();
+                    tasks::spawn(async move {
+                        vue::relay(&server, &servers, &request).await;
+                        Ok(())
+                    });
+                }
                 Forwarded::ShowDocument { id, params } => tasks::spawn(async move {
                     let result = sources::show_document(&server, &params).await;
                     server.respond(&id, serde_json::json!({"success": result.is_ok()}));

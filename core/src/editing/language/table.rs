@@ -48,7 +48,8 @@ pub(super) const LANGUAGES: &[Language] = &[
         (Interpreters, "node nodejs bun"), (Aliases, "js jsx javascriptreact"),
         (BlockComment, "/* */"), (LongStrings, "`"), (RegexLiterals, "on"),
         (Statements, "braces"), (Jsx, "on"), (IndentUnit, "2"), (Formatter, "prettier"),
-        (Servers, "typescript-language-server|vtsls|tsc"),
+        (Servers, "typescript-language-server|vtsls|tsc vscode-eslint-language-server \
+            tailwindcss-language-server"),
     ]),
     Language::new("typescript", "ts mts cts", "//").with(&[
         (Like, "javascript"), (Interpreters, "deno ts-node tsx"), (Aliases, "ts"), (Jsx, "off"),
@@ -92,11 +93,15 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("html", "html htm xhtml shtml", "<!--").closed_by("-->").with(&[
         (Tags, "on"), (IndentUnit, "2"), (Prose, "on"), (Formatter, "prettier"),
-        (Servers, "vscode-html-language-server"),
+        (Servers, "vscode-html-language-server tailwindcss-language-server"),
     ]),
-    Language::new("vue", "vue", "<!--").closed_by("-->").with(&[(Like, "html"), (Servers, "")]),
+    Language::new("vue", "vue", "<!--").closed_by("-->").with(&[
+        (Like, "html"),
+        (Servers, "typescript-language-server vue-language-server vscode-eslint-language-server \
+            tailwindcss-language-server"),
+    ]),
     Language::new("svelte", "svelte", "<!--").closed_by("-->").with(&[
-        (Like, "html"), (Formatter, ""), (Servers, "svelteserver"),
+        (Like, "html"), (Formatter, ""), (Servers, "svelteserver tailwindcss-language-server"),
     ]),
     Language::new("astro", "astro", "<!--").closed_by("-->").with(&[
         (Like, "html"), (Formatter, ""), (Servers, ""),
@@ -107,7 +112,8 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("css", "css pcss", "/*").closed_by("*/").with(&[
         (Aliases, "postcss"), (IndentUnit, "2"),
-        (Formatter, "prettier"), (Servers, "vscode-css-language-server"),
+        (Formatter, "prettier"),
+        (Servers, "vscode-css-language-server tailwindcss-language-server"),
     ]),
     Language::new("scss", "scss", "//").with(&[(Like, "css"), (BlockComment, "/* */")]),
     Language::new("less", "less", "//").with(&[(Like, "scss")]),

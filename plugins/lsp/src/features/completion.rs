@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use std::time::Duration;
 
-use apex_sdk::{CompletionRequest, Error, Result, Splice, WindowId, highlighting, overlays};
+use apex_sdk::{CompletionRequest, Error, Result, Span, Splice, WindowId, highlighting, overlays};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use lsp_types::request::{Completion, Request as _, ResolveCompletionItem};
@@ -17,6 +17,7 @@ use serde_json::json;
 use self::items::{Candidates, Cursor};
 use super::actions;
 use super::context::{Context, Need, is_trigger, position_params};
+use super::several;
 use super::signature::Signatures;
 use crate::document::Document;
 use crate::markup::Prose;
@@ -232,6 +233,8 @@ pub async fn list(context: &Context) -> Result {
         position_params(server, &context.document, at.q1)
     });
     let reply = reply.await?;
+    let params = |server: &Server, at: Span| position_params(server, &context.document, at.q1);
+    let others = several::ask_rest(context, server, Completion::METHOD, &params).await;
     let cursor = Cursor::new(
         &context.base,
         context.call.body_selection.q1,
@@ -240,6 +243,9 @@ pub async fn list(context: &Context) -> Result {
     let cursor = cursor.ok_or_else(|| Error::failed("the text changed meanwhile; try again"))?;
     let mut candidates = Candidates::default();
     candidates.add(server, &reply.json, &cursor)?;
+    for (server, reply) in others {
+        candidates.add(server, &reply.json, &cursor)?;
+    }
     let lines = candidates
         .items
         .iter()

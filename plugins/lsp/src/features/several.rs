@@ -24,15 +24,25 @@ pub async fn ask_all<'a>(
 ) -> Result<Vec<Answer<'a>>> {
     let (first, need) = (context.server(method).await?, Need::AnyResult);
     let own = context.ask(first, method, need, |at| params(first, at));
-    let others = after(context, first).map(|it| ask_other(context, it, method, need, &params));
-    let (own, others) = join(own, join_all(others)).await;
-    let mut answers = Vec::from_iter(others.into_iter().flatten());
+    let (own, mut answers) = join(own, ask_rest(context, first, method, &params)).await;
     match own {
         Ok(reply) => answers.insert(0, (first, reply)),
         Err(error) if answers.is_empty() => return Err(error),
         Err(_) => {}
     }
     Ok(answers)
+}
+
+/// Returns the answers of the servers after the first.
+pub async fn ask_rest<'a>(
+    context: &'a Context,
+    first: &'a Rc<Server>,
+    method: &str,
+    params: &impl Fn(&Server, Span) -> Value,
+) -> Vec<Answer<'a>> {
+    let others =
+        after(context, first).map(|it| ask_other(context, it, method, Need::AnyResult, params));
+    join_all(others).await.into_iter().flatten().collect()
 }
 
 /// Returns the first answer that is not empty, or else that of the first server.

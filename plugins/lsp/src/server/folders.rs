@@ -35,7 +35,7 @@ impl Folders {
     }
 }
 
-fn describe(root: &str) -> Value {
+pub fn describe(root: &str) -> Value {
     json!({"uri": uri::from_path(root), "name": root.rsplit('/').next()})
 }
 

@@ -18,7 +18,8 @@ use serde_json::{Value, json};
 use super::activity::Failure;
 use super::diagnostics::Delivery;
 use super::questions::{self, Question};
-use super::{Forwarded, Server, Status};
+use super::{Forwarded, Server, Status, folders};
+use crate::config::ESLINT;
 use crate::edit::Transaction;
 use crate::protocol::message::{
     INVALID_PARAMS, List, METHOD_NOT_FOUND, Message, ResponseError, parse,
@@ -103,6 +104,13 @@ fn notification(server: &Rc<Server>, method: &str, params: &RawValue) -> serde_j
                 tasks::logged(server.answer(&question, Value::Null));
             }
         }
+        "tsserver/request" => {
+            let requests = parse::<Vec<Value>>(params)?.into_iter();
+            server
+                .forwarded
+                .borrow_mut()
+                .extend(requests.map(Forwarded::TypeScript));
+        }
         "experimental/serverStatus" => {
             let status: Value = parse(params)?;
             server.progress.borrow_mut().is_quiescent = status["quiescent"].as_bool();
@@ -137,9 +145,7 @@ fn request(
             let params: Value = parse(params)?;
             let items = params["items"].as_array().into_iter().flatten();
             let sections = items.map(|item| item["section"].as_str().unwrap_or_default());
-            result = Ok(sections
-                .map(|section| server.config.section(section).clone())
-                .collect());
+            result = Ok(sections.map(|section| settings(server, section)).collect());
         }
         RegisterCapability::METHOD => {
             for registration in parse::<RegistrationParams>(params)?.registrations {
@@ -182,6 +188,19 @@ fn request(
         WorkDoneProgressCreate::METHOD => {}
         // An offer to rename what was just extracted. Refusing it would fail the refactoring.
         "_typescript.rename" => {}
+        "eslint/noLibrary" => server.warn(
+            method,
+            "eslint is not installed in the project; run `npm install`",
+        ),
+        "eslint/noConfig" | "eslint/probeFailed" => server.log.borrow_mut().add(method),
+        "eslint/openDoc" => {
+            let params = json!({"uri": parse::<Value>(params)?["url"]});
+            server.forwarded.borrow_mut().push(Forwarded::ShowDocument {
+                id: id.clone(),
+                params,
+            });
+            return Ok(());
+        }
         _ => {
             let message = format!("{method} is not supported");
             result = Err(ResponseError {
@@ -192,6 +211,18 @@ fn request(
     }
     server.connection.respond(id, result);
     Ok(())
+}
+
+fn settings(server: &Server, section: &str) -> Value {
+    let mut settings = server.config.section(section).clone();
+    // Without this, ESLint does not find the configuration of a package in a workspace.
+    if server.config.program() == ESLINT
+        && let Some(all) = settings.as_object_mut()
+    {
+        all.entry("workspaceFolder")
+            .or_insert_with(|| folders::describe(&server.project));
+    }
+    settings
 }
 
 fn apply_edit(server: Rc<Server>, id: Value, edit: WorkspaceEdit) {

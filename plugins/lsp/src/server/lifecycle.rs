@@ -10,7 +10,7 @@ use lsp_types::notification::{DidChangeConfiguration, Exit, Initialized};
 use lsp_types::request::{Initialize, Request as _, Shutdown};
 use serde_json::{Value, json};
 
-use super::{Server, Status, incoming};
+use super::{Server, Status, incoming, vue};
 use crate::markup::one_line;
 use crate::protocol::frame::{Decoder, Frame, MESSAGE_LEN_MAX};
 use crate::protocol::{capabilities, uri};
@@ -157,6 +157,7 @@ async fn initialize(server: &Rc<Server>) -> Result {
     let config = &server.config;
     if !config.initialization_options.is_null() {
         params["initializationOptions"] = config.initialization_options.clone();
+        vue::add_plugin(server, &mut params["initializationOptions"]).await;
     }
     let reply = server
         .connection

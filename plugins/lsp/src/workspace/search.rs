@@ -10,7 +10,7 @@ use super::disk::Disk;
 use super::library::Owner;
 use super::pool::{Pool, Wanted};
 use super::warnings::Warnings;
-use crate::config::ServerConfig;
+use crate::config::{ServerConfig, TYPESCRIPT, VUE};
 use crate::document::{SourceFile, parent};
 use crate::protocol::uri;
 use crate::root;
@@ -65,7 +65,23 @@ impl Search<'_> {
     pub fn servers(&mut self) -> Result<Vec<Rc<Server>>> {
         let configs = self.definitions.of(&self.file.project);
         let configs = configs.inspect_err(|it| self.warnings.add(Level::Warning, &it.message))?;
-        let choice = Choice::new(&configs, self.file);
+        let mut choice = Choice::new(&configs, self.file);
+        // TypeScript's server reads such a file only with the plugin that comes with Vue's.
+        if self.file.language == "vue"
+            && let Some(vue) = configs.iter().find(|it| it.name == VUE)
+            && self.file.server_names().flatten().any(|name| name == VUE)
+        {
+            let is_chosen = choice
+                .alternatives
+                .iter()
+                .flatten()
+                .any(|it| it.name == VUE);
+            if !is_chosen || !is_installed(vue, parent(&self.file.path))? {
+                choice
+                    .alternatives
+                    .retain(|list| list[0].name != TYPESCRIPT);
+            }
+        }
         let path = &self.definitions.path;
         let mut failure = self.definitions.error.clone();
         for name in &choice.unknown {
@@ -104,11 +120,18 @@ impl Search<'_> {
     fn first_usable(&mut self, alternatives: &[Rc<ServerConfig>]) -> Result<Rc<Server>> {
         let (file, mut failed) = (self.file, Vec::<Rc<Server>>::new());
         let directory = parent(&file.path);
+        let mut unsuited = None;
         for config in alternatives {
             // This comes first, so that the user is not asked to trust a program that is missing.
             if !programs::is_installed(&config.command, &file.project)?
                 && !is_installed(config, directory)?
             {
+                continue;
+            }
+            if let Some(first) = config.requires.first()
+                && !root::has_any(&Disk, &config.requires, &file.project, directory)
+            {
+                unsuited = Some(format!("{} needs a file such as {first}", config.name));
                 continue;
             }
             let root = root::find(&Disk, &config.roots, &file.project, directory);
@@ -123,6 +146,9 @@ impl Search<'_> {
         }
         if let Some(server) = failed.into_iter().find(|it| !it.config.tentative) {
             return Ok(server);
+        }
+        if let Some(message) = unsuited {
+            return Err(Error::failed(message));
         }
         let config = &alternatives[0];
         let message = format!("{} is not installed; {}", config.name, config.remedy());

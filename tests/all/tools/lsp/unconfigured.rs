@@ -1,5 +1,6 @@
 //! Real servers without any configuration. Each must find a real mistake.
 
+use apex_tests::harness::home::target;
 use apex_tests::harness::{Home, is_left_to_long, servers};
 
 use super::{Window, assert_contains, start_with, wait_text};
@@ -25,6 +26,10 @@ fn check(name: &str, files: &[(&str, &str)], problem: &str) -> Option<Home> {
         _ => OFFLINE.into(),
     };
     let home = start_with(servers::environment_with(&[package]), &config, files);
+    if name.contains("eslint") {
+        let library = target().join("toolchains/servers/eslint/node_modules");
+        std::os::unix::fs::symlink(library, super::path(&home, "node_modules")).unwrap();
+    }
     let window = Window::open(&home, files[0].0);
     wait_text(problem, || {
         let listed = window.run("Diagnostics").text();
@@ -137,4 +142,37 @@ fn markdown() {
 fn dockerfile() {
     let files = [("Dockerfile", "FROM scratch\nRUM true\n")];
     check("docker-langserver", &files, "Unknown instruction: RUM");
+}
+
+#[test]
+fn eslint() {
+    let config = "export default [{rules: {'no-var': 'error'}}];\n";
+    let files = [("a.js", "var a = 1;\n"), ("eslint.config.mjs", config)];
+    check("vscode-eslint-language-server", &files, "Unexpected var");
+}
+
+#[test]
+fn tailwind() {
+    let files = [
+        ("a.html", "<p class=\"flex block\"></p>\n"),
+        ("a.css", "@import \"tailwindcss\";\n"),
+    ];
+    check(
+        "tailwindcss-language-server",
+        &files,
+        "applies the same CSS properties",
+    );
+}
+
+#[test]
+fn vue() {
+    let source = "<script setup lang=\"ts\">\nconst a: number = 'b'\n</script>\n\
+        <template><p>{{ a }}</template>\n";
+    let files = [("a.vue", source), ("tsconfig.json", "{}")];
+    if let Some(home) = check("vue-language-server", &files, "missing end tag") {
+        let window = Window::open(&home, "a.vue");
+        wait_text("is not assignable to type 'number'", || {
+            window.exec("Diagnostics")
+        });
+    }
 }
