@@ -2,6 +2,13 @@
 //!
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
 
+/// VS Code's keys, which only the standard preset has, and their commands.
+pub const STANDARD_KEYS: [(&str, &str); 3] = [
+    ("F2", "Rename"),
+    ("Ctrl-Shift-F", "Grep"),
+    ("Ctrl-Shift-O", "Symbols"),
+];
+
 /// Where a vim key applies.
 #[derive(Clone, Copy, Debug)]
 pub enum Reach {

@@ -8,8 +8,8 @@ use apex_tests::harness::{Home, Pty};
 
 use super::text;
 
-/// Ctrl-A, Ctrl-C, Ctrl-V and Shift-End as a terminal sends them.
-const TO_START: &str = "\x01";
+/// Home, Ctrl-C, Ctrl-V and Shift-End as a terminal sends them.
+const TO_START: &str = "\x1b[H";
 const COPY: &str = "\x03";
 const PASTE: &str = "\x16";
 const SELECT_LINE: &str = "\x1b[1;2F";

@@ -14,8 +14,8 @@ use rand::{RngExt as _, SeedableRng as _};
 
 use super::{TO_END, execute, open, screen, wait_end, wait_window};
 
-/// F3 as a terminal sends it.
-const NOTICES: &str = "\x1bOR";
+/// Alt-! as a terminal sends it.
+const NOTICES: &str = "\x1b!";
 /// Seeds of the property test in a normal and in a long run.
 const SEED_COUNTS: (usize, usize) = (60, 3000);
 

@@ -137,7 +137,9 @@ impl Tui {
             _file_too_large: signal(file_too_large)?,
             bytes: vec![0; READ_LEN].into(),
             // Keys can arrive before the session says which keymap it has.
-            decoder: Decoder::default().expecting_escapes(true),
+            decoder: Decoder::default()
+                .marking_backspace()
+                .expecting_escapes(true),
             converter: Converter::default(),
             read_at: Instant::now(),
             awaits_frame: false,

@@ -93,8 +93,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_released_key_still_performs_its_action() {
-        let keymap = default_keymap();
+    fn every_released_key_still_performs_its_action_with_the_acme_preset() {
+        let mut keymap = default_keymap();
+        keymap.set_acme(true);
         for binding in BINDINGS {
             let key = convert::key(KeyEvent::new(binding.code, binding.modifiers)).unwrap();
             let action = match binding.action {

@@ -23,6 +23,9 @@ const CLIPBOARD: &[u8] = b"]52;";
 /// The modifiers of a key whose Alt was reported as an escape before it. No other key has Meta.
 pub(super) const AFTER_ESCAPE: KeyModifiers = KeyModifiers::ALT.union(KeyModifiers::META);
 
+/// The modifiers of a Ctrl-H that may be Backspace. No other key has Hyper.
+pub(super) const MAYBE_BACKSPACE: KeyModifiers = KeyModifiers::CONTROL.union(KeyModifiers::HYPER);
+
 /// Turns bytes into events; keeps what is cut for the next bytes.
 #[derive(Clone, Debug, Default)]
 pub struct Decoder {
@@ -35,6 +38,7 @@ pub struct Decoder {
     background: Option<String>,
     /// Whether Esc is often typed right before other keys, as it is with vim keys.
     expects_escapes: bool,
+    marks_backspace: bool,
 }
 
 /// What the bytes begin with.
@@ -54,6 +58,14 @@ impl Decoder {
     pub(crate) fn expecting_escapes(self, expects_escapes: bool) -> Self {
         Self {
             expects_escapes,
+            ..self
+        }
+    }
+
+    /// Tells the byte 8 from a Ctrl-H that the terminal reports as such.
+    pub(crate) fn marking_backspace(self) -> Self {
+        Self {
+            marks_backspace: true,
             ..self
         }
     }
@@ -122,6 +134,9 @@ impl Decoder {
 
     fn step(&self, bytes: &[u8]) -> Step {
         match bytes {
+            [0x08, ..] if self.marks_backspace => {
+                Step::Took(1, Some(key(KeyCode::Char('h'), MAYBE_BACKSPACE)))
+            }
             _ if !self.expects_escapes => step(bytes, KeyModifiers::ALT),
             // Only rxvt sends any such sequence, for an arrow with a modifier.
             [0x1b, c @ b'O', next, ..] if !b"ABCDEFHPQRS1234567890".contains(next) => typed(*c),

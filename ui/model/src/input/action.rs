@@ -144,6 +144,7 @@ pub struct Definition {
     pub terminal_keys: &'static str,
     /// The input that performs it.
     pub input: Input,
+    pub(crate) acme_keys: &'static str,
     pub(crate) tools: ToolUse,
 }
 

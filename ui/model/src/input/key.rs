@@ -67,6 +67,10 @@ pub struct Key {
     /// Internal: whether a shortcut with a Mac's Cmd stands for this key. No program receives it.
     #[doc(hidden)]
     pub is_from_cmd: bool,
+    /// Internal: whether it stands for a control character, such as the Ctrl-H that some terminals
+    /// send for Backspace. Its default binding is then the traditional one, of the acme preset.
+    #[doc(hidden)]
+    pub is_control_character: bool,
 }
 
 impl Key {
@@ -80,6 +84,7 @@ impl Key {
             shift: false,
             may_follow_escape: false,
             is_from_cmd: false,
+            is_control_character: false,
         }
     }
 
@@ -136,6 +141,7 @@ impl Key {
             shift,
             may_follow_escape: false,
             is_from_cmd: false,
+            is_control_character: false,
             ..self
         }
     }

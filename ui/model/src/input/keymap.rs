@@ -21,10 +21,18 @@ use super::vim::word::{self, Token, Word};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Keymap {
     actions: Vec<Definition>,
-    defaults: Layer,
-    terminal_defaults: Layer,
+    standard: Defaults,
+    acme: Defaults,
+    is_acme: bool,
     user: file::Layers,
     vim: vim::BuiltIn,
+}
+
+/// The default bindings of a preset.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Defaults {
+    editor: Layer,
+    terminal: Layer,
 }
 
 /// What has the keyboard, which decides the layers that apply.
@@ -59,20 +67,35 @@ pub(crate) struct ToolLayers<'a> {
 impl Keymap {
     /// Returns the default keymap of these actions.
     pub(crate) fn new(actions: Vec<Definition>) -> Self {
-        let defaults = default_layer(&actions, |action| action.keys);
-        let mut terminal_defaults = default_layer(&actions, |action| action.terminal_keys);
-        terminal_defaults.extend(defaults.iter().filter_map(in_terminal));
         Self {
+            standard: Defaults::new(&actions, |action| action.keys),
+            acme: Defaults::new(&actions, |action| action.acme_keys),
             actions,
-            defaults,
-            terminal_defaults,
             ..Self::default()
+        }
+    }
+
+    /// Internal: chooses the default bindings of the acme preset, or the standard ones.
+    #[doc(hidden)]
+    pub const fn set_acme(&mut self, is_acme: bool) {
+        self.is_acme = is_acme;
+    }
+
+    const fn defaults(&self) -> &Defaults {
+        if self.is_acme {
+            &self.acme
+        } else {
+            &self.standard
         }
     }
 
     /// Reads the contents of `keys.toml`. Returns the lines that it had to ignore.
     pub fn load(&mut self, text: &str) -> Vec<Problem> {
-        let (layers, problems) = file::parse(text, &self.actions, &self.defaults);
+        // A file means the same with either preset, and as it did before they differed.
+        let mut defaults = self.acme.editor.clone();
+        let standard = self.standard.editor.iter();
+        defaults.extend(standard.filter(|it| !self.acme.editor.hides(it)).cloned());
+        let (layers, problems) = file::parse(text, &self.actions, &defaults);
         self.vim = vim::BuiltIn::new(layers.leader);
         self.user = layers;
         problems
@@ -133,7 +156,10 @@ impl Keymap {
                 || actions.any(|it| it.tools == ToolUse::Reserved && it.input == *input)
         };
         let modes = self.user.modes.values().map(|mode| &mode.layer);
-        let layers = [&self.defaults, &self.user.editor].into_iter().chain(modes);
+        // Released tools may bind the keys that only the standard preset has.
+        let layers = [&self.acme.editor, &self.user.editor]
+            .into_iter()
+            .chain(modes);
         let all = layers.flat_map(Layer::iter);
         all.filter(|binding| binding.target.inputs.iter().any(is_reserved))
             .collect()
@@ -158,11 +184,16 @@ impl Keymap {
             _ => true,
         };
         let is_terminal = matches!(scope, Scope::Terminal);
+        let defaults = if key.is_control_character {
+            &self.acme
+        } else {
+            self.defaults()
+        };
         // Every form of a key that is not reserved belongs to the program.
         let mut forms = key.forms().take(if is_terminal { 1 } else { usize::MAX });
         let found = forms.find_map(|key| {
             let keys = [typed, &[key]].concat();
-            let mut layers = self.layers(scope);
+            let mut layers = self.layers(scope, defaults);
             let found = layers.find_map(|layer| layer.lookup(&keys).filter(applies));
             found.or_else(|| (!is_text && !is_terminal).then(|| tools(&keys))?)
         });
@@ -224,7 +255,7 @@ impl Keymap {
         tools: &'a Layer,
         typed: &'a [Key],
     ) -> impl Iterator<Item = &'a Binding> {
-        let layers: Vec<_> = self.layers(scope).chain([tools]).collect();
+        let layers: Vec<_> = self.layers(scope, self.defaults()).chain([tools]).collect();
         (0..layers.len()).flat_map(move |depth| {
             let above = layers[..depth].to_vec();
             layers[depth].iter().filter(move |binding| {
@@ -241,7 +272,11 @@ impl Keymap {
         }
     }
 
-    fn layers<'a>(&'a self, scope: Scope<'a>) -> impl Iterator<Item = &'a Layer> {
+    fn layers<'a>(
+        &'a self,
+        scope: Scope<'a>,
+        defaults: &'a Defaults,
+    ) -> impl Iterator<Item = &'a Layer> {
         let tools = match scope {
             Scope::Tools(_, tools) | Scope::Vim { tools, .. } => tools.layers.as_slice(),
             _ => &[],
@@ -256,8 +291,8 @@ impl Keymap {
             _ => (self.mode(scope).map(|mode| &mode.layer), None),
         };
         let (user, defaults) = match scope {
-            Scope::Terminal => (&self.user.terminal, &self.terminal_defaults),
-            _ => (&self.user.editor, &self.defaults),
+            Scope::Terminal => (&self.user.terminal, &defaults.terminal),
+            _ => (&self.user.editor, &defaults.editor),
         };
         (tools.iter().copied().chain(mode))
             .chain([user])
@@ -294,7 +329,7 @@ impl Keymap {
             Code::Char(_) => true,
             Code::Backspace => has_modes,
             Code::Enter | Code::Tab | Code::Delete => has_modes || is_busy,
-            _ => is_busy || self.defaults.lookup(&keys).is_none(),
+            _ => is_busy || self.defaults().editor.lookup(&keys).is_none(),
         }
     }
 
@@ -331,6 +366,15 @@ impl Keymap {
             }
         }
         text
+    }
+}
+
+impl Defaults {
+    fn new(actions: &[Definition], keys: fn(&Definition) -> &str) -> Self {
+        let editor = default_layer(actions, keys);
+        let mut terminal = default_layer(actions, |action| action.terminal_keys);
+        terminal.extend(editor.iter().filter_map(in_terminal));
+        Self { editor, terminal }
     }
 }
 

@@ -37,8 +37,8 @@ use crate::layout::tree::Axis;
 #[rustfmt::skip]
 const TABLE: &[(&str, &[Row])] = &[
     ("Essentials", &[
-        command("palette", "Alt-P", "find a command or action by name", "Palette")
-            .in_terminal("Alt-Shift-P").reserved(),
+        command("palette", "Alt-P, Ctrl-Shift-P", "find a command or action by name", "Palette")
+            .in_acme("Alt-P").in_terminal("Alt-Shift-P, Ctrl-Shift-P").reserved(),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
             |ui, _| { ui.open_command_line(); Ok(()) }).reserved(),
         call("help", "F1", "show or close the main keys", Router::toggle_help).reserved(),
@@ -59,12 +59,12 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Searching and jumping", &[
         call("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", Router::find),
-        call("next-match", "Ctrl-N", "go to the next match",
-            |ui, ws| ui.overlays.search.step(ws, true).map(|note| ws.info(note))),
+        call("next-match", "Ctrl-N, F3", "go to the next match",
+            |ui, ws| ui.overlays.search.step(ws, true).map(|note| ws.info(note))).in_acme("Ctrl-N"),
         call("previous-match", "Ctrl-B, Shift-F3", "go to the previous match",
             |ui, ws| ui.overlays.search.step(ws, false).map(|note| ws.info(note))),
-        call("replace", "Ctrl-R", "replace, asking at each match",
-            |ui, ws| ui.overlays.search.open(ws, true)),
+        call("replace", "Ctrl-R, Ctrl-H", "replace, asking at each match",
+            |ui, ws| ui.overlays.search.open(ws, true)).in_acme("Ctrl-R"),
         call("toggle-regex", "", "switch searches between text and regular expressions",
             |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) }),
         call("look-back", "Shift-F6", "search backwards for the selection or word",
@@ -84,8 +84,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("complete", "Ctrl-Space, Insert", "complete a word or file name", Router::complete),
         text("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
         text("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
-        text("delete-back", "Backspace, Ctrl-H, Shift-Backspace", "delete the previous character",
-            Edit::Erase(Erase::Char)),
+        text("delete-back", "Backspace, Shift-Backspace", "delete the previous character",
+            Edit::Erase(Erase::Char)).in_acme("Backspace, Ctrl-H, Shift-Backspace"),
         text("delete-forward", "Delete", "delete the next character", Edit::Erase(Erase::Next)),
         text("delete-word", "Ctrl-W, Alt-Backspace, Ctrl-Backspace", "delete the previous word",
             Edit::Erase(Erase::Word)),
@@ -129,7 +129,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |cx| Ok(lines::sort(cx))),
     ]),
     ("Selections", &[
-        text("select-all", "Alt-A", "select all", Edit::SelectAll),
+        text("select-all", "Ctrl-A, Alt-A", "select all", Edit::SelectAll).in_acme("Alt-A"),
         select("select-line", "Alt-H L", "select the line, or one more",
             |cx| Ok(lines::select(cx))),
         select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
@@ -241,9 +241,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ("Sessions and messages", &[
         command("sessions", "Alt-S", "switch to another session", "Sessions")
             .in_terminal("Alt-Shift-S"),
-        call("take-over", "F2", "take over the session from another UI",
-            |_, ws| connection::take_over(ws)),
-        command("notices", "F3", "list messages from tools and apexd", "Notices"),
+        call("take-over", "", "take over the session from another UI (a watcher's F2)",
+            |_, ws| connection::take_over(ws)).in_acme("F2"),
+        command("notices", "Alt-!", "list messages from tools and apexd", "Notices")
+            .in_acme("F3").in_terminal("Alt-!"),
         call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
             |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
         call("allow-copy", "F9", "allow a program's request to set the clipboard",
@@ -286,8 +287,8 @@ const TABLE: &[(&str, &[Row])] = &[
         motion("cursor-down", "Down", "move down", Motion::Down),
         motion("cursor-word-left", "Ctrl-Left", "move a word left", Motion::WordLeft),
         motion("cursor-word-right", "Ctrl-Right", "move a word right", Motion::WordRight),
-        motion("cursor-line-start", "Home, Ctrl-A", "move to the line's text, then to its start",
-            Motion::LineStart),
+        motion("cursor-line-start", "Home", "move to the line's text, then to its start",
+            Motion::LineStart).in_acme("Home, Ctrl-A"),
         motion("cursor-line-end", "End, Ctrl-E", "move to the line's end", Motion::LineEnd),
         select("cursor-paragraph-up", "Alt-{", "move a paragraph up",
             |cx| Ok(go(cx, Target::ParagraphUp, false))),
@@ -351,6 +352,7 @@ impl Row {
             group: "",
             help,
             keys,
+            acme_keys: keys,
             terminal_keys: "",
             input,
             tools: ToolUse::Denied,
@@ -359,6 +361,12 @@ impl Row {
             definition,
             function: None,
         }
+    }
+
+    /// Gives the action other keys with the acme preset.
+    const fn in_acme(mut self, keys: Str) -> Self {
+        self.definition.acme_keys = keys;
+        self
     }
 
     /// Adds keys that perform the action while a program in a terminal has the focus.

@@ -2,10 +2,11 @@
 
 pub(crate) mod tool_keymaps;
 
+use apex_config::presets::STANDARD_KEYS;
 use apex_core::exec;
 use apex_core::ids::{Millis, ViewId};
-use apex_core::model::records;
 use apex_core::model::state::State;
+use apex_core::model::{preset, records};
 
 use self::tool_keymaps::ToolKeymaps;
 use super::intent::is_listing;
@@ -19,7 +20,7 @@ use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, VimInput, Word};
-use crate::input::{Definition, Edit, Input, MouseKind};
+use crate::input::{Action, Definition, Edit, Input, MouseKind};
 use crate::view::floating::keys::Hint;
 
 /// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
@@ -96,9 +97,10 @@ impl Bindings {
         }
     }
 
-    /// Reads the keymaps of tools again, after they or the user's bindings have changed.
+    /// Reads the preset and the keymaps of tools, after they or the user's bindings have changed.
     pub(crate) fn load_tools(&mut self, ws: &Workspace) {
         if ws.session.is_attached() {
+            self.keymap.set_acme(ws.session.is_acme());
             self.tools.load(ws.state(), &self.keymap);
         }
     }
@@ -351,12 +353,22 @@ impl Bindings {
     }
 
     /// A key that a program should receive is bound to itself.
-    fn lookup(&self, ws: &Workspace, key: Key, to: Keyboard, is_mapped: bool) -> Option<Lookup> {
+    fn lookup(
+        &self,
+        ws: &Workspace,
+        mut key: Key,
+        to: Keyboard,
+        is_mapped: bool,
+    ) -> Option<Lookup> {
+        key.is_control_character |= (key.is_ctrl('a') || key.is_ctrl('h')) && ws.has_vim_keys();
         let tools = self.tool_layers(ws, to);
         let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();
         let for_program = || Lookup::of(key);
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
+            if keys == [Key::new(Code::F(2))] && !ws.session.client.can_lead() {
+                return Some(Lookup::of(Input::Action(Action::TAKE_OVER)));
+            }
             tool_layer(ws.state()).lookup(keys)
         });
         if to == Keyboard::Literal
@@ -441,7 +453,7 @@ pub(crate) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
     found.map(Binding::label).collect()
 }
 
-/// Returns the default keys of tools.
+/// Returns the default keys of tools, and below them the standard preset's for tools' commands.
 /// A tool can bind only commands that it offers or is about to offer, and no key that types.
 pub(crate) fn tool_layer(state: &State) -> Layer {
     let meta = state.meta();
@@ -458,6 +470,14 @@ pub(crate) fn tool_layer(state: &State) -> Layer {
             {
                 layer.extend([Binding::new(keys, Input::command(command.to_owned()))]);
             }
+        }
+    }
+    for (name, command) in STANDARD_KEYS {
+        if let Ok(keys) = Sequence::parse(name)
+            && !preset::is_acme(state)
+            && layer.lookup(&keys).is_none()
+        {
+            layer.extend([Binding::new(keys, Input::command(command))]);
         }
     }
     layer

@@ -36,6 +36,7 @@ pub(crate) fn edit(entry: &mut Entry, input: &Input, clipboard: &str) -> bool {
         Edit::Paste { .. } => insert(entry, clipboard.lines().next().unwrap_or_default()),
         Edit::Erase(what) => erase(entry, *what),
         Edit::Move(Motion::Up | Motion::Down) => return false,
+        Edit::SelectAll => entry.at = 0,
         Edit::Move(motion) => entry.at = target(entry, *motion),
         _ => return false,
     }

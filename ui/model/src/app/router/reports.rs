@@ -64,7 +64,8 @@ impl Router {
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
         let hint = awaited::hint(ws, &self.bindings);
-        let mut line = status::line(ws, &self.notices, warning, progress, hint, is_block);
+        let notice = self.notices.status(ws, &self.bindings);
+        let mut line = status::line(ws, notice, warning, progress, hint, is_block);
         let file = ws.focused_body().and_then(|view| ws.buffer(view));
         let is_read_only =
             ws.session.is_viewer() || file.is_some_and(|it| UNWRITABLE.get(it).is_some());

@@ -16,16 +16,18 @@ use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::text::Span;
 
 use crate::app::failure::Result;
+use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::part::Part;
 
 use crate::app::windows;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 use crate::view::Status;
 
 /// Notices from this level up are alarms. Those of level 0 are only listed.
 pub(crate) const WARNING_LEVEL: u8 = 2;
-/// Cells of the top row reserved for its commands and the F3 hint.
+/// Cells of the top row reserved for its commands and the hint.
 const RESERVED_WIDTH: u16 = 44;
 
 #[derive(Debug, Default)]
@@ -77,9 +79,10 @@ impl Notices {
             .map(|(_, notice)| notice)
     }
 
-    /// Summarizes the unread notices for a top row of the given width.
-    pub(crate) fn status(&self, width: u16) -> Option<Status> {
+    /// Summarizes the unread notices for the top row.
+    pub(crate) fn status(&self, ws: &Workspace, bindings: &Bindings) -> Option<Status> {
         let newest = self.unread().next_back()?;
+        let width = ws.geometry.size.width;
         let line = newest.text.lines().next().unwrap_or_default();
         let mut text: String = line
             .chars()
@@ -91,9 +94,11 @@ impl Notices {
         if newest.is_from_tool {
             text = format!("via {}: {text}", newest.sender);
         }
+        let keys = keys_for(&bindings.in_editor(ws), &Input::command("Notices"));
+        let key = keys.first().map(|it| format!("{it}: ")).unwrap_or_default();
         let text = match self.unread().count() {
-            1 => format!("{text} (F3: Notices)"),
-            count => format!("{text} (F3: {count} Notices)"),
+            1 => format!("{text} ({key}Notices)"),
+            count => format!("{text} ({key}{count} Notices)"),
         };
         Some(Status {
             text,

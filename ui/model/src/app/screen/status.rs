@@ -6,7 +6,6 @@ use apex_core::replica::sharing;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::notices::Notices;
 use crate::app::input::intent::Intent;
 use crate::app::terminal::{self, copy, win};
 use crate::app::tools::questions;
@@ -28,7 +27,7 @@ pub(crate) struct StatusLine {
 /// `is_block` is whether the selections are the lines of one block.
 pub(crate) fn line(
     ws: &Workspace,
-    notices: &Notices,
+    notice: Option<Status>,
     warning: Option<String>,
     progress: Option<String>,
     hint: Option<String>,
@@ -40,7 +39,7 @@ pub(crate) fn line(
     };
     let place = background_status(ws);
     let has_place = place.is_some();
-    let notice = match (place, notices.status(ws.geometry.size.width)) {
+    let notice = match (place, notice) {
         (Some(place), Some(notice)) => Some(Status {
             text: format!("{place} | {}", notice.text),
             ..notice

@@ -226,7 +226,7 @@ fn a_command_that_runs_is_killed_by_a_click_on_its_name() {
     world.pass(1);
     assert_eq!(world.status(0), "/bin/make");
     world.notify(1, "one");
-    assert_eq!(world.status(0), "/bin/make | one (F3: Notices)");
+    assert_eq!(world.status(0), "/bin/make | one (Alt-!: Notices)");
     world.act(0, "press2 make");
     // The daemon of these tests kills nothing, and says so.
     let text = world.text_of("/t/+Errors").unwrap();

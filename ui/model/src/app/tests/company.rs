@@ -221,7 +221,7 @@ fn no_random_key_that_leaves_the_text_alone_disturbs_another_ui() {
         "key PageDown",
         "key Ctrl-End",
         "key Ctrl-Home",
-        "key Ctrl-A",
+        "key Home",
         "key Ctrl-F\ntype line 5\nkey Enter\nkey Esc",
         "key Alt-2",
         "key Alt-3",

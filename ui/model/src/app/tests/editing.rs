@@ -21,7 +21,7 @@ fn erasing_takes_characters_words_and_lines() {
     check("one\ntwo|", "key Ctrl-U", "one\n|");
     check("one\n|two", "key Ctrl-U", "one|two");
     check("ae\u{301}|b", "key Backspace", "ae|b");
-    check("🇩🇪|", "key Ctrl-H", "|");
+    check("🇩🇪|", "key Backspace", "|");
 }
 
 #[test]

@@ -271,3 +271,45 @@ fn files_for_the_first_release_keep_their_meaning() {
         assert_eq!(keymap.resolve(key(name)), Some(input), "{name}");
     }
 }
+
+fn meaning(world: &World, ui: usize, name: &str) -> Option<Input> {
+    let app = &world.uis[ui].app;
+    app.router.peek(&app.ws, key(name))
+}
+
+#[test]
+fn the_standard_keys_follow_vs_code_and_the_acme_preset_keeps_its_own() {
+    let (mut world, _) = with_keys("[same]\nF10 = 'Ctrl-A'", "|");
+    let keymap = default_keymap();
+    let input = |name| {
+        keymap
+            .action(name)
+            .map_or(Input::command(name), |it| it.input.clone())
+    };
+    for (name, standard, acme) in [
+        ("F2", "Rename", Some("take-over")),
+        ("F3", "next-match", Some("notices")),
+        ("Ctrl-A", "select-all", Some("cursor-line-start")),
+        ("Ctrl-H", "replace", Some("delete-back")),
+        ("Ctrl-Shift-P", "palette", None),
+        ("Ctrl-Shift-F", "Grep", Some("find")),
+        ("Ctrl-Shift-O", "Symbols", Some("jump-back")),
+        ("F10", "cursor-line-start", Some("cursor-line-start")),
+    ] {
+        assert_eq!(meaning(&world, 0, name), Some(input(standard)), "{name}");
+        world.use_acme_preset();
+        assert_eq!(meaning(&world, 0, name), acme.map(input), "{name}");
+        world.set("preset", "standard");
+    }
+    world.join(80, 24, Takeover::Watch);
+    assert_eq!(meaning(&world, 1, "F2"), Some(input("take-over")));
+}
+
+#[test]
+fn ctrl_a_in_a_line_of_input_leaves_the_file_alone() {
+    for opener in ["F8", "Ctrl-F", "Ctrl-H", "Ctrl-G", "Alt-P"] {
+        let (mut world, view) = with_keys("", "|one");
+        world.keys(&format!("{opener} z Ctrl-A z Esc"));
+        assert_eq!(world.shown(0, view), "|one", "{opener}");
+    }
+}

@@ -12,12 +12,12 @@ fn the_newest_notice_stands_in_the_top_row_until_notices_lists_it() {
     world.notify(0, "for whoever looks for it");
     assert_eq!(world.status(0), "");
     world.notify(1, "one\nand more");
-    assert_eq!(world.status(0), "one… (F3: Notices)");
+    assert_eq!(world.status(0), "one… (Alt-!: Notices)");
     world.notify(2, "two");
     world.act(0, "type x");
-    assert_eq!(world.status(0), "two (F3: 2 Notices)", "typing goes on");
+    assert_eq!(world.status(0), "two (Alt-!: 2 Notices)", "typing goes on");
     assert!(world.uis[0].app.status().is_alarm);
-    world.act(0, "key F3");
+    world.act(0, "key Alt-!");
     assert_eq!(world.status(0), "");
     assert_eq!(
         world.text_of("+Notices").unwrap(),
@@ -37,10 +37,10 @@ fn the_newest_notice_stands_in_the_top_row_until_notices_lists_it() {
 fn the_window_of_notices_goes_on_and_is_made_again_when_it_was_closed() {
     let mut world = World::new(100, 40);
     world.open("/t/f", "|");
-    world.act(0, "key F3");
+    world.act(0, "key Alt-!");
     assert_eq!(world.status(0), "there are no notices");
     world.notify(1, "one");
-    world.act(0, "key F3");
+    world.act(0, "key Alt-!");
     world.notify(3, "two");
     assert!(
         world
@@ -48,10 +48,14 @@ fn the_window_of_notices_goes_on_and_is_made_again_when_it_was_closed() {
             .unwrap()
             .ends_with("apexd: error: two\n")
     );
-    assert_eq!(world.status(0), "two (F3: Notices)", "it was not read yet");
+    assert_eq!(
+        world.status(0),
+        "two (Alt-!: Notices)",
+        "it was not read yet"
+    );
     world.act(0, "b1 +Notices\nkey Alt-D");
     assert!(world.text_of("+Notices").is_none());
-    world.act(0, "key F3");
+    world.act(0, "key Alt-!");
     assert!(
         world
             .text_of("+Notices")
@@ -68,7 +72,7 @@ fn a_ui_that_comes_later_has_the_notices_of_before() {
     world.join(100, 24, Takeover::Watch);
     world.act(1, "key F2");
     world.pass(apex_core::limits::TRANSFER_MS);
-    assert_eq!(world.status(1), "early (F3: Notices)");
+    assert_eq!(world.status(1), "early (Alt-!: Notices)");
 }
 
 #[test]
@@ -136,6 +140,6 @@ fn a_tools_notice_names_the_tool_once() {
         };
         node.append_meta(op).unwrap();
         world.pass(1);
-        assert_eq!(world.status(0), format!("{shown} (F3: Notices)"));
+        assert_eq!(world.status(0), format!("{shown} (Alt-!: Notices)"));
     }
 }

@@ -218,9 +218,13 @@ fn listing_notices_marks_them_as_read() {
             text: "full".into(),
         },
     );
-    assert_eq!(notices.status(80).unwrap().text, "full (F3: Notices)");
+    let bindings = Bindings::new(default_keymap(), "");
+    assert_eq!(
+        notices.status(&ws, &bindings).unwrap().text,
+        "full (Alt-!: Notices)"
+    );
     notices.show(&mut ws).unwrap();
-    assert_eq!(notices.status(80), None);
+    assert_eq!(notices.status(&ws, &bindings), None);
 }
 
 #[test]

@@ -268,7 +268,7 @@ fn edit_across_takeovers(seed: u64, may_steal: bool) {
                 .session
                 .outbox
                 .push(Client::take_over(true)),
-            6 | 7 => world.press(ui, "F2"),
+            6 | 7 => world.update(ui, Event::Input(Input::action("take-over"))),
             8 if dice.below(4) == 0 => world.read_on(),
             9..14 => world.flush(ui),
             _ => {

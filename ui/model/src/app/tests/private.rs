@@ -52,7 +52,7 @@ fn viewers_get_neither_a_private_files_preview_nor_the_list_of_notices() {
         text: "a preview".into(),
     }]);
     world.notify(2, "cannot save /t/secret.md");
-    world.act(0, "key F3");
+    world.act(0, "key Alt-!");
     assert!(world.text_of("+Notices").unwrap().contains("secret"));
     assert!(!viewer_sees(&world, "secret"));
 }

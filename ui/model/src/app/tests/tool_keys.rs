@@ -197,9 +197,13 @@ fn the_daemons_lists_agree_with_the_table_of_actions() {
     let with = |wanted| keymap.actions().iter().filter(move |it| it.tools == wanted);
     let allowed: Vec<_> = with(ToolUse::Allowed).map(|it| it.name).collect();
     assert_eq!(allowed.join(" "), TOOL_ACTIONS);
-    let reserved = with(ToolUse::Reserved).flat_map(|it| it.keys.split(", "));
+    let reserved = with(ToolUse::Reserved).flat_map(|it| it.acme_keys.split(", "));
     assert_eq!(reserved.collect::<Vec<_>>(), RESERVED);
-    let sequences = keymap.actions().iter().flat_map(|it| it.keys.split(", "));
+    let lists = keymap
+        .actions()
+        .iter()
+        .flat_map(|it| [it.keys, it.acme_keys]);
+    let sequences = lists.flat_map(|it| it.split(", "));
     let mut shortcuts: Vec<_> = sequences.filter_map(|it| it.split(' ').next()).collect();
     shortcuts.retain(|name| ["Ctrl-", "Alt-", "F"].iter().any(|it| name.contains(it)));
     shortcuts.sort_unstable();

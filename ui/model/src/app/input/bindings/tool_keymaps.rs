@@ -4,6 +4,7 @@ use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::keymap::{self, Scope};
+use apex_core::model::preset;
 use apex_core::model::records::TOOL_KEYMAP;
 use apex_core::model::state::State;
 use apex_core::text::wildcard;
@@ -38,7 +39,9 @@ impl ToolKeymaps {
     /// Returns whether the keymaps must be loaded again after an operation.
     pub(crate) fn depend_on(op: &MetaOp) -> bool {
         match op {
-            MetaOp::Setting { key, .. } => TOOL_KEYMAP.parameter(key).is_some(),
+            MetaOp::Setting { key, .. } => {
+                key == preset::SETTING || TOOL_KEYMAP.parameter(key).is_some()
+            }
             op => matches!(op, MetaOp::Detach { .. }),
         }
     }

@@ -21,7 +21,7 @@ const DIFFERENT: &[(&str, &str)] = &[
     ("normal visual insert line", "<C-M-Up> <C-M-Down>"),
     ("normal visual operator insert line", "<C-M-S-Up> <C-M-S-Down>"),
     // These search for the word or the selection.
-    ("normal visual insert", "<F6> <S-F6> <S-F3>"),
+    ("normal visual insert", "<F6> <S-F6> <F3> <S-F3>"),
     ("normal visual", "gf gx"),
     ("visual", "* # g* g#"),
     // On the first page, these go to the first line.
