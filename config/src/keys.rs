@@ -26,18 +26,19 @@ pub const RESERVED: &[&str] = &[
 /// The Ctrl, Alt and F keys that start a default binding, in byte order. They take precedence over
 /// the keys in a tool's manifest.
 pub const SHORTCUTS: &str = "\
-    Alt-! Alt-' Alt-+ Alt-, Alt-- Alt-. Alt-0 Alt-1 Alt-2 Alt-3 Alt-; Alt-< Alt-> Alt-A Alt-B \
-    Alt-Backspace Alt-C Alt-D Alt-Delete Alt-Down Alt-E Alt-Enter Alt-F Alt-G Alt-H Alt-I Alt-K \
-    Alt-L Alt-Left Alt-M Alt-N Alt-O Alt-P Alt-Right Alt-S Alt-Shift-D Alt-Shift-Down Alt-Shift-E \
-    Alt-Shift-G Alt-Shift-H Alt-Shift-I Alt-Shift-L Alt-Shift-Left Alt-Shift-N Alt-Shift-R \
-    Alt-Shift-Right Alt-Shift-Up Alt-Shift-Y Alt-T Alt-Tab Alt-Up Alt-W Alt-X Alt-Y Alt-Z Alt-{ \
-    Alt-} Ctrl-/ Ctrl-A Ctrl-Alt-Down Ctrl-Alt-Shift-Down Ctrl-Alt-Shift-Left Ctrl-Alt-Shift-Right \
-    Ctrl-Alt-Shift-Up Ctrl-Alt-Up Ctrl-B Ctrl-Backspace Ctrl-C Ctrl-D Ctrl-Delete Ctrl-Down Ctrl-E \
-    Ctrl-End Ctrl-Enter Ctrl-F Ctrl-G Ctrl-H Ctrl-Home Ctrl-I Ctrl-J Ctrl-L Ctrl-Left Ctrl-N \
-    Ctrl-O Ctrl-PageDown Ctrl-PageUp Ctrl-Q Ctrl-R Ctrl-Right Ctrl-S Ctrl-Shift-Down \
-    Ctrl-Shift-End Ctrl-Shift-Enter Ctrl-Shift-Home Ctrl-Shift-K Ctrl-Shift-L Ctrl-Shift-Left \
-    Ctrl-Shift-P Ctrl-Shift-Right Ctrl-Shift-Up Ctrl-Space Ctrl-Tab Ctrl-U Ctrl-Up Ctrl-V Ctrl-W \
-    Ctrl-X Ctrl-Y Ctrl-Z Ctrl-\\ Ctrl-] Ctrl-^ F1 F2 F3 F4 F5 F6 F7 F8 F9 Shift-F3 Shift-F6";
+    Alt-! Alt-$ Alt-' Alt-+ Alt-, Alt-- Alt-. Alt-0 Alt-1 Alt-2 Alt-3 Alt-; Alt-< Alt-> Alt-A \
+    Alt-B Alt-Backspace Alt-C Alt-D Alt-Delete Alt-Down Alt-E Alt-Enter Alt-F Alt-G Alt-H Alt-I \
+    Alt-K Alt-L Alt-Left Alt-M Alt-N Alt-O Alt-P Alt-Right Alt-S Alt-Shift-D Alt-Shift-Down \
+    Alt-Shift-E Alt-Shift-G Alt-Shift-H Alt-Shift-I Alt-Shift-L Alt-Shift-Left Alt-Shift-N \
+    Alt-Shift-R Alt-Shift-Right Alt-Shift-Up Alt-Shift-Y Alt-T Alt-Tab Alt-Up Alt-W Alt-X Alt-Y \
+    Alt-Z Alt-` Alt-{ Alt-} Ctrl-/ Ctrl-A Ctrl-Alt-Down Ctrl-Alt-Shift-Down Ctrl-Alt-Shift-Left \
+    Ctrl-Alt-Shift-Right Ctrl-Alt-Shift-Up Ctrl-Alt-Up Ctrl-B Ctrl-Backspace Ctrl-C Ctrl-D \
+    Ctrl-Delete Ctrl-Down Ctrl-E Ctrl-End Ctrl-Enter Ctrl-F Ctrl-G Ctrl-H Ctrl-Home Ctrl-I Ctrl-J \
+    Ctrl-L Ctrl-Left Ctrl-N Ctrl-O Ctrl-PageDown Ctrl-PageUp Ctrl-Q Ctrl-R Ctrl-Right Ctrl-S \
+    Ctrl-Shift-Down Ctrl-Shift-End Ctrl-Shift-Enter Ctrl-Shift-Home Ctrl-Shift-K Ctrl-Shift-L \
+    Ctrl-Shift-Left Ctrl-Shift-P Ctrl-Shift-Right Ctrl-Shift-Up Ctrl-Space Ctrl-Tab Ctrl-U Ctrl-Up \
+    Ctrl-V Ctrl-W Ctrl-X Ctrl-Y Ctrl-Z Ctrl-\\ Ctrl-] Ctrl-^ Ctrl-` F1 F2 F3 F4 F5 F6 F7 F8 F9 \
+    Shift-F3 Shift-F6";
 
 /// The actions that a tool may run or bind, separated by spaces.
 pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-forward \

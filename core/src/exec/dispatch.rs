@@ -14,6 +14,7 @@ use super::context::Context;
 use super::env::{Env, directory};
 use super::error::{Error, Result};
 use super::invocation::Invocation;
+use super::kind::Kind;
 use super::path::{directory_of, resolve};
 use super::question::Candidate;
 use super::save::Save;
@@ -105,6 +106,10 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         }),
         Invocation::RestartShell { view } => cx.spawn(view, |cx| {
             cx.with_lead(Vec::new(), move |cx| shell::restart(cx, view))
+        }),
+        Invocation::ProjectShell { view, root } => cx.spawn(view, |cx| {
+            cx.task().kind = Kind::Terminal;
+            cx.with_lead(Vec::new(), move |cx| shell::in_project(cx, root))
         }),
         Invocation::Tool {
             view,

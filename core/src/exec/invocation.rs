@@ -116,4 +116,7 @@ pub enum Invocation {
     /// Internal: save through `sudo`. No command line leads here, only the answer to a question.
     #[doc(hidden)]
     SudoSave(SudoSave),
+    /// Internal: start the shell of a project's panel.
+    #[doc(hidden)]
+    ProjectShell { view: ViewId, root: String },
 }

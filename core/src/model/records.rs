@@ -191,6 +191,9 @@ registry! {
     INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;
     /// Text that an attachment shows in the window's tag, by author and name.
     TAG_SEGMENT: Family<(AttachmentId, &'static str), str> = "segment.*", Window, Tool, Attachment;
+    /// Internal: the root of the project whose panel shows the window's terminal.
+    #[doc(hidden)]
+    PROJECT_TERMINAL: Record<str> = "terminal.project", Window, Leader, Permanent;
     /// The alerts of the window's terminal when the user last looked at it.
     SEEN_ALERTS: Record<Alerts> = "terminal.seen", Window, Leader, Permanent;
 }

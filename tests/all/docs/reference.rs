@@ -52,11 +52,13 @@ fn keys() -> String {
     let groups = keymap.actions().chunk_by(|a, b| a.group == b.group);
     let tables = groups.map(|group| {
         let rows = group.iter().map(|action| {
-            let keys = match (action.keys, action.terminal_keys) {
+            let keys: String = match (action.keys, action.terminal_keys) {
                 (keys, "") => keys.into(),
                 ("", terminal) => terminal.into(),
+                (keys, terminal) if keys == terminal => format!("{keys}; also in a terminal"),
                 (keys, terminal) => format!("{keys}; in a terminal, {terminal}"),
             };
+            let keys = keys.replace('`', "\\`");
             [keys, action.help.into(), format!("`{}`", action.name)]
         });
         let table = table(["Keys", "Action", "Name"], rows);

@@ -162,3 +162,22 @@ fn keys_for_a_terminal_that_fails_to_start_stay_out_of_the_file() {
         });
     }
 }
+
+#[test]
+fn an_error_in_the_projects_terminal_is_reached_and_fixed() {
+    let home = Home::new();
+    home.file("wrong.txt", b"one\ntwo\n");
+    let mut pty = super::screen(&home, &home.file("a.txt", b"the first file"));
+    pty.keys("\x1b[96;5uecho; echo wrong.txt:$((1+1)):1: bad\r");
+    pty.wait_for("wrong.txt:2:1: bad");
+    pty.wait_for("the first file");
+    // The byte of Ctrl-H deletes, and its escape sequence replaces.
+    pty.keys("\x1b.\x1b[F\x08ice");
+    pty.wait_for("twice");
+    pty.keys("\x1b[104;5uone\ronce\ra");
+    pty.wait_for("replaced");
+    pty.keys("\x13\x1b$\x11");
+    assert_eq!(pty.end().0, 0);
+    let saved = std::fs::read_to_string(home.files().join("wrong.txt"));
+    assert_eq!(saved.unwrap(), "once\ntwice\n");
+}

@@ -15,6 +15,7 @@ use crate::exec::path::{expand_home, home, join};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
+use crate::model::records::PROJECT_TERMINAL;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::{self, Request};
 use crate::protocol::v2::{Answer, ClientMessage};
@@ -43,6 +44,8 @@ pub(crate) struct Target {
     pub(crate) is_private: bool,
     /// Whether to wait for the whole file even without an address.
     pub(crate) awaits_load: bool,
+    /// The root of the project whose terminal it is.
+    pub(crate) terminal_of: Option<String>,
 }
 
 impl Target {
@@ -157,6 +160,9 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
             let node = cx.env.node_mut();
             let window = windows::new_window(node, buffer, target.placement.unwrap_or_default())?;
             settings::set_include_directories(node, window, &inherited)?;
+            if let Some(root) = &target.terminal_of {
+                node.append_window(window, PROJECT_TERMINAL.set(root).into())?;
+            }
             cx.task().created = Some(window);
             window
         }

@@ -174,11 +174,27 @@ fn focus_win(cx: &mut Context<'_>, process: ProcessId, known: BTreeSet<WindowId>
 pub(crate) fn term(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let run = describe(cx, &call.argument, program_variables(&cx.env, call));
-    let (columns, rows) = INITIAL_SIZE;
     let target = Target {
         placement: Some(call.placement()),
         ..Target::default()
     };
+    open_terminal(cx, run, target)
+}
+
+/// Starts the shell of a project's panel. It outlasts the current file, so no variable names that.
+pub(crate) fn in_project(cx: &mut Context<'_>, root: String) -> Result {
+    cx.env.require_lead()?;
+    cx.task().directory.clone_from(&root);
+    let run = describe(cx, "", Vec::new());
+    let target = Target {
+        terminal_of: Some(root),
+        ..Target::default()
+    };
+    open_terminal(cx, run, target)
+}
+
+fn open_terminal(cx: &mut Context<'_>, run: Run, target: Target) -> Result {
+    let (columns, rows) = INITIAL_SIZE;
     let message = |request| ClientMessage::TermNew {
         request,
         run,

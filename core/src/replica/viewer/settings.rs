@@ -49,7 +49,9 @@ pub fn is_shown(scope: Scope, key: &str) -> bool {
                 || BUFFER_RECORDS.contains(&key)
                 || records::EDITORCONFIG.parameter(key).is_some()
         }
-        Scope::Window => key == records::SEEN_ALERTS.key(),
+        Scope::Window => {
+            key == records::SEEN_ALERTS.key() || key == records::PROJECT_TERMINAL.key()
+        }
     }
 }
 

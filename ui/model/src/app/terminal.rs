@@ -8,6 +8,7 @@ mod echo;
 pub(super) mod mouse;
 pub(super) mod outer;
 pub(super) mod pan;
+pub(super) mod project;
 pub(super) mod views;
 pub(super) mod win;
 

@@ -67,7 +67,9 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::entry::{ApplyLimits, BufferOp, MetaOp, Saved};
 use apex_core::model::format::{EOL, Eol, EolCounts};
 use apex_core::model::proposal::Change;
-use apex_core::protocol::request::{DaemonRequest, FileRequest, ProcessRequest, Request, Save};
+use apex_core::protocol::request::{
+    DaemonRequest, FileRequest, ProcessRequest, Request, Save, TerminalRequest,
+};
 use apex_core::protocol::v2::extension::{self, ClientFrame};
 use apex_core::protocol::v2::{
     Answer, ErrorCode, ErrorMessage, Pipe, PipeOutput, SessionName, Takeover, adapter,
@@ -392,6 +394,18 @@ impl World {
                 }
                 self.ran.push((run.directory, run.command));
                 Ok(Answer::Done)
+            }
+            Request::Terminal(TerminalRequest::Open(run, size))
+                if run.directory.starts_with("/shells/") =>
+            {
+                let node = self.authority.node_mut();
+                let (term, _) = node
+                    .new_term(size, "/bin/sh".into(), run.directory)
+                    .unwrap();
+                Ok(Answer::Opened {
+                    buffer: term.text(),
+                    is_new: false,
+                })
             }
             Request::Daemon(DaemonRequest::ExistingFiles(mut names)) => {
                 names.retain(|name| self.disk.contains_key(name));

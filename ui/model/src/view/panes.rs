@@ -64,7 +64,11 @@ fn needed_rows(
     limit: u16,
 ) -> Option<u16> {
     let view = ViewId::Body(window);
-    let text = state.buffer(state.buffer_of(view)?)?.text();
+    let buffer = state.buffer_of(view)?;
+    if state.term(buffer.term()).is_some() {
+        return Some(limit);
+    }
+    let text = state.buffer(buffer)?.text();
     let flow = options.flow(
         state,
         view,

@@ -263,6 +263,9 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| { ws.effects.push(Effect::Redraw); Ok(()) }),
     ]),
     ("Terminals", &[
+        call("toggle-terminal", "Alt-$, Ctrl-`, Alt-`", "show or hide the project's terminal",
+            |ui, ws| terminal::project::toggle(ws).and_then(|next| ui.route(ws, next)))
+            .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`"),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C"),
         call("scroll-page-up", "", "scroll up a page",

@@ -3,7 +3,8 @@
 pub(crate) mod tool_keymaps;
 
 use apex_config::presets::STANDARD_KEYS;
-use apex_core::exec;
+use apex_core::editing::BufferSettings;
+use apex_core::exec::{self, Kind};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
@@ -366,7 +367,7 @@ impl Bindings {
         let is_first = self.typed.is_empty();
         let for_program = || Lookup::of(key);
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
-            if keys == [Key::new(Code::F(2))] && !ws.session.client.can_lead() {
+            if keys == [Key::new(Code::F(2))] && f2_takes_over(ws) {
                 return Some(Lookup::of(Input::Action(Action::TAKE_OVER)));
             }
             tool_layer(ws.state()).lookup(keys)
@@ -379,6 +380,7 @@ impl Bindings {
         }
         match scope {
             Scope::Terminal if is_first => {
+                let found = found.or_else(|| self.in_project_terminal(ws, key));
                 let is_free = ws.session.is_acme() && self.keymap.is_free_in_acme(key);
                 let is_passed = matches!(&found, Some(Lookup::Bound(to)) if to.is_nothing());
                 let reserved = found.filter(|_| !(self.is_quoting || is_free || is_passed));
@@ -388,6 +390,16 @@ impl Bindings {
             _ if to == Keyboard::Overlay || win::control_key(ws, key).is_none() => found,
             _ => found.filter(|_| !is_first).or_else(|| Some(for_program())),
         }
+    }
+
+    /// The project's terminal leaves the editor its keys for the palette, errors and quitting.
+    fn in_project_terminal(&self, ws: &Workspace, key: Key) -> Option<Lookup> {
+        if !terminal::project::has_focus(ws) {
+            return None;
+        }
+        let input = self.keymap.resolve(key.into())?;
+        matches!(input.kind(), Kind::Palette | Kind::Location | Kind::Exit)
+            .then(|| Lookup::of(input))
     }
 
     /// Returns the bindings that apply in a window outside modes, the user's first.
@@ -426,6 +438,13 @@ fn unmapped(keys: &[Key]) -> Vec<Input> {
         }
     })
     .collect()
+}
+
+/// F2 takes over where it cannot rename: in a watcher, and in plain text beside another UI.
+fn f2_takes_over(ws: &Workspace) -> bool {
+    let buffer = ws.focused_body().and_then(|view| ws.buffer(view));
+    let is_plain = buffer.is_none_or(|it| BufferSettings::new(ws.state(), it).language().is_none());
+    !ws.session.client.can_lead() || is_plain && ws.session.has_company()
 }
 
 /// Returns whether a view has a use of its own for letters, which no mode may take from it.

@@ -449,3 +449,95 @@ fn the_session_picker_offers_a_new_session_after_its_matches() {
         );
     }
 }
+
+impl Rig {
+    /// Shows the terminal of a project, and types ahead of it.
+    fn in_project(ahead: &str) -> Self {
+        let mut world = World::new(80, 24);
+        home::set(&mut world.uis[0].app.ws, "/shells/a/src", "/shells/a");
+        let file = world.open("/shells/a/src/f", "|");
+        world.uis[0].is_frozen = true;
+        world.keys(&format!("Ctrl-` {ahead}"));
+        world.pass(3000);
+        world.uis[0].is_frozen = false;
+        world.run();
+        let ws = &world.uis[0].app.ws;
+        let window = ws.focused_window().unwrap();
+        let term = ws.terminal(ViewId::Body(window)).unwrap().0;
+        Self {
+            world,
+            file,
+            window,
+            term,
+        }
+    }
+
+    fn panel(&self) -> Option<WindowId> {
+        self.world.uis[0]
+            .app
+            .ws
+            .geometry
+            .panes
+            .shown
+            .visible_panel()
+    }
+}
+
+#[test]
+fn one_key_shows_and_hides_the_projects_terminal() {
+    let mut rig = Rig::in_project("l s Alt-$ x Alt-$ Enter");
+    assert_eq!(rig.input(rig.term), "ls\r");
+    assert_eq!(rig.panel(), Some(rig.window));
+    assert!(rig.world.tag(rig.window).starts_with("/shells/a/-"));
+    rig.world.keys("Alt-Up Esc y");
+    assert_eq!(rig.panel(), Some(rig.window));
+    rig.apply(TermOp::Cwd("/elsewhere".into()));
+    rig.world.keys("Ctrl-` a Ctrl-` z");
+    assert_eq!(rig.panel(), None);
+    assert_eq!(rig.input(rig.term), "ls\ra");
+    assert_eq!(rig.world.shown(0, ViewId::Body(rig.file)), "xyz|");
+    rig.world.check_hashes();
+}
+
+#[test]
+fn each_project_has_its_own_terminal() {
+    let mut rig = Rig::in_project("a");
+    for (root, keys) in [("/shells/b", "Alt-$ b"), ("/shells/a", "Alt-$ c")] {
+        rig.world.keys("Alt-$");
+        home::set(&mut rig.world.uis[0].app.ws, root, root);
+        rig.world.open(&format!("{root}/g"), "|");
+        rig.world.keys(keys);
+    }
+    assert_eq!(rig.input(rig.term), "ac");
+    assert_eq!(rig.world.authority.node().state().terms().count(), 2);
+}
+
+#[test]
+fn the_key_starts_another_shell_after_an_exit() {
+    let mut rig = Rig::in_project("a");
+    rig.apply(TermOp::Exit { code: 0 });
+    rig.world.keys("Alt-$ Alt-$ b");
+    let new = start(&mut rig.world, "/bin/sh");
+    let opened = Answer::Opened {
+        buffer: new.text(),
+        is_new: false,
+    };
+    rig.reply(&extension::Request::RestartShell(rig.term), Ok(opened));
+    assert_eq!(rig.input(new), "b");
+    assert_eq!(rig.panel(), Some(rig.window));
+}
+
+#[test]
+fn only_the_projects_terminal_leaves_the_editor_its_usual_keys() {
+    let rig = Rig::in_project("Shift-F12 Alt-. Alt-P");
+    assert!(rig.world.screen_has("Commands"));
+    assert_eq!(rig.input(rig.term), "^.");
+    let mut rig = Rig::new("/bin/sh");
+    rig.world.keys("Alt-. Alt-P Ctrl-Q");
+    assert_eq!(rig.input(rig.term), "^.^p\x11");
+}
+
+#[test]
+fn keys_for_a_projects_terminal_that_fails_do_not_reach_the_file() {
+    check("|", "key Alt-$\ntype make\\n", "|");
+}

@@ -86,7 +86,10 @@ impl Panel {
         let mut outputs = BTreeMap::new();
         let mut news = Vec::new();
         for &window in &ws.geometry.panes.catalog.outputs {
-            let Some(buffer) = ws.buffer(ViewId::Body(window)) else {
+            let Some(buffer) = ws
+                .buffer(ViewId::Body(window))
+                .filter(|_| !is_terminal(ws, window))
+            else {
                 continue;
             };
             let known = before.as_ref().map(|all| all.get(&window).copied());
@@ -149,7 +152,7 @@ impl Panel {
         if std::mem::replace(&mut self.shown, shown) == shown {
             return;
         }
-        let Some((window, height)) = shown else {
+        let Some((window, height)) = shown.filter(|(id, _)| !is_terminal(ws, *id)) else {
             return;
         };
         self.latest = Some(window);
@@ -230,6 +233,11 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
         }
         Some(view) if ws.state().dock_of(view).is_some() => false,
         Some(view @ ViewId::Body(_)) if ws.selections(view).len() == 1 => {
+            // A terminal stays in view while the user edits.
+            let panel = ws.geometry.panes.shown.panel;
+            if panel != view.window() && panel.is_some_and(|id| is_terminal(ws, id)) {
+                return false;
+            }
             // With no pane to return to, the keys that follow would land in the session's tag.
             if ws.geometry.panes.active().is_some() {
                 panes::close_panel(ws);
@@ -238,6 +246,10 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
         }
         _ => false,
     }
+}
+
+fn is_terminal(ws: &Workspace, window: WindowId) -> bool {
+    ws.terminal(ViewId::Body(window)).is_some()
 }
 
 /// Shows a window's output without moving the focus. The text after `from` may become a message.

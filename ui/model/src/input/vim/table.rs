@@ -70,7 +70,7 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         action(NVP, "<Space>b", "switch to an open file", "windows"),
         action(NVP, "<Space>o", "reopen a recent file", "recent-files"),
         action(NVP, "<Space>m", "build the project", "build"),
-        command(NVP, "<Space>t", "open a terminal", "Term"),
+        action(NVP, "<Space>t", "show the terminal", "toggle-terminal"),
         action(NVP, "<Space>j", "show or hide the output panel", "toggle-panel"),
         action(NV, "<Space>x", "execute the selection or word", "execute"),
         keys(NVP, "<Space>w", "the keys for windows, like Ctrl-W", "<C-w>"),
@@ -78,6 +78,7 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         action(NVP, "<Space>C", "close the other files", "close-others"),
         keys(NV, "<Space>y", "yank to the system clipboard", "\"+y"),
         keys(NV, "<Space>p", "put the system clipboard", "\"+p"),
+        action(NVP, "<Space>n", "list the notices", "notices"),
         action(NVP, "<Space>h", "show the help", "help"),
     ]),
     ("Code", &[

@@ -160,7 +160,10 @@ fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, Str
         (TOOLS, tool_keys(ws, &active) + &tool_keymaps(ws, config)),
         (
             TERMINAL,
-            format!("The program receives every key except these.\n\n{reserved}"),
+            format!(
+                "The program receives every key except these. In the project's terminal, the \
+                 usual keys for the palette, errors and quitting also work.\n\n{reserved}"
+            ),
         ),
         (MOUSE, MOUSE_TEXT.into()),
         (COMMANDS, table(["Command", "Action"], commands)),

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_core::ids::{BufferId, Seq, Shard, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::layout::Layout;
+use apex_core::model::records::PROJECT_TERMINAL;
 use apex_core::model::state::State;
 
 use crate::view::metrics::text_of;
@@ -115,7 +116,15 @@ pub(crate) fn is_help(state: &State, window: WindowId) -> bool {
     text_of(state, ViewId::Body(window)).is_some_and(|(_, it)| it.name() == HELP_WINDOW)
 }
 
+/// Returns the root of the project that has this window as the terminal of its panel.
+pub(crate) fn terminal_project(state: &State, window: WindowId) -> Option<&str> {
+    PROJECT_TERMINAL.get(state.window(window)?)
+}
+
 fn is_output(state: &State, window: WindowId) -> bool {
+    if terminal_project(state, window).is_some() {
+        return true;
+    }
     let id = state.buffer_of(ViewId::Body(window));
     let id = id.filter(|id| state.term(id.term()).is_none());
     id.and_then(|id| state.buffer(id)).is_some_and(|buffer| {
