@@ -159,6 +159,41 @@ impl Key {
         std::iter::once(key).chain(falls_back.then_some(unshifted))
     }
 
+    /// Explains why no terminal reports this canonical key.
+    pub(crate) fn why_never_sent(self) -> Option<String> {
+        match self.code {
+            Code::Char(c) if self.shift && c != ' ' && !c.is_alphabetic() => {
+                Some("write the symbol that it types, without Shift, as in Alt->".into())
+            }
+            Code::Char(c) if self.shift && !c.is_ascii() && c.is_lowercase() => Some(format!(
+                "write the capital {}, without Shift",
+                c.to_uppercase()
+            )),
+            _ => None,
+        }
+    }
+
+    /// Returns what terminals without a keyboard protocol send for this canonical key.
+    pub(crate) const fn legacy_form(self) -> Option<Self> {
+        let code = match self.code {
+            Code::Char('i') | Code::Tab if self.ctrl => Code::Tab,
+            Code::Char('m') if self.ctrl => Code::Enter,
+            Code::Enter if self.ctrl || self.shift => Code::Enter,
+            Code::Char('[') if self.ctrl => Code::Esc,
+            Code::Char('a'..='z') if self.ctrl && self.shift => {
+                return Some(Self {
+                    shift: false,
+                    ..self
+                });
+            }
+            _ => return None,
+        };
+        Some(Self {
+            alt: self.alt,
+            ..Self::new(code)
+        })
+    }
+
     /// Returns its name, with a plain letter in lower case, since a capital would suggest Shift.
     pub(crate) fn label(self) -> String {
         match self.text() {

@@ -363,6 +363,10 @@ impl Keymap {
                 let keys = binding.label();
                 let meaning = if source.is_empty() { unbound } else { source };
                 text += &format!("{keys:21} {place}{meaning}\n");
+                let mut keys = binding.keys.iter();
+                if let Some((key, sent)) = keys.find_map(|key| Some((key, key.legacy_form()?))) {
+                    text += &format!("{:21} (not in terminals that send {sent} for {key})\n", "");
+                }
             }
         }
         text

@@ -25,7 +25,7 @@ impl Keymap {
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut parsed = default_keymap();
         let problems = parsed.load(text);
-        match problems.iter().find(|problem| !problem.is_duplicate()) {
+        match problems.iter().find(|problem| !problem.is_valid()) {
             Some(problem) => Err(problem.to_string()),
             None => Ok(Self {
                 source: text.into(),

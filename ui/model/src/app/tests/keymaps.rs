@@ -313,3 +313,23 @@ fn ctrl_a_in_a_line_of_input_leaves_the_file_alone() {
         assert_eq!(world.shown(0, view), "|one", "{opener}");
     }
 }
+
+#[test]
+fn a_binding_that_can_never_fire_is_reported() {
+    for (file, advice) in [
+        ("[actions]\n'Alt-Shift-.' = 'save'", "write the symbol"),
+        ("[terminal]\n'Ctrl-B Shift-1' = 'save'", "write the symbol"),
+        ("[execute]\n'Alt-Shift-é' = 'Put'", "write the capital É"),
+        ("[mode.m]\na = 'enter-mode m'\nb = 'save'", "nothing enters"),
+    ] {
+        let problems = default_keymap().load(file);
+        assert!(matches!(&problems[..], [only] if only.is_valid()), "{file}");
+        let text = problems[0].to_string();
+        assert!(
+            text.starts_with("line 2") && text.contains(advice),
+            "{text}"
+        );
+    }
+    let help = keymap("[actions]\nCtrl-M = 'save'").help();
+    assert!(help.contains("send Enter for Ctrl-M"), "{help}");
+}

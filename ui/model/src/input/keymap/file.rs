@@ -32,12 +32,28 @@ pub(super) struct Layers {
     pub(super) leader: Option<Key>,
 }
 
-/// A line of `keys.toml` that was ignored.
+impl Layers {
+    fn can_enter(&self, mode: &str) -> bool {
+        let others = self.modes.iter().filter(|(name, _)| *name != mode);
+        let layers = others
+            .map(|(_, it)| &it.layer)
+            .chain(self.vim.values())
+            .chain([&self.editor, &self.terminal]);
+        let switch = Some(Switch::Enter(mode.into()));
+        self.modes[mode].is_initial
+            || layers
+                .flat_map(Layer::iter)
+                .any(|it| it.target.switch == switch)
+    }
+}
+
+/// A line of `keys.toml` that has no effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     line: usize,
     cause: String,
     is_duplicate: bool,
+    is_unreachable: bool,
 }
 
 impl Problem {
@@ -46,6 +62,7 @@ impl Problem {
             line,
             cause,
             is_duplicate: false,
+            is_unreachable: false,
         }
     }
 
@@ -53,6 +70,13 @@ impl Problem {
     #[must_use]
     pub const fn is_duplicate(&self) -> bool {
         self.is_duplicate
+    }
+
+    /// Internal: returns whether the line is valid, although it has no effect.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_valid(&self) -> bool {
+        self.is_duplicate || self.is_unreachable
     }
 }
 
@@ -123,6 +147,7 @@ pub(super) fn parse(
             .collect();
         reader.layers.vim.insert(word::Mode::Panel, shared);
     }
+    reader.report_unreachable();
     reader.problems.sort_by_key(|problem| problem.line);
     (reader.layers, reader.problems)
 }
@@ -277,6 +302,27 @@ impl<'a> Reader<'a> {
             Place::Vim(mode) => self.layers.vim.entry(*mode).or_default(),
         };
         layer.extend(bindings);
+    }
+
+    /// Reports the bindings that no key press leads to.
+    fn report_unreachable(&mut self) {
+        let mut modes = BTreeSet::new();
+        for (keys, entry) in &self.bound {
+            let mut cause = keys.iter().find_map(|key| key.why_never_sent());
+            if let Place::Mode(name) = &entry.place
+                && !self.layers.can_enter(name)
+                && !modes.contains(name)
+            {
+                modes.insert(name);
+                cause = Some(format!(
+                    "nothing enters its mode; bind a key to \"{ENTER_MODE} {name}\""
+                ));
+            }
+            self.problems.extend(cause.map(|cause| Problem {
+                is_unreachable: true,
+                ..Problem::new(entry.line, format!("{} never fires: {cause}", entry.name))
+            }));
+        }
     }
 
     /// Returns what values mean, with the keys that must follow. Only a key that is the same as a
