@@ -69,7 +69,7 @@ fn a_program_acts_for_the_ui_that_started_it() {
     for (command, shown) in [
         ("apex open c.txt", "third file"),
         ("apex window exec New c.txt", "third file"),
-        ("apex notify ready", "ready (Alt-!"),
+        ("apex notify rea''dy", "ready"),
         ("seq 1000 1009", "1009"),
     ] {
         let mut pair = Pair::new();
@@ -136,7 +136,7 @@ fn an_outside_script_does_not_divide_typing() {
 fn a_shell_acts_for_the_ui_that_typed_in_it() {
     for (shell, command, shown) in [
         ("Term", "apex open c.txt", "third file"),
-        ("Term", "apex notify ready", "ready (Alt-!"),
+        ("Term", "apex notify rea''dy", "ready"),
         ("win", "apex open c.txt", "third file"),
     ] {
         let mut pair = Pair::new();

@@ -280,7 +280,7 @@ impl App {
             self.router.route_channel(ws, received);
         }
         match event {
-            ClientEvent::Welcome | ClientEvent::Resumed => self.connection = Connection::Up,
+            ClientEvent::Welcome | ClientEvent::Resumed => self.connection.accept(ws),
             ClientEvent::Diverged(_) => self.feed.has_diverged = true,
             _ => {}
         }

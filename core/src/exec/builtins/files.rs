@@ -292,14 +292,17 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
             format!("{{ iconv -c -f {from} -t UTF-8 <{file} | {diff} - /dev/fd/3; }} 3<&0")
         }
     };
+    // diff's status for files that differ would be reported as a failure.
+    let command = command + " || true";
     shell::capture(cx, &command, Some(input), Vec::new(), move |cx, reply| {
         reply.answer?;
         let file = cx.env.name(buffer).to_owned();
         if reply.text.is_empty() || file.is_empty() || !cx.env.is_leading() {
             return Ok(());
         }
+        let name = file.rsplit('/').next().unwrap_or_default();
         let advice = "In its window, Merge keeps both, Put! overwrites and Get reloads.";
-        let text = format!("{file} changed on disk. {advice}\n{}", reply.text);
+        let text = format!("{name} changed on disk.\n{advice}\n{}", reply.text);
         let node = cx.env.node_mut();
         let (diff, _) =
             windows::scratch_window(node, &format!("{file}+Diff"), Placement::LastColumn)?;

@@ -30,7 +30,7 @@ fn commands_that_finish_out_of_order_each_reach_their_own_ui() {
     for (ui, name) in uis.iter_mut().zip(names) {
         home.file(name, format!("text of {name}").as_bytes());
         ui.keys(&format!("\x1bxLater {name}\r"));
-        ui.wait_for(&format!("waiting for {name} (Alt-!: Notices)"));
+        ui.wait_for(&format!("waiting for {name}"));
     }
     for index in [1, 0, 2] {
         author.exec(&format!("Release {}", names[index])).unwrap();
@@ -66,7 +66,7 @@ fn a_tools_program_acts_for_the_ui_that_ran_the_command() {
     let opened = home.file("c.txt", b"third file");
     let mut asker = screen(home, &home.files().join("a.txt"));
     asker.keys("\x1bxLater\r");
-    asker.wait_for("started (Alt-!");
+    asker.wait_for(": started");
     let other = home.file("b.txt", b"");
     let mut typist = screen(home, &other);
     let mut peer = Peer::follow(home);

@@ -3,6 +3,7 @@
 pub(crate) mod cursor;
 pub(crate) mod dialog;
 pub(crate) mod keys;
+pub(crate) mod message;
 pub(crate) mod question;
 
 use apex_core::protocol::v2::extension::highlight::StyledSpan;

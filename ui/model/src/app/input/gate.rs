@@ -253,6 +253,12 @@ impl Gate {
         }
     }
 
+    /// Returns whether the wait has lasted long enough for the user to wonder about it.
+    pub(crate) fn is_noticeable(&self, now: Millis) -> bool {
+        self.since
+            .is_some_and(|since| since.after(PROGRESS_MS) <= now)
+    }
+
     /// Returns whether the wait has lasted long enough for the user to be told how to end it.
     pub(crate) fn is_announced(&self, now: Millis) -> bool {
         self.since
@@ -264,6 +270,7 @@ impl Part for Gate {
     fn deadline(&self, now: Millis) -> Option<Millis> {
         match &self.failed {
             Some(failed) => Some(failed.until),
+            None if !self.is_noticeable(now) => Some(self.since?.after(PROGRESS_MS)),
             None => Some(self.since?.after(self.quiet_ms)).filter(|at| now < *at),
         }
     }

@@ -9,6 +9,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
+use crate::app::commands::running::Interest;
 use crate::app::events::Opening;
 use crate::app::input::gate::Wait;
 use crate::app::screen::render::Layers;
@@ -20,6 +21,7 @@ use crate::app::windows::media::Embed;
 use crate::app::workspace::Workspace;
 use crate::app::{terminal, tools};
 use crate::theme::scheme::Scheme;
+use crate::view::floating::message;
 use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
 
@@ -28,12 +30,15 @@ impl Router {
     pub(crate) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
         let overdue = self.overdue.warning(ws, &self.commands.engine);
         let is_alarm = overdue.is_some();
+        let calls = &self.running.calls;
+        let call = calls.iter().find(|row| row.interest == Interest::Awaited);
+        let command = call.map(|row| row.command.command.name());
         // A dialog and an `Edit` explain their own waits.
         let held = match self.wait(ws) {
             _ if !self.gate.is_announced(ws.now) => None,
             Some(Wait::Dialog | Wait::Edit) => None,
             Some(Wait::Clipboard) => Some("the clipboard"),
-            Some(Wait::Tool) => Some("the tool"),
+            Some(Wait::Tool) => command.or(Some("the tool")),
             _ if self.awaits_result(ws) => Some("the command"),
             _ => Some("the window"),
         };
@@ -44,6 +49,8 @@ impl Router {
             (Some(overdue), Some(_)) => Some(format!("{overdue}; {key} cancels")),
             (overdue, held) => overdue.or(held),
         };
+        let slow = command.filter(|_| self.gate.is_noticeable(ws.now));
+        let text = text.or(slow.map(|name| format!("waiting for {name}…")));
         if let Some(text) = text.filter(|_| !ws.message.is_alarm) {
             return Status { text, is_alarm };
         }
@@ -108,6 +115,9 @@ impl Router {
     pub(crate) fn paint_over(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
         self.media.paint(ws, grid);
         placeholders::paint(ws, grid);
+        if !ws.message.text.is_empty() && !ws.session.is_acme() && !self.overlays.has_keyboard() {
+            message::paint(Rc::make_mut(grid), &self.status(ws, None));
+        }
         self.overlays.paint(ws, grid);
     }
 

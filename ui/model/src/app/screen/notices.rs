@@ -1,10 +1,10 @@
-//! Notices from tools and the daemon. The top row shows the newest unread one, and `+Notices` lists
-//! them all. Among several UIs, only the daemon's warnings are announced in each.
+//! Notices from tools and the daemon. The top row shows the newest for a while, and `+Notices`
+//! lists them all. Among several UIs, only the daemon's warnings are announced in each.
 //! Notices are copied here because the session drops a notice when its sender detaches.
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{AttachmentId, NoticeId, SERVER, ViewId};
+use apex_core::ids::{AttachmentId, Millis, NoticeId, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::meta::Meta;
@@ -29,6 +29,8 @@ use crate::view::Status;
 pub(crate) const WARNING_LEVEL: u8 = 2;
 /// Cells of the top row reserved for its commands and the hint.
 const RESERVED_WIDTH: u16 = 44;
+const INFORMATION_MS: u64 = 10_000;
+const WARNING_MS: u64 = 30_000;
 
 #[derive(Debug, Default)]
 pub(crate) struct Notices {
@@ -42,8 +44,18 @@ struct Notice {
     sender: String,
     is_from_tool: bool,
     text: String,
-    /// Whether the top row leaves it to another UI.
-    is_foreign: bool,
+    stay: Stay,
+}
+
+/// How long the top row shows an unread notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stay {
+    /// It has just arrived, and gets this many milliseconds.
+    For(u64),
+    Until(Millis),
+    /// The daemon's warnings can be about lost text.
+    UntilRead,
+    Hidden,
 }
 
 impl Notices {
@@ -63,7 +75,12 @@ impl Notices {
             sender,
             is_from_tool: is_tool(meta, owner),
             text: text.into(),
-            is_foreign: false,
+            stay: match level {
+                0 => Stay::Hidden,
+                1 => Stay::For(INFORMATION_MS),
+                _ if owner == SERVER => Stay::UntilRead,
+                _ => Stay::For(WARNING_MS),
+            },
         });
         if self.all.len() > limits::NOTICE_COUNT_MAX {
             self.all.pop_first();
@@ -73,9 +90,7 @@ impl Notices {
     fn unread(&self) -> impl DoubleEndedIterator<Item = &Notice> {
         self.all
             .iter()
-            .filter(|(id, notice)| {
-                notice.level > 0 && !notice.is_foreign && Some(**id) > self.last_read
-            })
+            .filter(|(id, notice)| notice.stay != Stay::Hidden && Some(**id) > self.last_read)
             .map(|(_, notice)| notice)
     }
 
@@ -83,10 +98,16 @@ impl Notices {
     pub(crate) fn status(&self, ws: &Workspace, bindings: &Bindings) -> Option<Status> {
         let newest = self.unread().next_back()?;
         let width = ws.geometry.size.width;
+        let is_alarm = self.unread().any(|notice| notice.level >= WARNING_LEVEL);
+        let reserved = if is_alarm {
+            RESERVED_WIDTH
+        } else {
+            RESERVED_WIDTH / 2
+        };
         let line = newest.text.lines().next().unwrap_or_default();
         let mut text: String = line
             .chars()
-            .take(width.saturating_sub(RESERVED_WIDTH).max(20).into())
+            .take(width.saturating_sub(reserved).max(20).into())
             .collect();
         if text.len() < newest.text.trim_end().len() {
             text.push('…');
@@ -94,16 +115,16 @@ impl Notices {
         if newest.is_from_tool {
             text = format!("via {}: {text}", newest.sender);
         }
+        if !is_alarm {
+            return Some(Status { text, is_alarm });
+        }
         let keys = keys_for(&bindings.in_editor(ws), &Input::command("Notices"));
         let key = keys.first().map(|it| format!("{it}: ")).unwrap_or_default();
         let text = match self.unread().count() {
             1 => format!("{text} ({key}Notices)"),
             count => format!("{text} ({key}{count} Notices)"),
         };
-        Some(Status {
-            text,
-            is_alarm: self.unread().any(|notice| notice.level >= WARNING_LEVEL),
-        })
+        Some(Status { text, is_alarm })
     }
 
     /// Runs `Notices`.
@@ -137,6 +158,24 @@ impl Notices {
 }
 
 impl Part for Notices {
+    fn settle(&mut self, ws: &mut Workspace) {
+        for notice in self.all.values_mut() {
+            notice.stay = match notice.stay {
+                Stay::For(ms) => Stay::Until(ws.now.after(ms)),
+                Stay::Until(end) if end <= ws.now => Stay::Hidden,
+                other => other,
+            };
+        }
+    }
+
+    fn deadline(&self, _now: Millis) -> Option<Millis> {
+        let ends = self.unread().filter_map(|notice| match notice.stay {
+            Stay::Until(end) => Some(end),
+            _ => None,
+        });
+        ends.min()
+    }
+
     fn on_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
         match op {
             MetaOp::Notify {
@@ -149,8 +188,8 @@ impl Part for Notices {
                 let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
                 let is_own = ws.causes.is_own_notice(*notice);
                 let is_addressed = is_own.unwrap_or(is_alarm || ws.session.is_default_ui());
-                if let Some(notice) = self.all.get_mut(notice) {
-                    notice.is_foreign = !is_addressed;
+                if let Some(notice) = self.all.get_mut(notice).filter(|_| !is_addressed) {
+                    notice.stay = Stay::Hidden;
                 }
                 self.update_window(ws);
             }

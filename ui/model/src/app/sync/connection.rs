@@ -1,5 +1,6 @@
 //! The state of the connection. While it is down, the user keeps editing what this UI leads.
 
+use apex_core::exec::OFFLINE;
 use apex_core::ids::Shard;
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::replica::client::Client;
@@ -36,6 +37,19 @@ impl Connection {
         ws.session.delivery.on_disconnect();
         *self = Self::Down(why);
         self.discard_unsendable(&mut ws.session);
+    }
+
+    /// Notes that the daemon has accepted this UI, which outdates messages about being offline.
+    pub(crate) fn accept(&mut self, ws: &mut Workspace) {
+        *self = Self::Up;
+        let text = &mut ws.message.text;
+        *text = text.replace(OFFLINE, "reconnected; try again");
+        if text
+            .split("; ")
+            .any(|part| part.split([' ', ',']).next() == Some("offline"))
+        {
+            ws.message = Status::default();
+        }
     }
 
     /// Returns the first message for a new connection.

@@ -135,7 +135,7 @@ fn what_changed_on_disk_is_shown_beside_what_is_here() {
     world.act(0, "type mine\nkey Ctrl-S");
     let (command, input) = world.piped.last().unwrap();
     assert!(
-        command.starts_with("diff ") && command.ends_with(" /t/f -"),
+        command.starts_with("diff ") && command.ends_with(" /t/f - || true"),
         "{command}"
     );
     assert_eq!(input, "mine");
@@ -226,7 +226,7 @@ fn a_command_that_runs_is_killed_by_a_click_on_its_name() {
     world.pass(1);
     assert_eq!(world.status(0), "/bin/make");
     world.notify(1, "one");
-    assert_eq!(world.status(0), "/bin/make | one (Alt-!: Notices)");
+    assert_eq!(world.status(0), "/bin/make | one");
     world.act(0, "press2 make");
     // The daemon of these tests kills nothing, and says so.
     let text = world.text_of("/t/+Errors").unwrap();

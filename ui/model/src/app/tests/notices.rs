@@ -12,7 +12,7 @@ fn the_newest_notice_stands_in_the_top_row_until_notices_lists_it() {
     world.notify(0, "for whoever looks for it");
     assert_eq!(world.status(0), "");
     world.notify(1, "one\nand more");
-    assert_eq!(world.status(0), "one… (Alt-!: Notices)");
+    assert_eq!(world.status(0), "one…");
     world.notify(2, "two");
     world.act(0, "type x");
     assert_eq!(world.status(0), "two (Alt-!: 2 Notices)", "typing goes on");
@@ -72,7 +72,7 @@ fn a_ui_that_comes_later_has_the_notices_of_before() {
     world.join(100, 24, Takeover::Watch);
     world.act(1, "key F2");
     world.pass(apex_core::limits::TRANSFER_MS);
-    assert_eq!(world.status(1), "early (Alt-!: Notices)");
+    assert_eq!(world.status(1), "early");
 }
 
 #[test]
@@ -141,5 +141,48 @@ fn a_tools_notice_names_the_tool_once() {
         node.append_meta(op).unwrap();
         world.pass(1);
         assert_eq!(world.status(0), format!("{shown} (Alt-!: Notices)"));
+        world.pass(30_000);
+        assert_eq!(world.status(0), "");
+    }
+}
+
+#[test]
+fn only_the_daemons_warnings_stay_in_the_top_row() {
+    let mut world = World::new(80, 24);
+    world.notify(1, "done");
+    assert_eq!(world.status(0), "done");
+    world.pass(10_000);
+    assert_eq!(world.status(0), "");
+    world.notify(2, "damaged");
+    world.pass(60_000);
+    world.use_acme_preset();
+    assert_eq!(world.status(0), "damaged (F3: Notices)");
+    world.keys("F3");
+    assert!(world.text_of("+Notices").unwrap().contains("done"));
+}
+
+#[test]
+fn a_long_error_is_shown_once_and_in_full() {
+    let mut world = World::new(80, 24);
+    world.open(&format!("/t/{}", "n".repeat(66)), "|");
+    world.act(0, "type x\nkey F8\ntype Get\\n");
+    let screen = world.uis[0].app.grid().to_text();
+    let advice = "again to discard your edits";
+    assert!(screen.lines().nth(1).unwrap().contains(advice), "{screen}");
+    assert_eq!(world.uis[0].app.ws.geometry.panes.shown.panel, None);
+    world.keys("Left");
+    assert!(!world.screen_has(advice));
+}
+
+#[test]
+fn no_message_says_offline_after_reconnecting() {
+    for (keys, after) in [("Alt-B", "reconnected; try again"), ("x Ctrl-Q", "")] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", "|");
+        world.cut(0);
+        world.keys(keys);
+        assert!(world.status(0).contains("offline"));
+        world.connect(0);
+        assert_eq!(world.status(0), after);
     }
 }

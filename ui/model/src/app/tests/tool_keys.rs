@@ -461,8 +461,10 @@ fn a_long_wait_in_a_tools_keymap_is_announced_and_can_be_cancelled() {
     let mut rig = Rig::new("|");
     rig.bind_here(&["Enter=Go"]);
     rig.keys("Enter Enter");
-    rig.world.pass(1000);
-    assert_eq!(rig.world.status(0), "keys wait for the tool; Esc cancels");
+    rig.world.pass(200);
+    assert_eq!(rig.world.status(0), "waiting for Go…");
+    rig.world.pass(800);
+    assert_eq!(rig.world.status(0), "keys wait for Go; Esc cancels");
     assert_eq!(rig.keys("Esc x"), "x|");
     assert_eq!(rig.commands(), ["Go"]);
 }

@@ -22,6 +22,7 @@ use crate::app::part::Part;
 use crate::app::screen::status;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::spelled;
+use crate::view::floating;
 
 /// The most lines of output that are joined into a message.
 const MESSAGE_LINE_COUNT_MAX: usize = 2;
@@ -279,7 +280,8 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
     }
 }
 
-/// Returns the end of an error window's text as one line, if that fits in the top row.
+/// Returns the end of an error window's text as one line, if that fits in the top row or is
+/// already there.
 fn as_message(ws: &Workspace, buffer: &Buffer, from: u64) -> Option<String> {
     let at = Span::new(from, buffer.text().len());
     if !is_errors_name(buffer.name()) || at.len() > MESSAGE_COUNT_MAX {
@@ -288,6 +290,12 @@ fn as_message(ws: &Workspace, buffer: &Buffer, from: u64) -> Option<String> {
     let text = ws.relative(&buffer.text().slice(at));
     let lines: Vec<_> = text.lines().filter(|line| !line.is_empty()).collect();
     let message = spelled(&lines.join("; ").replace('\t', " "));
-    let fits = message.width() + 2 <= usize::from(ws.geometry.size.width);
+    let size = ws.geometry.size;
+    let is_shown = ws
+        .unseen_error()
+        .is_some_and(|it| ws.relative(it) == message)
+        && !ws.session.is_acme()
+        && floating::message::fits(&message, size);
+    let fits = is_shown || message.width() + 2 <= usize::from(size.width);
     (fits && lines.len() <= MESSAGE_LINE_COUNT_MAX).then_some(message)
 }

@@ -155,6 +155,15 @@ struct Line {
     emphasis: Vec<u32>,
 }
 
+/// Wraps a text without styles.
+pub(super) fn wrap_plain(text: &str, width: u16) -> Vec<String> {
+    let note = Note {
+        text,
+        ..Note::default()
+    };
+    wrap(&note, width).into_iter().map(|it| it.text).collect()
+}
+
 /// Wraps at spaces, and inside words that are longer than a line.
 fn wrap(note: &Note<'_>, width: u16) -> Vec<Line> {
     let (mut lines, mut line, mut position) = (Vec::new(), Line::default(), 0);
