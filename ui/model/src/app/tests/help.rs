@@ -187,3 +187,15 @@ fn help_explains_commands_keys_settings_and_pages() {
     world.act(0, "key F8\ntype Help pickres\\n");
     assert!(world.status(0).contains("try Help pickers"));
 }
+
+#[test]
+fn the_palette_lists_commands_before_settings_and_fits_its_rows() {
+    let mut world = World::new(80, 24);
+    world.open("/t/f", "|");
+    let row = |world: &World, text| world.find(0, text).1;
+    world.act(0, "key Alt-P\ntype terminal");
+    assert_eq!(row(&world, "toggle-terminal"), 3);
+    assert_eq!(row(&world, "Term "), 4);
+    world.act(0, "type zzz");
+    assert_eq!(row(&world, "Esc cancel"), 3);
+}

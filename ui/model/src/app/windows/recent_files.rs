@@ -40,11 +40,7 @@ impl RecentFiles {
 impl Part for RecentFiles {
     /// Notes the focused file. The list is stored only when a file joins it, to keep the log short.
     fn settle(&mut self, ws: &mut Workspace) {
-        let paths = self.paths.get_or_insert_with(|| {
-            let stored = ws.text(ViewId::Top).and_then(|top| RECENT_FILES.get(top.1));
-            let lines = stored.unwrap_or_default().lines();
-            lines.take(COUNT_MAX).map(String::from).collect()
-        });
+        let paths = self.paths.get_or_insert_with(|| stored(ws).collect());
         if std::mem::replace(&mut self.window, ws.last_window) == ws.last_window {
             return;
         }
@@ -59,6 +55,25 @@ impl Part for RecentFiles {
             ws.store_in_top_row(&RECENT_FILES, Some(&paths.join("\n")));
         }
     }
+}
+
+/// Returns the recent files in a directory, relative to it: the open ones in the order of their
+/// use, then the closed ones, then the current one.
+pub(crate) fn below(ws: &Workspace, directory: &str) -> Vec<String> {
+    let current = ws.last_window.and_then(|window| public_path(ws, window));
+    let windows = ws.recent.all().iter().take(COUNT_MAX);
+    let open = windows.filter_map(|window| public_path(ws, *window));
+    let mut paths: Vec<_> = open.chain(stored(ws)).collect();
+    paths.sort_by_key(|path| Some(path) == current.as_ref());
+    let prefix = format!("{}/", directory.trim_end_matches('/'));
+    let relative = paths.iter().filter_map(|path| path.strip_prefix(&prefix));
+    relative.map(String::from).collect()
+}
+
+fn stored(ws: &Workspace) -> impl Iterator<Item = String> {
+    let stored = ws.text(ViewId::Top).and_then(|top| RECENT_FILES.get(top.1));
+    let lines = stored.unwrap_or_default().lines();
+    lines.take(COUNT_MAX).map(String::from)
 }
 
 fn public_path(ws: &Workspace, window: WindowId) -> Option<String> {

@@ -6,7 +6,8 @@ use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use apex_core::protocol::v2::extension::overlay::Location;
 
 use super::{
-    Row, Styles, frame, inside, line, list, row_role, sign, tail, width_of, write, write_styled,
+    Row, Styles, cells, frame, inside, line, list, row_role, sign, tail, width_of, write,
+    write_styled,
 };
 use crate::layout::{Rect, Size};
 use crate::view::Entry;
@@ -15,6 +16,8 @@ use crate::view::grid::Grid;
 /// From this screen width on, the preview is beside the list instead of below it.
 const SIDE_BY_SIDE_WIDTH: u16 = 120;
 const PREVIEW_SCREEN_HEIGHT_MIN: u16 = 16;
+/// The line of input and its frame.
+const LINE_HEIGHT: u16 = 3;
 const PLAIN_WIDTH_MAX: u16 = 110;
 const PLAIN_HEIGHT_MAX: u16 = 23;
 const CORNER_WIDTH_MAX: u16 = 53;
@@ -39,7 +42,7 @@ pub(crate) struct Areas {
 
 impl Areas {
     /// Lays a dialog out. It never covers the top row, where apex asks its own questions.
-    pub(crate) fn new(size: Size, shape: Shape) -> Self {
+    pub(crate) fn new(size: Size, shape: Shape, row_count: usize) -> Self {
         let mut main = size.rows(1, size.height.saturating_sub(1));
         let mut preview = Rect::default();
         if shape == Shape::Corner {
@@ -50,11 +53,8 @@ impl Areas {
         } else if shape != Shape::ListAndPreview {
             main.width = main.width.min(PLAIN_WIDTH_MAX);
             main.x = (size.width - main.width) / 2;
-            main.height = main.height.min(if shape == Shape::Line {
-                3
-            } else {
-                PLAIN_HEIGHT_MAX
-            });
+            let height = cells(row_count).saturating_add(LINE_HEIGHT);
+            main.height = main.height.min(height).min(PLAIN_HEIGHT_MAX);
         } else if size.width >= SIDE_BY_SIDE_WIDTH {
             preview = main.indented(size.width / 2);
             main.width -= preview.width;

@@ -11,12 +11,30 @@ use crate::view::floating::Row;
 const STEP_LEN: usize = 512 << 10;
 const ITEM_OVERHEAD_LEN: usize = 32;
 
+/// Starts the label of a setting in the palette.
+pub(super) const SETTING_PREFIX: &str = "Settings: ";
+
 /// Orders matches, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
+    group: Group,
     score: Score,
     len: usize,
     index: usize,
+}
+
+/// Orders matches before their scores do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Group {
+    /// A file, by its place among the recent ones.
+    Recent(usize),
+    Usual,
+    /// A setting of which the query names only a part.
+    Setting,
+    /// The query's words start words of the item's detail.
+    Described,
+    /// A hidden file, or a name that only has the query's letters.
+    Unlikely,
 }
 
 #[derive(Debug, Default)]
@@ -24,6 +42,10 @@ pub(super) struct List {
     pub(super) items: Vec<Item>,
     /// Whether an item also matches if its detail contains the query's words.
     pub(super) searches_details: bool,
+    /// The labels of the files to list first while the query is empty.
+    pub(super) recent: Option<Vec<String>>,
+    /// Whether the items have an order other than the alphabet's, which an empty query keeps.
+    pub(super) has_own_order: bool,
     query: Query,
     lowercase: String,
     matches: BTreeSet<Rank>,
@@ -69,6 +91,7 @@ impl List {
                     item.label.len()
                 };
                 self.matches.insert(Rank {
+                    group: self.group(item),
                     score,
                     len,
                     index: self.ranked_count,
@@ -76,6 +99,48 @@ impl List {
             }
             self.ranked_count += 1;
             spent += item.label.len() + ITEM_OVERHEAD_LEN;
+        }
+    }
+
+    fn group(&self, item: &Item) -> Group {
+        match self.query.is_empty() {
+            true if is_path(item) && !self.has_own_order => self.group_of_file(&item.label),
+            false if self.searches_details => self.group_of_name(item),
+            _ => Group::Usual,
+        }
+    }
+
+    fn group_of_file(&self, path: &str) -> Group {
+        match self.recent.iter().flatten().position(|it| it == path) {
+            Some(age) => Group::Recent(age),
+            None if path.starts_with('.') || path.contains("/.") => Group::Unlikely,
+            None => Group::Usual,
+        }
+    }
+
+    fn group_of_name(&self, item: &Item) -> Group {
+        let words = || self.lowercase.split_whitespace();
+        let label = item.label.to_lowercase();
+        if words().all(|word| label.contains(word)) {
+            return match item.label.strip_prefix(SETTING_PREFIX) {
+                Some(key)
+                    if !key
+                        .split(['-', '.'])
+                        .eq(words().flat_map(|it| it.split(['-', '.']))) =>
+                {
+                    Group::Setting
+                }
+                _ => Group::Usual,
+            };
+        }
+        let detail = item.detail.to_lowercase();
+        if !words().all(|word| detail.split(' ').any(|it| it.starts_with(word))) {
+            Group::Unlikely
+        } else if words().any(|word| word.starts_with(&label)) {
+            // The name abbreviates a word of the query, as Term does.
+            Group::Usual
+        } else {
+            Group::Described
         }
     }
 
@@ -107,21 +172,25 @@ impl List {
             detail: String::new(),
             location: Some(Location::default()),
         };
-        self.push_unlisted(item, Score::UNLISTED, 0);
+        self.push_unlisted(item, Group::Usual, Score::UNLISTED, 0);
     }
 
     /// Adds an offer to create something as the worst match, unless it exists.
     pub(super) fn add_new(&mut self, name: &str, detail: &str) {
         if !name.is_empty() && self.items.iter().all(|item| item.label != name) {
             let item = item(name.into(), detail.into());
-            self.push_unlisted(item, Score::WEAKEST, usize::MAX);
+            self.push_unlisted(item, Group::Unlikely, Score::WEAKEST, usize::MAX);
         }
     }
 
-    fn push_unlisted(&mut self, item: Item, score: Score, len: usize) {
+    fn push_unlisted(&mut self, item: Item, group: Group, score: Score, len: usize) {
         let index = self.items.len();
-        self.matches
-            .insert(*self.unlisted.insert(Rank { score, len, index }));
+        self.matches.insert(*self.unlisted.insert(Rank {
+            group,
+            score,
+            len,
+            index,
+        }));
         self.items.push(item);
         self.ranked_count += 1;
     }
@@ -219,6 +288,22 @@ mod tests {
             label,
             ..Item::default()
         }
+    }
+
+    #[test]
+    fn an_empty_query_lists_recent_files_first_and_hidden_ones_last() {
+        let file = |label: &str| Item {
+            location: Some(Location::default()),
+            ..item(label.into())
+        };
+        let mut list = List {
+            items: [".a", ".b", "c/.d", "e", "f"].map(file).into(),
+            recent: Some(vec!["f".into(), ".b".into()]),
+            ..List::default()
+        };
+        list.step();
+        let labels: Vec<_> = list.rows(9).iter().map(|row| row.label).collect();
+        assert_eq!(labels, ["f", ".b", "e", ".a", "c/.d"]);
     }
 
     #[test]

@@ -9,6 +9,7 @@ use super::list::List;
 use super::preview::Preview;
 use super::unlisted::Lookup;
 use crate::app::overlay::line;
+use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Edit, Input, Motion, MouseKind};
 use crate::view::Entry;
@@ -87,6 +88,7 @@ impl Picker {
         if items.iter().any(|item| item.location.is_some()) {
             self.shape = Shape::ListAndPreview;
         }
+        self.list.has_own_order |= self.options.is_live || !items.is_sorted_by_key(|it| &it.label);
         self.list.items.extend(items);
         self.is_complete = is_done;
     }
@@ -179,6 +181,8 @@ impl Picker {
 
     /// Does a slice of work. Returns the user's choice once it is known.
     pub(super) fn advance(&mut self, ws: &mut Workspace) -> Option<Choice> {
+        let recent = || recent_files::below(ws, &self.options.directory);
+        self.list.recent.get_or_insert_with(recent);
         self.list.step();
         let is_final = self.settle(ws);
         let has_row = self.listed_generation == self.generation && self.list.selected().is_some();
@@ -214,11 +218,11 @@ impl Picker {
     }
 
     pub(super) fn areas(&self, ws: &Workspace) -> Areas {
-        Areas::new(ws.geometry.size, self.shape)
+        Areas::new(ws.geometry.size, self.shape, self.list.match_count())
     }
 
     pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
-        let areas = Areas::new(grid.size, self.shape);
+        let areas = Areas::new(grid.size, self.shape, self.list.match_count());
         let more = if self.is_complete && self.list.is_ranked() {
             ""
         } else {

@@ -8,7 +8,7 @@ use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::protocol::v2::extension::presence::Participant;
 
-use super::list::item;
+use super::list::{SETTING_PREFIX, item};
 use crate::app::commands::command_list::{self, Command};
 use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::input::bindings::{Bindings, keys_for};
@@ -81,7 +81,7 @@ fn without_twins(all: Vec<Command>) -> Vec<Command> {
 }
 
 fn setting_entry(ws: &Workspace, setting: &'static Setting) -> (Item, Target) {
-    let label = format!("Settings: {}", setting.key);
+    let label = format!("{SETTING_PREFIX}{}", setting.key);
     let value = format!("= {}", value_of(ws, setting));
     let item = row(label, &value, &setting.help.replace('`', "\""));
     let command = match setting.key {
