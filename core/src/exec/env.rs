@@ -1,6 +1,6 @@
 //! The engine's view of its driver: a node, and the user's position in it.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -52,6 +52,9 @@ pub struct Env<'a> {
     /// Internal: without it, every command may take the keyboard.
     #[doc(hidden)]
     pub causes: Option<&'a mut Causes>,
+    /// Internal: the windows of other projects, which the UI does not show.
+    #[doc(hidden)]
+    pub elsewhere: Option<&'a BTreeSet<WindowId>>,
 }
 
 impl<'a> Env<'a> {
@@ -83,6 +86,7 @@ impl<'a> Env<'a> {
             last_column_width: u16::MAX,
             asks_first: false,
             causes: None,
+            elsewhere: None,
         }
     }
 

@@ -165,6 +165,10 @@ registry! {
     PROJECT_GIT: Record<str> = "project.git", Buffer, Daemon, Computed;
     /// Stands for the root of the file's project, as it was when the file was opened.
     PROJECT_ID: Record<PathDigest> = "project.id", Buffer, Daemon, Permanent;
+    /// Internal: the panes of a project, and its windows from outside its root, by that root. It
+    /// is stored in the top row's buffer.
+    #[doc(hidden)]
+    PROJECT_PANES: Family<PathDigest, str> = "project-panes.*", Buffer, Leader, Permanent;
     /// The root of the file's project.
     PROJECT_ROOT: Record<str> = "project.root", Buffer, Daemon, Computed;
     /// The paths of the files that were opened last, one per line and the latest first. They are

@@ -1,6 +1,6 @@
 //! The status panel, kept in step with the repository while it is visible.
 
-use std::cell::RefCell;
+use std::cell::{RefCell, RefMut};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -16,6 +16,8 @@ use crate::status::{Item, Section, Status};
 use crate::tasks::{self, Task};
 use crate::windows::Kind;
 
+/// The most repositories that keep their panel. A tool can have only a few.
+const VIEW_COUNT_MAX: usize = 6;
 const SECTION_ROW_COUNT_MAX: usize = 1000;
 /// The pause after each run of git, which limits the cost of a build that keeps writing files.
 const PAUSE_MS: u64 = 250;
@@ -67,9 +69,9 @@ impl Selection {
     }
 }
 
-/// The open panel, if there is one.
+/// The panel of each repository that has one, the latest last.
 #[derive(Default)]
-pub struct Panel(RefCell<Option<View>>);
+pub struct Panel(RefCell<Vec<View>>);
 
 struct View {
     repository: Repository,
@@ -94,7 +96,7 @@ impl Panel {
     pub fn resume(&self, repository: Repository) {
         let mut view = View::new(repository);
         view.update_watch();
-        self.0.replace(Some(view));
+        self.0.borrow_mut().push(view);
     }
 
     /// Opens the panel with the keyboard on a file, or else on the first one.
@@ -105,11 +107,15 @@ impl Panel {
         status: Status,
         path: Option<&Path>,
     ) -> Result {
-        let mut view = self.0.borrow_mut();
-        if let Some(other) = view.take_if(|view| view.repository != *at) {
-            panels::close(&other.name())?;
+        let mut views = self.0.borrow_mut();
+        let known = views.extract_if(.., |view| view.repository == *at).next();
+        if views.len() >= VIEW_COUNT_MAX {
+            let oldest = views.remove(0).name();
+            if panels::window_of(&oldest).is_some() {
+                panels::close(&oldest)?;
+            }
         }
-        let view = view.get_or_insert_with(|| View::new(at.clone()));
+        let mut view = known.unwrap_or_else(|| View::new(at.clone()));
         let mut items = status.items.iter();
         let first = items.clone().next().filter(|_| view.watch.is_none());
         let current = items.rfind(|item| Some(&item.path) == path).or(first);
@@ -125,21 +131,22 @@ impl Panel {
             activate: "GitOpen".into(),
             toggle: String::new(),
         };
-        panels::show(&options, &view.rows(), current.as_deref(), Some(call.call))
+        let rows = view.rows();
+        views.push(view);
+        panels::show(&options, &rows, current.as_deref(), Some(call.call))
     }
 
     /// Returns the items that the user sees for a selection, if they are known.
-    pub fn shown(&self, selection: &Selection) -> Option<Vec<Item>> {
-        let view = self.0.borrow();
-        let status = view.as_ref()?.status.as_ref()?.as_ref().ok()?;
+    pub fn shown(&self, at: &Repository, selection: &Selection) -> Option<Vec<Item>> {
+        let view = self.view(at)?;
+        let status = view.status.as_ref()?.as_ref().ok()?;
         Some(selection.items(status).to_vec())
     }
 
     /// Shows a status that a command has read. If the row `moved` has left its section, the next
     /// one there becomes current, or else the file's new row.
     pub fn update(&self, at: &Repository, status: Status, moved: Option<&Selection>) -> Result {
-        let mut view = self.0.borrow_mut();
-        let Some(view) = view.as_mut().filter(|view| view.repository == *at) else {
+        let Some(mut view) = self.view(at) else {
             return Ok(());
         };
         let current = moved.and_then(|moved| successor(&status, moved));
@@ -147,9 +154,8 @@ impl Panel {
         view.paint(current)
     }
 
-    pub fn toggle(&self, section: Section) -> Result {
-        let mut view = self.0.borrow_mut();
-        let Some(view) = view.as_mut() else {
+    pub fn toggle(&self, at: &Repository, section: Section) -> Result {
+        let Some(mut view) = self.view(at) else {
             return Ok(());
         };
         if !view.collapsed.remove(&section) {
@@ -159,12 +165,19 @@ impl Panel {
     }
 
     pub fn handle(&self, event: &Rc<Event>) -> Result {
-        let mut view = self.0.borrow_mut();
-        view.as_mut().map_or(Ok(()), |view| view.handle(event))
+        self.0
+            .borrow_mut()
+            .iter_mut()
+            .try_for_each(|view| view.handle(event))
     }
 
     pub fn flush(&self) -> Result {
-        self.0.borrow_mut().as_mut().map_or(Ok(()), View::refresh)
+        self.0.borrow_mut().iter_mut().try_for_each(View::refresh)
+    }
+
+    fn view(&self, at: &Repository) -> Option<RefMut<'_, View>> {
+        let index = self.0.borrow().iter().position(|it| it.repository == *at)?;
+        Some(RefMut::map(self.0.borrow_mut(), |views| &mut views[index]))
     }
 }
 

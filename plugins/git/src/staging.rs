@@ -15,7 +15,7 @@ pub async fn move_row(call: &Call, panel: &Panel, at: &Repository, to: Direction
     if !sources(to).contains(&selection.section) {
         return Err(wrong_direction(to));
     }
-    let shown = panel.shown(&selection);
+    let shown = panel.shown(at, &selection);
     let status = at.status().await?;
     let items = selection.items(&status);
     if items.is_empty() || shown.is_some_and(|shown| shown != items) {

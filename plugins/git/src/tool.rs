@@ -203,9 +203,9 @@ impl State {
     async fn open_row(&self, call: &Call, repository: Repository) -> Result {
         let (selection, wants_diff) = (Selection::of(call)?, call.name() == "Diff");
         if selection.path.is_none() && !wants_diff {
-            return self.panel.toggle(selection.section);
+            return self.panel.toggle(&repository, selection.section);
         }
-        let items = match self.panel.shown(&selection) {
+        let items = match self.panel.shown(&repository, &selection) {
             Some(items) => items,
             None => selection.items(&repository.status().await?).to_vec(),
         };

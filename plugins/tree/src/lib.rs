@@ -13,9 +13,12 @@ use apex_sdk::{Call, Error, Event, Progress, Result, Tool, overlays, panels};
 use crate::operations::{Kind, Operations, Outcome};
 use crate::view::View;
 
+/// The most projects that keep their tree. A tool can have only a few panels.
+const VIEW_COUNT_MAX: usize = 6;
+
 #[derive(Default)]
 struct Tree {
-    /// One for each project that a UI has asked for.
+    /// One for each project that a UI has asked for, the latest last.
     views: Vec<View>,
     operations: Operations,
 }
@@ -70,30 +73,25 @@ impl Tree {
             return self.views.remove(index).close();
         }
         let file = paths::resolved(call.window);
-        // A submodule's file is revealed in the enclosing tree.
-        let suits = |view: &View| match &file {
-            Some(file) => view.contains(file),
-            None => {
-                view.users.contains(&call.asked_by)
-                    || call.project().is_ok_and(|root| view.contains(&root))
-            }
-        };
-        let mut view = match self.views.iter().position(suits) {
+        let root = call.project();
+        let is_own = |view: &View| root.as_ref().is_ok_and(|root| root == view.root());
+        // A submodule's file is revealed in the enclosing tree, unless that is out of sight.
+        let path = file.as_ref().or(root.as_ref().ok());
+        let encloses = |view: &View| view.is_visible() && path.is_none_or(|it| view.contains(it));
+        let own = self.views.iter().position(is_own);
+        let mut view = match own.or_else(|| self.views.iter().position(encloses)) {
             Some(index) => self.views.remove(index),
-            None => View::new(call.project()?)?,
+            None => View::new(root?)?,
         };
-        let unused = self
-            .views
-            .extract_if(.., |other| other.release(call.asked_by));
-        let closed = Vec::from_iter(unused).into_iter().try_for_each(View::close);
-        view.release(call.asked_by);
-        view.users.push(call.asked_by);
+        if self.views.len() >= VIEW_COUNT_MAX {
+            self.views.remove(0).close()?;
+        }
         if let Some(file) = &file {
             view.reveal(file);
         }
         let shown = view.show(call.is_interactive().then_some(call.call));
         self.views.push(view);
-        closed.and(shown)
+        shown
     }
 
     /// Returns the index of the tree that a command was run in.

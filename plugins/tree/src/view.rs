@@ -2,10 +2,10 @@
 
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::panels::{self, Panel, Row};
-use apex_sdk::types::{AttachmentId, CallId};
+use apex_sdk::types::CallId;
 use apex_sdk::{
-    ErrorKind, Event, RequestEvent, Result, WindowId, directories, editor, files, repository,
-    session, storage,
+    ErrorKind, Event, RequestEvent, Result, WindowId, directories, files, repository, session,
+    storage, viewports,
 };
 
 use crate::outline::Outline;
@@ -40,8 +40,6 @@ pub struct View {
     is_changed: bool,
     /// Whether the panel's window has appeared.
     has_opened: bool,
-    /// The clients that have asked for it.
-    pub users: Vec<AttachmentId>,
 }
 
 impl View {
@@ -57,7 +55,6 @@ impl View {
             current: None,
             is_changed: true,
             has_opened: false,
-            users: Vec::new(),
         };
         for path in String::from_utf8_lossy(&stored.unwrap_or_default()).split('\0') {
             view.try_expand(path);
@@ -76,11 +73,15 @@ impl View {
         views.collect()
     }
 
-    /// Takes it from a client. Returns whether no UI that has asked for it is left.
-    pub fn release(&mut self, client: AttachmentId) -> bool {
-        self.users
-            .retain(|user| *user != client && editor::is_ui(*user));
-        self.users.is_empty()
+    pub fn root(&self) -> &str {
+        self.outline.root()
+    }
+
+    /// Returns whether any UI shows it.
+    pub fn is_visible(&self) -> bool {
+        viewports::visible()
+            .iter()
+            .any(|it| self.is_window(it.window))
     }
 
     /// Opens the panel, which takes the keyboard if there is a command.

@@ -162,3 +162,31 @@ fn two_uis_in_two_projects_each_have_their_tree() {
     editor.ui.wait_for("the next file");
     assert!(!editor.ui.text().contains("beside.txt"));
 }
+
+#[test]
+fn a_project_gets_its_tree_back_after_a_switch_and_in_a_new_ui() {
+    let mut editor = project(false);
+    editor.ui.keys(TREE);
+    editor.ui.wait_for("next.txt");
+    editor.ui.keys("\x11");
+    editor.ui.end();
+    let root = editor.home.path().join("other");
+    fs::create_dir_all(&root).unwrap();
+    fs::write(root.join("open.txt"), "the other project\n").unwrap();
+    fs::write(root.join("beside.txt"), "").unwrap();
+    let mut ui = Pty::apex_of(&editor.home, &["open.txt"], |command| command.cwd(&root));
+    ui.wait_for("the other project");
+    ui.wait_gone("main.txt");
+    ui.keys(TREE);
+    ui.wait_for("beside.txt");
+    ui.keys("\x1bhr\r");
+    ui.wait_for("the main file");
+    ui.wait_for("next.txt");
+    ui.wait_gone("open.txt");
+    ui.keys("\x11");
+    ui.end();
+    let ui = Pty::apex_of(&editor.home, &[], |command| command.cwd(&root));
+    ui.wait_for("the other project");
+    ui.wait_for("beside.txt");
+    ui.wait_gone("main.txt");
+}

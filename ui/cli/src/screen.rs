@@ -164,7 +164,8 @@ async fn attach(
     let snippets = config::snippet_files(&mut words);
     let mut opening = Opening::default();
     (opening.files, opening.is_remote) = (files, is_remote);
-    opening.directory = (!request.has_input).then(|| directory.clone());
+    opening.directory = Some(directory.clone());
+    opening.skips_listing = request.has_input;
     for orphan in &left {
         opening.inherit(&orphan.recording);
     }

@@ -238,7 +238,8 @@ impl App {
 
     fn route_message(&mut self, message: ServerMessage) {
         let ws = &mut self.ws;
-        if self.excerpt.receive(ws, &message) {
+        let directory = self.router.opening().directory.as_deref();
+        if self.excerpt.receive(ws, &message, directory) {
             return;
         }
         if let ServerMessage::Reply { request, answer } = &message {

@@ -77,12 +77,14 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     cx.env.require_lead()?;
     let view = cx.env.body(call.view)?;
     let is_output = cx.env.buffer(view)?.1.kind() == BufferKind::Scratch;
+    let elsewhere = cx.elsewhere();
+    let is_here = |list: &ViewId| list.window().is_none_or(|it| !elsewhere.contains(&it));
     let output = &cx.runtime.output;
-    let current = output.list.as_ref().map(|list| list.view);
+    let current = output.list.as_ref().map(|list| list.view).filter(is_here);
     let lists = is_output
         .then_some(view)
         .into_iter()
-        .chain(output.fresh(&cx.env))
+        .chain(output.fresh(&cx.env).into_iter().filter(is_here))
         .chain(current);
     let sources = match call.argument.as_str() {
         ONLY_DIAGNOSTICS => [Source::Diagnostics].into(),
@@ -233,7 +235,14 @@ impl Step {
     fn try_diagnostics(self, cx: &mut Context<'_>) -> Result {
         cx.ask_extension(Purpose::Open, Request::Diagnostics, move |cx, reply| {
             let all = reply.answer.and_then(|answer| payload::decode(&answer));
-            let all: Vec<Diagnostic> = all.unwrap_or_default();
+            let mut all: Vec<Diagnostic> = all.unwrap_or_default();
+            let elsewhere = cx.elsewhere();
+            let state = cx.env.state();
+            all.retain(|found| {
+                let buffer = state.buffer_named(&found.name);
+                let window = buffer.and_then(|id| state.windows_of(id).next());
+                window.is_none_or(|it| !elsewhere.contains(&it))
+            });
             let here = (cx.env.buffer(self.view)?.1.name(), cx.env.dot(self.view).q0);
             let order = |found: &&Diagnostic| (found.name.as_str(), found.at.q0).cmp(&here);
             let found = if self.is_forward {

@@ -129,9 +129,9 @@ pub(crate) fn delete(cx: &mut Context<'_>, call: &Call) -> Result {
 pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let (own, _) = cx.env.buffer(cx.env.body(call.view)?)?;
-    let (windows, _) = other_files(&cx.env, own);
+    let (windows, _) = other_files(cx, own);
     confirm(cx, "Delothers", windows.clone(), move |cx| {
-        let (still_saved, kept_count) = other_files(&cx.env, own);
+        let (still_saved, kept_count) = other_files(cx, own);
         let checked: BTreeSet<_> = windows.into_iter().collect();
         for window in still_saved.into_iter().filter(|id| checked.contains(id)) {
             windows::close_window(cx.env.node_mut(), window)?;
@@ -145,11 +145,14 @@ pub(crate) fn delothers(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 /// Returns the windows on other files that can be closed without loss, and how many cannot.
-fn other_files(env: &Env<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
+fn other_files(cx: &mut Context<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
+    let elsewhere = cx.elsewhere();
+    let env = &cx.env;
     let others = env.state().windows().filter_map(|(window, _)| {
         let (id, buffer) = env.buffer(ViewId::Body(window)).ok()?;
         let is_file = matches!(buffer.kind(), BufferKind::File | BufferKind::Directory);
-        (id != own && is_file).then(|| (window, env.leads(id) && !buffer.is_unsaved()))
+        (id != own && is_file && !elsewhere.contains(&window))
+            .then(|| (window, env.leads(id) && !buffer.is_unsaved()))
     });
     let (saved, kept): (Vec<_>, Vec<_>) = others.partition(|(_, is_saved)| *is_saved);
     let saved = saved.into_iter().map(|(window, _)| window);

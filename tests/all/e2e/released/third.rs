@@ -77,6 +77,16 @@ fn check_records(peer: &Peer) {
     assert_eq!(records::REDOES.at(REDONE).get(shared), Some(TYPED));
 }
 
+/// Starts a UI, and switches to the fixture's project, whose directory does not exist.
+fn open_project(home: &Home) -> Pty {
+    let mut ui = Pty::apex(home, &[]);
+    ui.keys("\x1bhr");
+    ui.wait_for("this project");
+    ui.keys("\r");
+    ui.wait_gone("this project");
+    ui
+}
+
 fn check_panes(ui: &Pty) {
     ui.wait("two panes at the right, one above the other", |screen| {
         let (upper_x, upper_y) = screen.find("one middle")?;
@@ -103,7 +113,7 @@ fn the_state_directory_and_its_spool_open() {
     let home = home_with("state");
     let _daemon = home.daemon();
     let mut peer = check_main(&home);
-    let mut ui = Pty::apex(&home, &[]);
+    let mut ui = open_project(&home);
     wait_end(&mut peer, &file("+Recovered"), ":\ntyped offline\n");
     check_panes(&ui);
     check_selection_and_undo(&mut ui, &mut peer);
@@ -114,7 +124,7 @@ fn the_state_directory_and_its_spool_open() {
 fn the_export_imports_and_replays_to_the_same_hashes() {
     let home = replay_and_import(FIXTURE);
     let mut peer = check_main(&home);
-    let mut ui = Pty::apex(&home, &[]);
+    let mut ui = open_project(&home);
     ui.wait_for("Build succeeded");
     check_panes(&ui);
     check_selection_and_undo(&mut ui, &mut peer);
@@ -129,7 +139,7 @@ fn a_panel_keeps_its_rows_side_and_width() {
     dock.activate = "TreeOpen";
     assert_eq!(records::DOCK.get(panel), Some(dock));
 
-    let ui = Pty::apex(&home, &[]);
+    let ui = open_project(&home);
     ui.wait("a panel of 37 columns at the left", |screen| {
         let (x, y) = screen.find("▾ src")?;
         let border = screen.row(y.into()).chars().nth(37)?;

@@ -216,6 +216,9 @@ pub struct Opening {
     pub files: Vec<FileArgument>,
     /// The absolute working directory, which a new session lists.
     pub directory: Option<String>,
+    /// Internal: whether the session has something to show in place of that listing.
+    #[doc(hidden)]
+    pub skips_listing: bool,
     /// Buffer names and text from the recovery files of earlier UIs.
     pub typed: Vec<(String, String)>,
     /// An error that occurred before the UI started.

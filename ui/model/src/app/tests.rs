@@ -35,6 +35,7 @@ mod patterns;
 mod pending;
 mod presence;
 mod private;
+mod projects;
 mod random;
 mod reading;
 mod reapply;

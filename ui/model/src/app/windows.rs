@@ -33,6 +33,29 @@ pub(super) fn show(ws: &mut Workspace, window: WindowId) {
     reveal(ws, view, ws.dot(view).q0, Reveal::Quarter);
 }
 
+/// Goes to a project that the user has picked.
+pub(super) fn show_project(ws: &mut Workspace, root: &str) {
+    if ws.project() == Some(root) {
+        return;
+    }
+    home::enter(ws, root, root, false);
+    if !ws.has_panes() {
+        let all: Vec<_> = home::projects(ws).windows(root).collect();
+        let latest = ws.recent.find(|window| all.contains(&window));
+        if let Some(window) = latest.or(all.last().copied()) {
+            show(ws, window);
+        }
+    }
+}
+
+/// Shows a window that the user has picked, in its own project.
+pub(super) fn show_in_project(ws: &mut Workspace, window: WindowId) {
+    if let Some(root) = home::other_project(ws, window).map(String::from) {
+        show_project(ws, &root);
+    }
+    show(ws, window);
+}
+
 /// Returns the focus to the body after a command was executed in `view`, if that is a tag.
 pub(super) fn leave_tag(ws: &mut Workspace, view: ViewId) {
     match view {
@@ -121,7 +144,10 @@ pub(super) fn show_previous(ws: &mut Workspace) -> Result {
     let previous = ws.recent.find(|window| {
         let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
         let is_panel = ws.state().dock_of(ViewId::Body(window)).is_some();
-        buffer(window).is_some_and(|buffer| Some(buffer) != current) && !is_output && !is_panel
+        buffer(window).is_some_and(|buffer| Some(buffer) != current)
+            && !is_output
+            && !is_panel
+            && !ws.is_elsewhere(window)
     });
     match previous {
         Some(window) => {

@@ -42,13 +42,11 @@ use crate::view::{self, Status};
 pub(super) const NO_FOCUS: &str =
     "no window has the focus; click in one or press Alt and an arrow key";
 
-/// The directory that this UI was started in, and its project. Both end in a slash.
+/// The directory that this UI works in, and its project. Both end in a slash.
 #[derive(Clone, Debug)]
 pub(super) struct Home {
     pub(super) directory: Rc<str>,
     pub(super) project: Option<Rc<str>>,
-    /// Whether the panels of other projects have yet to be hidden.
-    pub(super) is_new: bool,
 }
 
 #[derive(Debug)]
@@ -384,9 +382,15 @@ impl Workspace {
     }
 
     /// Updates the panes, and returns the window in the active one or else in the panel.
-    fn pane_to_focus(&mut self) -> Option<WindowId> {
+    pub(super) fn pane_to_focus(&mut self) -> Option<WindowId> {
+        let project = self.own_project().cloned();
         let panes = &mut self.geometry.panes;
-        panes.update(self.session.node().state(), None, &self.recent);
+        panes.update(
+            self.session.node().state(),
+            project.as_deref(),
+            None,
+            &self.recent,
+        );
         panes.active().or(panes.shown.panel)
     }
 
@@ -396,9 +400,14 @@ impl Workspace {
         self.own_project().map(|root| &**root).or_else(stored)
     }
 
-    fn own_project(&self) -> Option<&Rc<str>> {
+    pub(super) fn own_project(&self) -> Option<&Rc<str>> {
         let home = self.home.as_ref()?;
         Some(home.project.as_ref().unwrap_or(&home.directory))
+    }
+
+    /// Returns whether a window is left out because it belongs to another project.
+    pub(super) fn is_elsewhere(&self, window: WindowId) -> bool {
+        self.geometry.panes.scope.elsewhere.contains(&window) && self.has_panes()
     }
 
     /// Returns whether another UI that shares the session may be showing a window.
@@ -488,10 +497,14 @@ impl Workspace {
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
         if !self.focus.as_ref().is_some_and(exists) {
             let was_closed = self.focus.is_some();
-            self.focus = windows::focus_view(node).filter(exists);
+            let is_here = |view: &ViewId| {
+                exists(view) && view.window().is_none_or(|it| !self.is_elsewhere(it))
+            };
+            let previous = self.recent.find(|window| is_here(&ViewId::Body(window)));
+            self.focus = windows::focus_view(node).filter(is_here);
             self.focus_epoch += 1;
             self.last_window = self.last_window.or(self.focused_window());
-            let previous = self.recent.find(|window| exists(&ViewId::Body(window)));
+
             if was_closed && self.has_panes() {
                 self.focus_after_closing();
             } else if let Some(window) = previous.filter(|_| !self.session.is_acme()) {
@@ -531,8 +544,11 @@ impl Workspace {
         let window = self.focused_window();
         let has_panes = options.layout == Layout::Panes;
         if has_panes {
-            self.geometry.panes.ignores_new_docks = has_company && !self.session.is_leading();
-            self.geometry.panes.update(state, window, &self.recent);
+            self.geometry.panes.ignores_new = has_company && !self.session.is_leading();
+            let project = options.project.as_deref();
+            self.geometry
+                .panes
+                .update(state, project, window, &self.recent);
         }
         if let Some(window) = window {
             self.recent.touch(window);

@@ -183,6 +183,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("previous-file", "Alt-Shift-L, Ctrl-^, Ctrl-Tab", "return to the last used file",
             |_, ws| windows::show_previous(ws)).in_terminal("Alt-Shift-L"),
         call("recent-files", "Alt-Shift-R", "reopen a recent file", Router::show_recent_files),
+        call("projects", "Alt-H R", "switch to another project, or any open file",
+            |ui, ws| { ui.overlays.dialogs.show_projects(ws); Ok(()) }),
         call("next-window", "Ctrl-PageDown", "go to the next open file",
             |_, ws| windows::step(ws, true)),
         call("previous-window", "Ctrl-PageUp", "go to the previous open file",

@@ -113,6 +113,12 @@ impl Dialogs {
             .fill(entries);
     }
 
+    pub(crate) fn show_projects(&mut self, ws: &mut Workspace) {
+        let entries = sources::projects(ws);
+        self.show(ws, "Projects", Shape::List, Owner::Lost)
+            .fill(entries);
+    }
+
     pub(crate) fn show_peers(&mut self, ws: &mut Workspace) {
         let entries = sources::peers(ws);
         self.show(ws, "Follow", Shape::List, Owner::Lost)
@@ -354,8 +360,11 @@ impl Dialogs {
                     _ => self.ask_for_setting(ws, setting),
                 }
             }
-            Some(Target::Window(id)) if ws.state().window(*id).is_some() => windows::show(ws, *id),
+            Some(Target::Window(id)) if ws.state().window(*id).is_some() => {
+                windows::show_in_project(ws, *id);
+            }
             Some(Target::Window(_)) => return fail("that window has been closed"),
+            Some(Target::Project(root)) => windows::show_project(ws, root),
             Some(Target::Session(name)) => {
                 ws.require_connection()?;
                 self.switch_to(ws, name);

@@ -109,7 +109,6 @@ impl Router {
             if let Some(awaited) = &mut self.awaited {
                 awaited.update(ws, self.startup.error());
             }
-            home::settle_in(ws);
             if let Some(question) = self.earlier_edits.next_question(ws) {
                 self.overlays.push(question);
             }

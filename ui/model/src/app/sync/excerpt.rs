@@ -9,8 +9,11 @@ use apex_core::replica::windows;
 
 use crate::app::input::gate::Gate;
 use crate::app::terminal::views::TerminalViews;
+use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
+use crate::view;
+use crate::view::metrics::Layout;
 
 #[derive(Debug, Default)]
 pub(crate) struct Excerpt {
@@ -31,8 +34,14 @@ impl Excerpt {
         Some((id, Request::Excerpt { session, rows }))
     }
 
-    /// Returns whether the message was the reply. Without an excerpt, the UI simply waits.
-    pub(crate) fn receive(&mut self, ws: &Workspace, message: &ServerMessage) -> bool {
+    /// Returns whether the message was the reply. Without an excerpt of the project that
+    /// contains `directory`, the UI simply waits.
+    pub(crate) fn receive(
+        &mut self,
+        ws: &Workspace,
+        message: &ServerMessage,
+        directory: Option<&str>,
+    ) -> bool {
         let ServerMessage::Reply { request, answer } = message else {
             return false;
         };
@@ -41,6 +50,7 @@ impl Excerpt {
         };
         if let Ok(Answer::Piece { bytes, .. }) = answer
             && let Some(state) = State::from_excerpt(bytes)
+            && !directory.is_some_and(|it| is_other_project(&state, it))
         {
             let mut shown = Box::new(Workspace::new(hello, ws.geometry.size));
             shown.session.client.show_excerpt(state);
@@ -68,4 +78,11 @@ impl Excerpt {
             shown.arrange();
         }
     }
+}
+
+fn is_other_project(state: &State, directory: &str) -> bool {
+    let is_outside = |root| !home::as_directory(directory).starts_with(root);
+    directory != "/"
+        && Layout::of(state) == Layout::Panes
+        && view::project(state).is_some_and(is_outside)
 }

@@ -1,6 +1,7 @@
 //! The `Exit` command, and the report of work that the daemon has not stored.
 
 use apex_core::exec::{Engine, Kind};
+use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
@@ -10,6 +11,7 @@ use super::recovery::Recovery;
 use super::{awaited, pending, private_edits};
 use crate::app::failure::{Result, fail};
 use crate::app::input::gate::Gate;
+use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]
@@ -56,6 +58,7 @@ impl ExitGuard {
             return exit_waiting(ws, engine);
         }
         let mut names = Vec::new();
+        let mut elsewhere = Vec::new();
         let mut count = 0;
         let mut is_new = false;
         for (id, buffer) in ws
@@ -71,7 +74,15 @@ impl ExitGuard {
             if !is_saving && (ws.session.client.can_lead() && !is_others || buffer.is_private()) {
                 count += 1;
                 is_new |= engine.warn_once(id, buffer.version());
-                names.extend((!buffer.is_private()).then_some(buffer.name()));
+                match name_elsewhere(ws, id) {
+                    _ if buffer.is_private() => {}
+                    // The end of the list may be cut off, and the row of files does not show these.
+                    Some(name) => {
+                        names.insert(0, name.clone());
+                        elsewhere.push(name);
+                    }
+                    None => names.push(buffer.name().to_owned()),
+                }
             }
         }
         let is_offline = ws.session.is_offline();
@@ -91,7 +102,7 @@ impl ExitGuard {
             return fail(self.ask(ws, warnings));
         }
         let label = &ws.state().meta().label;
-        let message = if ws.session.is_viewer() {
+        let mut message = if ws.session.is_viewer() {
             format!("stopped viewing session {label}")
         } else if is_offline {
             format!(
@@ -100,9 +111,16 @@ impl ExitGuard {
         } else {
             format!("session {label} goes on running; reopen it with `apex --session {label}`")
         };
+        if !elsewhere.is_empty() {
+            message += &format!("; unsaved in other projects: {}", list(&elsewhere));
+        }
         ws.leave(message);
         Ok(())
     }
+}
+
+fn name_elsewhere(ws: &Workspace, buffer: BufferId) -> Option<String> {
+    home::name_elsewhere(ws, ws.state().windows_of(buffer).next()?)
 }
 
 /// Exits a UI that `--wait` has started. It warns only about the files of that call.

@@ -18,7 +18,8 @@ use crate::app::events::Opening;
 use crate::app::input::gate::{Gate, Target};
 use crate::app::input::intent::Intent;
 use crate::app::part::{Part, Reply};
-use crate::app::windows::uncover;
+use crate::app::windows::geometry::projects::Visit;
+use crate::app::windows::{home, uncover};
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
 use crate::view::is_guide;
@@ -43,7 +44,8 @@ pub(crate) struct Startup {
     focused_path: Option<String>,
     /// The number of files that have been shown or have failed.
     ended_count: usize,
-    has_shown: bool,
+    /// The views of the files that have been shown.
+    shown: Vec<ViewId>,
     error: Option<String>,
     deadline: Option<Millis>,
     is_finished: bool,
@@ -59,9 +61,13 @@ struct Home {
 }
 
 impl Startup {
-    pub(crate) fn new(opening: Opening) -> Self {
+    pub(crate) fn new(mut opening: Opening) -> Self {
+        let directory = opening.directory.clone();
+        if opening.skips_listing {
+            opening.directory = None;
+        }
         Self {
-            directory: opening.directory.clone(),
+            directory,
             opening,
             ..Self::default()
         }
@@ -92,7 +98,9 @@ impl Startup {
         if let Some(path) = self.directory.take_if(|_| ws.leads_text(ViewId::Top)) {
             self.record_directory(ws, path);
         }
-        if let Some(path) = self.opening.directory.take() {
+        // The project may have panes to show instead of a listing.
+        let can_choose = !self.awaits_project(ws) || !self.opening.files.is_empty();
+        if let Some(path) = self.opening.directory.take_if(|_| can_choose) {
             self.choose_listing(ws, path);
         }
         if let Some(home) = self.home {
@@ -141,12 +149,58 @@ impl Startup {
 
     /// Stores the working directory, and asks the daemon for its project.
     fn record_directory(&mut self, ws: &mut Workspace, path: String) {
+        home::upgrade(ws);
+        // Returning to the same directory does not wait for the answer.
+        if let Some((directory, root)) = home::stored(ws)
+            && *directory == *home::as_directory(&path)
+        {
+            self.enter(ws, &directory, &root);
+        }
         let result = windows::set_user_directory(ws.node_mut(), &path);
         ws.check(result);
         if path != "/" && ws.session.client.daemon_features().has(Feature::Extensions) {
             let request = Request::Shell(ShellRequest::Project(path.clone()));
             let id = ws.session.ask(request);
             self.project = Some((id, path));
+        }
+    }
+
+    fn awaits_project(&self, ws: &Workspace) -> bool {
+        self.project.is_some() && ws.home.is_none() && ws.has_panes()
+    }
+
+    /// Shows the working directory's project, without moving a focus that keys are meant for.
+    fn enter(&mut self, ws: &mut Workspace, directory: &str, root: &str) {
+        if self.is_finished || !self.shown.is_empty() || self.shown_focus.is_some() {
+            return home::set(ws, directory, root);
+        }
+        ws.refresh();
+        let root = home::as_directory(root);
+        let is_same = ws.project() == Some(&root);
+        let focused = ws.focused_body().and_then(|view| ws.buffer(view));
+        let keeps_focus = is_same || focused.is_some_and(|it| it.name().starts_with(&*root));
+        let is_known = Visit::stored(ws.state()).any(|(known, _)| known == &*root);
+        home::enter(ws, directory, &root, keeps_focus);
+        let panes = &ws.geometry.panes;
+        let is_restored = panes
+            .active()
+            .is_some_and(|it| !is_same || panes.scope.guests.contains(&it));
+        if is_known && is_restored && self.opening.files.is_empty() {
+            self.opening.directory = None;
+        }
+    }
+
+    /// Keeps a UI without a directory in the session's project, and brings the files into it.
+    fn settle_in(&self, ws: &mut Workspace) {
+        if ws.home.is_none()
+            && self.project.is_none()
+            && let Some((directory, root)) = home::stored(ws)
+        {
+            home::set(ws, &directory, &root);
+        }
+        ws.arrange();
+        for window in self.shown.iter().filter_map(|view| view.window()) {
+            ws.geometry.panes.adopt(window);
         }
     }
 
@@ -187,7 +241,7 @@ impl Startup {
         error: Option<&str>,
     ) {
         self.ended_count += 1;
-        self.has_shown |= view.is_some();
+        self.shown.extend(view);
         self.error = error.map(Into::into).or(self.error.take());
         if self.opening.waits {
             // The buffer's name may differ from the argument if the file is open through a link.
@@ -204,7 +258,7 @@ impl Startup {
     /// Ends start-up once the target of the held input is ready or will not appear.
     pub(crate) fn try_finish(&mut self, ws: &mut Workspace, gate: &mut Gate, keymap: &Keymap) {
         let is_leading = ws.session.client.can_lead();
-        if let Some(window) = self.unwanted.take_if(|_| self.has_shown)
+        if let Some(window) = self.unwanted.take_if(|_| !self.shown.is_empty())
             && ws.focused_window().is_some_and(|focus| focus != window)
             && windows::close_window(ws.node_mut(), window).is_ok()
         {
@@ -216,12 +270,15 @@ impl Startup {
         let is_opening = self.ended_count < self.opened_count;
         let is_working = is_leading
             && !ws.session.is_offline()
-            && (ws.awaits_lead || self.home.is_some() || is_opening);
+            && (ws.awaits_lead || self.home.is_some() || is_opening || self.awaits_project(ws));
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));
         }
         let is_ready = (is_leading || ws.session.is_watcher) && !is_opening;
         self.is_finished = !is_working && (is_ready || self.deadline <= Some(ws.now));
+        if self.is_finished && is_leading && self.directory.is_none() {
+            self.settle_in(ws);
+        }
         if let Some(path) = self.focused_path.take_if(|_| self.is_finished)
             && let Some(buffer) = ws.state().buffer_named(&path)
             && let Some(window) = windows::window_of_buffer(ws.node(), buffer)
@@ -230,7 +287,7 @@ impl Startup {
             uncover(ws, window);
         }
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
-        if self.is_finished && wanted_files && !self.has_shown && !ws.session.is_watcher {
+        if self.is_finished && wanted_files && self.shown.is_empty() && !ws.session.is_watcher {
             gate.refuse(ws, keymap, self.abandon(), self.error());
         }
     }
@@ -243,11 +300,16 @@ impl Part for Startup {
         request: RequestId,
         answer: &Reply,
     ) -> Option<Intent> {
+        // The answer is void if the user has switched projects meanwhile.
         if let Some((_, directory)) = self.project.take_if(|(id, _)| *id == request)
             && let Ok(Answer::Lines(lines)) = answer
             && let Some(root) = lines.first()
+            && ws
+                .home
+                .as_ref()
+                .is_none_or(|it| it.directory == home::as_directory(&directory))
         {
-            crate::app::windows::home::set(ws, &directory, root);
+            self.enter(ws, &directory, root);
         }
         match (self.home.take_if(|home| home.request == request), answer) {
             (Some(home), Ok(Answer::Opened { buffer, .. })) => {

@@ -2,7 +2,9 @@
 
 pub(crate) mod catalog;
 pub(crate) mod panes;
+pub(crate) mod projects;
 pub(crate) mod recent;
+mod scope;
 
 use std::collections::BTreeMap;
 
@@ -142,6 +144,7 @@ impl Geometry {
     pub(crate) fn invalidate(&mut self) {
         self.sources.clear();
         self.panes.catalog.invalidate();
+        self.panes.scope.invalidate();
     }
 
     pub(crate) const fn revision(&self) -> u64 {

@@ -78,13 +78,17 @@ impl Panel {
         if !ws.has_panes() {
             return ws.causes.forget_written(ws.session.node());
         }
+        adopt_answers(ws, printed);
         ws.arrange();
         let is_running = !status::running_commands(ws).is_empty();
         // Tools show their results in windows of their own, and print mostly errors.
         let is_error = awaits_tool || ws.unseen_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
         let is_default = ws.session.is_default_ui();
-        let mut outputs = BTreeMap::new();
+        // Output that arrives in another project is no news on returning there.
+        let elsewhere = ws.geometry.panes.catalog.outputs_elsewhere.iter();
+        let seen = |id: &WindowId| Some((*id, Output::seen(ws.buffer(ViewId::Body(*id))?)));
+        let mut outputs: BTreeMap<_, _> = elsewhere.filter_map(seen).collect();
         let mut news = Vec::new();
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some(buffer) = ws
@@ -251,6 +255,17 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
 
 fn is_terminal(ws: &Workspace, window: WindowId) -> bool {
     ws.terminal(ViewId::Body(window)).is_some()
+}
+
+/// Brings in the output windows of other projects that answer a command from this one.
+fn adopt_answers(ws: &mut Workspace, printed: &[WindowId]) {
+    for window in ws.geometry.panes.catalog.outputs_elsewhere.clone() {
+        let buffer = ws.buffer(ViewId::Body(window));
+        let writer = buffer.and_then(|it| ws.causes.writer(it.name()));
+        if printed.contains(&window) || writer == Some(Writer::Answer) {
+            ws.geometry.panes.adopt(window);
+        }
+    }
 }
 
 /// Shows a window's output without moving the focus. The text after `from` may become a message.

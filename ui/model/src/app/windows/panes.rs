@@ -6,6 +6,7 @@ use apex_core::model::panel::Side;
 use apex_core::model::records::{PANEL_WIDTHS, PANES};
 use apex_core::replica::windows;
 
+use super::home;
 use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::{NO_FOCUS, Workspace};
@@ -259,8 +260,11 @@ pub(crate) fn update(ws: &mut Workspace) {
             }
         }
     }
-    if ws.geometry.panes.is_isolated {
+    if ws.geometry.panes.is_isolated || !ws.awaited.is_empty() {
         return;
+    }
+    if let Some(root) = ws.own_project().cloned() {
+        home::store_panes(ws, &root);
     }
     let encoded = ws.geometry.panes.shown.encode();
     ws.store_in_top_row(&PANES, encoded.as_deref());

@@ -69,6 +69,7 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         action(NVP, "<Space><Space> <Space>?", "find a command or action", "palette"),
         action(NVP, "<Space>b", "switch to an open file", "windows"),
         action(NVP, "<Space>o", "reopen a recent file", "recent-files"),
+        action(NVP, "<Space>P", "switch to another project", "projects"),
         action(NVP, "<Space>m", "build the project", "build"),
         action(NVP, "<Space>t", "show the terminal", "toggle-terminal"),
         action(NVP, "<Space>j", "show or hide the output panel", "toggle-panel"),

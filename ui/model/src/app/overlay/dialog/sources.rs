@@ -1,4 +1,6 @@
-//! The items of the built-in pickers: commands and settings, windows, and sessions.
+//! The items of the built-in pickers: commands and settings, windows, projects and sessions.
+
+use std::collections::BTreeSet;
 
 use apex_config::settings::{self, SETTINGS, Setting};
 use apex_core::exec;
@@ -14,6 +16,8 @@ use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::sync::presence;
 use crate::app::terminal::attention;
+use crate::app::windows::geometry::catalog::last_component;
+use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 
@@ -28,6 +32,8 @@ pub(super) enum Target {
     /// Gives a setting its next choice, or prompts for a value.
     Setting(&'static Setting),
     Window(WindowId),
+    /// The project with this root.
+    Project(String),
     Session(String),
 }
 
@@ -102,13 +108,18 @@ pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
     ws.session.setting(setting.key).unwrap_or(default)
 }
 
-/// Lists the windows with the most recently used first and the current one last.
+/// Lists the windows with the most recently used first and the current one last. Those of other
+/// projects follow this project's.
 pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     let state = ws.state();
     let mut ids: Vec<_> = state.windows().map(|(id, _)| id).collect();
     ids.sort_by_cached_key(|id| {
         let age = recent.iter().position(|other| other == id);
-        (ws.last_window == Some(*id), age.unwrap_or(usize::MAX))
+        (
+            ws.last_window == Some(*id),
+            ws.is_elsewhere(*id),
+            age.unwrap_or(usize::MAX),
+        )
     });
     let entry = |id| {
         let (buffer_id, buffer, view) = ws.text(ViewId::Body(id))?;
@@ -150,6 +161,44 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
         }
     }
     entries
+}
+
+/// Lists the projects with the most recently used first and the current one last, then all windows.
+pub(super) fn projects(ws: &Workspace) -> Entries {
+    let projects = home::projects(ws);
+    let mut rows = Vec::new();
+    for &root in &projects.roots {
+        let own: Vec<_> = projects.windows(root).collect();
+        let is_current = ws.project() == Some(root);
+        let buffers: BTreeSet<_> = own
+            .iter()
+            .filter_map(|id| ws.state().buffer_of(ViewId::Body(*id)))
+            .collect();
+        let unsaved = buffers
+            .iter()
+            .filter_map(|id| ws.node().shown(*id))
+            .filter(|it| it.is_unsaved());
+        let unsaved = match unsaved.count() {
+            0 => String::new(),
+            count => format!("{count} unsaved; "),
+        };
+        let kind = if is_current {
+            "this project"
+        } else {
+            "project"
+        };
+        let label = last_component(root).trim_end_matches('/').into();
+        let item = item(label, format!("{unsaved}{kind} in {root}"));
+        let age = ws.recent.all().iter().position(|id| own.contains(id));
+        if is_current || !own.is_empty() {
+            rows.push(((is_current, age.unwrap_or(usize::MAX)), item, root));
+        }
+    }
+    rows.sort_by_key(|(rank, ..)| *rank);
+    let rows = rows
+        .into_iter()
+        .map(|(_, item, root)| (item, Target::Project(root.into())));
+    rows.chain(windows(ws, ws.recent.all())).collect()
 }
 
 /// Labels a terminal with its title, and moves its directory to the detail.

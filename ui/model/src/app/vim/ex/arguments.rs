@@ -138,12 +138,12 @@ pub(super) fn in_each(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
 /// Runs a command in the open files of this UI's project.
 pub(super) fn in_open_files(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let ws = &*scene.ws;
-    let root = ws.project().unwrap_or("/");
     let mut paths = Vec::new();
     for (window, _) in ws.state().windows() {
         if let Some(file) = ws.buffer(ViewId::Body(window))
             && file.kind() == BufferKind::File
-            && file.name().starts_with(root)
+            && file.name().starts_with('/')
+            && !ws.is_elsewhere(window)
             && !paths.contains(&file.name())
         {
             paths.push(file.name());

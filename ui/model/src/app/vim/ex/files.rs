@@ -294,8 +294,11 @@ fn leave_anyway() -> Step {
     Step::Repeat([apex("Exit"), Step::Barrier, apex("Exit")].into(), 1)
 }
 
+/// Spares the files of other projects, whose changes the user cannot see.
 fn discard_all(scene: &Scene<'_>) -> Step {
-    discard(scene, scene.ws.state().buffers().map(|(id, _)| id))
+    let state = scene.ws.state();
+    let is_here = |id: &BufferId| state.windows_of(*id).any(|it| !scene.ws.is_elsewhere(it));
+    discard(scene, state.buffers().map(|(id, _)| id).filter(is_here))
 }
 
 /// Returns the step that takes back this UI's unsaved edits in some buffers.

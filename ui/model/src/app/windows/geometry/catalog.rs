@@ -1,4 +1,4 @@
-//! The session's windows, sorted into those for panes, those for the panel and tools' panels.
+//! The project's windows, sorted into those for panes, those for the panel and tools' panels.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,6 +36,8 @@ pub(crate) struct Catalog {
     pub(crate) documents: BTreeSet<WindowId>,
     /// The windows that the panel shows.
     pub(crate) outputs: BTreeSet<WindowId>,
+    /// The same in other projects.
+    pub(crate) outputs_elsewhere: Vec<WindowId>,
     /// The panels of tools. They have no tabs.
     pub(crate) docked: BTreeSet<WindowId>,
     /// One for each buffer: the documents in the order of their opening, then the outputs.
@@ -47,7 +49,7 @@ pub(crate) struct Catalog {
 }
 
 impl Catalog {
-    pub(super) fn update(&mut self, state: &State) {
+    pub(super) fn update(&mut self, state: &State, elsewhere: &BTreeSet<WindowId>) {
         let layout = state.applied(Shard::Layout);
         let is_docked = |window: &WindowId| state.dock_of(ViewId::Body(*window)).is_some();
         // An output window can become a panel without a change of the layout.
@@ -55,7 +57,14 @@ impl Catalog {
         if std::mem::replace(&mut self.layout, layout) == layout && !has_docked {
             return;
         }
-        let all = || state.layout().into_iter().flat_map(Layout::windows);
+        let foreign = elsewhere.iter().copied();
+        self.outputs_elsewhere = foreign
+            .filter(|it| is_output(state, *it) && !is_docked(it))
+            .collect();
+        let all = || {
+            let windows = state.layout().into_iter().flat_map(Layout::windows);
+            windows.filter(|window| !elsewhere.contains(window))
+        };
         let sets = [&self.documents, &self.outputs, &self.docked];
         let is_known = |id| sets.iter().any(|set| set.contains(&id));
         let count: usize = sets.iter().map(|set| set.len()).sum();

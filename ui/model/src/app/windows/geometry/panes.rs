@@ -6,17 +6,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{ViewId, WindowId};
-use apex_core::model::records::{PANEL_WIDTHS, PANES};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::records::{PANEL_WIDTHS, PANES, USER_PROJECT};
 use apex_core::model::state::State;
 
-use super::catalog::{Catalog, is_help};
+use super::catalog::{Catalog, is_help, last_component};
+use super::projects::{Visit, body};
 use super::recent::RecentWindows;
+use super::scope::Scope;
 use crate::layout::docks::{Docked, Docks};
 use crate::layout::panes::Arrangement;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX, Tree};
 
 #[derive(Debug, Default)]
 pub(crate) struct Panes {
+    pub(crate) scope: Scope,
     pub(crate) catalog: Catalog,
     pub(crate) shown: Arrangement,
     /// The window whose pane had the focus last.
@@ -31,8 +35,8 @@ pub(crate) struct Panes {
     help: Option<WindowId>,
     /// The panels of tools, and whether this UI shows each.
     docks: BTreeMap<WindowId, bool>,
-    /// Whether the panels that open now are another UI's.
-    pub(crate) ignores_new_docks: bool,
+    /// Whether the windows that open now are another UI's.
+    pub(crate) ignores_new: bool,
     /// Whether this UI has set the session's arrangement aside, and so must not store its own.
     pub(crate) is_isolated: bool,
     is_restored: bool,
@@ -43,10 +47,11 @@ impl Panes {
         self.active
     }
 
-    /// Follows closed windows and the focus.
+    /// Follows closed windows, the focus, and this UI's project or else the session's.
     pub(crate) fn update(
         &mut self,
         state: &State,
+        project: Option<&str>,
         focus: Option<WindowId>,
         recent: &RecentWindows,
     ) {
@@ -59,8 +64,24 @@ impl Panes {
             self.shown = stored.unwrap_or_default();
             self.shown.docks = Docks::decode(PANEL_WIDTHS.get(top).unwrap_or_default());
         }
-        self.catalog.update(state);
-        self.update_docks(state, focus, is_first || !self.ignores_new_docks);
+        let root = project.or_else(|| USER_PROJECT.get(top));
+        let has_moved = !self.scope.is(root, project.is_some());
+        let mut keeps_panes = true;
+        if has_moved {
+            keeps_panes = self.enter(state, root, project.is_some());
+        }
+        if self.scope.update(state, !self.ignores_new) {
+            self.catalog.invalidate();
+            // A rename, or another UI's nested project, must not take a file off the screen.
+            for window in self.shown.panes().into_iter().filter(|_| keeps_panes) {
+                self.adopt(window);
+            }
+        }
+        if let Some(window) = focus {
+            self.adopt(window);
+        }
+        self.catalog.update(state, &self.scope.elsewhere);
+        self.update_docks(state, focus, is_first || has_moved || !self.ignores_new);
         for window in self.shown.panes() {
             if !self.catalog.documents.contains(&window) {
                 self.vacate(window, recent);
@@ -90,12 +111,46 @@ impl Panes {
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
     }
 
+    /// Changes the project. Returns whether it has panes to restore.
+    fn enter(&mut self, state: &State, root: Option<&str>, is_own: bool) -> bool {
+        let current = self.visit();
+        let Some(visit) = self.scope.enter(state, root, is_own, current) else {
+            return false;
+        };
+        let is_unsaved = |window: &WindowId| body(state, *window).is_some_and(Buffer::is_unsaved);
+        self.active = visit.active;
+        self.shown.tree = visit.shown.tree.or(visit.active.map(Tree::Pane));
+        self.shown.panel = self.shown.panel.filter(is_unsaved).or(visit.shown.panel);
+        self.shown.zoomed = visit.shown.zoomed;
+        true
+    }
+
+    pub(crate) fn visit(&self) -> Visit {
+        Visit {
+            shown: self.shown.clone(),
+            active: self.active,
+            guests: self.scope.guests.clone(),
+        }
+    }
+
+    /// Brings a window into this project, from the next update on.
+    pub(crate) fn adopt(&mut self, window: WindowId) {
+        if self.scope.adopt(window) {
+            self.catalog.invalidate();
+        }
+    }
+
     fn update_docks(&mut self, state: &State, focus: Option<WindowId>, shows_new: bool) {
         let all = &self.catalog.docked;
         self.docks.retain(|window, _| all.contains(window));
+        // The panel of another root, such as a library's tree, replaces its counterpart.
+        let name = |window| body(state, window).map(|it| last_component(it.name()));
+        let focused = focus.filter(|it| all.contains(it)).and_then(name);
         let docked = all.iter().filter_map(|&window| {
             let is_shown = self.docks.entry(window).or_insert(shows_new);
-            *is_shown |= focus == Some(window);
+            if focused.is_some() && focused == name(window) {
+                *is_shown = focus == Some(window);
+            }
             let dock = state.dock_of(ViewId::Body(window)).filter(|_| *is_shown)?;
             let side = dock.side;
             let size = dock.size;
@@ -135,7 +190,9 @@ impl Panes {
         let help = used.iter().find(|window| is_help(state, **window));
         used.extend(help.and_then(|help| self.replaced.get(help)).copied());
         let copies = self.copies.iter().copied();
-        copies.filter(|id| !used.contains(id)).collect()
+        copies
+            .filter(|id| !used.contains(id) && !self.scope.elsewhere.contains(id))
+            .collect()
     }
 
     pub(crate) fn forget_copy(&mut self, window: WindowId) {

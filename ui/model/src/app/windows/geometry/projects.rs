@@ -1,0 +1,155 @@
+//! The session's projects, and the windows that belong to each.
+//!
+//! A window belongs to the innermost project that contains its name, and to those that have it as
+//! a guest. A terminal's name follows its shell, so it counts only until the terminal is a guest.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
+use apex_core::model::records::{PROJECT_ID, PROJECT_PANES, PathDigest};
+use apex_core::model::state::State;
+
+use super::catalog::terminal_project;
+use crate::layout::panes::Arrangement;
+use crate::view::metrics::text_of;
+
+const FORMAT_VERSION: &str = "1";
+
+/// A project as a UI has left it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Visit {
+    pub(super) shown: Arrangement,
+    pub(super) active: Option<WindowId>,
+    /// The windows that belong to it whatever their names are.
+    pub(super) guests: BTreeSet<WindowId>,
+}
+
+impl Visit {
+    /// Returns the session's records, each with its project's root.
+    pub(crate) fn stored(state: &State) -> impl Iterator<Item = (&str, Self)> {
+        let top = text_of(state, ViewId::Top).into_iter();
+        top.flat_map(|(_, top)| PROJECT_PANES.members(top))
+            .filter_map(|(_, text)| Self::decode(text))
+    }
+
+    fn decode(text: &str) -> Option<(&str, Self)> {
+        let lines: Vec<_> = text.splitn(5, '\n').collect();
+        let [FORMAT_VERSION, shown, active, guests, root] = lines[..] else {
+            return None;
+        };
+        let window = |word: &str| word.parse().ok().map(WindowId::new);
+        let visit = Self {
+            shown: Arrangement::decode(shown).unwrap_or_default(),
+            active: window(active),
+            guests: guests.split(' ').filter_map(window).collect(),
+        };
+        Some((root, visit))
+    }
+
+    pub(crate) fn encode(&self, root: &str) -> String {
+        let shown = self.shown.encode().unwrap_or_default();
+        let active = self.active.map(|id| id.to_string()).unwrap_or_default();
+        let guests: Vec<_> = self.guests.iter().map(WindowId::to_string).collect();
+        [FORMAT_VERSION, &shown, &active, &guests.join(" "), root].join("\n")
+    }
+}
+
+/// Every root ends in a slash.
+pub(crate) struct Projects<'a> {
+    state: &'a State,
+    /// The guests of each project that a UI has been in.
+    pub(super) visited: BTreeMap<&'a str, BTreeSet<WindowId>>,
+    /// Those projects, and the projects of the files and directories outside them.
+    pub(crate) roots: BTreeSet<&'a str>,
+}
+
+impl<'a> Projects<'a> {
+    /// Reads the session. `own` are this UI's projects and guests, which it may not have stored.
+    pub(super) fn new(
+        state: &'a State,
+        own: impl Iterator<Item = (&'a str, &'a BTreeSet<WindowId>)>,
+    ) -> Self {
+        let stored = Visit::stored(state).map(|(root, visit)| (root, visit.guests));
+        let mut visited: BTreeMap<_, _> = stored.collect();
+        for (root, guests) in own {
+            visited.entry(root).or_default().extend(guests);
+        }
+        let mut roots: BTreeSet<_> = visited.keys().copied().collect();
+        for kind in [BufferKind::File, BufferKind::Directory] {
+            let bodies = state.windows().filter_map(|(id, _)| body(state, id));
+            for buffer in bodies.filter(|it| it.kind() == kind) {
+                if !directories(buffer.name()).any(|it| roots.contains(it)) {
+                    roots.extend(root_of(buffer));
+                }
+            }
+        }
+        Self {
+            state,
+            visited,
+            roots,
+        }
+    }
+
+    /// Returns the projects that a window belongs to, starting with the one that contains it.
+    pub(crate) fn of(&self, window: WindowId) -> Vec<&'a str> {
+        let hosts = self.visited.iter().filter(|(_, it)| it.contains(&window));
+        let hosts: Vec<_> = hosts.map(|(root, _)| *root).collect();
+        if !hosts.is_empty() && is_terminal(self.state, window) {
+            return hosts;
+        }
+        let buffer = self.state.buffer_of(ViewId::Body(window));
+        let name = buffer.map_or("", |id| self.state.shown_name(id));
+        let name = terminal_project(self.state, window).unwrap_or(name);
+        let root = directories(name).find(|it| self.roots.contains(it));
+        root.into_iter().chain(hosts).collect()
+    }
+
+    pub(crate) fn windows(&self, root: &str) -> impl Iterator<Item = WindowId> {
+        let all = self.state.windows().map(|(id, _)| id);
+        all.filter(move |id| self.of(*id).contains(&root))
+    }
+}
+
+pub(super) fn body(state: &State, window: WindowId) -> Option<&Buffer> {
+    text_of(state, ViewId::Body(window)).map(|(_, buffer)| buffer)
+}
+
+pub(super) fn is_terminal(state: &State, window: WindowId) -> bool {
+    let buffer = state.buffer_of(ViewId::Body(window));
+    buffer.is_some_and(|id| state.term(id.term()).is_some())
+}
+
+/// Returns the directories in a path, the innermost first.
+fn directories(path: &str) -> impl Iterator<Item = &str> {
+    path.rmatch_indices('/').map(|(slash, _)| &path[..=slash])
+}
+
+/// Returns the root that the daemon has found for a file. A listing stands for itself.
+fn root_of(buffer: &Buffer) -> Option<&str> {
+    let mut candidates = directories(buffer.name()).filter(|it| *it != "/");
+    if buffer.kind() == BufferKind::Directory {
+        return candidates.next();
+    }
+    let id = PROJECT_ID.get(buffer)?;
+    candidates.find(|it| PathDigest::of(it.trim_end_matches('/')) == id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Sessions store this text, so it must keep its meaning.
+    #[test]
+    fn the_stored_form_is_read_and_written() {
+        let stored = "1\nright:400 7 8 panel 12\n8\n7 30\n/a\nb/";
+        let (root, visit) = Visit::decode(stored).unwrap();
+        assert_eq!(root, "/a\nb/");
+        assert_eq!(visit.shown.panes(), [7, 8].map(WindowId::new));
+        assert_eq!(visit.active, Some(WindowId::new(8)));
+        assert_eq!(visit.guests, [7, 30].map(WindowId::new).into());
+        assert_eq!(visit.encode(root), stored);
+        assert_eq!(Visit::decode("2\n\n\n\n/a/"), None);
+    }
+}
