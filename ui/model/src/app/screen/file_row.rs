@@ -1,11 +1,12 @@
 //! The top row of `layout = "panes"`: the project and the open files, beside the status.
 
 use apex_core::ids::{BufferId, ViewId, WindowId};
+use apex_core::model::buffer::is_errors_name;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::input::intent::Intent;
 use crate::app::terminal::attention;
-use crate::app::windows::geometry::catalog::{Catalog, Tab, last_component};
+use crate::app::windows::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
 use crate::view::file_row::{Part, Segment, shortened};
@@ -26,36 +27,54 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
     let project = Segment::new(Part::Project, format!(" {} ", project(ws)));
     let taken = project.text.width() + view::status_width(status);
     let room = usize::from(ws.geometry.size.width).saturating_sub(taken);
-    let Catalog {
-        tabs, positions, ..
-    } = &ws.geometry.panes.catalog;
+    let catalog = &ws.geometry.panes.catalog;
+    let split = catalog
+        .tabs
+        .partition_point(|it| !catalog.outputs.contains(&it.window));
+    let outputs: Vec<_> = (split..catalog.tabs.len())
+        .filter(|index| is_listed(ws, catalog.tabs[*index].window))
+        .collect();
+    let tab = |index: usize| catalog.tabs[index.checked_sub(split).map_or(index, |it| outputs[it])];
     let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
     let current = ws.focused_window().and_then(buffer);
     let active = ws.geometry.panes.active().and_then(buffer);
-    let position = |buffer: Option<BufferId>| positions.get(&buffer?).copied();
+    let position = |buffer: Option<BufferId>| match *catalog.positions.get(&buffer?)? {
+        index if index < split => Some(index),
+        index => Some(split + outputs.binary_search(&index).ok()?),
+    };
     let anchor = position(current).or_else(|| position(active)).unwrap_or(0);
     let segment = |index: usize| {
-        let window = tabs[index].window;
-        let own = buffer(tabs[index].window);
+        let window = tab(index).window;
+        let own = buffer(window);
         let part = Part::Window {
             window,
             is_focused: own == current,
             is_visible: ws.geometry.visible_windows().any(|id| buffer(id) == own),
         };
-        let mut text = format!(" {}{} ", label(ws, tabs[index]), mark(ws, window));
+        let mut text = format!(" {}{} ", label(ws, tab(index)), mark(ws, window));
         if ws.geometry.options.has_buttons {
             text += CLOSE_BUTTON;
         }
         Segment::new(part, text)
     };
-    let mut row = fit(tabs.len(), anchor, room, &segment);
+    let mut row = fit(split + outputs.len(), anchor, room, &segment);
     for (window, mark) in attention::marks(ws) {
         if let Some(index) = position(buffer(window)) {
-            mark_hidden(&mut row, tabs[index].window, index < anchor, mark);
+            mark_hidden(&mut row, tab(index).window, index < anchor, mark);
         }
     }
     row.insert(0, project);
     Some(row)
+}
+
+/// Returns whether an output window is in the panel, or may hold something unseen.
+fn is_listed(ws: &Workspace, window: WindowId) -> bool {
+    ws.geometry.panes.shown.panel == Some(window)
+        || !mark(ws, window).is_empty()
+        || ws.terminal(ViewId::Body(window)).is_some()
+        || ws
+            .buffer(ViewId::Body(window))
+            .is_some_and(|it| is_errors_name(it.name()))
 }
 
 /// Puts the mark of a window that does not fit beside the number on its side.

@@ -410,6 +410,16 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
 }
 
 #[test]
+fn output_leaves_the_row_when_the_panel_closes() {
+    let mut world = project(80, 24, &["a"]);
+    print(&mut world, "/t/+Build", "done\n");
+    print(&mut world, "/t/+Grep", "found\n");
+    assert_eq!(screen(&world, 0)[0], " t  t/  a  +Grep");
+    world.act(0, "key Esc");
+    assert_eq!(screen(&world, 0)[0], " t  t/  a");
+}
+
+#[test]
 fn tags_are_repainted_when_the_project_becomes_known() {
     let mut world = project(80, 24, &["src/a"]);
     let tag = |world: &mut World| {
