@@ -29,6 +29,7 @@ mod preferences;
 mod project;
 mod roles;
 mod scene;
+mod tags;
 mod text;
 
 pub use expected::Expected;

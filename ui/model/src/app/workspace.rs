@@ -537,9 +537,11 @@ impl Workspace {
         if let Some(tag @ ViewId::Tag(_)) = self.focus
             && let Some(area) = self.geometry.text_area(tag)
             && let Some(flow) = options.flow(state, tag, area)
-            && self.dot(tag).q0 <= u64::from(flow.elided)
         {
-            options.expanded = Some(tag);
+            let dot = self.dot(tag);
+            let is_touched = |at: &Span| at.q0 <= dot.q1 && dot.q0 <= at.q1 && !at.is_empty();
+            options.expanded = (dot.q0 <= u64::from(flow.elided)).then_some(tag);
+            options.unabridged = flow.omitted.iter().any(is_touched).then_some(tag);
         }
         let window = self.focused_window();
         let has_panes = options.layout == Layout::Panes;

@@ -14,6 +14,7 @@ use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::preferences::{Numbers, Preferences};
 use super::project::project;
+use super::tags;
 use crate::layout::Rect;
 use crate::layout::wrap::{Decor, Flow, Shape, Wrap};
 
@@ -73,6 +74,8 @@ pub(crate) struct Options {
     pub(crate) preferences: Preferences,
     /// The tag that shows its whole path, because the cursor is in it.
     pub(crate) expanded: Option<ViewId>,
+    /// The tag that shows all its commands, because the cursor is at one that is left out.
+    pub(crate) unabridged: Option<ViewId>,
     /// The root that paths are relative to, in place of the session's.
     pub(crate) project: Option<Rc<str>>,
 }
@@ -86,6 +89,7 @@ impl Options {
             preferences: Preferences::of(state, None),
             has_buttons: false,
             expanded: None,
+            unabridged: None,
             project: None,
         }
     }
@@ -120,11 +124,16 @@ impl Options {
     pub(crate) fn flow<'a>(&self, state: &'a State, view: ViewId, area: Rect) -> Option<Flow<'a>> {
         let (id, buffer) = text_of(state, view)?;
         let shape = shape(state, (id, buffer), area);
+        let mut omitted = [Span::default(); 2];
         let (elided, has_ellipsis) = match view {
             ViewId::Tag(window) if self.has_trim && self.expanded != Some(view) => {
                 let is_file = file(state, ViewId::Body(window)).is_some();
                 let root = self.project.as_deref().or_else(|| project(state));
-                elided(&tag_text(buffer), root, area.width, is_file)
+                let tag = tag_text(buffer);
+                if self.unabridged != Some(view) {
+                    omitted = tags::omitted(state, window, &tag);
+                }
+                elided(&tag, root, area.width, is_file)
             }
             _ => (0, false),
         };
@@ -145,6 +154,7 @@ impl Options {
             left: 0,
             elided,
             has_ellipsis,
+            omitted,
             term: state.term(id.term()),
             decor: Decor::default(),
         })

@@ -129,7 +129,7 @@ fn a_panel_is_a_sidebar_without_a_tab() {
     let (mut world, _) = with_tree(80, 6, &TREE.replace("lib.rs", &"x".repeat(40)));
     let expected = [
         " t  t/  a.rs",
-        "□ +tree Del Snarf | Look  □ a.rs Del Snarf | Look",
+        "□ +tree Del               □ a.rs Del Snarf | Look",
         "│ ▾ src                   │   1 A.RS",
         "│   ▸ deep                │   2",
         "│     xxxxxxxxxxxxxxxxxxx›│",

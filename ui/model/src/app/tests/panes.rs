@@ -420,6 +420,38 @@ fn output_leaves_the_row_when_the_panel_closes() {
 }
 
 #[test]
+fn the_tag_of_output_shows_only_del_until_it_is_edited() {
+    let mut world = project(80, 24, &["a"]);
+    print(&mut world, "/t/+Büild", "done\n");
+    let window = world.uis[0].app.ws.geometry.panes.shown.panel.unwrap();
+    assert_eq!(screen(&world, 0)[21], "□ +Büild Del");
+    assert_eq!(world.tag(window), "/t/+Büild Del Snarf | Look ");
+    world.act(0, "b1 done\nkey Alt-T");
+    assert_eq!(screen(&world, 0)[21], "□ +Büild Del Snarf | Look");
+    world.act(0, "type make\nb1 done");
+    assert_eq!(screen(&world, 0)[21], "□ +Büild Del | Look make");
+}
+
+#[test]
+fn a_put_that_a_tool_repeats_is_shown_once() {
+    let mut world = project(80, 24, &["a"]);
+    let window = world.uis[0].app.ws.focused_window().unwrap();
+    world.propose(vec![Change::TagSegment {
+        window,
+        name: "disk".into(),
+        text: "gone Put".into(),
+    }]);
+    world.act(0, "type x");
+    assert_eq!(
+        world.tag(window),
+        "/t/a Del Snarf Undo Put gone Put | Look "
+    );
+    assert!(screen(&world, 0)[1].starts_with("■ a Del Snarf Undo gone Put | Look"));
+    world.act(0, "b2 Put");
+    assert_eq!(world.disk["/t/a"], "xA\n");
+}
+
+#[test]
 fn tags_are_repainted_when_the_project_becomes_known() {
     let mut world = project(80, 24, &["src/a"]);
     let tag = |world: &mut World| {

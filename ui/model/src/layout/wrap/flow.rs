@@ -38,6 +38,8 @@ pub(crate) struct Flow<'a> {
     pub(crate) elided: u16,
     /// Whether an ellipsis stands for them.
     pub(crate) has_ellipsis: bool,
+    /// Words of a tag that take no cells.
+    pub(crate) omitted: [Span; 2],
     /// The terminal whose text this is. Only its scrollback is wrapped here.
     pub(crate) term: Option<&'a Term>,
     pub(crate) decor: Decor<'a>,
@@ -52,6 +54,7 @@ impl From<Shape> for Flow<'_> {
             left: 0,
             elided: 0,
             has_ellipsis: true,
+            omitted: Default::default(),
             term: None,
             decor: Decor::default(),
         }
@@ -257,6 +260,7 @@ impl<'a> Flow<'a> {
             }
             (rows.keeps_glyphs, rows.stop_at) = (keeps_glyphs, stop_at);
             indent = is_continued.then(|| indent.unwrap_or_else(|| self.indent(text, rows.at())));
+            rows.omitted = self.omitted;
             rows.indent = indent.unwrap_or(0);
             let has_overflowed = rows.fill_row(&mut row);
             std::mem::swap(&mut row.inlays, &mut rows.inlays);
@@ -329,6 +333,7 @@ mod tests {
             left: 0,
             elided: 0,
             has_ellipsis: true,
+            omitted: Default::default(),
             term: None,
             decor: Decor::default(),
         }

@@ -191,6 +191,8 @@ pub(super) struct Rows<'t, I: Iterator<Item = &'t str>> {
     break_at: u64,
     /// A position that no row extends past.
     pub(super) stop_at: u64,
+    /// Text that takes no cells.
+    pub(super) omitted: [Span; 2],
     shape: Shape,
     pub(super) keeps_glyphs: bool,
     /// The first column of the next row. It is less than the width.
@@ -226,6 +228,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             held: None,
             break_at: u64::MAX,
             stop_at: u64::MAX,
+            omitted: Default::default(),
             shape: Shape {
                 width: shape.width.max(1),
                 tab: shape.tab.max(1),
@@ -416,7 +419,9 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             return false;
         }
         let room = usize::from(limit - *column);
-        let plain_count = self.break_at.min(self.inlay_at).saturating_sub(self.q);
+        let omitted_at = self.next_omitted().map_or(u64::MAX, |at| at.q0);
+        let plain_end = self.break_at.min(self.inlay_at).min(omitted_at);
+        let plain_count = plain_end.saturating_sub(self.q);
         let room = room.min(usize::try_from(plain_count).unwrap_or(usize::MAX));
         let bytes = &self.source.piece.as_bytes()[self.source.at..];
         let is_plain = |byte: &u8| matches!(byte, b' '..=b'~');
@@ -453,9 +458,14 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         count > 0
     }
 
+    fn next_omitted(&self) -> Option<Span> {
+        self.omitted.into_iter().find(|at| self.q < at.q1)
+    }
+
     /// Takes the next cluster, as if it stood at a column.
     fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
         let q = self.q;
+        let omitted = self.next_omitted().filter(|at| at.q0 <= q);
         let mut first = self.source.next()?;
         if first == '\r' && self.source.byte() == Some(b'\n') {
             first = self.source.next()?;
@@ -463,6 +473,13 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         }
         self.q += 1;
         let (width, shown) = match first {
+            _ if let Some(at) = omitted => {
+                for _ in self.q..at.q1 {
+                    self.source.next();
+                }
+                self.q = at.q1;
+                (0, Shown::Tab)
+            }
             ' '..='~' if self.source.peek().is_none_or(|next| next.is_ascii()) => {
                 (1, Shown::Char(first))
             }
