@@ -52,6 +52,44 @@ impl Stripper {
     }
 }
 
+/// Internal: lets the text after a carriage return replace its line, as a progress bar expects.
+#[doc(hidden)]
+#[derive(Debug, Default)]
+pub struct Overwriter {
+    /// Whether the earlier pieces have left a line unfinished.
+    is_in_line: bool,
+    /// Whether a carriage return waits for the next character.
+    has_return: bool,
+}
+
+impl Overwriter {
+    /// Returns the text of the next piece. It starts with a lone carriage return if it replaces the
+    /// unfinished line.
+    pub fn apply(&mut self, piece: &str) -> String {
+        let mut text = String::new();
+        for (index, part) in piece.split('\r').enumerate() {
+            self.has_return |= index > 0;
+            if part.is_empty() {
+                continue;
+            }
+            if core::mem::take(&mut self.has_return) {
+                let ends_line = part.starts_with('\n');
+                if !ends_line {
+                    text.truncate(text.rfind('\n').map_or(0, |end| end + 1));
+                }
+                if ends_line || text.is_empty() && self.is_in_line {
+                    text.push('\r');
+                }
+            }
+            text += part;
+        }
+        if !text.is_empty() {
+            self.is_in_line = !text.ends_with('\n');
+        }
+        text
+    }
+}
+
 /// Returns a complete text without its escape sequences.
 pub(super) fn strip(text: &str) -> Cow<'_, str> {
     Stripper::default().strip(text)
@@ -60,6 +98,18 @@ pub(super) fn strip(text: &str) -> Cow<'_, str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_carriage_return_replaces_its_line_unless_it_ends_it() {
+        for (pieces, expected) in [
+            (["a\n1%\r2%\r", "3%\r4%\n"], ["a\n2%", "\r4%\n"]),
+            (["\r1%\n", "\r2%"], ["1%\n", "2%"]),
+            (["a\r", "\r\nb\r\n"], ["a", "\r\nb\r\n"]),
+        ] {
+            let mut overwriter = Overwriter::default();
+            assert_eq!(pieces.map(|it| overwriter.apply(it)), expected);
+        }
+    }
 
     #[test]
     fn sequences_are_removed_wherever_the_pieces_are_cut() {

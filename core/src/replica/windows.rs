@@ -10,11 +10,12 @@ use alloc::vec::Vec;
 
 use self::tags::{COLUMN_TAG, TOP_TAG};
 use crate::ids::{BufferId, ColumnId, Shard, ViewId, WindowId};
-use crate::model::buffer::{Buffer, View};
+use crate::model::buffer::{Buffer, View, is_errors_name};
 use crate::model::entry::{Body, BufferKind, BufferOp, Dot, LayoutOp, WindowOp};
 use crate::model::layout::{Column, Layout, WEIGHT_DEFAULT};
 use crate::model::preset;
 use crate::model::records::{USER_DIRECTORY, WINDOWLESS};
+use crate::protocol::v2::extension::shell::BUILD_WINDOW;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::{buffers, tag_text};
 use crate::text::Span;
@@ -436,11 +437,26 @@ pub fn append_scratch(
         .filter(|(_, view)| view.dot == Span::at(end))
         .map(|(view, _)| view)
         .collect();
-    node.append_edit(id, Splice::new(Span::at(end), text), None)?;
+    let splice = appended(buffer, text);
+    node.append_edit(id, splice, None)?;
     for view in followers {
         buffers::select(node, view, Span::at(u64::MAX))?;
     }
     Ok((id, window))
+}
+
+/// Returns the splice that appends text. A program's output that starts with a lone carriage return
+/// replaces the last line, unless the user may have typed there.
+fn appended(buffer: &Buffer, text: &str) -> Splice {
+    let old = buffer.text();
+    let end = Span::at(old.len());
+    let is_output = is_errors_name(buffer.name()) || buffer.name().ends_with(BUILD_WINDOW);
+    let is_replacement = |rest: &&str| is_output && rest.starts_with(|c| c != '\n');
+    match text.strip_prefix('\r').filter(is_replacement) {
+        None => Splice::new(end, text),
+        Some(rest) if buffer.undo_group().is_some() => Splice::new(end, String::from("\n") + rest),
+        Some(rest) => Splice::new(Span::new(old.line_start(old.line_of(end.q0)), end.q0), rest),
+    }
 }
 
 /// Takes the descriptions of the user's commands whose effects the last snapshot lacked.

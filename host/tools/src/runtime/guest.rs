@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use apex_core::exec::escapes::{Overwriter, Stripper};
 use apex_core::ids::{AttachmentId, BufferId, ProposalId, Version, ViewId, WindowId};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::buffer::Buffer;
@@ -266,7 +267,9 @@ impl Guest {
     /// Tells a command's UI that it has finished. Returns its error, unless the UI deals with that.
     pub(super) fn end_command(&mut self, call: u64, error: Option<Error>) -> Option<String> {
         let error = error.and_then(|error| {
-            let message = visible(&error.message, MESSAGE_LEN_MAX);
+            // It may quote a program, such as a hook of git.
+            let message = Overwriter::default().apply(&Stripper::default().strip(&error.message));
+            let message = visible(&message.replace('\r', ""), MESSAGE_LEN_MAX);
             let obstacle = if error.is(Code::NotGranted) || error.is(Code::PendingGrant) {
                 self.lack_of_trust.clone()
             } else {

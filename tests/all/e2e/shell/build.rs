@@ -13,6 +13,21 @@ fn project() -> Home {
 }
 
 #[test]
+fn progress_overwrites_its_line() {
+    let home = project();
+    let script = r"printf 'a\n1/2\r'; until [ -e go ]; do sleep 0.01; done; printf '\033[K2/2\n'";
+    write(&home, "make", script);
+    in_window(&home, "a.c", &["exec", "Build sh make"]);
+    wait_output(&home, "+Build", "a\n1/2");
+    write(&home, "go", "");
+    wait_output(
+        &home,
+        "+Build",
+        "a\n2/2\n\nBuild succeeded: exit status 0\n",
+    );
+}
+
+#[test]
 fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
     let home = project();
     let unknown = try_in_window(&home, "a.c", &["exec", "Build"]);

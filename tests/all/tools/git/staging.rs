@@ -166,7 +166,7 @@ fn a_merge_is_resolved_staged_and_committed() {
             .to_string()
             .starts_with("Merge branch 'other'")
     });
-    write_hook(&editor.home, "echo lint failed; exit 1");
+    write_hook(&editor.home, r"printf 'lint \033[31mfailed'; exit 1");
     refuse(&editor, "0", "Commit #1 Merge", "lint failed");
     write_hook(&editor.home, "exit 0");
     assert!(run(&editor, "0", "Commit #1 Merge").ends_with("] #1 Merge\n"));

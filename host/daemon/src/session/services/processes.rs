@@ -7,7 +7,7 @@ mod variables;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use apex_core::exec::escapes::Stripper;
+use apex_core::exec::escapes::{Overwriter, Stripper};
 use apex_core::exec::path::join;
 use apex_core::ids::ProcessId;
 use apex_core::limits::YIELD_LEN_MAX;
@@ -63,6 +63,7 @@ struct Command {
     /// The client that receives standard output and the exit code.
     requester: Option<Reply>,
     escapes: Stripper,
+    returns: Overwriter,
     group: Group,
     kill: Arc<Notify>,
     _slot: Slot,
@@ -195,6 +196,7 @@ impl Processes {
             window: Some(destination.window(&job.directory)),
             requester: job.is_answered.then(|| reply.clone()),
             escapes: Stripper::default(),
+            returns: Overwriter::default(),
             group: running.group(),
             kill: kill.clone(),
             _slot: self.launcher.slot(),
@@ -250,7 +252,9 @@ impl Command {
     ) {
         let line = &self.line;
         let text = match event {
-            process::Event::Output(Way::Window, text) => self.escapes.strip(&text).into_owned(),
+            process::Event::Output(Way::Window, text) => {
+                self.returns.apply(&self.escapes.strip(&text))
+            }
             process::Event::Output(Way::Answer, text) => {
                 let requester = self.requester.clone().unwrap_or(Reply::NOBODY);
                 ctx.answer(&requester, Ok(Answer::Text(text)));
