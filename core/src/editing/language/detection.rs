@@ -1,4 +1,4 @@
-//! Finds a file's language from a modeline, its name or its `#!` line, in that order.
+//! Finds a file's language from a modeline, its name, its `#!` line or a diff's header.
 
 use alloc::string::String;
 
@@ -41,6 +41,27 @@ pub fn detect_in<'a>(languages: &Languages<'a>, path: &str, text: &Text) -> Opti
             let program = interpreter(head.lines().next()?)?;
             languages.find(Property::Interpreters, |known| known == program)
         })
+        .or_else(|| is_diff(path, &head).then_some("diff"))
+}
+
+/// Returns whether a text starts like the output of `diff -u`, `git diff` or `git show`. Output
+/// windows do not count, because their tools colour them.
+fn is_diff(path: &str, head: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    let (first, rest) = head.split_once('\n').unwrap_or_default();
+    let headers = [
+        ("diff --git ", ""),
+        ("diff --cc ", ""),
+        ("diff -", "--- "),
+        ("--- ", "+++ "),
+        ("commit ", "Author:"),
+        ("commit ", "Merge:"),
+    ];
+    let is_output = name.starts_with('+') && !name.starts_with("+Stdin");
+    !is_output
+        && headers
+            .iter()
+            .any(|it| first.starts_with(it.0) && rest.starts_with(it.1))
 }
 
 fn by_name<'a>(languages: &Languages<'a>, path: &str, text: &Text) -> Option<&'a str> {

@@ -4,6 +4,8 @@ use std::fs::File;
 use std::io::{self, Read as _};
 
 use apex_client::path::name_of;
+use apex_core::editing::language::{Languages, detect_in};
+use apex_core::exec::escapes::Stripper;
 use apex_core::exec::path::join;
 use apex_core::limits::PIECE_LEN_MAX;
 use apex_core::model::proposal::Change;
@@ -60,6 +62,17 @@ pub(super) async fn show(context: &Context) -> Result<(), CliError> {
         .map(|chunk| decoder.decode(chunk))
         .collect();
     pieces.push(decoder.finish());
+    // Git colours what it sends to a pager.
+    if bytes.starts_with(b"\x1b[") {
+        let start = Stripper::default().strip(&pieces[0]);
+        if detect_in(&Languages::default(), &name, &(&*start).into()) == Some("diff") {
+            let mut stripper = Stripper::default();
+            pieces = pieces
+                .iter()
+                .map(|it| stripper.strip(it).into_owned())
+                .collect();
+        }
+    }
     for text in pieces.into_iter().filter(|text| !text.is_empty()) {
         following
             .propose(vec![Change::Append {
