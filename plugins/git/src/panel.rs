@@ -339,11 +339,13 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
 
 /// Puts the file's name first, because a panel is narrow.
 fn row(item: &Item) -> Row {
-    let style = match item.letter {
-        'A' | '?' => "diff.plus",
-        'D' => "diff.minus",
-        'U' => "error",
-        _ => "diff.delta",
+    // The marks are those of the file tree. Scripts get git's own letters.
+    let (letter, style) = match item.letter {
+        'A' => ('A', "diff.plus"),
+        '?' => ('U', "diff.plus"),
+        'D' => ('D', "diff.minus"),
+        'U' => ('!', "error"),
+        other => (other, "diff.delta"),
     };
     let path = item.path.to_string();
     let parts = path.rsplit_once('/').filter(|(_, name)| !name.is_empty());
@@ -354,7 +356,7 @@ fn row(item: &Item) -> Row {
         .filter(|it| !it.is_empty())
         .map(|it| format!(" {it}"));
     Row::new(Selection::item(item).id(), 1)
-        .text(format!("{} ", item.letter), style)
+        .text(format!("{letter} "), style)
         .text(name, "")
         .text(String::from_iter(details), "ui.virtual")
 }

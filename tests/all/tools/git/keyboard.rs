@@ -41,9 +41,9 @@ fn hunks_are_staged_and_committed_on_a_slow_link_and_after_a_restart() {
     menu(&mut editor, "g");
     editor.ui.wait_for("Changed 1");
     let new_file = editor.home.file("b.txt", b"new\n");
-    editor.ui.wait_for("? b.txt");
+    editor.ui.wait_for("U b.txt");
     fs::remove_file(new_file).unwrap();
-    editor.ui.wait_gone("? b.txt");
+    editor.ui.wait_gone("U b.txt");
 
     editor.take_over_slowly();
     menu(&mut editor, "d");
