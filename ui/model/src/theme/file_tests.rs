@@ -247,6 +247,25 @@ fn a_mistake_in_a_helix_theme_is_skipped_with_a_warning() {
     assert!(warning.starts_with("helix/themes/typo.toml:2: unknown colour \"pink\""));
 }
 
+#[test]
+fn the_sides_of_a_conflict_and_the_primary_selection_stand_out_in_256_colours() {
+    for (name, expected) in [("dark", [22, 17]), ("light", [194, 189])] {
+        let scheme = load(name, false, FILES).unwrap();
+        let ground = |mark, names: &[Rc<str>]| {
+            let role = Role {
+                mark,
+                ..Role::default()
+            };
+            rgb::nearest(to_rgb(scheme.style(role, names, Depth::Indexed).ground).unwrap())
+        };
+        let side = |style: &str| ground(Mark::Plain, &[style.into(), "ui.row".into()]);
+        assert_eq!(["diff.plus", "info"].map(side), expected);
+        let primary = ground(Mark::Selected, &["ui.selection.primary".into()]);
+        assert_ne!(primary, ground(Mark::Selected, &[]));
+        assert_ne!(primary, ground(Mark::Plain, &[]));
+    }
+}
+
 /// Checks that the parts of the interface can be read, and told from what surrounds them.
 fn check_interface(name: &str, scheme: &Scheme) {
     for depth in [Depth::True, Depth::Indexed] {

@@ -7,6 +7,8 @@ const BLACK: Rgb = [0; 3];
 const WHITE: Rgb = [255; 3];
 /// The channel values of xterm's colour cube.
 const STEPS: [u8; 6] = [0, 95, 135, 175, 215, 255];
+/// The greatest difference between the channels of a colour that counts as grey.
+const GREY_RANGE_MAX: u8 = 20;
 /// xterm's first sixteen colours.
 const ANSI: [u32; 16] = [
     0x000000, 0xcd0000, 0x00cd00, 0xcdcd00, 0x0000ee, 0xcd00cd, 0x00cdcd, 0xe5e5e5, 0x7f7f7f,
@@ -30,7 +32,7 @@ pub(super) fn nearest(rgb: Rgb) -> u8 {
     let [r, g, b] = rgb;
     // The cube has no dark tints.
     let brightest = r.max(g).max(b);
-    let is_grey = brightest < 80 || brightest - r.min(g).min(b) <= 20;
+    let is_grey = brightest < 80 || brightest - r.min(g).min(b) <= GREY_RANGE_MAX;
     let distance = |index: &u8| -> u32 {
         let channels = indexed(*index).into_iter().zip(rgb);
         channels.map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum()
@@ -74,6 +76,17 @@ pub(super) fn mix(from: Rgb, to: Rgb, percent: u16) -> Rgb {
         let sum = u16::from(from[index]) * (100 - percent) + u16::from(to[index]) * percent;
         u8::try_from(sum / 100).unwrap_or(u8::MAX)
     })
+}
+
+/// Returns the colour of xterm's cube that has a colour's hue and is closest to a background. A
+/// grey has none.
+pub(super) fn tint(colour: Rgb, background: Rgb) -> Option<Rgb> {
+    let [r, g, b] = colour;
+    let brightest = r.max(g).max(b);
+    let range = brightest - r.min(g).min(b);
+    let base = if is_light(background) { 4 } else { 0 };
+    let step = |value: u8| STEPS[base + usize::from(brightest - value < range / 3)];
+    (range > GREY_RANGE_MAX).then(|| colour.map(step))
 }
 
 /// Returns `text` in steps towards black or white, whichever stands out more on `background`.

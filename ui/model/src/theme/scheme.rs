@@ -11,16 +11,20 @@ use super::rgb::{self, Rgb};
 use super::role::{Mark, Role, Surface, Tone};
 
 /// The styles whose background must be visible on whatever is below it.
-const HIGHLIGHTS: [&str; 6] = [
+const HIGHLIGHTS: [&str; 7] = [
     "match",
     "match.symbol",
     "ui.popup.selected",
     "ui.selection",
+    PRIMARY_SELECTION,
     "ui.selection.tag",
     "ui.tag.focused",
 ];
 /// The least [`rgb::distance`] of a highlight from the background below it.
 pub(super) const HIGHLIGHT_DISTANCE_MIN: u16 = 48;
+
+/// The style of the primary one among several selections. It goes on top of `ui.selection`.
+pub(crate) const PRIMARY_SELECTION: &str = "ui.selection.primary";
 
 /// The style on top of one that is for a whole row. If neither has a background, the row gets a
 /// shade of its text colour, so that styles such as `diff.plus` suit rows in every theme.
@@ -68,10 +72,12 @@ impl Scheme {
         // Without colours, the underline of a tag would make a selection look like a sweep.
         let has_surface = depth != Depth::Mono || role.mark == Mark::Plain;
         let surface = surface_names(role.surface).iter().filter(|_| has_surface);
+        let named = names.iter().map(|name| &**name);
         let style = surface
             .copied()
-            .chain(names.iter().map(|name| &**name))
+            .chain(named.clone().filter(|name| *name != PRIMARY_SELECTION))
             .chain(mark_names(role).iter().copied())
+            .chain(named.filter(|name| *name == PRIMARY_SELECTION))
             .fold(self.text(), |below, name| self.over(below, name, depth));
         let is_popup = names.first().is_some_and(|name| &**name == "ui.popup");
         // Like a program, a tool that sets both colours gets them as they are.
@@ -180,8 +186,11 @@ impl Scheme {
             && below.ground == self.text().ground
             && let Some((ground, ink)) = exact(below.ground).zip(exact(below.ink))
         {
-            let shade = from_rgb(rgb::mix(ground, ink, SHADE_PERCENT));
-            patch.background.get_or_insert(shade);
+            // Among 256 colours, the nearest to any faint shade is a grey.
+            let tint = rgb::tint(ink, ground)
+                .filter(|_| depth == Depth::Indexed && below.ink != self.text().ink);
+            let shade = tint.unwrap_or_else(|| rgb::mix(ground, ink, SHADE_PERCENT));
+            patch.background.get_or_insert(from_rgb(shade));
         }
         if let Some((own, below)) = patch.background.and_then(exact).zip(exact(below.ground))
             && HIGHLIGHTS.contains(&name)

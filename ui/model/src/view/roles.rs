@@ -14,7 +14,7 @@ use apex_core::text::{Span, Text};
 use super::grid::Looks;
 use super::scene::Sweep;
 use crate::layout::wrap::{Decor, Glyph, Shown, Virtual};
-use crate::theme::scheme::SHADED_ROW;
+use crate::theme::scheme::{PRIMARY_SELECTION, SHADED_ROW};
 use crate::theme::{Mark, Role, Surface, Tone};
 
 /// The styles of underlines, by severity.
@@ -218,6 +218,11 @@ impl<'a> Roles<'a> {
                 mark: self.mark(&mut run),
                 ..self.styled(&mut run)
             };
+            let is_one_of_several =
+                self.current.mark == Mark::Selected && self.marks.selections.len() > 1;
+            if is_one_of_several && run.is_in(self.marks.dot) {
+                self.current = self.looks.over(self.current, PRIMARY_SELECTION);
+            }
             self.current_end = run.end;
         }
         let mark = match (&glyph.shown, self.current.mark) {

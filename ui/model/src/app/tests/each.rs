@@ -83,6 +83,15 @@ fn each_of_them_is_seen() {
     assert_eq!(count(&world), 0);
     world.edit(0, ",x/a/");
     assert_eq!(count(&world), 2);
+    let grid = world.uis[0].app.grid();
+    let is_primary = |look| grid.looks.names(look) == ["ui.selection.primary".into()];
+    assert_eq!(
+        grid.row(2)
+            .iter()
+            .filter(|it| is_primary(it.role.look))
+            .count(),
+        1
+    );
     // Three cursors, the last of them the terminal's own; an empty line has a cell for its.
     world.edit(0, ",x/^/");
     assert_eq!(count(&world), 2);
