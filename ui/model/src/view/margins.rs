@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthChar as _;
 use super::glyphs;
 use super::grid::Grid;
 use crate::layout::Rect;
-use crate::layout::folds::{line_at, line_count, placeholder, range_from};
+use crate::layout::folds::{line_at, line_count, mark_offset, placeholder, range_from};
 use crate::layout::wrap::{Decor, DecoratedRow, Virtual};
 use crate::theme::Role;
 
@@ -122,7 +122,7 @@ pub(super) fn numbers(
     }
 }
 
-/// Marks the headers of folds in the gutter's last column.
+/// Marks the headers of folds in the gutter. A sign may cover the mark.
 pub(super) fn fold_marks(
     grid: &mut Grid,
     gutter: Rect,
@@ -135,6 +135,7 @@ pub(super) fn fold_marks(
         return;
     }
     let role = grid.looks.role("ui.gutter.fold");
+    let x = gutter.right() - mark_offset(text).min(gutter.width);
     for line in lines.iter().filter(|line| !line.is_cut) {
         let whole = match line.has_ended {
             true => Span::new(line.start, line.limit),
@@ -145,7 +146,7 @@ pub(super) fn fold_marks(
             None if range_from(&layers, whole).is_some() => '▾',
             None => continue,
         };
-        grid.set(Rect::cell(gutter.right() - 1, line.y), mark, role);
+        grid.set(Rect::cell(x, line.y), mark, role);
     }
 }
 

@@ -12,7 +12,7 @@ use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
 use crate::layout::Target;
-use crate::layout::folds::{Fold, line_at, line_count, placeholder, range_from};
+use crate::layout::folds::{Fold, line_at, line_count, mark_offset, placeholder, range_from};
 
 const NO_RANGE: &str = "nothing to fold here; folds come from the tool for its language";
 
@@ -218,7 +218,9 @@ fn fold_at_cell(ws: &Workspace, view: ViewId, Mouse { x, y, .. }: Mouse) -> Opti
         let is_on_it = usize::from(offset) < placeholder(line_count(text, hidden)).width();
         return is_on_it.then_some(Clicked::Closed(hidden));
     }
-    let line = Some(line_at(text, start)).filter(|line| line.q0 == start && x + 1 == area.x)?;
+    // Without line numbers, the mark is in the cell before the text.
+    let is_on_mark = [1, mark_offset(text)].contains(&(area.x - x));
+    let line = Some(line_at(text, start)).filter(|line| line.q0 == start && is_on_mark)?;
     if let Some(hidden) = flow.decor.fold_after(line.q1 - 1) {
         return Some(Clicked::Closed(hidden));
     }
