@@ -213,6 +213,10 @@ pub const SETTINGS: &[Setting] = &[
         .per(Reach::Text)
         .help("The columns between tab stops, unless `.editorconfig` sets them.")
         .checked(check_tab),
+    Setting::new("continue", "on")
+        .per(Reach::Buffer)
+        .help("`off` stops a new line from continuing a comment or a list.")
+        .switch(),
     Setting::new("pairs", "on")
         .per(Reach::Buffer)
         .help("`off` stops closing brackets and quotes, as the acme preset does by default.")

@@ -39,6 +39,8 @@ pub mod pairs;
 
 pub mod motion;
 
+mod prefix;
+
 pub mod lines;
 
 pub mod comment;

@@ -12,6 +12,7 @@ use super::settings::BufferSettings;
 use crate::model::buffer::Buffer;
 use crate::model::entry::BufferKind;
 use crate::model::state::State;
+use crate::model::switch::truth;
 use crate::model::{preset, records};
 use crate::text::edit::{self, Splice};
 use crate::text::lines::LineEnding;
@@ -147,6 +148,13 @@ impl<'a> Context<'a> {
 
     pub(super) fn has_auto_indent(&self) -> bool {
         !self.is_tag() && indent::is_automatic(self.state, Some(self.buffer))
+    }
+
+    /// Returns whether a part of automatic indentation applies that has a setting of its own.
+    pub(super) fn indents_with(&self, setting: &str) -> bool {
+        self.is_source()
+            && self.has_auto_indent()
+            && self.settings.get(setting).and_then(truth) != Some(false)
     }
 
     pub(super) fn indent(&self) -> Indent {

@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::ops::Range;
 
-use super::cells::{self, Ruler, is_blank_line, skip_blanks, skip_blanks_back};
+use super::cells::{self, Ruler, is_blank_line, skip_blanks_back};
 use super::context::Context;
 use super::plan::Plan;
+use super::prefix::Prefixes;
 use super::selection::{Selection, Selections};
 use crate::text::edit::{self, Bias, Mapping, Splice};
 use crate::text::{Span, Text, diff};
@@ -226,6 +227,7 @@ pub fn delete(cx: &Context<'_>) -> Plan {
 }
 
 /// Joins the lines of each selection, or its only line and the next, with one space between them.
+/// A comment keeps only its first mark.
 #[must_use]
 pub fn join(cx: &Context<'_>) -> Plan {
     let text = &cx.text;
@@ -240,9 +242,10 @@ pub fn join(cx: &Context<'_>) -> Plan {
     numbers.dedup();
     // The final line ending stays.
     numbers.retain(|number| text.line_start(number + 1) < text.len());
+    let prefixes = Prefixes::new(cx);
     let gap = |number: &u64| {
         let start = skip_blanks_back(text, cells::line(text, *number).q1);
-        Span::new(start, skip_blanks(text, text.line_start(number + 1)))
+        Span::new(start, prefixes.joined_from(text.line_start(number + 1)))
     };
     let mut gaps: Vec<_> = numbers.iter().map(gap).collect();
     // The gaps before and after a blank line are one.

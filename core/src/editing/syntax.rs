@@ -15,15 +15,18 @@ pub(super) struct Syntax<'a> {
     languages: &'a Languages<'a>,
     name: &'a str,
     pub(super) start: u64,
+    /// Whether the text is in a fence or an element, whose own language may be unknown.
+    pub(super) is_embedded: bool,
 }
 
 impl<'a> Syntax<'a> {
     /// Returns the language of the line that contains `q`.
     pub(super) fn at(cx: &'a Context<'a>, q: u64) -> Option<Self> {
-        let outer = Self {
+        let mut outer = Self {
             languages: cx.settings.languages(),
             name: cx.language_name()?,
             start: cx.text.content_start(),
+            is_embedded: false,
         };
         let has_fences = outer.has(Property::Fences);
         if !has_fences && !outer.has(Property::Tags) {
@@ -40,6 +43,7 @@ impl<'a> Syntax<'a> {
         } else {
             open_element(outer.languages, &before, own.trim())
         };
+        outer.is_embedded = found.is_some();
         let inner = found.and_then(|(name, offset)| {
             Some(Self {
                 name: outer.languages.of_fence(&name)?,
@@ -92,8 +96,8 @@ fn open_fence(before: &str, next: &str) -> Option<(String, usize)> {
     let (_, info, offset) = open.filter(|(fence, ..)| !closes(next, fence))?;
     let name = info
         .split([' ', ',', '{', '}', '.'])
-        .find(|word| !word.is_empty())?;
-    Some((name.into(), offset))
+        .find(|word| !word.is_empty());
+    Some((name.unwrap_or("").into(), offset))
 }
 
 /// Like [`open_fence`], for a `script` or `style` element.

@@ -3,6 +3,8 @@
 //! In a text, `|` is a cursor, `«ab»` a selection and `»ab«` one whose head is at its start. The
 //! last is the primary, unless `†` precedes another. In the keys, `<name>` is an action.
 
+mod prefixes;
+
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;

@@ -11,6 +11,7 @@ use super::lines;
 use super::motion::{self, Target};
 use super::pairs::{self, AutoPairs};
 use super::plan::{Builder, Plan};
+use super::prefix::Prefixes;
 use super::reindent::Indenter;
 use super::selection::Selection;
 use crate::text::edit::{self, Composition};
@@ -59,8 +60,12 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
     }
     let mut pairs = AutoPairs::new(cx, typed);
     let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
+    let prefixes = (typed == '/').then(|| Prefixes::for_typing(cx)).flatten();
     let text = EcoString::from(typed);
     Plan::at_each(&cx.selections, |out, selection| {
+        if let Some(after) = prefixes.as_ref().and_then(|it| it.close(out, selection)) {
+            return after;
+        }
         if let Some(after) = pairs.as_mut().and_then(|it| it.type_over(out, selection)) {
             return after;
         }
@@ -77,12 +82,24 @@ fn type_char(cx: &Context<'_>, typed: char) -> Plan {
     })
 }
 
-/// Breaks the line, and indents the new one if automatic indentation is on.
+/// Breaks the line. With automatic indentation, the new one is indented and continues a comment or
+/// a list, and an empty item is removed instead.
 #[must_use]
 pub fn newline(cx: &Context<'_>) -> Plan {
+    break_lines(cx, true)
+}
+
+fn break_lines(cx: &Context<'_>, ends_lists: bool) -> Plan {
     let reader = Reader::new(&cx.text);
     let indenter = cx.has_auto_indent().then(|| Indenter::new(cx));
+    let prefixes = Prefixes::for_typing(cx);
     Plan::at_each(&cx.selections, |out, selection| {
+        if let Some(prefixes) = &prefixes {
+            let ended = ends_lists.then(|| prefixes.end(out, selection)).flatten();
+            if let Some(after) = ended.or_else(|| prefixes.break_line(out, selection)) {
+                return after;
+            }
+        }
         if let Some(indenter) = &indenter {
             indenter.break_line(out, selection)
         } else {
@@ -101,7 +118,7 @@ pub fn open_below(cx: &Context<'_>) -> Plan {
     let end = |at| Selection::cursor(lines::content(&cx.text, &row(&at)).q1);
     let ends = cx.clone().with_selections(cx.selections.transform(end));
     let rows = ends.selections.iter().map(row).zip(0..);
-    newline(&ends).keeping(rows.map(|(row, added)| (row.clone(), row.start + added)))
+    break_lines(&ends, false).keeping(rows.map(|(row, added)| (row.clone(), row.start + added)))
 }
 
 /// Starts a new line above the line of each cursor.
@@ -113,9 +130,12 @@ pub fn open_above(cx: &Context<'_>) -> Plan {
     }
     let (text, is_indented) = (&cx.text, cx.has_auto_indent());
     let starts = motion::go(cx, Target::LineStart, false);
+    let prefixes = Prefixes::for_typing(cx);
     Plan::at_each(&starts, |out, start| {
         let (margin, mut indentation) = (margin(text, start.head), String::new());
-        if is_indented {
+        if let Some(prefix) = prefixes.as_ref().and_then(|it| it.above(start.head)) {
+            indentation = prefix;
+        } else if is_indented {
             indentation = text.slice(margin);
             if cx.is_source() && matches!(text.char_at(margin.q1), Some(')' | ']' | '}')) {
                 indentation += &cx.indent().text();

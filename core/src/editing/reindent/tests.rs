@@ -12,7 +12,8 @@ fn retype(name: &str, text: &str) {
     let text = text.trim_start_matches('\n').replace('¶', "\n");
     let keys: Vec<_> = text.split('\n').map(str::trim_start).collect();
     let mut document = Document::new(name, "|");
-    document.type_text(&keys.join("\n"));
+    // Enter supplies the stars of a block comment.
+    document.type_text(&keys.join("\n").replace("\n* ", "\n").replace("\n*/", "\n/"));
     let typed: String = document.marked();
     assert!(typed == format!("{text}|"), "{name}:\n{typed}");
 }

@@ -8,6 +8,7 @@ use crate::editing::clip::Shape;
 use crate::editing::context::Context;
 use crate::editing::indent::{self, Indent};
 use crate::editing::plan::Plan;
+use crate::editing::prefix::Prefixes;
 use crate::editing::reindent::existing::Reindenter;
 use crate::editing::vi::lines;
 use crate::text::Span;
@@ -79,6 +80,7 @@ fn blanks(cx: &Context<'_>, from: u64, to: u64) -> EcoString {
 #[must_use]
 pub fn join(cx: &Context<'_>, regions: &Regions, is_spaced: bool) -> Option<Plan> {
     let (text, last) = (&cx.text, lines::last(&cx.text));
+    let prefixes = Prefixes::new(cx);
     let plan = regions.plan(cx, |edits, region| {
         let mut place = Place::at(region.start());
         let mut left = lines::content(text, region.first);
@@ -86,7 +88,7 @@ pub fn join(cx: &Context<'_>, regions: &Regions, is_spaced: bool) -> Option<Plan
         for line in region.first + 1..=region.last.max(region.first + 1).min(last) {
             let mut right = lines::content(text, line);
             if is_spaced {
-                right.q0 = cells::skip_blanks(text, right.q0);
+                right.q0 = prefixes.joined_from(right.q0);
             }
             let ends_blank =
                 !left.is_empty() && text.char_at(left.q1 - 1).is_some_and(cells::is_blank);

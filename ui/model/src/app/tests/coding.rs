@@ -209,3 +209,20 @@ fn a_tools_key_cannot_run_a_built_in_or_shell_command() {
     world.act(0, "wait 1\nkey F11\nkey F12\nwait 600000");
     assert!(world.ran.is_empty() && world.disk.is_empty());
 }
+
+#[test]
+fn vim_keys_continue_and_join_comments() {
+    for (setting, keys, after) in [
+        ("on", "Shift-J", "// a b\n"),
+        ("on", "g Shift-J", "// a// b\n"),
+        ("on", "o c Enter Esc", "// a\n// c\n//\n// b\n"),
+        ("off", "o c Esc", "// a\nc\n// b\n"),
+    ] {
+        let mut world = World::new(80, 24);
+        world.set("keys", "vim");
+        world.set("continue", setting);
+        world.open("/t/f.rs", "|// a\n// b\n");
+        world.keys(keys);
+        assert_eq!(world.text_of("/t/f.rs").unwrap(), after, "{keys}");
+    }
+}

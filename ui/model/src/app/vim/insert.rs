@@ -323,13 +323,15 @@ fn typed_text(steps: &[Step]) -> String {
     text
 }
 
-/// Empties the lines that have nothing but their automatic indentation.
+/// Removes the blanks that end an untouched new line: its indentation, or those after its mark.
 fn remove_indentation(scene: &mut Scene<'_>) -> Result {
     let cx = scene.cx()?;
     let blank = cx.selections().iter().filter_map(|it| {
         let line = cx.text().line_content(it.head);
-        let is_blank = lines::indent_end(cx.text(), lines::number(cx.text(), it.head)) == line.q1;
-        (is_blank && it.head == line.q1 && !line.is_empty()).then(|| Splice::new(line, ""))
+        let before = cx.text().chars_before(it.head);
+        let count = before.take_while(|c| matches!(c, ' ' | '\t')).count() as u64;
+        (it.head == line.q1 && count > 0)
+            .then(|| Splice::new(Span::new(line.q1 - count, line.q1), ""))
     });
     let plan = Plan::following(blank.collect(), cx.selections());
     scene.edit(plan)
