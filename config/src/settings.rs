@@ -217,6 +217,10 @@ pub const SETTINGS: &[Setting] = &[
         .per(Reach::Buffer)
         .help("`off` stops a new line from continuing a comment or a list.")
         .switch(),
+    Setting::new("paste.indent", "on")
+        .per(Reach::Buffer)
+        .help("`off` pastes code with the indentation that it has.")
+        .switch(),
     Setting::new("pairs", "on")
         .per(Reach::Buffer)
         .help("`off` stops closing brackets and quotes, as the acme preset does by default.")

@@ -6,15 +6,22 @@ use alloc::vec::Vec;
 use ecow::EcoString;
 
 use super::context::Context;
-use super::lines;
 use super::motion::{self, Target};
-use super::plan::{Plan, PlanError};
-use super::selection::Selection;
+use super::plan::{Builder, Plan, PlanError};
+use super::reindent::pasted::Shifter;
+use super::selection::{Selection, Selections};
+use super::{cells, lines};
 use crate::text::Span;
-use crate::text::edit::Splice;
+use crate::text::edit::{self, Composition, Splice};
 
 /// The most bytes that a paste adds by repeating its text at several selections.
 pub(super) const REPEATED_LEN_MAX: usize = 16 << 20;
+/// The setting that turns the indentation of pasted code `on` or `off`.
+const INDENT_SETTING: &str = "paste.indent";
+/// The most bytes of a paste that is indented, over all selections.
+const INDENTED_LEN_MAX: usize = 256 << 10;
+/// How many characters before a copy identify its place.
+const CONTEXT_COUNT: u64 = 256;
 
 /// Copied text, and how it was divided among the selections.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +30,24 @@ pub struct Clip {
     /// The byte ranges of the pieces in `text`. Text from another program has none.
     pieces: Vec<(usize, usize)>,
     shape: Shape,
+    source: Option<Source>,
+}
+
+/// The place at which a copy started.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Source {
+    /// The indentation of its line.
+    margin: String,
+    before: String,
+}
+
+impl Source {
+    fn at(cx: &Context<'_>, q: u64) -> Self {
+        Self {
+            margin: cx.text.slice(cells::margin(&cx.text, q)),
+            before: cx.text.slice(Span::new(q.saturating_sub(CONTEXT_COUNT), q)),
+        }
+    }
 }
 
 /// The form of a part of a text, which also decides how a copy of it is pasted.
@@ -56,14 +81,49 @@ impl Clip {
             text,
             pieces,
             shape,
+            source: None,
         }
     }
 
     /// Copies the selections. Other programs see them with a line break between each two.
     #[must_use]
     pub fn of_selections(cx: &Context<'_>) -> Self {
+        // Within a line, a goal column is the mark of a block's row.
+        let line = |q| cx.text.line_of(q);
+        let is_row = |it: &Selection| it.goal.is_some() && line(it.anchor) == line(it.head);
+        let is_block = cx.selections.len() > 1
+            && cx.selections.iter().all(is_row)
+            && cx
+                .selections
+                .is_sorted_by(|a, b| line(a.head) < line(b.head));
+        if is_block {
+            return Self::of_block(cx);
+        }
         let pieces = cx.selections.spans().map(|span| cx.text.chunks_of(span));
-        Self::of_pieces(cx, Shape::Characters, pieces)
+        Self {
+            source: Some(Source::at(cx, cx.selections[0].span().q0)),
+            ..Self::of_pieces(cx, Shape::Characters, pieces)
+        }
+    }
+
+    /// Copies the rows of a block. A line that is too short to have a selection is an empty row.
+    fn of_block(cx: &Context<'_>) -> Self {
+        let line = |it: &Selection| cx.text.line_of(it.head);
+        let ending = cx.ending(cx.selections.primary().head).as_str();
+        let mut clip = Self {
+            shape: Shape::Block,
+            ..Self::default()
+        };
+        let mut above = line(&cx.selections[0]);
+        for selection in cx.selections.iter() {
+            clip.text
+                .extend(cx.rows(above..line(selection)).map(|_| ending));
+            above = line(selection);
+            let start = clip.text.len();
+            clip.text.extend(cx.text.chunks_of(selection.span()));
+            clip.pieces.push((start, clip.text.len()));
+        }
+        clip
     }
 
     /// Copies the line of each cursor, with an ending even if it has none.
@@ -74,7 +134,10 @@ impl Clip {
             let line = lines::content(&cx.text, &cx.row(cx.text.line_of(start.head)));
             (cx.text.chunks_of(line)).chain([cx.ending(line.q0).as_str()])
         });
-        Self::of_pieces(cx, Shape::Lines, pieces)
+        Self {
+            source: Some(Source::at(cx, starts[0].head)),
+            ..Self::of_pieces(cx, Shape::Lines, pieces)
+        }
     }
 
     /// Joins pieces that are each given in parts. Lines must include their endings.
@@ -119,11 +182,58 @@ impl Clip {
 
     /// Inserts one piece or line at each selection if their numbers agree, and otherwise the whole
     /// text at each. The cursors follow the new text, unless it `is_selected`. Whole lines go above
-    /// the cursors' lines.
+    /// the cursors' lines. Code that is not selected takes the indentation of its place.
     ///
     /// # Errors
     /// [`PlanError::PasteTooLarge`] if repeating the text would add more than 16 MiB.
     pub fn paste(&self, cx: &Context<'_>, is_selected: bool) -> Result<Plan, PlanError> {
+        let plan = self.insert(cx, is_selected)?;
+        let count = cx.selections.len();
+        let is_indented = !is_selected
+            && self.pieces.len() <= 1
+            && self.text.len().saturating_mul(count) <= INDENTED_LEN_MAX
+            && self.text.contains('\n')
+            && self.distribute(count).is_none()
+            && cx.indents_with(INDENT_SETTING);
+        let indented = is_indented.then(|| self.indent(cx, &plan)).flatten();
+        Ok(indented.unwrap_or(plan))
+    }
+
+    /// Returns the plan of a paste with its indentation corrected, if that is needed and safe.
+    fn indent(&self, cx: &Context<'_>, plan: &Plan) -> Option<Plan> {
+        let source = self.source.as_ref();
+        // Cutting and pasting back changes nothing.
+        let place = Source::at(cx, plan.splices.first()?.at.q0);
+        if source.is_some_and(|it| it.before == place.before) {
+            return None;
+        }
+        let mut builder = Builder::default();
+        let new = plan
+            .splices
+            .iter()
+            .map(|it| builder.replace(it.at, it.text.clone()).into());
+        let after = cx
+            .after(&plan.splices)
+            .with_selections(Selections::new(new, 0)?);
+        let shifter = Shifter::new(&after)?;
+        let shift = |at| shifter.shift(at, source.map(|it| it.margin.as_bytes()));
+        let splices: Vec<_> = after
+            .selections
+            .spans()
+            .filter_map(shift)
+            .flatten()
+            .collect();
+        if splices.is_empty() || edit::check(&splices, after.text.len()).is_err() {
+            return None;
+        }
+        let shifted = Plan::following(splices, &plan.selections);
+        let mut whole = Composition::default();
+        whole.push(plan.splices.clone());
+        whole.push(shifted.splices);
+        Some(Plan::new(whole.finish(), shifted.selections))
+    }
+
+    fn insert(&self, cx: &Context<'_>, is_selected: bool) -> Result<Plan, PlanError> {
         let count = cx.selections.len();
         let are_cursors = cx.selections.iter().all(|selection| selection.is_empty());
         // Outside files, the start of the line is a file name or a prompt.

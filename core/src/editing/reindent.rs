@@ -12,6 +12,8 @@ mod margins;
 
 pub(super) mod existing;
 
+pub(super) mod pasted;
+
 #[cfg(test)]
 mod tests;
 

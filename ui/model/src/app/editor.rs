@@ -16,9 +16,10 @@ pub(super) mod rewrites;
 pub(super) mod search;
 pub(super) mod splices;
 
-use apex_core::editing::clip::Clip;
+use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::motion::to_matching_bracket;
 use apex_core::editing::typing::{self, Extent};
+use apex_core::editing::vi::operator::{self, Put, Side};
 use apex_core::editing::{Context, Plan, PlanError, Selections, lines};
 use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::model::buffer::Buffer;
@@ -424,6 +425,20 @@ pub(super) fn copy(cx: &Context<'_>, edit: &Edit) -> Option<Clip> {
     }
 }
 
+/// Like [`Clip::paste`], but at a single cursor a block goes into the lines below.
+fn paste(cx: &Context<'_>, view: ViewId, clip: &Clip) -> Result<Plan, PlanError> {
+    let text = cx.text();
+    let at = cx.selections().primary();
+    let is_in_line =
+        cx.selections().len() == 1 && at.is_empty() && text.line_content(at.head).q0 < text.len();
+    if clip.shape() != Shape::Block || !is_in_line || !matches!(view, ViewId::Body(_)) {
+        return clip.paste(cx, false);
+    }
+    let splices = operator::put(cx, clip, Put::new(Side::Before, 1, false))?.splices;
+    let end = splices.last().map_or(at.head, |it| it.at.q1);
+    Ok(Plan::following(splices, &Span::at(end).into()))
+}
+
 /// Returns `None` for an edit that affects neither the text nor the selections.
 pub(super) fn plan(
     ws: &Workspace,
@@ -444,10 +459,14 @@ pub(super) fn plan(
         Edit::CopyOrLine { cuts: true } if !has_selection(cx) => Ok(lines::delete(cx)),
         Edit::Cut | Edit::CopyOrLine { cuts: true } => Ok(typing::erase(cx, Extent::Selection)),
         Edit::Paste { .. } if clip.text().is_empty() => return None,
-        Edit::Paste { selects } => clip.paste(cx, *selects),
-        // The terminal's own paste key can bring back the pieces that were copied here.
-        Edit::Insert(new) if cx.selections().len() > 1 && new == clip.text() => {
-            clip.paste(cx, false)
+        Edit::Paste { selects: true } => clip.paste(cx, true),
+        Edit::Paste { selects: false } => paste(cx, view, clip),
+        // The terminal's own paste key can bring back what was copied here, but only at the cursor.
+        Edit::Insert(new)
+            if new == clip.text()
+                && (cx.selections().len() > 1 || clip.shape() != Shape::Lines) =>
+        {
+            paste(cx, view, clip)
         }
         Edit::Insert(new) => Clip::from(new.clone()).paste(cx, false),
         Edit::Change(function) => function.call(cx),
