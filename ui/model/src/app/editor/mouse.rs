@@ -2,8 +2,9 @@
 
 use apex_core::editing::cursors::{self, Corner};
 use apex_core::editing::enclosed::double_click;
-use apex_core::editing::{Selection, Selections};
+use apex_core::editing::{Selection, Selections, lines};
 use apex_core::exec::Invocation;
+use apex_core::exec::search::{swept, word_at};
 use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::panel::Side;
@@ -15,7 +16,7 @@ use crate::app::input::intent::Intent;
 
 use crate::app::part::Part;
 use crate::app::tools::{definition_command, starting_tool};
-use crate::app::windows::scroll::{scroll_rows, scroll_to_part, sideways};
+use crate::app::windows::scroll::{is_below, scroll_rows, scroll_to_part, sideways};
 use crate::app::windows::{self, columns, panes};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Edit, Mouse, MouseKind};
@@ -37,6 +38,9 @@ pub(crate) struct Pointer {
     held: Option<(Button, Gesture)>,
     repeat: Option<(Millis, Repeat)>,
     last_click: Option<Click>,
+    last_look: Option<Look>,
+    /// The screen row of the press, until the pointer has left it.
+    first_row: Option<u16>,
     /// Whether the latest gesture began as a Ctrl-click that does not execute.
     is_ctrl_click: bool,
 }
@@ -46,6 +50,7 @@ enum Gesture {
     Select {
         view: ViewId,
         anchor: Span,
+        takes_lines: bool,
         chord: Chord,
     },
     Sweep {
@@ -96,6 +101,20 @@ struct Click {
     view: ViewId,
     at: u64,
     time: Millis,
+    /// 2 for a double click, and 3 for a triple one.
+    count: u8,
+    selected: Span,
+}
+
+/// A lookup in a body. acme moves the pointer to the match, so that another click finds the next.
+/// A terminal cannot, so a click in the same cell continues from the match instead.
+#[derive(Debug)]
+struct Look {
+    view: ViewId,
+    cell: (u16, u16),
+    text: String,
+    /// The selection that the search started from.
+    from: Span,
 }
 
 impl Pointer {
@@ -118,6 +137,16 @@ impl Pointer {
             at: Span::new(from.min(to), from.max(to)),
             mark,
         })
+    }
+
+    /// Forgets the last lookup after a command, which may have changed what its text names.
+    pub(crate) fn on_command(&mut self, invocation: &Invocation) {
+        if matches!(
+            invocation,
+            Invocation::Command { .. } | Invocation::Execute { .. }
+        ) {
+            self.last_look = None;
+        }
     }
 
     /// Continues scrolling while a button is held.
@@ -163,6 +192,9 @@ impl Pointer {
         let Mouse { x, y, kind, .. } = mouse;
         let held = self.held.as_ref().map(|(button, _)| *button);
         self.repeat = None;
+        if matches!(kind, MouseKind::Wheel(_) | MouseKind::Down(Button::First)) {
+            self.last_look = None;
+        }
         match kind {
             MouseKind::Wheel(rows) => wheel(ws, mouse, rows),
             MouseKind::Drag => self.drag(ws, x, y),
@@ -170,6 +202,7 @@ impl Pointer {
             MouseKind::Up(_) => {}
             // A second press of the held button means that its release was not reported.
             MouseKind::Down(button) if held.is_none_or(|held| held == button) => {
+                self.first_row = Some(y);
                 self.held = Some((button, self.press(ws, button, mouse)));
             }
             MouseKind::Down(button) => return Ok(self.chord(ws, button)),
@@ -186,7 +219,13 @@ impl Pointer {
                     .map_or(Gesture::Inert, |anchor| Gesture::Block { view, anchor })
             }
             (Target::Text(view), Button::First) if !mouse.is_marked => {
-                self.select(ws, view, position(ws, view, x, y))
+                let at = position(ws, view, x, y);
+                // In a terminal, Shift only keeps the click from the program.
+                if mouse.is_shifted && ws.terminal(view).is_none() {
+                    extend(ws, view, at)
+                } else {
+                    self.select(ws, view, at)
+                }
             }
             // With the acme preset, Ctrl-Alt-click executes like the second button.
             (Target::Text(view), _) => {
@@ -225,26 +264,31 @@ impl Pointer {
     }
 
     fn select(&mut self, ws: &mut Workspace, view: ViewId, at: u64) -> Gesture {
-        let is_repeated = |last: Click| {
-            (last.view, last.at) == (view, at) && ws.now < last.time.after(DOUBLE_CLICK_MS)
+        let is_repeated = |last: &Click| {
+            (last.view, last.at, last.selected) == (view, at, ws.dot(view))
+                && ws.now < last.time.after(DOUBLE_CLICK_MS)
         };
-        let is_double =
-            self.last_click.take().is_some_and(is_repeated) && ws.dot(view) == Span::at(at);
-        self.last_click = (!is_double).then_some(Click {
-            view,
-            at,
-            time: ws.now,
-        });
+        let last = self.last_click.take().filter(is_repeated);
+        let count = last.map_or(1, |it| it.count % 3 + 1);
         ws.set_focus(view);
         ws.selected = Some(view);
-        let anchor = match ws.text(view) {
-            Some((_, buffer, _)) if is_double => double_click(buffer.text(), at),
+        let anchor = match (count, ws.buffer(view)) {
+            (2, Some(buffer)) => double_click(buffer.text(), at),
+            (3, _) => whole_line(ws, view, at),
             _ => Span::at(at),
         };
         ws.set_dot(view, anchor);
+        self.last_click = Some(Click {
+            view,
+            at,
+            time: ws.now,
+            count,
+            selected: ws.dot(view),
+        });
         Gesture::Select {
             view,
             anchor,
+            takes_lines: count == 3,
             chord: Chord::None,
         }
     }
@@ -254,18 +298,31 @@ impl Pointer {
             return;
         };
         let again = (ws.now.after(REPEAT_INTERVAL_MS), Repeat::Drag(x, y));
+        self.first_row.take_if(|row| *row != y);
+        let has_left_row = self.first_row.is_none();
         match gesture {
             Gesture::Select {
                 view,
                 anchor,
+                takes_lines,
                 chord: Chord::None,
             } => {
-                self.repeat = scroll_at_edge(ws, *view, x, y).then_some(again);
+                self.repeat = scroll_at_edge(ws, *view, x, y, has_left_row).then_some(again);
                 let at = position(ws, *view, x, y);
-                ws.set_dot(*view, Span::new(anchor.q0.min(at), anchor.q1.max(at)));
+                let to = if *takes_lines {
+                    whole_line(ws, *view, at)
+                } else {
+                    Span::at(at)
+                };
+                let selection = if to.q0 < anchor.q0 {
+                    Selection::new(anchor.q1, to.q0)
+                } else {
+                    Selection::new(anchor.q0, anchor.q1.max(to.q1))
+                };
+                ws.set_selections(*view, selection.into());
             }
             Gesture::Block { view, anchor } => {
-                self.repeat = scroll_at_edge(ws, *view, x, y).then_some(again);
+                self.repeat = scroll_at_edge(ws, *view, x, y, has_left_row).then_some(again);
                 let ends = ws.editing(*view).zip(corner(ws, *view, x, y));
                 match ends.map(|(cx, head)| cursors::block(&cx, *anchor, head)) {
                     Some(Ok(block)) => ws.set_selections(*view, block),
@@ -296,8 +353,7 @@ impl Pointer {
                 let at = Span::new(from.min(to), from.max(to));
                 return Ok(Some(Intent::Run(match button {
                     Button::First | Button::Second => Invocation::Execute { view, at, argument },
-                    Button::Third if mouse.is_shifted => Invocation::LookBack { view, at },
-                    Button::Third => Invocation::Look { view, at },
+                    Button::Third => self.look(ws, view, at, mouse),
                 })));
             }
             Gesture::DragWindow { window, from } if from == (x, y) => {
@@ -318,6 +374,34 @@ impl Pointer {
             _ => {}
         }
         Ok(None)
+    }
+
+    fn look(&mut self, ws: &Workspace, view: ViewId, at: Span, mouse: Mouse) -> Invocation {
+        let cell = (mouse.x, mouse.y);
+        let dot = ws.dot(view);
+        let found = self.last_look.take().filter(|last| {
+            let has_matched = dot != last.from && ws.selection_text(view) == last.text;
+            (last.view, last.cell) == (view, cell) && at.is_empty() && has_matched
+        });
+        let at = if found.is_some() { dot } else { at };
+        if let (ViewId::Body(_), Some(buffer)) = (view, ws.buffer(view)) {
+            let from = match swept(at, dot) {
+                span if span.is_empty() => word_at(buffer.text(), span.q0),
+                span => span,
+            };
+            let text = buffer.text().slice(from);
+            self.last_look = (!from.is_empty()).then_some(Look {
+                view,
+                cell,
+                text,
+                from,
+            });
+        }
+        match found {
+            _ if mouse.is_shifted => Invocation::LookBack { view, at },
+            Some(Look { text, .. }) => Invocation::Search { view, text },
+            None => Invocation::Look { view, at },
+        }
     }
 
     /// Handles a press of one button while another is held.
@@ -379,6 +463,26 @@ fn follow(ws: &Workspace, view: ViewId) -> Result<Option<Intent>> {
         ));
     }
     Ok(Some(Intent::command(view, &name)))
+}
+
+/// Moves the head of the primary selection.
+fn extend(ws: &mut Workspace, view: ViewId, head: u64) -> Gesture {
+    let anchor = ws.selections(view).primary().anchor;
+    ws.set_focus(view);
+    ws.selected = Some(view);
+    ws.set_selections(view, Selection::new(anchor, head).into());
+    Gesture::Select {
+        view,
+        anchor: Span::at(anchor),
+        takes_lines: false,
+        chord: Chord::None,
+    }
+}
+
+fn whole_line(ws: &Workspace, view: ViewId, q: u64) -> Span {
+    let at = Span::at(q);
+    let cx = ws.editing(view).map(|cx| cx.with_selections(at.into()));
+    cx.map_or(at, |cx| lines::select(&cx).primary().span())
 }
 
 /// Adds a cursor, or removes the one that is there. The first click in a view only places it.
@@ -455,11 +559,15 @@ fn scrolled_at(ws: &Workspace, x: u16, y: u16) -> Option<ViewId> {
 }
 
 /// Scrolls towards the pointer if it is outside the view. Returns whether to do so again.
-fn scroll_at_edge(ws: &mut Workspace, view: ViewId, x: u16, y: u16) -> bool {
+fn scroll_at_edge(ws: &mut Workspace, view: ViewId, x: u16, y: u16, has_left_row: bool) -> bool {
     let Some(area) = ws.geometry.text_area(view) else {
         return false;
     };
-    let rows = i64::from(y >= area.bottom()) - i64::from(y < area.y);
+    // The pointer cannot go below the screen's last row.
+    let is_at_bottom = has_left_row
+        && y >= ws.geometry.size.height.saturating_sub(1)
+        && is_below(ws, view, area, ws.end_of(view));
+    let rows = i64::from(y >= area.bottom() || is_at_bottom) - i64::from(y < area.y);
     if rows != 0 {
         scroll_rows(ws, view, rows);
         return true;

@@ -56,6 +56,7 @@ impl Router {
     pub(crate) fn start(&mut self, ws: &mut Workspace, goal: Goal, invocation: Invocation) {
         self.editor.on_command(ws);
         self.panel.on_command();
+        self.pointer.on_command(&invocation);
         self.watch(ws, goal);
         self.call_engine(ws, |engine, env| engine.start(env, invocation));
     }

@@ -151,3 +151,62 @@ fn a_click_gives_the_keyboard_and_the_wheel_does_not() {
     assert_ne!(world.uis[0].app.ws.focus, Some(ViewId::Body(window)));
     world.check_hashes();
 }
+
+#[test]
+fn a_triple_click_selects_lines() {
+    let text = "|one two\nthree four\nfive";
+    check(text, &"b1 four\n".repeat(3), "one two\n«three four\n»five");
+    check(
+        text,
+        "b1 four\nb1 four\nb1 four .. two",
+        "«one two\nthree four\n»five",
+    );
+}
+
+#[test]
+fn a_click_with_shift_moves_the_head_of_the_selection() {
+    let mut world = World::new(80, 24);
+    let view = ViewId::Body(world.open("/t/f", "|one two three four"));
+    world.act(0, "b1 three .. two");
+    for (word, after) in [
+        ("one", "«one two »three four"),
+        ("four", "one two «three »four"),
+    ] {
+        let (x, y) = world.find(0, word);
+        for kind in [MouseKind::Down(Button::First), MouseKind::Up(Button::First)] {
+            let mouse = Mouse {
+                x,
+                y,
+                kind,
+                is_marked: false,
+                is_shifted: true,
+            };
+            world.input(0, Input::Mouse(mouse));
+        }
+        assert_eq!(world.shown(0, view), after);
+    }
+}
+
+#[test]
+fn dragging_to_the_last_row_scrolls_but_dragging_along_it_does_not() {
+    for (row, scrolls) in [(10, true), (23, false)] {
+        let mut world = World::new(80, 24);
+        world.open("/t/f", &format!("|{}final", "some text\n".repeat(30)));
+        world.act(0, &format!("press1 @8,{row}\ndrag @12,23"));
+        world.act(0, &"wait 100\n".repeat(20));
+        let screen = world.uis[0].app.grid().to_text();
+        assert_eq!(screen.trim_end().ends_with("final"), scrolls, "{screen}");
+    }
+}
+
+#[test]
+fn looking_again_in_the_same_cell_finds_the_next_match() {
+    let mut world = World::new(80, 24);
+    let part = format!("word\n{}", "else\n".repeat(39));
+    let view = ViewId::Body(world.open("/t/f", &format!("|{}", part.repeat(3))));
+    let (x, y) = world.find(0, "word");
+    for start in [200, 400, 0, 200] {
+        world.act(0, &format!("b3 @{x},{y}"));
+        assert_eq!(world.uis[0].app.ws.dot(view), Span::new(start, start + 4));
+    }
+}

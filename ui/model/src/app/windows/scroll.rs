@@ -161,6 +161,20 @@ pub(crate) fn set_layer(ws: &mut Workspace, id: LayerId, layer: Option<Layer>) {
     }
 }
 
+/// Returns whether a position is after the last row that a view shows in an area.
+pub(crate) fn is_below(ws: &Workspace, view: ViewId, area: Rect, q: u64) -> bool {
+    let flow = ws.geometry.options.flow(ws.state(), view, area);
+    let Some((flow, (_, buffer, shown))) = flow.zip(ws.text(view)) else {
+        return false;
+    };
+    let flow = flow.decorated(ws.decor(view));
+    let top = flow.top(buffer.text(), shown.origin);
+    top.start <= q
+        && flow
+            .screen_index(buffer.text(), top, q, area.height)
+            .is_none()
+}
+
 pub(crate) fn visible_cursor(ws: &Workspace, view: ViewId) -> Option<u64> {
     let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
     let text = buffer.text();
