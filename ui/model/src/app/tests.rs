@@ -45,6 +45,7 @@ mod reloads;
 mod rows;
 mod screens;
 mod script;
+mod scrolling;
 mod search;
 mod sharing;
 mod slow;

@@ -50,6 +50,7 @@ impl Find {
         let previous = split_tag(&text).and_then(|(_, user)| user.rsplit_once(PREFIX));
         let count = previous.map_or(0, |(_, query)| query.chars().count() as u64);
         let end = ws.end_of(tag);
+        ws.outlines.begin_search(body);
         ws.set_focus(tag);
         ws.set_dot(tag, Span::new(end - count, end));
         self.search = Some(Search {
@@ -76,6 +77,7 @@ impl Find {
         let found = find_next(buffer.text(), &query, Span::at(search.start.dot.q0));
         search.has_match = found.is_some();
         ws.set_dot(search.body, found.unwrap_or(search.start.dot));
+        ws.outlines.restore(ws.session.node(), search.body);
         if let Some(found) = found {
             return reveal(ws, search.body, found.q0, Reveal::Quarter);
         }
@@ -103,6 +105,7 @@ impl Find {
         if let Some(Search { body, start, .. }) = self.search.take() {
             ws.set_focus(body);
             ws.set_dot(body, start.dot);
+            ws.outlines.restore(ws.session.node(), body);
             ws.set_origin(body, start.origin);
             sideways::follow(ws, body, start.dot.q0);
         }

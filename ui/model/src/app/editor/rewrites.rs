@@ -18,7 +18,7 @@ use apex_core::text::{Span, Text};
 
 use super::history::{History, Step};
 use super::moved_lines::{self, MovedLines};
-use crate::app::windows::scroll::{Reveal, reveal, visible_cursor};
+use crate::app::windows::scroll::{Reveal, is_below, reveal, visible_cursor};
 use crate::app::workspace::Workspace;
 
 /// A view of a file before something that may change it.
@@ -132,8 +132,12 @@ impl Watched {
             ws.set_selections(view, history.restored(group, true).remove(&view)?);
         }
         let group = made?;
-        if is_reload && self.is_at_growing_end(ws, &edit) {
-            show_end(ws, view, &text);
+        if is_reload && self.is_growing(&edit) {
+            if self.has_cursor_at_end(ws) {
+                show_end(ws, view, &text);
+            } else if self.is_scrolled_to_end(ws) {
+                reveal(ws, view, text.len(), Reveal::Near);
+            }
         }
         is_single.then(|| Step {
             group,
@@ -172,15 +176,24 @@ impl Watched {
         }
     }
 
-    /// Returns whether the only cursor was at the end of the file, and the edit only appends.
-    fn is_at_growing_end(&self, ws: &Workspace, edit: &[Splice]) -> bool {
-        let dot = self.selections.primary().span();
+    /// Returns whether an edit only appends, and nothing was selected.
+    fn is_growing(&self, edit: &[Splice]) -> bool {
         let tail = last_line(&self.text).q1;
         self.selections.len() == 1
-            && dot.is_empty()
-            && dot.q0 >= end(ws, &self.text)
-            && (self.is_cursor_visible || is_hidden(ws, self.view))
+            && self.selections.primary().is_empty()
             && edit.iter().all(|it| it.at.is_empty() && it.at.q0 >= tail)
+    }
+
+    fn has_cursor_at_end(&self, ws: &Workspace) -> bool {
+        self.selections.primary().head >= end(ws, &self.text)
+            && (self.is_cursor_visible || is_hidden(ws, self.view))
+    }
+
+    /// Returns whether the view shows the old last line, but not the first.
+    fn is_scrolled_to_end(&self, ws: &Workspace) -> bool {
+        let shows_end = |area| !is_below(ws, self.view, area, last_line(&self.text).q1);
+        ws.text(self.view).is_some_and(|(.., it)| it.origin > 0)
+            && ws.geometry.text_area(self.view).is_some_and(shows_end)
     }
 }
 

@@ -64,6 +64,8 @@ struct Bar {
     view: ViewId,
     /// The selections and the origin that cancelling returns to.
     start: (Anchor<Selections>, Anchor<u64>),
+    /// The first visible column that it returns to.
+    left: u64,
     /// The selections that a replacement is limited to.
     scope: Option<Anchor<Vec<Span>>>,
     stage: Stage,
@@ -116,6 +118,7 @@ impl Search {
 
     pub(crate) fn open(&mut self, ws: &mut Workspace, is_replace: bool) -> Result {
         let view = focus_body(ws)?;
+        ws.outlines.begin_search(view);
         let Some((id, buffer, start)) = ws.text(view) else {
             return Ok(());
         };
@@ -139,6 +142,7 @@ impl Search {
                 Anchor::new(revision, selections, Gravity::Left),
                 Anchor::new(revision, start.origin, Gravity::Left),
             ),
+            left: ws.lefts.get(&view).copied().unwrap_or(0),
             scope: is_scope.then(|| Anchor::new(revision, selected, Gravity::Inward)),
             stage: if is_replace {
                 Stage::ReplaceWhat
@@ -350,7 +354,8 @@ impl Search {
         let (selections, origin) = &bar.start;
         ws.set_selections(bar.view, selections.get(ws.node()));
         ws.set_origin(bar.view, origin.get(ws.node()));
-        sideways::follow(ws, bar.view, ws.dot(bar.view).q0);
+        ws.outlines.restore(ws.session.node(), bar.view);
+        sideways::set(ws, bar.view, bar.left);
     }
 
     /// Leaves no match selected, so that one answer too many cannot overwrite it.

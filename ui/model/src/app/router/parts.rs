@@ -119,6 +119,7 @@ impl Router {
             placement::update(ws, self.commands.engine.is_busy_with(Kind::Layout));
         }
         let printed = std::mem::take(&mut self.commands.printed);
+        self.auto_scroll.resume(&printed);
         self.panel
             .update(ws, &printed, self.overlays.dialogs.awaits_tool());
         panes::update(ws);

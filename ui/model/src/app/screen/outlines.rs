@@ -31,6 +31,8 @@ struct Outline {
     /// The text at `revision`, to compare with if the edits since are unknown.
     text: Text,
     closed: Closed,
+    /// The folds that were closed when the latest search began.
+    before_search: Closed,
     /// The `change_count` of the last change to `closed`.
     changed_at: u64,
     /// The starts of the ranges that have started folded, sorted. They do so only once.
@@ -133,6 +135,23 @@ impl Outlines {
         has_opened
     }
 
+    /// Notes the closed folds for [`Self::restore`].
+    pub(crate) fn begin_search(&mut self, view: ViewId) {
+        if let Some(outline) = self.views.get_mut(&view) {
+            outline.before_search = Closed::default();
+            outline
+                .before_search
+                .close(outline.closed.folds().iter().copied());
+        }
+    }
+
+    /// Closes the folds that the search has opened.
+    pub(crate) fn restore(&mut self, node: &Node, view: ViewId) {
+        if let Some(outline) = self.views.get(&view) {
+            self.close(node, view, outline.before_search.folds().to_vec());
+        }
+    }
+
     pub(crate) fn set_top(&mut self, node: &Node, view: ViewId, top: Top) {
         if (top.skip > 0 || self.views.contains_key(&view))
             && let Some(outline) = self.entry(node, view)
@@ -147,6 +166,7 @@ impl Outlines {
             revision: node.revision(id),
             text: buffer.text().clone(),
             closed: Closed::default(),
+            before_search: Closed::default(),
             changed_at: 0,
             started: Vec::new(),
             searched_at: None,
@@ -192,6 +212,7 @@ impl Outline {
     fn apply(&mut self, change: &[Splice]) {
         let mapping = Mapping::new(change);
         self.closed.follow(change, &mapping);
+        self.before_search.follow(change, &mapping);
         for q in &mut self.started {
             *q = mapping.position(*q);
         }

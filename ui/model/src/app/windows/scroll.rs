@@ -4,7 +4,7 @@ pub(crate) mod sideways;
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{Version, ViewId};
+use apex_core::ids::{Version, ViewId, WindowId};
 use apex_core::model::decoration::{Kind, Layer, LayerId};
 use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
@@ -36,14 +36,71 @@ pub(crate) enum Reveal {
 /// the cursor in view when the focus moves or the focused window is resized.
 #[derive(Debug, Default)]
 pub(crate) struct AutoScroll {
-    /// The version, area and length of each scratch view when it was last visible.
-    seen: BTreeMap<ViewId, (Version, Rect, u64)>,
+    seen: BTreeMap<ViewId, Seen>,
     /// The focused body and its area at the last update.
     focus: Option<(ViewId, Rect)>,
+    /// Its selection then.
+    dot: Span,
     wrap: Wrap,
 }
 
+/// A scratch view when it was last visible.
+#[derive(Clone, Copy, Debug)]
+struct Seen {
+    version: Version,
+    area: Rect,
+    len: u64,
+    origin: u64,
+    /// Whether the user has scrolled up from the end.
+    is_scrolled_back: bool,
+}
+
 impl AutoScroll {
+    /// Follows the windows that a new command has printed to, wherever they were scrolled to.
+    pub(crate) fn resume(&mut self, printed: &[WindowId]) {
+        for window in printed {
+            if let Some(seen) = self.seen.get_mut(&ViewId::Body(*window)) {
+                seen.is_scrolled_back = false;
+            }
+        }
+    }
+
+    fn follow_output(&mut self, ws: &mut Workspace, view: ViewId) -> Option<()> {
+        let (_, buffer, shown) = ws.text(view)?;
+        if buffer.kind() != BufferKind::Scratch || ws.terminal(view).is_some() {
+            return None;
+        }
+        let area = ws.geometry.text_area(view).filter(|area| area.height > 0)?;
+        let version = buffer.version();
+        let len = buffer.text().len();
+        let before = self.seen.get(&view);
+        let has_changed =
+            before.is_none_or(|old| (old.version, old.area, old.len) != (version, area, len));
+        let is_scrolled_back = before.is_some_and(|old| {
+            let has_left = old.is_scrolled_back || !has_changed && shown.origin < old.origin;
+            has_left && old.len <= len && is_below(ws, view, old.area, old.len)
+        });
+        let was_at_end = before.is_some_and(|old| shown.dot == Span::at(old.len) && old.len < len);
+        if was_at_end && follows_output(ws, view) {
+            ws.set_dot(view, Span::at(len));
+        }
+        if has_changed && !is_scrolled_back && ws.dot(view) == Span::at(len) {
+            reveal(ws, view, len, Reveal::Near);
+        }
+        let origin = ws.text(view)?.2.origin;
+        self.seen.insert(
+            view,
+            Seen {
+                version,
+                area,
+                len,
+                origin,
+                is_scrolled_back,
+            },
+        );
+        Some(())
+    }
+
     fn follow_focus(&mut self, ws: &mut Workspace) {
         let Some(view) = ws.focused_body() else {
             return;
@@ -53,11 +110,19 @@ impl AutoScroll {
         };
         // Scrolling would stop a watcher from following the leader.
         let is_own = ws.leads_text(view) || ws.is_local(view);
+        let dot = ws.dot(view);
+        let has_stayed = std::mem::replace(&mut self.dot, dot) == dot;
+        // A panel that opens must not bring back a cursor that the user has scrolled away from.
+        let was_away = |old: Rect| {
+            let is_above = ws.text(view).is_some_and(|(.., it)| dot.q0 < it.origin);
+            has_stayed && (is_above || is_below(ws, view, old, dot.q0))
+        };
         // Another UI's edits can make the tag wrap, or the line numbers wider.
         let is_same = |(old_view, old): (ViewId, Rect)| {
             let is_nudged = (old.right(), old.bottom()) == (area.right(), area.bottom())
                 && old.x.abs_diff(area.x).max(old.y.abs_diff(area.y)) <= 1;
-            old_view == view && (old == area || is_nudged && ws.session.has_company())
+            old_view == view
+                && (old == area || is_nudged && ws.session.has_company() || was_away(old))
         };
         let has_moved = is_own && !self.focus.replace((view, area)).is_some_and(is_same);
         let wrap = ws.geometry.options.preferences_in(ws.state(), view).wrap;
@@ -77,23 +142,7 @@ impl Part for AutoScroll {
     fn settle(&mut self, ws: &mut Workspace) {
         let views: Vec<_> = ws.geometry.visible_bodies().collect();
         for view in views {
-            if let Some((_, buffer, shown)) = ws.text(view)
-                && buffer.kind() == BufferKind::Scratch
-                && ws.terminal(view).is_none()
-                && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
-            {
-                let version = buffer.version();
-                let end = buffer.text().len();
-                let before = self.seen.insert(view, (version, area, end));
-                let was_at_end =
-                    before.is_some_and(|(.., len)| shown.dot == Span::at(len) && len < end);
-                if was_at_end && follows_output(ws, view) {
-                    ws.set_dot(view, Span::at(end));
-                }
-                if before != Some((version, area, end)) && ws.dot(view) == Span::at(end) {
-                    reveal(ws, view, end, Reveal::Near);
-                }
-            }
+            self.follow_output(ws, view);
         }
         sideways::forget_unused(ws);
         self.follow_focus(ws);

@@ -66,6 +66,17 @@ fn folding_again_closes_the_parent_and_unfolding_opens_one_level() {
 }
 
 #[test]
+fn a_search_leaves_only_the_fold_of_its_accepted_match_open() {
+    for (keys, count) in [("n Esc", 1), ("p Enter", 1), ("n Enter", 0)] {
+        let mut rig = Rig::folded();
+        rig.keys("Ctrl-F o");
+        assert!(rig.hidden().is_empty());
+        rig.keys(keys);
+        assert_eq!(rig.hidden().len(), count, "{keys}");
+    }
+}
+
+#[test]
 fn motions_pass_a_fold_without_opening_it() {
     let mut rig = Rig::folded();
     for (keys, cursor) in [

@@ -151,7 +151,7 @@ fn cut_flow(ws: &Workspace, view: ViewId) -> Option<(Flow<'_>, u16)> {
     found.filter(|(flow, _)| flow.wrap == Wrap::Off)
 }
 
-fn set(ws: &mut Workspace, view: ViewId, left: u64) {
+pub(crate) fn set(ws: &mut Workspace, view: ViewId, left: u64) {
     if left == 0 {
         ws.lefts.remove(&view);
     } else {
