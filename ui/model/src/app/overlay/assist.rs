@@ -9,6 +9,7 @@ mod menu;
 pub(crate) mod popup;
 mod snippet;
 mod stops;
+mod transform;
 mod words;
 
 use apex_core::editing::BufferSettings;
@@ -279,7 +280,7 @@ impl Assist {
         let settings = BufferSettings::new(ws.state(), ws.buffer(view)?);
         let (plan, stops) = insert::plan(&settings, &ws.selections(view), insertion, extra)?;
         let group = editor.complete(ws, view, plan).ok()?;
-        self.stops = Stops::new(ws, view, stops).or(self.stops.take());
+        self.stops = self.stops.take().unwrap_or_default().enter(ws, view, stops);
         Some(group)
     }
 

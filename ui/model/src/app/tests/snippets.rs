@@ -171,3 +171,38 @@ fn a_bad_entry_costs_only_itself() {
         assert_eq!(world.shown(0, view), "a! b!|", "{entry}");
     }
 }
+
+#[test]
+fn snippets_nest_and_mirror() {
+    const INNER: &str = "i n n Ctrl-Space Enter";
+    for (body, keys, expected) in [
+        ("f(${1:a}, ${2:b})", "INNER 1 Tab Tab", "f(g(1), «b»)"),
+        (
+            "f(${1:a}, ${2:b})",
+            "INNER 1 Tab Tab Shift-Tab",
+            "f(«g(1)», b)",
+        ),
+        ("f(${1:a}, ${2:b})", "Tab INNER Shift-Tab", "f(«a», g(x))"),
+        ("${1:a} $1 ${2:b}", "INNER 1 Tab Tab", "g(1) g(1) «b»"),
+        ("${1:a} ${2:$1};", "x y Tab", "xy «xy»;"),
+        ("${1:a} ${2:get_$1};", "x y Tab", "xy «get_xy»;"),
+        ("${1:a ${2:b}} $1;", "Tab x Tab", "a x a x;|"),
+        ("${1:a ${2:b}} $2;", "x Tab y", "x y|;"),
+        ("${1:a}${2:b}$3;", "x y Tab z Tab w", "xyzw|;"),
+        (
+            "$1 ${1/(.*)/set${1:/capitalize}/} $2;",
+            "x y Tab Shift-Tab Tab",
+            "xy setXy |;",
+        ),
+    ] {
+        let file = serde_json::json!({
+            "a": { "prefix": "out", "body": body },
+            "b": { "prefix": "inn", "body": "g(${1:x})" },
+        });
+        let (mut world, view) = after("/t/f", "out|", "");
+        world.uis[0].app.router.overlays.assist.library =
+            library(&[("plaintext.json", &file.to_string())]);
+        world.keys(&format!("Tab {}", keys.replace("INNER", INNER)));
+        assert_eq!(world.shown(0, view), expected, "{body} {keys}");
+    }
+}

@@ -8,7 +8,7 @@ use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
 
-use super::snippet::Snippet;
+use super::snippet::{Field, Snippet};
 use crate::app::editor::complete::split_path;
 use crate::app::editor::splices::adapt;
 use crate::app::workspace::Workspace;
@@ -45,13 +45,13 @@ impl Insertion {
 }
 
 /// Returns the plan that makes an insertion at every selection together with `extra` edits, and the
-/// spans of each tab stop after it. Returns `None` if the edits conflict.
+/// fields of each tab stop after it. Returns `None` if the edits conflict.
 pub(super) fn plan(
     settings: &BufferSettings<'_>,
     selections: &Selections,
     insertion: &Insertion,
     extra: Vec<Splice>,
-) -> Option<(Plan, Vec<Vec<Span>>)> {
+) -> Option<(Plan, Vec<Vec<Field>>)> {
     let buffer = settings.buffer();
     let unit = indent::unit(settings).text();
     let mut parts: Vec<_> = extra
@@ -70,18 +70,17 @@ pub(super) fn plan(
     parts.sort_by_key(|(splice, _)| splice.at);
     let (splices, own_stops): (Vec<_>, Vec<_>) = parts.into_iter().unzip();
     edit::check(&splices, buffer.text().len()).ok()?;
-    let mut stops = Vec::<Vec<Span>>::new();
+    let mut stops = Vec::<Vec<Field>>::new();
     let mut added = 0;
     let mut removed = 0;
     for (splice, own) in splices.iter().zip(own_stops) {
         let start = splice.at.q0 + added - removed;
-        stops.resize(stops.len().max(own.len()), Vec::new());
-        for (all, spans) in stops.iter_mut().zip(own) {
-            all.extend(
-                spans
-                    .iter()
-                    .map(|at| Span::new(start + at.q0, start + at.q1)),
-            );
+        stops.resize_with(stops.len().max(own.len()), Vec::new);
+        for (all, fields) in stops.iter_mut().zip(own) {
+            all.extend(fields.into_iter().map(|it| Field {
+                at: Span::new(start + it.at.q0, start + it.at.q1),
+                ..it
+            }));
         }
         added += splice.count();
         removed += splice.at.len();
@@ -90,12 +89,12 @@ pub(super) fn plan(
     Some((Plan::new(splices, selections), stops))
 }
 
-/// Selects the spans of a tab stop. The primary stays in the same copy of the snippet.
-pub(super) fn select(spans: &[Span], before: &Selections) -> Option<Selections> {
-    let primary = before.primary_index() * spans.len() / before.len();
+/// Selects the fields of a tab stop. The primary stays in the same copy of the snippet.
+pub(super) fn select(fields: &[Field], before: &Selections) -> Option<Selections> {
+    let primary = before.primary_index() * fields.len() / before.len();
     // A completion inside an automatic pair leaves its closer to be typed over.
     let old = before.primary().with_goal(None);
-    Selections::new(spans.iter().map(|span| old.with_span(*span)), primary)
+    Selections::new(fields.iter().map(|it| old.with_span(it.at)), primary)
 }
 
 /// Applies extra edits that arrived after their item was accepted in undo step `group`.

@@ -4,21 +4,42 @@ use std::collections::BTreeMap;
 
 use apex_core::text::Span;
 
+use super::transform::{Piece, Transform};
+
 const DEPTH_MAX: usize = 16;
-/// A placeholder is copied to its mirrors only up to this many bytes of output.
+/// The most bytes of placeholders that are read again for their mirrors.
 const MIRRORED_LEN_MAX: usize = 1 << 20;
 
 #[derive(Debug, Default)]
 pub(super) struct Snippet {
     pub(super) text: String,
-    /// The spans of each tab stop in visiting order. The last is the final cursor.
-    pub(super) stops: Vec<Vec<Span>>,
+    /// The fields of each tab stop in visiting order. The last is the final cursor.
+    pub(super) stops: Vec<Vec<Field>>,
+}
+
+/// One occurrence of a tab stop.
+#[derive(Debug, Default)]
+pub(super) struct Field {
+    pub(super) number: u32,
+    pub(super) at: Span,
+    /// The numbers of the stops inside it.
+    pub(super) inner: Vec<u32>,
+    pub(super) transform: Option<Transform>,
+    /// The latest result of the transform, which must not be transformed again.
+    pub(super) transformed: Option<String>,
+}
+
+fn final_stop(q: u64) -> Vec<Field> {
+    vec![Field {
+        at: Span::at(q),
+        ..Field::default()
+    }]
 }
 
 impl Snippet {
     pub(super) fn literal(text: String) -> Self {
         Self {
-            stops: vec![vec![Span::at(text.chars().count() as u64)]],
+            stops: vec![final_stop(text.chars().count() as u64)],
             text,
         }
     }
@@ -30,7 +51,9 @@ impl Snippet {
             variable,
             text: String::new(),
             len: 0,
-            stops: BTreeMap::new(),
+            fields: Vec::new(),
+            open: Vec::new(),
+            mirrored_len: 0,
             defaults: BTreeMap::new(),
         };
         // A mirror may precede its placeholder, so the first pass only collects placeholders.
@@ -38,18 +61,20 @@ impl Snippet {
             parser.rest = source;
             parser.len = 0;
             parser.text.clear();
-            parser.stops.clear();
+            parser.fields.clear();
+            parser.mirrored_len = 0;
             if parser.sequence(0).is_none() {
                 return Self::literal(source.into());
             }
         }
-        let last = parser
-            .stops
-            .remove(&0)
-            .unwrap_or_else(|| vec![Span::at(parser.len)]);
+        let mut stops = BTreeMap::<u32, Vec<Field>>::new();
+        for field in parser.fields {
+            stops.entry(field.number).or_default().push(field);
+        }
+        let last = stops.remove(&0).unwrap_or_else(|| final_stop(parser.len));
         Self {
             text: parser.text,
-            stops: parser.stops.into_values().chain([last]).collect(),
+            stops: stops.into_values().chain([last]).collect(),
         }
     }
 }
@@ -60,11 +85,36 @@ struct Parser<'a> {
     text: String,
     /// The length of `text` in code points.
     len: u64,
-    stops: BTreeMap<u32, Vec<Span>>,
-    defaults: BTreeMap<u32, String>,
+    fields: Vec<Field>,
+    /// The numbers of the stops that are being read.
+    open: Vec<u32>,
+    mirrored_len: usize,
+    /// The source of each stop's first placeholder, from after its number.
+    defaults: BTreeMap<u32, &'a str>,
 }
 
-impl Parser<'_> {
+/// The amount of output before an element.
+#[derive(Clone, Copy)]
+struct Start {
+    q: u64,
+    offset: usize,
+    field_count: usize,
+}
+
+impl<'a> Parser<'a> {
+    fn rewind(&mut self, start: Start) {
+        self.len = start.q;
+        self.text.truncate(start.offset);
+        self.fields.truncate(start.field_count);
+    }
+
+    fn take_while(&mut self, is_part: impl Fn(char) -> bool) -> &'a str {
+        let len = self.rest.find(|c| !is_part(c)).unwrap_or(self.rest.len());
+        let (taken, rest) = self.rest.split_at(len);
+        self.rest = rest;
+        taken
+    }
+
     fn push(&mut self, text: &str) {
         self.text.push_str(text);
         self.len += text.chars().count() as u64;
@@ -109,48 +159,106 @@ impl Parser<'_> {
         let is_number = self.rest.starts_with(|c: char| c.is_ascii_digit());
         let is_part =
             |c: char| c.is_ascii_digit() || !is_number && (c.is_ascii_alphabetic() || c == '_');
-        let (name, rest) = self
-            .rest
-            .split_at(self.rest.find(|c| !is_part(c)).unwrap_or(self.rest.len()));
-        self.rest = rest;
+        let name = self.take_while(is_part);
         if name.is_empty() {
             self.push(if is_braced { "${" } else { "$" });
             return Some(());
         }
-        let start = self.len;
-        let offset = self.text.len();
+        let start = Start {
+            q: self.len,
+            offset: self.text.len(),
+            field_count: self.fields.len(),
+        };
+        let transform = (is_braced && self.rest.starts_with('/')).then(|| self.transform());
+        if is_number {
+            let number = name.parse().ok()?;
+            self.placeholder(number, is_braced, start, depth)?;
+            if !self.open.contains(&number) {
+                let inner = self.fields[start.field_count..]
+                    .iter()
+                    .map(|it| it.number)
+                    .collect();
+                self.fields.push(Field {
+                    number,
+                    at: Span::new(start.q, self.len),
+                    inner,
+                    transform,
+                    transformed: None,
+                });
+            }
+            return Some(());
+        }
         if is_braced {
             self.default_text(depth)?;
         }
-        if is_number {
-            let number = name.parse().ok()?;
-            if self.len > start {
-                self.defaults
-                    .entry(number)
-                    .or_insert_with(|| self.text[offset..].into());
-            } else if offset < MIRRORED_LEN_MAX {
-                self.push(&self.defaults.get(&number).cloned().unwrap_or_default());
-            }
-            self.stops
-                .entry(number)
-                .or_default()
-                .push(Span::new(start, self.len));
-            return Some(());
-        }
-        let value = (self.variable)(name).or_else(|| (self.len == start).then(|| name.into()));
+        let value = (self.variable)(name).or_else(|| (self.len == start.q).then(|| name.into()));
+        let value = value.map(|old| transform.and_then(|it| it.apply(&old)).unwrap_or(old));
         if let Some(value) = value.filter(|value| !value.is_empty()) {
-            self.text.truncate(offset);
-            self.len = start;
-            self.stops.retain(|_, spans| {
-                spans.retain(|span| span.q1 <= start);
-                !spans.is_empty()
-            });
+            self.rewind(start);
             self.push(&value);
         }
         Some(())
     }
 
-    /// Reads the rest of a braced element. A choice gives its first option; a transform is skipped.
+    /// Reads the rest of a tab stop. Every occurrence gets the text and the stops of the first.
+    fn placeholder(
+        &mut self,
+        number: u32,
+        is_braced: bool,
+        start: Start,
+        depth: usize,
+    ) -> Option<()> {
+        let is_recursive = self.open.contains(&number);
+        self.open.push(number);
+        let source = self.rest;
+        if is_braced {
+            self.default_text(depth)?;
+        }
+        let (own, rest) = source.split_at(source.len() - self.rest.len());
+        if own.len() > ":}".len() && !is_recursive {
+            self.defaults.entry(number).or_insert(own);
+        }
+        let first = self.defaults.get(&number).copied().unwrap_or(own);
+        if first != own && !is_recursive && self.mirrored_len < MIRRORED_LEN_MAX {
+            self.mirrored_len += first.len();
+            self.rewind(start);
+            self.rest = first;
+            self.default_text(depth)?;
+            self.rest = rest;
+        }
+        self.open.pop().map(drop)
+    }
+
+    /// Reads `/pattern/format/flags`.
+    fn transform(&mut self) -> Transform {
+        self.eat('/');
+        // The pattern keeps its escapes.
+        let source = self.rest;
+        self.until(&['/']);
+        let pattern = source[..source.len() - self.rest.len()].into();
+        self.eat('/');
+        let mut format = vec![Piece::Text(self.until(&['$', '/']))];
+        while self.eat('$') {
+            let is_braced = self.eat('{');
+            let number = self.take_while(|c| c.is_ascii_digit()).parse();
+            let mut how = String::new();
+            if is_braced {
+                self.eat(':');
+                how = self.until(&['}']);
+                self.eat('}');
+            }
+            format.push(number.map_or(Piece::Text("$".into()), |it| Piece::Group(it, how)));
+            format.push(Piece::Text(self.until(&['$', '/'])));
+        }
+        self.eat('/');
+        Transform {
+            pattern,
+            format,
+            flags: self.until(&['}']),
+        }
+    }
+
+    /// Reads the rest of a braced element. A choice gives its first option.
     fn default_text(&mut self, depth: usize) -> Option<()> {
         if depth < DEPTH_MAX && self.eat(':') {
             self.sequence(depth + 1)?;
@@ -159,12 +267,6 @@ impl Parser<'_> {
             self.push(&first);
             self.until(&['|']);
             self.eat('|');
-        } else if self.eat('/') {
-            self.until(&['/']);
-            self.eat('/');
-            // The format may contain `${1:/upcase}`.
-            while self.until(&['/']).ends_with(':') && self.eat('/') {}
-            self.until(&['}']);
         }
         self.eat('}').then_some(())
     }
@@ -178,9 +280,9 @@ mod tests {
         let snippet = Snippet::parse(source, &|name| (name == "FILE").then(|| "a.rs".into()));
         let stops = snippet
             .stops
-            .concat()
             .into_iter()
-            .map(|at| format!(" {}-{}", at.q0, at.q1));
+            .flatten()
+            .map(|Field { at, .. }| format!(" {}-{}", at.q0, at.q1));
         stops.fold(snippet.text, |text, stop| text + &stop)
     }
 
@@ -194,6 +296,9 @@ mod tests {
             (r"\$1 \n $", r"$1 \n $ 7-7"),
             ("${FILE:${1:x}} ${NO:y} $NO", "a.rs y NO 9-9"),
             ("${1/(.*)/${1:/upcase}/g}x", "x 0-0 1-1"),
+            ("${1:a} ${1:b}", "a a 0-1 2-3 3-3"),
+            ("${1:a$1}", "a 0-1 1-1"),
+            (r"${FILE/(.*)\.(c)?.*/${1:/capitalize}${2:?y:n}/}", "An 2-2"),
             ("${1:open", "${1:open 8-8"),
         ] {
             assert_eq!(expand(source), expected);
