@@ -121,7 +121,7 @@ impl Assist {
         };
         match (list_motion(input), bound) {
             // Ctrl-N must not jump to a search match just because the rows are late.
-            (Some(1), _) if !menu.is_visible() => menu.activate(ws),
+            (Some(1), _) if !menu.is_visible() => return menu.activate(ws),
             _ if !menu.is_visible() => return false,
             (Some(1), _) | (_, Some(Input::Action(Action::COMPLETE))) => menu.move_by(ws, 1),
             (_, Some(Input::Edit(Edit::Escape))) => self.menu = None,

@@ -30,6 +30,7 @@ fn the_last_edit_is_repeated_at_the_selections() {
         ("|a b", "x Ctrl-F b Enter Alt-'", "xa x|"),
         ("|", "a n y Tab Left Right Alt-'", "ANYANY|"),
         ("|a", "Alt-'", "|a"),
+        ("|b a b", "Ctrl-F b Enter z Ctrl-N Alt-'", "z a z|"),
     ] {
         let (mut world, view) = after("/t/f.rs", before, "");
         world.keys(keys);

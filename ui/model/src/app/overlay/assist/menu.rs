@@ -429,14 +429,12 @@ impl Menu {
         self.rows.get(self.row()?).copied()
     }
 
-    /// Selects the best row, now or when there is one.
-    pub(super) fn activate(&mut self, ws: &mut Workspace) {
+    /// Selects the best row, now or when there is one. Returns false if there will be none.
+    pub(super) fn activate(&mut self, ws: &mut Workspace) -> bool {
         self.focus = Focus::Best;
         self.rank(ws);
         self.advance(ws);
-        if self.rows.is_empty() && self.unanswered.is_empty() {
-            ws.info("no completions; for the next match, press Esc first");
-        }
+        self.is_visible() || !self.unanswered.is_empty()
     }
 
     /// Moves the selection of a visible menu by one row, or starts at the first.
