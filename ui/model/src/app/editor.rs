@@ -34,6 +34,7 @@ use super::input::intent::Intent;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::{Edit, Erase, Motion};
+use crate::layout::wrap::Wrap;
 
 #[derive(Debug, Default)]
 pub(super) struct Editor {
@@ -49,6 +50,8 @@ pub(super) struct Editor {
     typed_from: Option<u64>,
     /// Whether a macro will scroll to the cursor when it ends, so that its typing need not.
     pub(super) defers_scrolling: bool,
+    /// Whether Up and Down ignore wrapping, so that a macro does the same in any window.
+    pub(super) moves_by_lines: bool,
 }
 
 /// An undo step that the next edit joins, if it is of the same run and at the same position.
@@ -138,7 +141,17 @@ impl Editor {
         let cx = ws.editing(view).ok_or(Failure::Evident)?;
         let copied = copy(&cx, edit);
         let before = cx.selections().clone();
-        let planned = plan(ws, view, &cx, edit, clipboard.clip());
+        let planned = match edit {
+            Edit::Move(to) | Edit::Extend(to)
+                if self.moves_by_lines && ws.terminal(view).is_none() =>
+            {
+                let (mut flow, height) = ws.flow(view).ok_or(Failure::Evident)?;
+                flow.wrap = Wrap::Off;
+                let is_extending = matches!(edit, Edit::Extend(_));
+                Some(Ok(motion::go(&cx, (flow, height), *to, is_extending).into()))
+            }
+            _ => plan(ws, view, &cx, edit, clipboard.clip()),
+        };
         if let Some(clip) = copied {
             clipboard.copy(clip, &mut ws.effects);
         }

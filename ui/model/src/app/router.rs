@@ -519,6 +519,8 @@ impl Router {
         let Some(edit) = self.vim.adapt(ws, view, edit) else {
             return Ok(());
         };
+        self.editor.moves_by_lines =
+            self.macros.is_active() || self.vim.recorder.register().is_some();
         let assist = &mut self.overlays.assist;
         if assist.before_edit(ws, &mut self.editor, view, &edit) {
             self.jumps.follow(ws);

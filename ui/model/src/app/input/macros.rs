@@ -178,6 +178,11 @@ impl Macros {
         queue.play(steps)
     }
 
+    /// Returns whether a macro is being recorded or played.
+    pub(crate) const fn is_active(&self) -> bool {
+        self.recording.is_some() || self.is_playing()
+    }
+
     pub(crate) const fn is_playing(&self) -> bool {
         self.playback.is_some()
     }

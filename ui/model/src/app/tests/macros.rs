@@ -39,6 +39,14 @@ fn the_last_edit_is_repeated_at_the_selections() {
 }
 
 #[test]
+fn a_macro_moves_by_whole_lines() {
+    let long = "long ".repeat(40);
+    let (mut world, _) = recorded(&format!("|{long}\n{long}\nc\n"), "Home x Down");
+    world.keys(&format!("{PLAY} {PLAY}"));
+    assert_eq!(text(&world), format!("x{long}\nx{long}\nxc\n"));
+}
+
+#[test]
 fn playing_a_macro_is_one_undo() {
     for (before, keys, expected) in [
         ("|a\nb\nc", "x End Enter y Right Delete", "xa\ny\nx\ny\n"),

@@ -25,7 +25,7 @@ pub(crate) struct Recorder {
 
 impl Recorder {
     /// Returns the register that is being recorded.
-    pub(super) fn register(&self) -> Option<char> {
+    pub(crate) fn register(&self) -> Option<char> {
         self.recording.as_ref().map(|(name, _)| *name)
     }
 
