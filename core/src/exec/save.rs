@@ -13,6 +13,8 @@ pub(crate) struct Save {
     pub(super) name: String,
     /// The file to write instead of the buffer's own.
     pub(super) path: Option<String>,
+    /// Whether the buffer had no name, and takes that of the file.
+    pub(super) is_naming: bool,
     pub(super) is_forced: bool,
     pub(super) cause: SaveCause,
     /// Whether it has had to wait for a connection.
@@ -34,6 +36,7 @@ impl Save {
             buffer,
             name: found.map_or("", Buffer::name).into(),
             path: None,
+            is_naming: false,
             is_forced: false,
             cause,
             is_deferred: false,

@@ -19,7 +19,7 @@ use crate::exec::path::resolve;
 use crate::exec::save::Save;
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::buffer::Buffer;
-use crate::model::entry::{BufferKind, SaveCause};
+use crate::model::entry::{BufferKind, BufferOp, SaveCause};
 use crate::model::format::charset_of;
 use crate::protocol::v2::{ClientMessage, ErrorCode, PipeInput};
 use crate::replica::node::NodeError;
@@ -57,11 +57,12 @@ pub(super) fn put_window(
     }
     if name.is_empty() && buffer.name().is_empty() {
         return Err(Error::alert(
-            "no file name: press F4, type one before Del, then Put",
+            "no file name; use `Put NAME`, or `:w NAME` with vim keys",
         ));
     }
     let mut save = Save::new(cx.env.state(), id, SaveCause::Put);
     save.path = (!name.is_empty()).then(|| resolve(cx.env.state(), &cx.env.directory(body), name));
+    save.is_naming = buffer.kind() == BufferKind::File && buffer.name().is_empty();
     save.is_forced = is_forced;
     write_with_lease(cx, Some(body), save)
 }
@@ -175,6 +176,13 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         cause,
         ..
     } = save;
+    if save.is_naming
+        && cx.env.name(buffer).is_empty()
+        && let Some(path) = save.path.take()
+    {
+        rename(cx, buffer, &path)?;
+        save.name = path;
+    }
     let found = cx.env.state().buffer(buffer);
     let found = found.ok_or(NodeError::Missing("the buffer"))?;
     if save.is_outdated(found) {
@@ -221,15 +229,29 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
             }
             Err(error) => error,
         };
+        // A later save must not go to a file that was refused.
+        if save.is_naming && cx.env.name(buffer) == save.name && cx.env.leads(buffer) {
+            rename(cx, buffer, "")?;
+        }
         report_beside(cx, buffer);
         if error.code == ErrorCode::ChangedOnDisk {
             error.advise_overwrite();
-            if is_own {
+            if is_own && !save.is_naming {
                 cx.attempt(|cx| show_diff(cx, buffer));
             }
         }
         Err(sudo::offer(cx, &save, error.into()))
     })
+}
+
+/// Names a buffer in a way that Undo does not take back.
+fn rename(cx: &mut Context<'_>, buffer: BufferId, name: &str) -> Result {
+    let op = BufferOp::Name {
+        name: name.into(),
+        group: None,
+    };
+    cx.env.node_mut().append_buffer(buffer, op)?;
+    Ok(())
 }
 
 fn may_repeat(env: &Env<'_>, save: &Save) -> bool {

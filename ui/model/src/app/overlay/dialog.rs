@@ -13,10 +13,12 @@ mod waiting;
 
 use apex_config::settings::Setting;
 use apex_core::exec::{self, Invocation, Kind, UiCommand, kind_of};
-use apex_core::ids::{AttachmentId, Millis, RequestId};
+use apex_core::ids::{AttachmentId, Millis, RequestId, ViewId};
+use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::extension::overlay::{self, Choice, Event, Location, Update};
 use apex_core::protocol::v2::{Answer, Query};
 use apex_core::replica::viewer::READ_ONLY;
+use apex_core::replica::windows::tags;
 
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
@@ -182,6 +184,30 @@ impl Dialogs {
             self.next_session = Some(name.into());
             ws.leave("");
         }
+    }
+
+    /// Asks for a file name if a command would save a buffer without one. Returns whether it has.
+    pub(crate) fn ask_for_name(&mut self, ws: &mut Workspace, invocation: &Invocation) -> bool {
+        let Invocation::Command { view, text } = invocation else {
+            return false;
+        };
+        let buffer = view.window().and_then(|it| ws.buffer(ViewId::Body(it)));
+        // The name may be in the tag, or on its way there.
+        let is_needed = matches!(kind_of(text.trim()), Kind::Save | Kind::Overwrite)
+            && buffer.is_some_and(|it| it.kind() == BufferKind::File && it.name().is_empty())
+            && tags::renaming(ws.node()).is_none()
+            && ws.pending.tasks().next().is_none()
+            && ws.session.client.can_lead();
+        if is_needed {
+            let title = format!("Save as (in {})", ws.directory(*view));
+            self.show(
+                ws,
+                &title,
+                Shape::Line,
+                Owner::Arguments(text.trim().into()),
+            );
+        }
+        is_needed
     }
 
     /// Prepares for the dialog that a command may open. Returns the command if it can run now.

@@ -30,6 +30,12 @@ impl Router {
             }
         }
         self.must_settle = true;
+        // Later steps would be typed into the question.
+        let is_alone = !self.gate.queue.has_steps() && !self.macros.is_playing();
+        let has_asked = is_alone && self.overlays.dialogs.ask_for_name(ws, &invocation);
+        if has_asked {
+            return Ok(());
+        }
         self.is_binding_waiting = self.gate.queue.has_steps() && !self.macros.is_playing();
         self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
         let invocation = self.obstacles.admit(ws, invocation);

@@ -32,13 +32,33 @@ fn a_file_that_changed_on_disk_is_put_by_force_only() {
 }
 
 #[test]
-fn put_without_a_name_says_what_to_do() {
+fn saving_names_an_unnamed_buffer_unless_it_fails() {
+    for (keys, typing, save) in [
+        ("standard", "type x", "key Ctrl-S\ntype "),
+        ("vim", "type ix\nkey Esc", "type :w "),
+    ] {
+        let mut world = World::new(80, 24);
+        world.set("keys", keys);
+        world.disk.insert("/t/taken".into(), "other".into());
+        let window = world.open("", "|\n");
+        world.act(0, &format!("{typing}\n{save}/t/taken\\n"));
+        assert_eq!(world.disk["/t/taken"], "other");
+        assert_eq!(world.text_of("/t/taken"), None);
+        world.act(0, &format!("{save}/t/new\\n"));
+        assert_eq!(world.disk["/t/new"], "x\n");
+        assert!(!world.tag(window).contains("Put"));
+        world.act(0, "key F8\ntype Undo\\n\nkey Ctrl-S");
+        assert_eq!(world.disk["/t/new"], "\n");
+        world.check_hashes();
+    }
+}
+
+#[test]
+fn a_name_in_the_tag_needs_no_question() {
     let mut world = World::new(80, 24);
     world.act(0, "key Alt-N\ntype x\nkey Ctrl-S");
-    assert_eq!(
-        world.status(0),
-        "no file name: press F4, type one before Del, then Put"
-    );
+    assert!(world.screen_has("Save as"));
+    world.act(0, "key Esc");
     world.act(0, "key F4\ntype /t/new\nkey Ctrl-S");
     assert_eq!(world.disk["/t/new"], "x");
     world.check_hashes();
