@@ -32,6 +32,15 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
     area.contains(x, 0).then_some((x, 0))
 }
 
+/// Shows a text that ends at the cursor as selected, but not before the column `left`.
+pub(crate) fn select_before_cursor(grid: &mut Grid, text: &str, left: u16) {
+    let Some((end, y)) = grid.cursor else { return };
+    let width = u16::try_from(spelled(text).width()).unwrap_or(u16::MAX);
+    for x in end.saturating_sub(width).max(left)..end {
+        grid.add_style(x, y, "ui.popup.selected");
+    }
+}
+
 /// Paints items in columns below the top row, on at most half of the screen.
 pub(crate) fn list(grid: &mut Grid, items: &[String]) {
     let role = Role::plain(Surface::Status);

@@ -570,7 +570,8 @@ impl Overlay for Search {
 
     fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
         if let Some(entry) = self.entry() {
-            line::paint(&entry, grid);
+            let selected = self.bar.as_ref().map_or("", |bar| bar.line.selected());
+            line::paint(&entry, selected, grid);
         }
     }
 }

@@ -13,30 +13,65 @@ use crate::view::{Entry, overlays};
 /// The longest line, in bytes.
 const LINE_LEN_MAX: usize = 4096;
 
+/// How much of a line is selected.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Selected {
+    #[default]
+    Nothing,
+    All,
+}
+
+impl Selected {
+    pub(crate) fn of(self, entry: &Entry) -> &str {
+        match self {
+            Self::Nothing => "",
+            Self::All => &entry.text,
+        }
+    }
+}
+
 /// Filters out the inputs that neither edit a line nor close it: unbound keys, and Cut, because the
 /// window's selection must stay while a line has the keyboard.
 pub(crate) fn admit<'a>(ws: &Workspace, bound: Option<&'a Input>) -> Option<&'a Input> {
     bound.filter(|input| input.kind() != Kind::Cut || ws.session.is_acme())
 }
 
-/// Paints a line in place of the top row.
-pub(crate) fn paint(entry: &Entry, grid: &mut Grid) {
+/// Paints a line in place of the top row. The `selected` text ends at the cursor.
+pub(crate) fn paint(entry: &Entry, selected: &str, grid: &mut Grid) {
     grid.cursor = overlays::prompt(grid, entry);
     grid.cursor_shape = 0;
+    overlays::select_before_cursor(grid, selected, 1);
 }
 
 /// Applies an input, and returns whether it is one that edits a line or moves within it.
-pub(crate) fn edit(entry: &mut Entry, input: &Input, clipboard: &str) -> bool {
+pub(crate) fn edit(
+    entry: &mut Entry,
+    selected: &mut Selected,
+    input: &Input,
+    clipboard: &str,
+) -> bool {
     let Input::Edit(edit) = input else {
         return false;
     };
+    if std::mem::take(selected) == Selected::All {
+        match edit {
+            Edit::Type(_) | Edit::Insert(_) | Edit::Paste { .. } | Edit::Erase(_) => {
+                erase(entry, Erase::Line);
+            }
+            Edit::Move(Motion::Left) => entry.at = 0,
+            _ => {}
+        }
+    }
     match edit {
+        Edit::SelectAll => {
+            *selected = Selected::All;
+            entry.at = entry.text.len();
+        }
         Edit::Type(text) => insert(entry, text),
         Edit::Insert(text) => insert(entry, text.lines().next().unwrap_or_default()),
         Edit::Paste { .. } => insert(entry, clipboard.lines().next().unwrap_or_default()),
         Edit::Erase(what) => erase(entry, *what),
         Edit::Move(Motion::Up | Motion::Down) => return false,
-        Edit::SelectAll => entry.at = 0,
         Edit::Move(motion) => entry.at = target(entry, *motion),
         _ => return false,
     }

@@ -35,6 +35,7 @@ impl History {
 #[derive(Debug, Default)]
 pub(crate) struct Prompt {
     entry: Entry,
+    selected: line::Selected,
     /// The lines that Up and Down recall, nearest last.
     older: Vec<String>,
     newer: Vec<String>,
@@ -60,6 +61,10 @@ impl Prompt {
         prompt.entry.at = text.len();
         prompt.is_vim = true;
         prompt
+    }
+
+    pub(crate) fn selected(&self) -> &str {
+        self.selected.of(&self.entry)
     }
 
     fn recall(&mut self, is_older: bool) {
@@ -89,7 +94,7 @@ impl Prompt {
         if self.is_vim && (is_erased || *input == Input::Edit(Edit::Copy)) {
             return Response::Close(None);
         }
-        if line::edit(&mut self.entry, input, clipboard) {
+        if line::edit(&mut self.entry, &mut self.selected, input, clipboard) {
             return Response::Keep(None);
         }
         match input {
@@ -141,7 +146,7 @@ impl Overlay for Prompt {
             entry.text.insert(0, ':');
             entry.at += 1;
         }
-        line::paint(&entry, grid);
+        line::paint(&entry, self.selected(), grid);
     }
 
     fn suggest(

@@ -450,6 +450,29 @@ fn a_tool_cannot_hide_or_follow_its_mark() {
 }
 
 #[test]
+fn a_prompt_selects_its_suggestion() {
+    for (text, keys, line) in [
+        ("old", "x y", "xy"),
+        ("old", "Backspace x", "x"),
+        ("old", "Left x", "xold"),
+        ("old", "End x", "oldx"),
+        ("src/", "x", "src/x"),
+        ("src/", "Ctrl-A x", "x"),
+    ] {
+        let mut rig = Rig::new("|");
+        rig.set("command.Files", "ui1: lists files");
+        rig.act("key Ctrl-P");
+        rig.send(Update::Prompt {
+            id: 1,
+            title: "Name".into(),
+            text: text.into(),
+        });
+        rig.world.keys(keys);
+        assert!(rig.world.screen_has(&format!("> {line} ")), "{keys}");
+    }
+}
+
+#[test]
 fn the_kinds_in_a_menu_form_one_column() {
     let mut rig = Rig::new("|");
     rig.act("type f");

@@ -12,9 +12,9 @@ use crate::app::overlay::line;
 use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Edit, Input, Motion, MouseKind};
-use crate::view::Entry;
 use crate::view::floating::dialog::{self, Areas, Contents, Shape};
 use crate::view::grid::Grid;
+use crate::view::{Entry, overlays};
 
 /// After this long without typing, the user has seen the list and means the row that it shows.
 const REACTION_MS: u64 = 400;
@@ -47,6 +47,7 @@ pub(super) struct Picker {
     is_complete: bool,
     shape: Shape,
     entry: Entry,
+    selected: line::Selected,
     typed_at: Millis,
     step: Option<Step>,
     /// Whether the step was taken on a list that the user had time to see.
@@ -60,6 +61,11 @@ impl Picker {
             list.filter(&options.query, &options.directory);
         }
         Self {
+            // A directory is the start of an answer, not a suggestion.
+            selected: match shape {
+                Shape::Line if !options.query.ends_with('/') => line::Selected::All,
+                _ => line::Selected::Nothing,
+            },
             entry: Entry {
                 text: options.query.clone(),
                 at: options.query.len(),
@@ -139,7 +145,7 @@ impl Picker {
     }
 
     fn edit(&mut self, input: &Input, clipboard: &str, now: Millis) {
-        line::edit(&mut self.entry, input, clipboard);
+        line::edit(&mut self.entry, &mut self.selected, input, clipboard);
         if self.entry.text == self.options.query {
             return;
         }
@@ -252,6 +258,7 @@ impl Picker {
             rows: &self.list.rows(areas.rows.height),
         };
         dialog::paint(grid, areas, &contents);
+        overlays::select_before_cursor(grid, self.selected.of(&self.entry), areas.rows.x);
         let excerpt = self.preview.excerpt.as_ref();
         let path = ws.relative(excerpt.map_or("", |excerpt| &excerpt.location.path));
         let styles = &self.preview.colours.lines;
