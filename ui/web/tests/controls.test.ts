@@ -43,6 +43,23 @@ scenario("the menu acts on the selections, or where it was opened", async (user)
   await tab.waitFor("the focus has moved");
 });
 
+scenario("the menu does not overtake input that waits", async (user) => {
+  user.write("notes", "kept\n");
+  const tab = await user.open("notes");
+  await tab.page.evaluate(() => {
+    const allowed = new Promise((resolve) => addEventListener("allow", resolve));
+    navigator.clipboard.readText = () => allowed.then(() => "a");
+  });
+  await rightClick(tab, "kept");
+  await choose(tab, "Paste");
+  await tab.type("b");
+  // A menu that had to wait can appear after later keys.
+  await tab.page.getByLabel("Cut").dispatchEvent("click");
+  await tab.page.evaluate(() => dispatchEvent(new Event("allow")));
+  await tab.press("Control+s");
+  await user.waitForFile("notes", "abkept\n");
+});
+
 scenario("a double click closes one file, and discards nothing", async (user) => {
   for (const name of ["a1", "a2", "a3"]) user.write(name, `text of ${name}\n`);
   const tab = await user.open("a1", "a2", "a3");

@@ -8,7 +8,7 @@ use crate::app::browser::buttons::{self, Closes};
 use crate::app::browser::menu::Subject;
 use crate::app::browser::transfer;
 use crate::app::editor::mouse::Pointer;
-use crate::app::failure::Result;
+use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::screen::file_row;
 use crate::app::tools::rows;
@@ -21,14 +21,23 @@ impl Router {
     pub(crate) fn on_browser_event(&mut self, ws: &mut Workspace, event: BrowserEvent) {
         let result = match event {
             BrowserEvent::Dropped(x, y, serial) => transfer::drop_at(ws, x, y, serial),
-            BrowserEvent::Chose(id) => {
-                self.lead.note_input();
-                ws.unseen = None;
-                let inputs = self.context_menu.choice(ws, id);
-                inputs.map(|inputs| self.gate.queue.cause(inputs))
-            }
+            BrowserEvent::Chose(id) => self.choose_from_menu(ws, id),
         };
         self.conclude_late(ws, result, false);
+    }
+
+    /// A choice never waits: it would overtake held keys, and the focus could move meanwhile.
+    fn choose_from_menu(&mut self, ws: &mut Workspace, id: usize) -> Result {
+        let is_behind =
+            !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing();
+        if is_behind || self.wait(ws).is_some() {
+            return fail("nothing was done: an earlier command has not finished; try again");
+        }
+        let inputs = self.context_menu.choice(ws, id)?;
+        self.lead.note_input();
+        ws.unseen = None;
+        self.gate.queue.cause(inputs);
+        Ok(())
     }
 
     pub(crate) fn open_context_menu(&mut self, ws: &mut Workspace) -> Result {
