@@ -12,7 +12,11 @@ pub(crate) fn set_up() -> Result<(), ProcessError> {
     if env::var_os("APEX_CHROMIUM").is_none() {
         toolchain::require("chromium")?;
     }
-    toolchain::require("openssl tmux /usr/sbin/nginx")
+    // Installing a system's own package would also start a public web server.
+    if !Path::new("/usr/sbin/nginx").exists() {
+        toolchain::of("conda").words("nginx nginx").run_quietly()?;
+    }
+    toolchain::require("openssl tmux")
 }
 
 /// Runs the tests whose names match a pattern, with the programs and the page in these directories.

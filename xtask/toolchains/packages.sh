@@ -18,7 +18,6 @@ packages() {
   pacman:cc) echo gcc ;;
   apt-get:go) echo golang-go ;;
   dnf:go) echo golang ;;
-  *:*/nginx) echo nginx ;;
   *:node) echo nodejs ;;
   apt-get:python3) echo python3 python3-venv ;;
   pacman:python3) echo python ;;

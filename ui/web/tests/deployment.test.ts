@@ -1,10 +1,14 @@
 // The page behind a reverse proxy, and in a browser that lacks a feature.
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 import { command } from "./gestures.ts";
 import { Network, scenario } from "./harness.ts";
-import { ROOT } from "./harness/user.ts";
+import { ROOT, TARGET } from "./harness/user.ts";
+
+const OWN_NGINX = join(TARGET, "toolchains/conda/nginx/sbin/nginx");
+const NGINX = existsSync(OWN_NGINX) ? OWN_NGINX : "/usr/sbin/nginx";
 
 async function freePort(): Promise<string> {
   const network = new Network();
@@ -31,16 +35,17 @@ for (const version of ["1.1", "1.0"]) {
       .replaceAll("/etc/ssl/apex", user.home);
     const modules = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
     const paths = modules.map((name) => `${name}_temp_path temporary;`).join(" ");
-    const config = `pid nginx.pid; events {} http { access_log off; ${paths} ${server} }`;
+    const main = `user ${userInfo().username}; pid nginx.pid; events {}`;
+    const config = `${main} http { access_log off; ${paths} ${server} }`;
     const options = ["-p", user.home, "-e", "nginx.log", "-c", user.write("../nginx.conf", config)];
-    await user.run("/usr/sbin/nginx", ...options);
+    await user.run(NGINX, ...options);
     try {
       const tab = await user.visit(link, await user.newProfile({ ignoreHTTPSErrors: true }));
       await tab.waitFor("proxied");
       await tab.press("x", "Control+s");
       await user.waitForFile("notes", "xproxied\n");
     } finally {
-      await user.run("/usr/sbin/nginx", ...options, "-s", "stop");
+      await user.run(NGINX, ...options, "-s", "stop");
     }
   });
 }

@@ -11,7 +11,7 @@ import { Terminal } from "./terminal.ts";
 import { PATIENCE_MS, until } from "./wait.ts";
 
 export const ROOT = process.env["APEX_ROOT"] ?? "";
-const TARGET = resolve(ROOT, process.env["CARGO_TARGET_DIR"] ?? "target");
+export const TARGET = resolve(ROOT, process.env["CARGO_TARGET_DIR"] ?? "target");
 const APEX = join(process.env["APEX_BIN"] ?? join(TARGET, "release"), "apex");
 
 /** A user with private directories, a daemon and a browser profile. */
