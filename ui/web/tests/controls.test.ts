@@ -132,3 +132,19 @@ scenario("a lost connection ends an upload, and keeps the old file", async (user
   await until("the clean-up", () => readdirSync(user.files).length === 1);
   assert.equal(user.read("notes"), "mine\n");
 });
+
+scenario("an upload over unsaved changes loses neither version", async (user) => {
+  user.write("notes", "mine\n");
+  await user.addTool("watch");
+  const tab = await user.open("notes");
+  await tab.waitFor("mine");
+  await tab.type("unsaved ");
+  await drop(tab, "unsaved mine", user.write("../desk/notes", "theirs\n"));
+  await answer(tab, "Replace");
+  await user.waitForFile("notes", "theirs\n");
+  await tab.waitFor("Merge");
+  await tab.press("Control+s");
+  await tab.waitFor("-theirs");
+  assert.match(await tab.text(), /unsaved mine/);
+  assert.equal(user.read("notes"), "theirs\n");
+});
