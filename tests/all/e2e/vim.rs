@@ -33,6 +33,8 @@ fn commands_that_are_typed_ahead_run_in_many_files_and_leave_their_registers() {
     assert_eq!(pty.end().0, 0);
     assert_eq!(texts(), ["new\n1\nx\nnew\n", "y\nnew\n1\n", "old;\n"]);
     let mut pty = Pty::apex(&home, &["--keys", "vim", text(&files[2])]);
+    pty.keys(":grep absent %\r");
+    pty.wait_for("grep found no match");
     pty.keys("\"ap:wqa\r");
     assert_eq!(pty.end().0, 0);
     assert_eq!(texts()[2], "old;\nx\n");

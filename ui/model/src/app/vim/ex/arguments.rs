@@ -26,7 +26,7 @@ pub(super) fn set(scene: &mut Scene<'_>, call: &Call<'_>, is_adding: bool) -> Re
     if names.contains(['*', '?', '[', '`', '$', '\\']) {
         let take = Command::from(Act::TakeArguments { is_adding });
         return play([
-            files::capture(scene, &format!("ls -dp -- {names}"))?,
+            files::capture(scene, &format!("ls -dp -- {names} 2>/dev/null || true"))?,
             take.into(),
         ]);
     }

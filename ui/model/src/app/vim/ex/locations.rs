@@ -70,8 +70,10 @@ pub(super) fn vimgrep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
 }
 
 fn search(scene: &Scene<'_>, line: &str) -> Result<Next> {
+    // This orders the files, and hides the exit status of a search without matches.
+    let line = format!("{line} | sort -s -t: -k1,1");
     play([
-        files::capture(scene, line)?,
+        files::capture(scene, &line)?,
         Command::from(Act::ListMatches).into(),
     ])
 }
