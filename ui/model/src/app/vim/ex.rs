@@ -55,6 +55,7 @@ const TABLE: &[(&str, Work)] = &[
     ("v[global]", Edit(|scene, call| for_lines(scene, call, true))),
     ("norm[al]", Other(global::normal)),
     ("d[elete]", Edit(lines::delete)),
+    ("p[rint]", Other(|scene, call| lines::stay(scene, call.ends().1))),
     ("y[ank]", Other(lines::yank)),
     ("pu[t]", Edit(lines::put)),
     ("m[ove]", Edit(lines::relocate)),

@@ -51,6 +51,8 @@ fn patterns_and_replacements_have_vims_syntax() {
         ("a,\nb,\n)", r"%s/,\ze\n)//", "a,\nb\n)"),
         ("a", "silent! s/z/y/|s/a/b/", "b"),
         ("a 2\nb 1", "sort /. /", "b 1\na 2"),
+        ("a\nb\nc", ".2d", "a\nb"),
+        ("a\nb\nc", "2p|d", "a\nc"),
         ("ab", "ce 6", "  ab"),
         ("b\n10\n9\nb", "sort! nu", "10\n9\nb"),
     ] {
@@ -81,6 +83,7 @@ fn patterns_and_replacements_have_vims_syntax() {
 fn a_mistake_is_named_and_changes_nothing() {
     for (command, complaint) in [
         ("bufdo s/a/b/gc", "one file at a time"),
+        ("/a//c/d", "cannot be chained"),
         ("argdo d", "is empty"),
         ("cdo d", "no errors"),
         (r"s/a\@=b/x/", r"\@=: look-around is not supported"),
@@ -330,6 +333,7 @@ fn a_search_can_narrow_its_match_and_move_off_it() {
         ("|x\ny\na\n", "d/a/-1<CR>", "|a\n"),
         ("|ab ab\n", "/ab/e<CR>*", "ab |ab\n"),
         ("|ab a/z\n", "d/a/z<CR>", "|ab a/z\n"),
+        ("|a\nb\n", ":2ka<CR>'a", "a\n|b\n"),
         ("a |b\n", ":set nows<CR>/a<CR>", "a |b\n"),
         ("|a b a b\n", "/b<CR>:keepp s/a/x/<CR>n", "x |b a b\n"),
         ("|é=b\r\n", r":s/\(.\)=\zs\(.\)\ze$/\2\1/<CR>", "|é=bé\r\n"),

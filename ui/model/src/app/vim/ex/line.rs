@@ -60,6 +60,8 @@ impl<'a> Line<'a> {
         let command = command.trim_start();
         let len = match command.chars().next() {
             Some(sign @ ('!' | '&' | '<' | '>' | '=')) => sign.len_utf8(),
+            // The name of a mark can follow without a space.
+            Some('k') if command.trim_end().len() == 2 => 1,
             _ => command
                 .find(|c: char| !c.is_ascii_alphabetic())
                 .unwrap_or(command.len()),
@@ -100,6 +102,9 @@ pub(super) fn range(mut text: &str) -> Result<(Vec<Address>, &str)> {
     let mut all = Vec::new();
     loop {
         let (found, rest) = address(text.trim_start())?;
+        if rest.starts_with(['/', '?']) {
+            return Err("addresses cannot be chained; put a ; between them".into());
+        }
         let Some(after) = rest.trim_start().strip_prefix([',', ';']) else {
             let implied = (!all.is_empty()).then(|| plain(Base::Current));
             all.extend(found.or(implied));
@@ -115,7 +120,7 @@ pub(super) fn range(mut text: &str) -> Result<(Vec<Address>, &str)> {
 
 fn address(text: &str) -> Result<(Option<Address>, &str)> {
     let mut chars = text.chars();
-    let (base, mut rest) = match chars.next() {
+    let (base, rest) = match chars.next() {
         Some('.') => (Base::Current, chars.as_str()),
         Some('$') => (Base::Last, chars.as_str()),
         Some('+' | '-') => (Base::Current, text),
@@ -133,7 +138,8 @@ fn address(text: &str) -> Result<(Option<Address>, &str)> {
             (None, _) => return Ok((None, text)),
         },
     };
-    let mut offset = 0_i64;
+    let (count, mut rest) = number(rest);
+    let mut offset = Way::Forward.signed(count.unwrap_or(0));
     while let Some(after) = rest.strip_prefix(['+', '-']) {
         let way = Way::forward_if(rest.starts_with('+'));
         let (count, after) = number(after);
