@@ -127,6 +127,14 @@ fn snippet(text: &str) -> Completion {
 }
 
 #[test]
+fn vims_completion_does_not_wait_for_a_tool() {
+    let mut rig = Rig::new("|green\n");
+    rig.set("keys", "vim");
+    rig.world.vim(0, "ogr<C-n><Esc>");
+    assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "green\ngreen\n");
+}
+
+#[test]
 fn keys_wait_for_the_tool_its_picker_and_its_last_item() {
     let mut rig = Rig::new("|");
     rig.world.disk.insert("/t/b".into(), String::new());

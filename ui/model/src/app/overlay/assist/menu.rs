@@ -380,7 +380,8 @@ impl Menu {
                 .rows
                 .iter()
                 .all(|index| self.candidates[*index].origin.is_none());
-        let delay = if self.is_active() && self.unanswered.is_empty() {
+        // The key after vim's Ctrl-N accepts a row, so there must be one before tools answer.
+        let delay = if self.is_active() && (self.unanswered.is_empty() || ws.has_vim_keys()) {
             0
         } else {
             WORDS_DELAY_MS
