@@ -41,6 +41,16 @@ fn commands_that_are_typed_ahead_run_in_many_files_and_leave_their_registers() {
 }
 
 #[test]
+fn a_pattern_reaches_grep_as_it_was_typed() {
+    let home = Home::new();
+    let file = home.file("f.c", b"a\n#!'%\"$(b)\nc\n");
+    let mut pty = Pty::apex(&home, &["--keys", "vim", text(&file)]);
+    pty.keys(":vimgrep /#!'%\"$(b)/ %\rdd:wqa\r");
+    assert_eq!(pty.end().0, 0);
+    assert_eq!(fs::read_to_string(file).unwrap(), "a\nc\n");
+}
+
+#[test]
 fn a_terminal_gets_esc_and_its_copy_mode_has_vim_motions() {
     let home = Home::new();
     Terminal::new(

@@ -25,6 +25,7 @@ impl World {
                 (lines.concat(), 0)
             }
             "printf new" => ("new".into(), 0),
+            grep if grep.contains("grep -rn") => ("f:1:a\nf:2:a\nf:4:a\ng:2:a\n".into(), 0),
             "upper" => (input.to_uppercase(), 0),
             "names" => ("b.txt:2\nc.txt\n".into(), 0),
             "killed" => ("half".into(), 128 + 15),

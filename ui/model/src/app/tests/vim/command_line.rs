@@ -359,6 +359,34 @@ fn options_are_switched_and_shown() {
 }
 
 #[test]
+fn locations_follow_added_and_deleted_lines_on_a_slow_link() {
+    for (command, after) in [
+        ("cdo d", ["b\n", "b\n"]),
+        ("cdo s/a/x\\ry/", ["x\ny\nx\ny\nb\nx\ny\n", "b\nx\ny\n"]),
+        ("cfdo $d|up", ["a\na\nb\n", "b\n"]),
+        ("e g|bufdo g/a/d", ["b\n", "b\n"]),
+    ] {
+        let (mut world, _) = with_file("/t/f", "|a\na\nb\na\n");
+        world.disk.insert("/t/g".into(), "b\na\n".into());
+        world.uis[0].is_frozen = true;
+        for key in notation::parse(&format!(":grep a f g<CR>:{command}<CR>:wa<CR>")) {
+            world.update(0, Event::Input(key.into()));
+        }
+        for _ in 0..60 {
+            for message in world.sent(0) {
+                world.tell_daemon(0, message);
+            }
+            world.pass(600);
+            for message in std::mem::take(&mut world.uis[0].from_daemon) {
+                world.update(0, Event::Message(message));
+            }
+        }
+        let saved = ["/t/f", "/t/g"].map(|it| world.disk[it].as_str());
+        assert_eq!(saved, after, "{command}: {}", world.status(0));
+    }
+}
+
+#[test]
 fn a_command_runs_in_each_argument_or_open_file() {
     let (mut world, _) = with_file("/t/f", "|a\n");
     world.disk.insert("/t/g".into(), "b\n".into());
