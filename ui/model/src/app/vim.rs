@@ -380,6 +380,7 @@ impl Vim {
         let registers = &mut self.memory.registers;
         registers.is_transient &= self.recorder.register().is_some();
         registers.is_transient |= scene::is_transient(ws, ws.command_view());
+        registers.source = ws.state().buffer_of(ws.command_view());
         if let State::Visual(visual) = &mut self.state {
             let has_text = visual.update(ws);
             if ws.focus != Some(visual.view) {

@@ -177,10 +177,11 @@ impl Router {
     }
 
     pub(crate) fn is_owing(&self, ws: &Workspace) -> bool {
-        ws.session.is_attached()
-            && !ws.session.is_offline()
-            && (ws.session.client.is_inheriting()
-                || exit::has_unconfirmed(ws, &self.commands.engine, &self.gate))
+        self.vim.archive.delays_exit
+            || ws.session.is_attached()
+                && !ws.session.is_offline()
+                && (ws.session.client.is_inheriting()
+                    || exit::has_unconfirmed(ws, &self.commands.engine, &self.gate))
     }
 
     pub(crate) fn owed(&self, ws: &Workspace, excerpt: &Excerpt) -> Option<String> {

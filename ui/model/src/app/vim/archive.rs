@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::editing::clip::{Clip, Shape};
-use apex_core::ids::{Millis, ViewId};
+use apex_core::ids::{Millis, Shard, ViewId};
 use apex_core::limits::NAME_LEN_MAX;
 use apex_core::model::records::VIM_MEMORY;
 use serde::{Deserialize, Serialize};
@@ -67,6 +67,8 @@ pub(crate) struct Archive {
     /// The histories from before a private buffer first had the focus. Any later line may quote it.
     public_histories: Option<[Item; 2]>,
     due: Option<Millis>,
+    /// Whether the UI is exiting, and needs the lead to write its items first.
+    pub(crate) delays_exit: bool,
 }
 
 impl Archive {
@@ -77,10 +79,12 @@ impl Archive {
         commands: &mut History,
         search: &mut Search,
     ) {
-        let is_due = self.due.take_if(|due| *due <= ws.now).is_some() || ws.exit.is_some();
+        let is_exiting = std::mem::take(&mut self.delays_exit) || ws.exit.is_some();
+        let is_due = self.due.take_if(|due| *due <= ws.now).is_some() || is_exiting;
         if self.known.is_none() && ws.has_vim_keys() {
             self.known = load(ws, memory, commands, search);
         }
+        memory.registers.follow_privacy(ws.state());
         let histories = || {
             [
                 Item::Commands(latest(commands)),
@@ -91,13 +95,23 @@ impl Archive {
             self.public_histories.get_or_insert_with(histories);
         }
         if is_due
-            && ws.leads_text(ViewId::Top)
             && !ws.session.is_offline()
             && let Some(known) = &mut self.known
         {
             let histories = self.public_histories.clone().unwrap_or_else(histories);
             let items = items(ws, memory).chain(histories);
-            let old = std::mem::replace(known, items.map(|it| (it.key(), it)).collect());
+            let new: BTreeMap<_, _> = items.map(|it| (it.key(), it)).collect();
+            if !ws.leads_text(ViewId::Top) {
+                let session = &mut ws.session;
+                self.delays_exit = is_exiting && new != *known && session.client.awaits_lead(&[]);
+                if self.delays_exit {
+                    session
+                        .outbox
+                        .extend(session.client.request_leases(&[Shard::Layout]));
+                }
+                return;
+            }
+            let old = std::mem::replace(known, new);
             for key in old.keys().filter(|it| !known.contains_key(*it)) {
                 ws.store(ViewId::Top, VIM_MEMORY.at(key).clear());
             }
@@ -133,6 +147,7 @@ fn load(
         .chain(stored);
     let known: BTreeMap<String, Item> = items.map(|it| (it.key(), it)).collect();
     memory.registers.is_transient = false;
+    memory.registers.source = None;
     for item in known.values().cloned() {
         match item {
             Item::Register { name, shape, text } => {

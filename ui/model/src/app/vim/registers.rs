@@ -1,10 +1,12 @@
 //! The registers. Each UI has its own.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use crate::app::failure::Result;
 use apex_core::editing::clip::{Clip, Shape};
+use apex_core::ids::BufferId;
+use apex_core::model::state::State;
 
 pub(super) const UNNAMED: char = '"';
 const BLACK_HOLE: char = '_';
@@ -14,6 +16,8 @@ pub(super) struct Registers {
     clips: BTreeMap<char, Contents>,
     /// Whether text that is stored now must end with this UI.
     pub(super) is_transient: bool,
+    /// The buffer that such text is from.
+    pub(super) source: Option<BufferId>,
     /// Whether any has had text of a private buffer, which must not be printed to a journaled one.
     pub(super) has_private: bool,
 }
@@ -22,6 +26,7 @@ pub(super) struct Registers {
 struct Contents {
     clip: Rc<Clip>,
     is_transient: bool,
+    sources: BTreeSet<BufferId>,
 }
 
 /// The command that fills a register.
@@ -65,11 +70,24 @@ impl Registers {
         })
     }
 
+    /// Notes the text of buffers that have become private since it was copied.
+    pub(super) fn follow_privacy(&mut self, state: &State) {
+        for contents in self.clips.values_mut() {
+            contents.is_transient |= contents.sources.iter().any(|id| state.is_private(*id));
+        }
+    }
+
     /// Sets one register. A capital letter appends to the small one.
     pub(super) fn set(&mut self, name: char, clip: Rc<Clip>) {
         let key = name.to_ascii_lowercase();
         let old = self.clips.get(&key).filter(|_| key != name);
         let new = Contents {
+            sources: old
+                .iter()
+                .flat_map(|it| &it.sources)
+                .copied()
+                .chain(self.source)
+                .collect(),
             is_transient: self.is_transient || old.is_some_and(|it| it.is_transient),
             clip: old
                 .map(|old| joined(&old.clip, &clip).into())
@@ -89,6 +107,7 @@ impl Registers {
         if cause == Cause::Delete && is_large {
             let mut moved = Some(Contents {
                 clip: Rc::clone(clip),
+                sources: BTreeSet::from_iter(self.source),
                 is_transient: self.is_transient,
             });
             for number in '1'..='9' {

@@ -69,6 +69,33 @@ fn two_uis_keep_each_others_registers() {
 }
 
 #[test]
+fn a_ui_that_is_closed_while_another_leads_stores_its_registers() {
+    let (mut world, _) = with_file("/t/f", "|one\n");
+    world.join_sharing(80, 24);
+    world.vim(0, "\"ayl");
+    world.vim(1, ":e g<CR>");
+    assert!(!world.uis[0].app.ws.leads_text(ViewId::Top));
+    world.event(0, Event::Quit);
+    assert!(stored(&world).contains_key("vim.1.register.a"));
+    assert!(world.uis[0].left.is_some());
+}
+
+#[test]
+fn a_register_is_removed_when_its_file_becomes_private() {
+    let (mut world, view) = with_file("/t/f", "|secret\n");
+    world.vim(0, "ma\"ayy");
+    world.pass(2000);
+    assert!(!stored(&world).is_empty());
+    world.uis[0]
+        .app
+        .ws
+        .store(view, apex_core::model::records::PRIVATE.set("yes"));
+    world.vim(0, "l");
+    world.pass(2000);
+    assert_eq!(stored(&world), BTreeMap::new());
+}
+
+#[test]
 fn nothing_of_a_private_buffer_is_stored() {
     let (mut world, _) = with_file("/t/f", "|public\nb\n");
     world.vim(0, "\"pyy:e g<CR>");
