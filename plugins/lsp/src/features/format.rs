@@ -23,8 +23,9 @@ use crate::server::Server;
 use crate::workspace::{Served, Workspace};
 use crate::{tasks, text};
 
-/// Before `fmt`, which then formats what the actions have changed.
-const HOOK_ORDER: u32 = 190;
+const HOOK_ORDER: u32 = 200;
+/// Actions come before `fmt`, which then formats what they have changed.
+const ACTIONS_HOOK_ORDER: u32 = 190;
 const HOOK_DEADLINE_MS: u32 = 2000;
 /// Leaves most of a call's host requests for other work.
 const UPDATE_COUNT_MAX: usize = 8;
@@ -181,7 +182,12 @@ impl FormatOnPut {
             .iter()
             .any(|it| !it.config.actions_on_put.is_empty());
         if (has_actions || !wanted.is_empty()) && !self.is_hooked {
-            editor::hook_put(HOOK_ORDER, HOOK_DEADLINE_MS)?;
+            let order = if has_actions {
+                ACTIONS_HOOK_ORDER
+            } else {
+                HOOK_ORDER
+            };
+            editor::hook_put(order, HOOK_DEADLINE_MS)?;
             self.is_hooked = true;
         }
         for buffer in (&wanted ^ &self.claimed).into_iter().take(UPDATE_COUNT_MAX) {
