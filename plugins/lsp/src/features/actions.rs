@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 
 use super::context::{Context, Need, report};
 use super::places::picker;
-use super::questions;
 use crate::document::Document;
 use crate::edit::{Snapshot, Transaction};
 use crate::markup::one_line;
@@ -51,10 +50,7 @@ pub async fn run(context: &Context) -> Result {
         )
     });
     match choose(context, &actions).await? {
-        Some(action) => {
-            let applied = questions::during(&context.call, action.server, apply(context, action));
-            report(&context.call, &applied.await?)
-        }
+        Some(action) => report(&context.call, &apply(context, action).await?),
         None => Ok(()),
     }
 }

@@ -1,16 +1,14 @@
-//! `Answer`, and the questions that a server asks during a command.
+//! `Answer`. No question opens by itself, because keys that were typed ahead would answer it.
 
-use std::pin::pin;
 use std::rc::Rc;
 
 use apex_sdk::{Call, Error, Progress, Result};
-use futures::future::{Either, join, select};
 
 use super::places::{choose, picker};
 use crate::markup::one_line;
 use crate::server::Server;
 use crate::server::questions::Question;
-use crate::tasks::{self, logged};
+use crate::tasks;
 
 const DISMISS: &str = "Dismiss";
 
@@ -29,28 +27,10 @@ pub fn run(call: Call, servers: &[Rc<Server>]) -> Result<Progress> {
     let (server, question) =
         found.ok_or_else(|| Error::failed("no language server is waiting for an answer"))?;
     tasks::spawn(async move {
-        call.finish(ask(&call, &server, &question, call.arguments()).await);
+        call.finish(ask(&call, &server, &question).await);
         Ok(())
     });
     Ok(Progress::Pending)
-}
-
-/// Does a command's work. The user is waiting for it, so a new question opens at once.
-pub(super) async fn during<T>(call: &Call, server: &Server, work: impl Future<Output = T>) -> T {
-    let count = server.questions.borrow().len();
-    let is_asking = || call.is_interactive() && server.questions.borrow().len() > count;
-    let work = pin!(work);
-    let asked = pin!(server.changed.wait_until(is_asking));
-    let work = match select(work, asked).await {
-        Either::Left((output, _)) => return output,
-        Either::Right((_, work)) => work,
-    };
-    let answering = async {
-        if let Some(question) = newest(server) {
-            logged(ask(call, server, &question, "").await);
-        }
-    };
-    join(work, answering).await.0
 }
 
 fn newest(server: &Server) -> Option<Rc<Question>> {
@@ -58,7 +38,8 @@ fn newest(server: &Server) -> Option<Rc<Question>> {
 }
 
 /// Gives the answer with a title or number. Without one, asks the user or prints the question.
-async fn ask(call: &Call, server: &Server, question: &Rc<Question>, wanted: &str) -> Result {
+async fn ask(call: &Call, server: &Server, question: &Rc<Question>) -> Result {
+    let wanted = call.arguments();
     let titles = question
         .choices
         .iter()
