@@ -3,8 +3,9 @@
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
 
 /// VS Code's keys, which only the standard preset has, and their commands.
-pub const STANDARD_KEYS: [(&str, &str); 3] = [
+pub const STANDARD_KEYS: [(&str, &str); 4] = [
     ("F2", "Rename"),
+    ("Ctrl-Shift-E", "Tree"),
     ("Ctrl-Shift-F", "Grep"),
     ("Ctrl-Shift-O", "Symbols"),
 ];

@@ -204,3 +204,13 @@ fn each_of_two_programs_gets_the_commands_of_its_window() {
     run(&mut pty, "hello");
     pty.wait_for("got [hello]");
 }
+
+#[test]
+fn ctrl_a_and_ctrl_h_edit_the_line_as_in_a_shell() {
+    let home = Home::new();
+    let _daemon = home.daemon();
+    let mut pty = start(&home, "echo ready; read n; echo got $n.; read n");
+    pty.wait_for("ready");
+    pty.keys("bcx\x1b[104;5u\x01a\x05\r");
+    pty.wait_for("got abc.");
+}

@@ -361,7 +361,8 @@ impl Bindings {
         to: Keyboard,
         is_mapped: bool,
     ) -> Option<Lookup> {
-        key.is_control_character |= (key.is_ctrl('a') || key.is_ctrl('h')) && ws.has_vim_keys();
+        key.is_control_character |= (key.is_ctrl('a') || key.is_ctrl('h'))
+            && (ws.has_vim_keys() || win::has_program(ws, ws.command_view()));
         let tools = self.tool_layers(ws, to);
         let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();

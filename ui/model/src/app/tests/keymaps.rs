@@ -294,6 +294,7 @@ fn the_standard_keys_follow_vs_code_and_the_acme_preset_keeps_its_own() {
         ("Ctrl-Shift-P", "palette", None),
         ("Ctrl-Shift-F", "Grep", Some("find")),
         ("Ctrl-Shift-O", "Symbols", Some("jump-back")),
+        ("Ctrl-Shift-E", "Tree", Some("cursor-line-end")),
         ("F10", "cursor-line-start", Some("cursor-line-start")),
     ] {
         assert_eq!(meaning(&world, 0, name), Some(input(standard)), "{name}");
@@ -332,4 +333,27 @@ fn a_binding_that_can_never_fire_is_reported() {
     }
     let help = keymap("[actions]\nCtrl-M = 'save'").help();
     assert!(help.contains("send Enter for Ctrl-M"), "{help}");
+}
+
+#[test]
+fn beside_another_ui_f2_renames_only_in_code() {
+    for (name, input) in [
+        ("/t/a.rs", Input::command("Rename")),
+        ("/t/a.txt", Input::action("take-over")),
+    ] {
+        let mut world = World::new(80, 24);
+        world.open(name, "|");
+        world.join_sharing(80, 24);
+        assert_eq!(meaning(&world, 0, "F2"), Some(input));
+    }
+}
+
+#[test]
+fn a_key_without_its_tool_reaches_neither_the_shell_nor_the_file() {
+    for name in ["F2", "Ctrl-Shift-F", "Ctrl-Shift-O", "Ctrl-Shift-E"] {
+        let (mut world, view) = with_keys("", "|one");
+        world.keys(&format!("{name} n Enter Esc"));
+        assert_eq!(world.shown(0, view), "|one", "{name}");
+        assert!(world.ran.is_empty(), "{name}");
+    }
 }
