@@ -125,6 +125,7 @@ impl App {
         if let Event::Mouse(report, None) = event {
             return self.router.hover(&mut self.ws, report);
         }
+        let is_input = matches!(event, Event::Input(_) | Event::Mouse(..));
         let is_typing = self.router.is_typing(&self.ws, &event);
         if !is_typing {
             self.run_deferred();
@@ -156,6 +157,9 @@ impl App {
             self.deferred = Deferred::Settle;
         } else {
             self.settle();
+        }
+        if is_input {
+            self.router.mark_offline_error(&mut self.ws);
         }
         self.router.time_waits(&self.ws);
         self.ws.follow_decorations();

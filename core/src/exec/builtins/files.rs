@@ -315,7 +315,7 @@ fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
         }
     };
     // diff's status for files that differ would be reported as a failure.
-    let command = command + " || true";
+    let command = command + " || test $? = 1";
     shell::capture(cx, &command, Some(input), Vec::new(), move |cx, reply| {
         reply.answer?;
         let file = cx.env.name(buffer).to_owned();

@@ -49,6 +49,13 @@ pub(super) struct Home {
     pub(super) project: Option<Rc<str>>,
 }
 
+/// A passing state that a message is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Topic {
+    LeaseRequest,
+    Offline,
+}
+
 #[derive(Debug)]
 pub(super) struct Workspace {
     pub(super) session: Session,
@@ -89,7 +96,8 @@ pub(super) struct Workspace {
     pub(super) awaited_lease: Option<Shard>,
     /// Shown in the top row until the next input. Only painting may read it.
     pub(super) message: Status,
-    shows_lease_request: bool,
+    /// The state whose end outdates the message.
+    pub(super) topic: Option<Topic>,
     /// The last failure since the user entered anything.
     pub(super) unseen: Option<Failure>,
     /// The last error of this UI's own input, commands or edits. One during exit is its status.
@@ -128,7 +136,7 @@ impl Workspace {
             awaits_lead: false,
             awaited_lease: None,
             message: Status::default(),
-            shows_lease_request: false,
+            topic: None,
             unseen: None,
             own_error: None,
             effects: Vec::new(),
@@ -627,7 +635,7 @@ impl Workspace {
     }
 
     pub(super) fn info(&mut self, text: impl Into<String>) {
-        self.shows_lease_request = false;
+        self.topic = None;
         self.message = Status {
             text: text.into(),
             is_alarm: false,
@@ -637,11 +645,18 @@ impl Workspace {
     pub(super) fn show_lease_request(&mut self, leader: AttachmentId, what: &str) {
         let name = self.session.name_of(leader);
         self.mention(format!("asking {name} for {what}"));
-        self.shows_lease_request = !self.message.is_alarm;
+        if !self.message.is_alarm {
+            self.topic = Some(Topic::LeaseRequest);
+        }
     }
 
     pub(super) fn clear_lease_request(&mut self) {
-        if std::mem::take(&mut self.shows_lease_request) {
+        self.end_topic(Topic::LeaseRequest);
+    }
+
+    pub(super) fn end_topic(&mut self, topic: Topic) {
+        if self.topic == Some(topic) {
+            self.topic = None;
             self.message = Status::default();
         }
     }

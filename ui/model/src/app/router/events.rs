@@ -7,7 +7,7 @@ use super::Router;
 use crate::app::events::Event;
 use crate::app::sync::pending::Turn;
 use crate::app::sync::recovery;
-use crate::app::workspace::Workspace;
+use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal};
 use crate::input::{Edit, Input, MouseReport};
 
@@ -90,6 +90,14 @@ impl Router {
         }
         self.terminal_views.follow_output(ws);
         ws.pending.is_shown() && self.gate.is_empty()
+    }
+
+    /// Lets the error of an input go once the UI is online again, unless it reports refused keys.
+    pub(crate) fn mark_offline_error(&self, ws: &mut Workspace) {
+        let is_refusing = self.gate.has_failed() && !self.gate.is_empty();
+        if ws.session.is_offline() && ws.unseen_error().is_some() && !is_refusing {
+            ws.topic = Some(Topic::Offline);
+        }
     }
 
     /// Notes how long input and commands have waited, after each event.

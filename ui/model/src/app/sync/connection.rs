@@ -1,6 +1,5 @@
 //! The state of the connection. While it is down, the user keeps editing what this UI leads.
 
-use apex_core::exec::OFFLINE;
 use apex_core::ids::Shard;
 use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use apex_core::replica::client::Client;
@@ -9,7 +8,7 @@ use apex_core::replica::viewer::READ_ONLY;
 use super::session::Session;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};
-use crate::app::workspace::Workspace;
+use crate::app::workspace::{Topic, Workspace};
 use crate::view::Status;
 
 /// The most characters of queued text that the offline status shows.
@@ -42,14 +41,7 @@ impl Connection {
     /// Notes that the daemon has accepted this UI, which outdates messages about being offline.
     pub(crate) fn accept(&mut self, ws: &mut Workspace) {
         *self = Self::Up;
-        let text = &mut ws.message.text;
-        *text = text.replace(OFFLINE, "reconnected; try again");
-        if text
-            .split("; ")
-            .any(|part| part.split([' ', ',']).next() == Some("offline"))
-        {
-            ws.message = Status::default();
-        }
+        ws.end_topic(Topic::Offline);
     }
 
     /// Returns the first message for a new connection.

@@ -135,7 +135,7 @@ fn what_changed_on_disk_is_shown_beside_what_is_here() {
     world.act(0, "type mine\nkey Ctrl-S");
     let (command, input) = world.piped.last().unwrap();
     assert!(
-        command.starts_with("diff ") && command.ends_with(" /t/f - || true"),
+        command.starts_with("diff ") && command.ends_with(" /t/f - || test $? = 1"),
         "{command}"
     );
     assert_eq!(input, "mine");

@@ -176,13 +176,13 @@ fn a_long_error_is_shown_once_and_in_full() {
 
 #[test]
 fn no_message_says_offline_after_reconnecting() {
-    for (keys, after) in [("Alt-B", "reconnected; try again"), ("x Ctrl-Q", "")] {
+    for keys in ["Alt-B", "Alt-$", "x Ctrl-Q"] {
         let mut world = World::new(80, 24);
         world.open("/t/f", "|");
         world.cut(0);
         world.keys(keys);
         assert!(world.status(0).contains("offline"));
         world.connect(0);
-        assert_eq!(world.status(0), after);
+        assert_eq!(world.status(0), "");
     }
 }
