@@ -39,6 +39,19 @@ fn output_moves_neither_a_scrolled_file_nor_a_scrolled_panel() {
     assert_eq!(world.uis[0].app.ws.text(file).unwrap().2.origin, 200);
     world.act(0, "wheel -5 @20,22");
     assert!(!print(&mut world, "second"));
+    // A line of progress can get shorter.
+    let state = world.authority.node().state();
+    let buffer = state.buffer_named("/t/+Errors").unwrap();
+    let output = state.buffer(buffer).unwrap();
+    let base = output.version();
+    let end = output.text().len();
+    let splices = vec![Splice::new(Span::new(end - 3, end - 1), "")];
+    world.propose(vec![Change::Edit {
+        buffer,
+        base,
+        splices,
+    }]);
+    assert!(!world.screen_has("seco"));
     world.act(0, "wheel 36 @20,22");
     assert!(print(&mut world, "third"));
 }

@@ -78,7 +78,7 @@ impl AutoScroll {
             before.is_none_or(|old| (old.version, old.area, old.len) != (version, area, len));
         let is_scrolled_back = before.is_some_and(|old| {
             let has_left = old.is_scrolled_back || !has_changed && shown.origin < old.origin;
-            has_left && old.len <= len && is_below(ws, view, old.area, old.len)
+            has_left && is_below(ws, view, old.area, old.len.min(len))
         });
         let was_at_end = before.is_some_and(|old| shown.dot == Span::at(old.len) && old.len < len);
         if was_at_end && follows_output(ws, view) {
