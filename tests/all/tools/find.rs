@@ -42,7 +42,7 @@ fn results_are_edited_applied_and_undone_by_keyboard() {
     let mut editor = Editor::open(home, "find", &paths[0]);
     let mut peer = Peer::follow(&editor.home);
     editor.ui.keys("\x1b/old\x05");
-    editor.ui.wait_for("Apply |");
+    editor.ui.wait_for("Del Apply");
     editor.command("Edit ,s/old/new/g");
     editor.command("Apply");
     editor.ui.wait_for("Changed 2 lines in 2 files");
