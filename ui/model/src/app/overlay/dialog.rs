@@ -255,7 +255,11 @@ impl Dialogs {
     pub(crate) fn step_for(&self, input: &Input) -> Option<queue::Step> {
         let Dialog { picker, owner } = self.open.as_ref()?;
         match owner {
-            Owner::BuiltIn(targets) if !matches!(targets[..], [Target::Window(_), ..]) => None,
+            Owner::BuiltIn(targets)
+                if !matches!(targets[..], [Target::Window(_) | Target::Project(_), ..]) =>
+            {
+                None
+            }
             Owner::Sessions(..) | Owner::Themes | Owner::Arguments(_) | Owner::Setting(_) => None,
             // The answer to a prompt may be a password.
             Owner::Lost => Some(queue::Step::Gap),
