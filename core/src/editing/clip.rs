@@ -9,7 +9,7 @@ use super::context::Context;
 use super::motion::{self, Target};
 use super::plan::{Builder, Plan, PlanError};
 use super::reindent::pasted::Shifter;
-use super::selection::{Selection, Selections};
+use super::selection::Selection;
 use super::{cells, lines};
 use crate::text::Span;
 use crate::text::edit::{self, Composition, Splice};
@@ -20,6 +20,8 @@ pub(super) const REPEATED_LEN_MAX: usize = 16 << 20;
 const INDENT_SETTING: &str = "paste.indent";
 /// The most bytes of a paste that is indented, over all selections.
 const INDENTED_LEN_MAX: usize = 256 << 10;
+/// The most selections at which a paste is indented. The code is read once for each.
+const INDENTED_COUNT_MAX: usize = 64;
 /// How many characters before a copy identify its place.
 const CONTEXT_COUNT: u64 = 256;
 
@@ -191,6 +193,7 @@ impl Clip {
         let count = cx.selections.len();
         let is_indented = !is_selected
             && self.pieces.len() <= 1
+            && count <= INDENTED_COUNT_MAX
             && self.text.len().saturating_mul(count) <= INDENTED_LEN_MAX
             && self.text.contains('\n')
             && self.distribute(count).is_none()
@@ -201,29 +204,17 @@ impl Clip {
 
     /// Returns the plan of a paste with its indentation corrected, if that is needed and safe.
     fn indent(&self, cx: &Context<'_>, plan: &Plan) -> Option<Plan> {
-        let source = self.source.as_ref();
-        // Cutting and pasting back changes nothing.
-        let place = Source::at(cx, plan.splices.first()?.at.q0);
-        if source.is_some_and(|it| it.before == place.before) {
-            return None;
-        }
         let mut builder = Builder::default();
-        let new = plan
-            .splices
-            .iter()
-            .map(|it| builder.replace(it.at, it.text.clone()).into());
-        let after = cx
-            .after(&plan.splices)
-            .with_selections(Selections::new(new, 0)?);
-        let shifter = Shifter::new(&after)?;
-        let shift = |at| shifter.shift(at, source.map(|it| it.margin.as_bytes()));
-        let splices: Vec<_> = after
-            .selections
-            .spans()
-            .filter_map(shift)
-            .flatten()
-            .collect();
-        if splices.is_empty() || edit::check(&splices, after.text.len()).is_err() {
+        let mut splices = Vec::new();
+        for paste in &plan.splices {
+            let start = builder.replace(paste.at, paste.text.clone()).q0;
+            let moved = |q: u64| start + (q - paste.at.q0);
+            for Splice { at, text } in self.shift(cx, paste).unwrap_or_default() {
+                splices.push(Splice::new(Span::new(moved(at.q0), moved(at.q1)), text));
+            }
+        }
+        if splices.is_empty() || edit::check(&splices, cx.after(&plan.splices).text.len()).is_err()
+        {
             return None;
         }
         let shifted = Plan::following(splices, &plan.selections);
@@ -231,6 +222,20 @@ impl Clip {
         whole.push(plan.splices.clone());
         whole.push(shifted.splices);
         Some(Plan::new(whole.finish(), shifted.selections))
+    }
+
+    /// Returns the changes of indentation after one paste, as if there were no others.
+    fn shift(&self, cx: &Context<'_>, paste: &Splice) -> Option<Vec<Splice>> {
+        let source = self.source.as_ref();
+        let at = Span::new(paste.at.q0, paste.at.q0 + paste.count());
+        // Cutting and pasting back changes nothing.
+        if source.is_some_and(|it| it.before == Source::at(cx, at.q0).before) {
+            return None;
+        }
+        let after = cx
+            .after(core::slice::from_ref(paste))
+            .with_selections(at.into());
+        Shifter::new(&after)?.shift(at, source.map(|it| it.margin.as_bytes()))
     }
 
     fn insert(&self, cx: &Context<'_>, is_selected: bool) -> Result<Plan, PlanError> {

@@ -27,7 +27,7 @@ pub(in crate::editing) struct Shifter<'a> {
 }
 
 impl<'a> Shifter<'a> {
-    /// Reads a text in which the pastes are selected. Returns `None` unless its blocks are known.
+    /// Reads a text in which the paste is selected. Returns `None` unless its blocks are known.
     pub(in crate::editing) fn new(cx: &'a Context<'a>) -> Option<Self> {
         let syntax = Syntax::of(cx).filter(|_| !cx.is_prose())?;
         let rules = Rules::new(syntax);
