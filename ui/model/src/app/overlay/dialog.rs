@@ -28,8 +28,10 @@ use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::bindings::Bindings;
 use crate::app::input::intent::Intent;
 use crate::app::input::queue;
+use crate::app::input::task::Task;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
+use crate::app::sync::pending;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
@@ -193,10 +195,17 @@ impl Dialogs {
         };
         let buffer = view.window().and_then(|it| ws.buffer(ViewId::Body(it)));
         // The name may be in the tag, or on its way there.
+        let may_name = |(target, task): (ViewId, &Task)| {
+            target.window() == view.window()
+                && match task {
+                    Task::Command(earlier, _) => pending::kind(ws, earlier).saves(),
+                    _ => matches!(target, ViewId::Tag(_)),
+                }
+        };
         let is_needed = matches!(kind_of(text.trim()), Kind::Save | Kind::Overwrite)
             && buffer.is_some_and(|it| it.kind() == BufferKind::File && it.name().is_empty())
             && tags::renaming(ws.node()).is_none()
-            && ws.pending.tasks().next().is_none()
+            && !ws.pending.tasks().any(may_name)
             && ws.session.client.can_lead();
         if is_needed {
             let title = format!("Save as (in {})", ws.directory(*view));

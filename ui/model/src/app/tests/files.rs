@@ -691,3 +691,22 @@ fn a_selected_name_of_a_file_is_passed_in_full() {
     world.agree();
     assert_eq!(world.ran.pop().unwrap().1, "cat 'a b'");
 }
+
+#[test]
+fn a_name_that_is_typed_ahead_on_a_slow_link_stays_out_of_the_buffer() {
+    for ui in [0, 1] {
+        let mut world = World::new(80, 24);
+        world.open("", "|\n");
+        world.join_sharing(80, 24);
+        world.act(1 - ui, "type x");
+        world.uis[ui].is_frozen = true;
+        world.act(
+            ui,
+            "type x\nkey F8\ntype Indent 2\\n\nkey Ctrl-S\ntype /t/my notes\\n",
+        );
+        world.uis[ui].is_frozen = false;
+        world.run();
+        world.act(ui, &"wait 1000\n".repeat(3));
+        assert_eq!(world.disk["/t/my notes"], "xx\n");
+    }
+}
