@@ -51,7 +51,11 @@ impl Router {
         };
         let slow = command.filter(|_| self.gate.is_noticeable(ws.now));
         let text = text.or(slow.map(|name| format!("waiting for {name}…")));
-        if let Some(text) = text.filter(|_| !ws.message.is_alarm) {
+        if let Some(mut text) = text.filter(|_| !ws.message.is_alarm) {
+            // The tool may be reporting its progress.
+            if let Some(notice) = command.and_then(|_| self.notices.status(ws, &self.bindings)) {
+                text = format!("{text} | {}", notice.text);
+            }
             return Status { text, is_alarm };
         }
         self.status_line(ws, offline).status

@@ -177,3 +177,15 @@ fn keys_for_a_jump_are_refused_if_its_tool_stops() {
     assert!(rig.world.status(0).contains("Def was interrupted"));
     assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ix"));
 }
+
+#[test]
+fn the_wait_for_a_tool_does_not_hide_a_notice() {
+    let mut rig = Rig::new("|");
+    rig.keys("F12");
+    rig.world.pass(1000);
+    rig.world.notify(1, "indexing");
+    assert_eq!(
+        rig.world.status(0),
+        "keys wait for Go; Esc cancels | indexing"
+    );
+}
