@@ -150,6 +150,11 @@ impl Assist {
         }
     }
 
+    /// Returns whether an input is for the menu only if tools turn out to have rows for it.
+    pub(crate) fn may_claim(&self, input: &Input) -> bool {
+        list_motion(input) == Some(1) && self.menu.as_ref().is_some_and(Menu::is_undecided)
+    }
+
     /// Returns whether the user has selected a row of the menu.
     pub(crate) fn has_choice(&self) -> bool {
         self.menu

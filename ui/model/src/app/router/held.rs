@@ -70,11 +70,14 @@ impl Router {
             && !ws.session.is_offline()
             && matches!(*input, Input::Key(key) if win::control_key(ws, key).is_some());
         // A search starts at the cursor, which the pending keys have yet to move.
-        let lacks_cursor = !ws.pending.is_shown()
-            && ws.session.has_company()
+        let lacks_cursor = !ws.pending.is_shown() && ws.session.has_company();
+        // One key either completes or goes to the next match.
+        let lacks_rows =
+            self.overlays.assist.may_claim(input) && self.overlays.search.query().is_some();
+        let is_early_search = (lacks_cursor || lacks_rows)
             && !ws.session.is_offline()
             && matches!(self.peek(ws, input.clone()), Some(Input::Action(it)) if searches(it));
-        is_behind_edits || lacks_cursor || self.lacks_text(ws, input)
+        is_behind_edits || is_early_search || self.lacks_text(ws, input)
     }
 
     /// Returns whether an input needs the focused file, and that has yet to arrive. Input that

@@ -186,6 +186,25 @@ fn a_macro_repeats_the_choice_in_a_picker_and_stops_at_a_prompt() {
 }
 
 #[test]
+fn after_a_search_the_meaning_of_ctrl_n_waits_for_the_tool() {
+    for (items, expected) in [
+        (vec![], "fu a \n|"),
+        (vec![snippet("function")], "function| a b"),
+    ] {
+        let mut rig = Rig::new("|b a b");
+        rig.world.keys("Ctrl-F b Enter f u Ctrl-N Enter");
+        let request = rig.last_request().unwrap().id;
+        rig.world.pass(3000);
+        rig.send(Update::Completions {
+            request,
+            items,
+            is_incomplete: false,
+        });
+        assert_eq!(rig.act(""), expected);
+    }
+}
+
+#[test]
 fn a_late_or_unrequested_picker_does_not_take_the_keyboard() {
     for before in ["", "key Ctrl-P\ntype query\nkey Esc"] {
         let mut rig = Rig::new("|");

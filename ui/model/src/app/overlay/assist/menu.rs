@@ -430,6 +430,11 @@ impl Menu {
         self.rows.get(self.row()?).copied()
     }
 
+    /// Returns whether only the answers of tools can tell if it has any rows.
+    pub(super) fn is_undecided(&self) -> bool {
+        !self.is_active() && !self.is_visible() && !self.unanswered.is_empty()
+    }
+
     /// Selects the best row, now or when there is one. Returns false if there will be none.
     pub(super) fn activate(&mut self, ws: &mut Workspace) -> bool {
         self.focus = Focus::Best;
