@@ -500,6 +500,20 @@ fn one_key_shows_and_hides_the_projects_terminal() {
 }
 
 #[test]
+fn the_stored_record_of_a_projects_terminal_is_read() {
+    let mut rig = Rig::new("/bin/sh");
+    let record = apex_core::model::records::Setting::new("terminal.project", Some("/t/".into()));
+    let ws = &mut rig.world.uis[0].app.ws;
+    ws.node_mut()
+        .append_window(rig.window, record.into())
+        .unwrap();
+    home::set(ws, "/t", "/t");
+    ws.set_focus(ViewId::Body(rig.file));
+    rig.world.keys("Alt-$ a");
+    assert_eq!(rig.input(rig.term), "a");
+}
+
+#[test]
 fn each_project_has_its_own_terminal() {
     let mut rig = Rig::in_project("a");
     for (root, keys) in [("/shells/b", "Alt-$ b"), ("/shells/a", "Alt-$ c")] {
