@@ -116,7 +116,7 @@ pub(super) fn land(
             search(scene, (Way::Forward, count), Some(start), purpose)
         }
         Move::Row(way) => by_rows(scene, way, count, purpose),
-        Move::InRow(motion) => in_own_row(scene, motion),
+        Move::InRow(motion) => in_own_row(scene, motion, purpose),
         Move::Window(edge) => {
             let line = window::line_at(scene.ws, scene.view, edge, count);
             Ok(to_line(&scene.cx()?, line.ok_or(Failure::Evident)?))
@@ -180,12 +180,17 @@ fn next_mark(scene: &Scene<'_>, (way, count): (Way, u64), shape: Shape) -> Resul
     Ok((0..count).zip(ahead).last().map_or(cursor, |(_, q)| q))
 }
 
-fn in_own_row(scene: &Scene<'_>, motion: Motion) -> Result<Vec<Landing>> {
+fn in_own_row(scene: &Scene<'_>, motion: Motion, purpose: Purpose) -> Result<Vec<Landing>> {
     let cx = scene.cx()?;
+    // Only a selection can take the line ending.
+    let purpose = match purpose {
+        Purpose::Select => purpose,
+        _ => Purpose::Move,
+    };
     let (flow, _) = scene.ws.flow(scene.view).ok_or(Failure::Evident)?;
     let land = |from: &Selection| {
         let row = flow.row_of(cx.text(), from.head);
-        let to = motion.land(&cx, *from, Request::new(None, Purpose::Move));
+        let to = motion.land(&cx, *from, Request::new(None, purpose));
         Landing::new(
             to.at.min(lines::before(&cx, row.end)).max(row.start),
             to.reach,

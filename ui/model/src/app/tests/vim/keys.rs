@@ -20,6 +20,8 @@ const DIFFERENT: &[(&str, &str)] = &[
     ("normal insert", "<C-S-Down>"),
     ("normal visual insert line", "<C-M-Up> <C-M-Down>"),
     ("normal visual operator insert line", "<C-M-S-Up> <C-M-S-Down>"),
+    // vim has no object for an argument.
+    ("visual operator", "ia aa"),
     // These search for the word or the selection.
     ("normal visual insert", "<F6> <S-F6> <F3> <S-F3>"),
     ("normal visual", "gf gx"),
@@ -29,7 +31,7 @@ const DIFFERENT: &[(&str, &str)] = &[
     ("normal visual insert", "<PageUp> <S-PageUp> <S-Up>"),
     ("visual operator insert line", "<M-S-Up>"),
     // These only leave the cursor elsewhere.
-    ("normal", "g; <C-x><C-o>"),
+    ("normal", "g; g, <C-x><C-o>"),
     ("visual", "I <C-Left> <C-w>s <C-w>v <C-w><C-s> <C-w><C-v>"),
     ("insert", "<Home> <S-Home> <C-S-Home> <C-End> <C-S-End> <C-Right> <S-Right> <C-S-Right>"),
     ("insert", "<PageDown> <S-PageDown> <S-Down>"),
