@@ -36,7 +36,7 @@ fn a_picker_filters_100_000_items_and_previews_and_opens_one() {
 #[test]
 fn prompts_and_live_pickers_get_keys_typed_ahead_after_every_disruption() {
     start("overlay", "a.txt", "kept\n").through_disruptions(|editor, round| {
-        editor.command(&format!("Ask\r{round}"));
+        editor.command(&format!("Ask\r\x1b[F{round}"));
         editor.ui.wait_for(&format!("got old{round}"));
         editor.command(&format!("Live\rq{round}\x0e"));
         editor.ui.wait_for(&format!("q{round} Some(1) false"));
