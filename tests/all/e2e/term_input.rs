@@ -181,3 +181,16 @@ fn an_error_in_the_projects_terminal_is_reached_and_fixed() {
     let saved = std::fs::read_to_string(home.files().join("wrong.txt"));
     assert_eq!(saved.unwrap(), "once\ntwice\n");
 }
+
+#[test]
+fn an_argument_names_the_project_of_the_terminal() {
+    let home = Home::new();
+    for (project, from, argument) in [("one", "", "one/src/f"), ("two", "one", "../two")] {
+        for directory in [".git", "src"] {
+            std::fs::create_dir_all(home.path().join(project).join(directory)).unwrap();
+        }
+        let mut pty = Pty::apex_of(&home, &[argument], |it| it.cwd(home.path().join(from)));
+        pty.keys("\x1b$echo in ${PWD##*/}.\r");
+        pty.wait_for(&format!("in {project}."));
+    }
+}

@@ -1,6 +1,7 @@
 //! `apex` without a command: a session in the terminal.
 
 use std::io::{self, IsTerminal};
+use std::path::Path;
 
 use apex_client::client::spool::{Orphan, SpoolFile};
 use apex_client::client::{self, Start};
@@ -14,6 +15,7 @@ use apex_core::ids::SessionId;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::{Answer, ErrorCode, Hello, SessionName, Takeover};
 use apex_sys::process::{self, Process};
+use apex_sys::project;
 use apex_ui_model::input::Input;
 use apex_ui_model::spool::Recording;
 use apex_ui_model::{FileArgument, Opening};
@@ -122,6 +124,11 @@ pub(super) async fn run(
     Ok(())
 }
 
+/// Returns whether a local argument says more about the project than the working directory does.
+fn names_project(path: &str, directory: &str) -> bool {
+    Path::new(path).is_dir() || project::root(&project::resolve(Path::new(directory))).is_none()
+}
+
 /// Runs the UI on one session. Returns the session that the user switched to, if any.
 async fn attach(
     context: &Context,
@@ -166,6 +173,11 @@ async fn attach(
     (opening.files, opening.is_remote) = (files, is_remote);
     opening.directory = Some(directory.clone());
     opening.skips_listing = request.has_input;
+    opening.project_path = opening
+        .files
+        .first()
+        .map(|file| file.path.clone())
+        .filter(|path| !options.waits && (is_remote || names_project(path, &directory)));
     for orphan in &left {
         opening.inherit(&orphan.recording);
     }

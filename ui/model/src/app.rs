@@ -242,7 +242,8 @@ impl App {
 
     fn route_message(&mut self, message: ServerMessage) {
         let ws = &mut self.ws;
-        let directory = self.router.opening().directory.as_deref();
+        let opening = self.router.opening();
+        let directory = opening.directory.as_deref().filter(|_| !opening.is_remote);
         if self.excerpt.receive(ws, &message, directory) {
             return;
         }

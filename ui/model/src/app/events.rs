@@ -219,6 +219,9 @@ pub struct Opening {
     /// Internal: whether the session has something to show in place of that listing.
     #[doc(hidden)]
     pub skips_listing: bool,
+    /// Internal: a path whose project is shown instead of the working directory's.
+    #[doc(hidden)]
+    pub project_path: Option<String>,
     /// Buffer names and text from the recovery files of earlier UIs.
     pub typed: Vec<(String, String)>,
     /// An error that occurred before the UI started.

@@ -150,17 +150,24 @@ impl Startup {
     /// Stores the working directory, and asks the daemon for its project.
     fn record_directory(&mut self, ws: &mut Workspace, path: String) {
         home::upgrade(ws);
+        let named = self.opening.project_path.take();
+        let stored = home::stored(ws).filter(|_| named.is_none());
+        // A remote UI always starts in the home directory, so it continues in the last project.
+        let resumes = self.opening.is_remote && stored.is_some();
         // Returning to the same directory does not wait for the answer.
-        if let Some((directory, root)) = home::stored(ws)
-            && *directory == *home::as_directory(&path)
+        if let Some((directory, root)) = stored
+            && (resumes || *directory == *home::as_directory(&path) && directory.starts_with(&root))
         {
-            self.enter(ws, &directory, &root);
+            self.enter(ws, &path, &root);
         }
         let result = windows::set_user_directory(ws.node_mut(), &path);
         ws.check(result);
-        if path != "/" && ws.session.client.daemon_features().has(Feature::Extensions) {
-            let request = Request::Shell(ShellRequest::Project(path.clone()));
-            let id = ws.session.ask(request);
+        let subject = named.unwrap_or_else(|| path.clone());
+        let can_ask = ws.session.client.daemon_features().has(Feature::Extensions);
+        if subject != "/" && can_ask && !resumes {
+            let id = ws
+                .session
+                .ask(Request::Shell(ShellRequest::Project(subject)));
             self.project = Some((id, path));
         }
     }
@@ -182,9 +189,9 @@ impl Startup {
         let is_known = Visit::stored(ws.state()).any(|(known, _)| known == &*root);
         home::enter(ws, directory, &root, keeps_focus);
         let panes = &ws.geometry.panes;
-        let is_restored = panes
-            .active()
-            .is_some_and(|it| !is_same || panes.scope.guests.contains(&it));
+        let is_restored = panes.active().is_some_and(|it| {
+            self.opening.is_remote || !is_same || panes.scope.guests.contains(&it)
+        });
         if is_known && is_restored && self.opening.files.is_empty() {
             self.opening.directory = None;
         }

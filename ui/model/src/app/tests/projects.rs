@@ -143,3 +143,18 @@ fn bufdo_and_a_forced_quit_leave_other_projects_alone() {
     assert_eq!(world.text_of("/t/b").unwrap(), "B\n");
     assert_eq!(world.text_of("/u/c").unwrap(), "x");
 }
+
+#[test]
+fn a_remote_ui_without_files_returns_to_the_last_project() {
+    let mut world = two_projects();
+    let opening = Opening {
+        directory: Some("/home/me".into()),
+        is_remote: true,
+        ..Opening::default()
+    };
+    let size = world.uis[0].app.ws.geometry.size;
+    world.add_ui_with(opening, size, Takeover::Transfer, true);
+    world.run();
+    assert_eq!(visible(&world, 2), "*c 80x23");
+    assert_eq!(world.uis[2].app.ws.project(), Some("/u/"));
+}
