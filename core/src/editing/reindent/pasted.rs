@@ -135,6 +135,13 @@ impl<'a> Shifter<'a> {
         let Some(&second) = lines.first() else {
             return Some(&[]);
         };
+        // The stars of a block comment are one column to the right of its opener.
+        if starts_in_comment(code, second)
+            && code.line(second).starts_with(b"*")
+            && code.line(code.line_start(second - 1)?).starts_with(b"/*")
+        {
+            return code.margin(second).strip_suffix(b" ");
+        }
         let least = lines.iter().map(|it| code.margin(*it)).min()?;
         let first = code.head(code.bytes[..second].trim_ascii_end().len())?;
         let wanted = self.margins.wanted(second, statements.lead(second))?;
