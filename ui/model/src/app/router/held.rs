@@ -313,7 +313,7 @@ impl Router {
 fn needs_end(input: &Input) -> bool {
     match input {
         Input::Edit(Edit::SelectAll | Edit::Move(Motion::End) | Edit::Extend(Motion::End)) => true,
-        Input::Action(action) => searches(*action),
+        Input::Action(action) => searches(*action) || *action == Action::COMPLETE,
         Input::Vim(VimInput(Token::Command(command))) => match &command.verb {
             Verb::Ex(line) => ex::needs_text(line),
             Verb::Move(to) | Verb::Operate(_, command::Target::Motion(to, _)) => to.is_jump(),

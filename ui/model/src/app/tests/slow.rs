@@ -227,6 +227,18 @@ fn with_vim_keys_only_a_second_escape_cancels_what_was_typed_ahead() {
 }
 
 #[test]
+fn completion_waits_until_the_file_has_been_read() {
+    let mut world = World::new(80, 24);
+    world.set("keys", "vim");
+    world.disk.insert("/t/g".into(), "\na\nb\ngreen\n".into());
+    world.is_slow = true;
+    world.input(0, Input::command("New g"));
+    world.vim(0, "igr<C-n><Esc>");
+    world.read_on();
+    assert_eq!(world.text_of("/t/g").unwrap(), "green\na\nb\ngreen\n");
+}
+
+#[test]
 fn keys_that_need_the_end_of_a_file_wait_until_it_has_been_read() {
     for (keys, typed, text) in [
         ("vim", ":%!sort<CR>", "a\nb\nc\nd\n"),
