@@ -243,7 +243,10 @@ impl App {
     fn route_message(&mut self, message: ServerMessage) {
         let ws = &mut self.ws;
         let opening = self.router.opening();
-        let directory = opening.directory.as_deref().filter(|_| !opening.is_remote);
+        let directory = opening
+            .directory
+            .as_deref()
+            .filter(|_| !opening.is_over_ssh());
         if self.excerpt.receive(ws, &message, directory) {
             return;
         }

@@ -253,6 +253,11 @@ pub struct Opening {
 }
 
 impl Opening {
+    /// Returns whether the working directory is that of a login, which the user has not chosen.
+    pub(super) const fn is_over_ssh(&self) -> bool {
+        self.is_remote && !self.shows_media
+    }
+
     /// Internal: has the UI restore what an earlier one left in its spool.
     #[doc(hidden)]
     pub fn inherit(&mut self, recording: &Recording) {

@@ -152,8 +152,7 @@ impl Startup {
         home::upgrade(ws);
         let named = self.opening.project_path.take();
         let stored = home::stored(ws).filter(|_| named.is_none());
-        // A remote UI always starts in the home directory, so it continues in the last project.
-        let resumes = self.opening.is_remote && stored.is_some();
+        let resumes = self.opening.is_over_ssh() && stored.is_some();
         // Returning to the same directory does not wait for the answer.
         if let Some((directory, root)) = stored
             && (resumes || *directory == *home::as_directory(&path) && directory.starts_with(&root))
@@ -190,7 +189,7 @@ impl Startup {
         home::enter(ws, directory, &root, keeps_focus);
         let panes = &ws.geometry.panes;
         let is_restored = panes.active().is_some_and(|it| {
-            self.opening.is_remote || !is_same || panes.scope.guests.contains(&it)
+            self.opening.is_over_ssh() || !is_same || panes.scope.guests.contains(&it)
         });
         if is_known && is_restored && self.opening.files.is_empty() {
             self.opening.directory = None;
