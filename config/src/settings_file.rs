@@ -256,9 +256,9 @@ mod tests {
         };
         let always = "indent indent.unit language.c.files reflow.width tab wrap wrap-indent";
         assert_eq!(keys(false), always);
-        let trusted = "build.command completion.auto highlight-symbol indent indent.unit \
+        let trusted = "build.command completion.auto continue highlight-symbol indent indent.unit \
             inlay-hints language.c.comment language.c.files language.c.formatter line-numbers \
-            pairs reflow.width rulers tab whitespace wrap wrap-indent";
+            pairs paste.indent reflow.width rulers tab whitespace wrap wrap-indent";
         assert_eq!(keys(true), trusted);
     }
 
