@@ -141,7 +141,7 @@ export type Step =
   | { checkbox: boolean }
   | "close";
 export type Opening =
-  | { open: [tag: keyof HTMLElementTagNameMap, className: string] }
+  | { open: [tag: string, className: string] }
   | { list: number }
   | { link: string }
   | { picture: string };

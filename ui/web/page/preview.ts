@@ -154,7 +154,7 @@ export class Preview {
 
 /** An address is only ever a title, so the frame can neither load it nor navigate to it. */
 function startElement(step: Opening): HTMLElement {
-  if ("open" in step) return create(step.open[0], "", step.open[1]);
+  if ("open" in step) return create(step.open[0] as keyof HTMLElementTagNameMap, "", step.open[1]);
   if ("list" in step) return Object.assign(create("ol"), { start: step.list });
   if ("link" in step) return Object.assign(create("a"), { title: step.link, role: "link" });
   return Object.assign(create("span", "", "picture"), { title: step.picture });
