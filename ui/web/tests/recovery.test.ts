@@ -23,7 +23,14 @@ function stored(tab: Tab): Promise<string> {
       }
       return text;
     };
-    return read(await navigator.storage.getDirectory());
+    for (;;) {
+      try {
+        return await read(await navigator.storage.getDirectory());
+      } catch (error) {
+        // A page has written or removed a file during the reading.
+        if (!["NotReadableError", "NotFoundError"].includes((error as Error).name)) throw error;
+      }
+    }
   });
 }
 
