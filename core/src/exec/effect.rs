@@ -169,9 +169,6 @@ pub enum Effect {
     },
     /// Put text on the clipboard.
     Copy(String),
-    /// Internal: the output of the command that `Engine::capture` has run.
-    #[doc(hidden)]
-    Captured(String),
     /// Show a status message.
     Message {
         /// One line.
@@ -208,4 +205,7 @@ pub enum Effect {
     /// Internal: a save through `sudo` has ended, with this error if any.
     #[doc(hidden)]
     SudoEnded(BufferId, Option<ErrorMessage>),
+    /// Internal: the output of the command that `Engine::capture` has run.
+    #[doc(hidden)]
+    Captured(String),
 }
