@@ -45,6 +45,7 @@ const ADDITIONS: &[(Version, &[&str])] = &[
             "storage",
         ],
     ),
+    ((1, 3), &["comparisons", "history", "prompts", "status"]),
 ];
 
 /// Returns the additions that a component can use. Imports are static, so newer ones are left out.
