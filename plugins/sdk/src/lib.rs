@@ -24,7 +24,7 @@
 //! apex_sdk::export_tool!(Upper);
 //! ```
 
-/// The bindings generated from `wit/`.
+/// The bindings generated from `wit/1.3/`.
 pub mod bindings {
     wit_bindgen::generate!({
         path: "wit",
