@@ -27,6 +27,9 @@ pub mod encoding;
 
 pub mod buffer;
 
+#[doc(hidden)]
+pub mod labels;
+
 pub mod format;
 
 pub mod mru;

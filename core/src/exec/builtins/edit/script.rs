@@ -13,8 +13,8 @@ use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, GroupId, Version, ViewId};
 use crate::model::entry::BufferKind;
 use crate::model::layout::Layout;
-use crate::model::records;
 use crate::model::state::State;
+use crate::model::{labels, records};
 use crate::protocol::v2::PipeInput;
 use crate::replica::anchor::Revision;
 use crate::replica::node::Node;
@@ -41,6 +41,7 @@ pub(super) struct Draft {
     revision: Revision,
     is_file: bool,
     is_private: bool,
+    has_labels: bool,
     ending: LineEnding,
 }
 
@@ -64,6 +65,7 @@ impl Draft {
             revision: cx.env.node().revision(id).logged(),
             is_file: buffer.kind() == BufferKind::File,
             is_private: buffer.is_private(),
+            has_labels: labels::are_in(buffer),
             ending: LineEnding::from_setting(records::EOL.get(buffer)),
         };
         Some((file, draft))
@@ -208,8 +210,17 @@ impl Script {
         }
         let copies = self.files.iter_mut().zip(&mut self.drafts);
         for (change, (file, draft)) in outcome.files.iter().zip(copies) {
-            let (splices, dot) = change.finish(&self.fetched);
-            file.dot = dot;
+            let (mut splices, dot) = change.finish(&self.fetched);
+            let count = splices.len();
+            if draft.has_labels {
+                splices.retain(|it| !labels::is_damaged_by(&file.text, it.at, &it.text));
+            }
+            // The command's selection counts on all of its splices.
+            file.dot = match splices.first() {
+                _ if splices.len() == count => dot,
+                Some(first) => Span::at(first.at.q0),
+                None => file.dot,
+            };
             if splices.is_empty() {
                 continue;
             }

@@ -412,8 +412,10 @@ impl Search {
             Some(scope) => scope.exact(ws.node()).ok_or(ReplaceError::Changed)?,
             None => vec![Span::new(0, buffer.text().len())],
         };
-        let matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1);
-        let replace = Replace::new(ws, bar.view, matches, bar.line.entry().text.clone())?;
+        let template = bar.line.entry().text.clone();
+        let mut matches = pattern.all_in(buffer.text(), &ranges, MATCH_COUNT_MAX + 1);
+        pattern.spare_labels(buffer, &mut matches, &template);
+        let replace = Replace::new(ws, bar.view, matches, template)?;
         let Some(first) = replace.current(ws) else {
             let result = miss(format!("no match for {}", pattern.query));
             self.deselect(ws, bar.view);

@@ -2,6 +2,8 @@
 
 use std::cell::RefCell;
 
+use apex_core::model::buffer::Buffer;
+use apex_core::model::labels;
 use apex_core::sam::regexp::{self, Dialect, Regexp};
 use apex_core::text::{Span, Text};
 
@@ -191,6 +193,15 @@ impl Pattern {
             }
         }
         result
+    }
+
+    /// Drops the matches whose replacement would change a label in a tool's results.
+    pub(crate) fn spare_labels(&self, buffer: &Buffer, matches: &mut Vec<Span>, template: &str) {
+        if labels::are_in(buffer) {
+            let text = buffer.text();
+            matches
+                .retain(|at| !labels::is_damaged_by(text, *at, &self.expand(text, *at, template)));
+        }
     }
 
     /// Returns a warning about a template's syntax, if it does not mean what it appears to.

@@ -63,7 +63,14 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         .search
         .use_query(scene.ws, &query, case.map(|it| it.1))?;
     pattern.check_template(&template)?;
-    let found = matches(&pattern, scene.cx()?.text(), call, flags.contains('g'))?;
+    let cx = scene.cx()?;
+    let mut found = matches(&pattern, cx.text(), call)?;
+    if let Some(buffer) = scene.ws.buffer(scene.view) {
+        pattern.spare_labels(buffer, &mut found, &template);
+    }
+    if !flags.contains('g') {
+        found.dedup_by_key(|it| cx.text().line_of(it.q0));
+    }
     scene.memory.substitution = Some(Substitution {
         query: pattern.query.clone(),
         template: template.clone(),
@@ -97,8 +104,8 @@ fn with_previous(template: &str, last: Option<&Substitution>) -> String {
     out
 }
 
-/// Returns the matches that start in the call's lines, or only the first in each line.
-fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>, is_global: bool) -> Result<Vec<Span>> {
+/// Returns the matches that start in the call's lines.
+fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>) -> Result<Vec<Span>> {
     let mut found: Vec<Span> = Vec::new();
     for range in &call.lines {
         let from = lines::content(text, *range.start())
@@ -116,9 +123,7 @@ fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>, is_global: bool) -> 
     found.dedup_by(|next, last| {
         next.is_empty() && next.q0 == last.q1 && text.line_of(last.q0) == text.line_of(next.q0)
     });
-    if !is_global {
-        found.dedup_by_key(|it| text.line_of(it.q0));
-    }
+
     Ok(found)
 }
 
