@@ -13,6 +13,9 @@ pub mod rule;
 
 pub mod panel;
 
+#[doc(hidden)]
+pub mod comparison;
+
 pub mod keymap;
 
 pub mod records;

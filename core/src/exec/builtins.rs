@@ -3,10 +3,13 @@
 pub(super) mod build;
 pub(super) mod changes;
 pub(super) mod clipboard;
+pub(super) mod compare;
+mod comparisons;
 pub(super) mod dump;
 pub(super) mod edit;
 pub(super) mod files;
 pub(super) mod history;
+mod lists;
 pub(super) mod local;
 mod locate;
 pub(super) mod look;

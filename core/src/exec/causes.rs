@@ -204,7 +204,7 @@ impl Causes {
                 }
                 _ => {}
             }
-            if change.docking().is_some_and(|it| it.takes_focus) {
+            if change.takes_focus() {
                 self.undecided.push(change.clone());
             }
         }

@@ -43,6 +43,8 @@ pub(super) struct Line {
     /// Whether a shell command may be typed into the view's terminal.
     pub(super) may_type: bool,
     pub(super) may_use_shell: bool,
+    /// Whether a tool's command takes precedence over a built-in one.
+    pub(super) may_use_tool: bool,
 }
 
 impl Line {
@@ -55,6 +57,7 @@ impl Line {
             unchecked: None,
             may_type: true,
             may_use_shell: true,
+            may_use_tool: true,
         }
     }
 
@@ -111,6 +114,14 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             cx.task().kind = Kind::Terminal;
             cx.with_lead(Vec::new(), move |cx| shell::in_project(cx, root))
         }),
+        Invocation::Tool {
+            view, tool, text, ..
+        } if tool.is_empty() => {
+            let mut line = Line::new(view, cx.env.dot(view), &text);
+            line.may_use_shell = false;
+            line.may_use_tool = false;
+            cx.spawn(view, |cx| cx.with_lead(Vec::new(), |cx| run(cx, line)));
+        }
         Invocation::Tool {
             view,
             place,
@@ -275,7 +286,7 @@ pub(super) fn run(cx: &mut Context<'_>, mut line: Line) -> Result {
     cx.task().title = word.into();
     cx.task().kind = table::kind_of(word);
     cx.task().directory = cx.env.directory(view);
-    let is_for_tool = table::is_tool_command(cx.env.state(), word);
+    let is_for_tool = line.may_use_tool && table::is_tool_command(cx.env.state(), word);
     if let Some(address) = line.text.strip_prefix(':')
         && !is_for_tool
         && !address.starts_with(' ')

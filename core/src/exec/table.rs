@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::builtins::{
-    build, changes, clipboard, dump, edit, files, history, local, look, next_error, open,
+    build, changes, clipboard, compare, dump, edit, files, history, local, look, next_error, open,
     permissions, reapply, settings, shell, windows,
 };
 use super::call::Call;
@@ -140,9 +140,13 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::Program])
         .taking("[COMMAND]", Completion::Shell),
     Command::new("Changes", changes::list)
-        .help("list recent edits as diffs, by author")
+        .help("list recent edits by author, and compare each")
         .kind(Kind::Focus)
         .taking("[AUTHOR]", Completion::Words(&["agent", "tool", "user"])),
+    Command::new("Compare", compare::compare)
+        .help("show a diff with the file on disk, or of files or directories")
+        .kind(Kind::Focus)
+        .taking("[OLD [NEW]]", Completion::Files),
     Command::new("Cut", clipboard::cut)
         .help("delete the selection and copy it to the clipboard")
         .risks(&[Risk::AnyText])

@@ -756,7 +756,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with compression", read("with compression")),
         ("with the feed", read("with the feed")),
         ("with causes", read("with causes")),
-        ("with sudo", Features::ALL),
+        ("with sudo", read("with sudo")),
+        ("with comparisons", Features::ALL),
     ];
     check_lines(
         file,

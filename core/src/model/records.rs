@@ -63,6 +63,10 @@ registry! {
     HOME_DIRECTORY: Record<str> = "directory.home", Session, Daemon, Mirror;
     /// The value that a setting got from the user's `settings.toml`, until a client sets it.
     FROM_FILE: Family<str, str> = "from-file.*", Session, Daemon, Mirror;
+    /// Internal: the command line that follows the current row, by tool and the name of its panel.
+    #[doc(hidden)]
+    FOLLOW_ROWS: Family<(AttachmentId, &'static str), str> = "follow-rows.*",
+        Session, Tool, Attachment;
     /// The command that a click in the gutter runs, by tool.
     GUTTER_CLICK: Family<str, ScopedCommand> = "gutter-click.*", Session, Tool, Attachment;
     /// Lines that describe a tool which waits for a grant: its version, origin and summary.
@@ -134,6 +138,21 @@ registry! {
     ENCODING: Record<str> = "encoding", Buffer, User, Permanent, undoable;
     /// `crlf` if most lines end that way. Absent for LF.
     EOL: Record<str> = "eol", Buffer, User, Permanent, undoable, optional;
+    /// Internal: exists if the buffer is read-only, and its later entries are not journaled.
+    #[doc(hidden)]
+    FIXED: Record<str> = "fixed", Buffer, Leader, Permanent;
+    /// Internal: exists if a fixed text is private although its file is not.
+    #[doc(hidden)]
+    MAY_HIGHLIGHT: Record<str> = "fixed.highlight", Buffer, Leader, Memory;
+    /// Internal: the command line that follows the current row of a built-in list.
+    #[doc(hidden)]
+    LIST_FOLLOW: Record<str> = "list.follow", Buffer, Leader, Memory;
+    /// Internal: the keys of a built-in list.
+    #[doc(hidden)]
+    LIST_KEYS: Record<KeyBindings> = "list.keys", Buffer, Leader, Memory;
+    /// Internal: the ids of a built-in list's rows, separated by NUL.
+    #[doc(hidden)]
+    LIST_ROWS: Record<str> = "list.rows", Buffer, Leader, Memory;
     /// The topic that the help window shows.
     HELP_TOPIC: Record<str> = "help.topic", Buffer, Leader, Permanent;
     /// The version that was restored from a damaged journal.
@@ -194,6 +213,12 @@ registry! {
     /// Internal: why the user could not write the file when it was last read or saved.
     #[doc(hidden)]
     UNWRITABLE: Record<str> = "unwritable", Buffer, Daemon, Permanent, optional;
+    /// Internal: makes the window a side of a comparison.
+    #[doc(hidden)]
+    COMPARISON: Record<str> = "comparison", Window, Leader, Permanent;
+    /// Internal: the same if a side is private. Viewers do not get it.
+    #[doc(hidden)]
+    PRIVATE_COMPARISON: Record<str> = "comparison.private", Window, Leader, Permanent;
     /// The directories in which Look finds `<name>`, one per line.
     INCLUDE_DIRECTORIES: Record<str> = "incl", Window, User, Permanent;
     /// Text that an attachment shows in the window's tag, by author and name.

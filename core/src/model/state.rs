@@ -10,6 +10,7 @@
 //!    or a leader that makes the shard ahead of the metalog.
 
 mod apply;
+mod comparisons;
 mod directory;
 mod error;
 mod excerpt;

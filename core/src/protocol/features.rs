@@ -84,10 +84,13 @@ pub enum Feature {
     /// Internal: the daemon saves through `sudo` for a UI.
     #[doc(hidden)]
     Sudo,
+    /// Internal: the daemon prepares comparisons, and as a leader the peer opens them.
+    #[doc(hidden)]
+    Comparisons,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 27] = [
+const NAMES: [(Feature, &str); 28] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -115,6 +118,7 @@ const NAMES: [(Feature, &str); 27] = [
     (Feature::Feed, "feed"),
     (Feature::Causes, "causes"),
     (Feature::Sudo, "sudo"),
+    (Feature::Comparisons, "comparisons"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::event::Topic;
 use super::v2::extension::agent::{AgentRequest, Root};
 use super::v2::extension::channel::ToTool;
+use super::v2::extension::comparison::ComparisonRequest;
 use super::v2::extension::exec::{Report, Submission};
 use super::v2::extension::feed::FeedRequest;
 use super::v2::extension::history::HistoryRequest;
@@ -195,6 +196,9 @@ pub enum FileRequest {
     /// Finds the first mention that names a file, for a window in this directory. Replies with
     /// its index and then the matching paths, or with no lines.
     Locate(String, Vec<(Mention, Origin)>),
+    /// Internal: opens or closes a comparison.
+    #[doc(hidden)]
+    Comparison(ComparisonRequest),
 }
 
 /// The text to write, and the lease that allows writing it.

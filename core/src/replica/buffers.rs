@@ -2,14 +2,15 @@
 
 use alloc::string::String;
 
-use crate::ids::{BufferId, GroupId, Version, ViewId};
+use crate::ids::{BufferId, GroupId, Shard, Version, ViewId};
 use crate::limits;
 use crate::model::buffer::Buffer;
-use crate::model::entry::{BufferKind, BufferOp, Dot, SaveCause, Saved};
+use crate::model::entry::{BufferKind, BufferOp, Dot, Op, SaveCause, Saved};
+use crate::model::records::FIXED;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::tag_text;
 use crate::text::Span;
-use crate::text::edit::Splice;
+use crate::text::edit::{self, Splice};
 
 /// Characters that always fit into one `Load` entry.
 const PIECE_COUNT: u64 = limits::PIECE_LEN_MAX as u64 / 4;
@@ -135,6 +136,36 @@ pub fn set_buffer(
         value: value.map(String::from),
     };
     node.append_buffer(id, op)?;
+    Ok(())
+}
+
+/// Creates an empty fixed buffer.
+pub(crate) fn new_fixed(
+    node: &mut Node,
+    name: &str,
+    is_private: bool,
+) -> Result<BufferId, NodeError> {
+    let id = node.new_buffer(BufferKind::Scratch, name)?;
+    if is_private {
+        node.make_private(id)?;
+    }
+    node.append_buffer(id, FIXED.set("1").into())?;
+    Ok(id)
+}
+
+/// Replaces the text of a fixed buffer, which every other edit leaves alone.
+pub(crate) fn set_fixed_text(node: &mut Node, id: BufferId, text: &str) -> Result<(), NodeError> {
+    let Some(splice) = edit::difference(node.existing(id)?.text(), &text.into()) else {
+        return Ok(());
+    };
+    for splices in edit::steps(alloc::vec![splice]) {
+        let edit = BufferOp::Edit {
+            splices: splices.into(),
+            group: None,
+            dot: None,
+        };
+        node.append(Shard::Buffer(id), Op::Buffer(edit))?;
+    }
     Ok(())
 }
 

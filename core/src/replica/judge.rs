@@ -23,7 +23,7 @@ use crate::protocol::v2::change::Operation;
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::{self, Direction, formats};
-use crate::replica::windows::{self, Placement, panels, tags};
+use crate::replica::windows::{self, Placement, comparisons, panels, sides, tags};
 use crate::replica::{buffers, rewriting, transcripts};
 use crate::text::Span;
 use crate::text::edit::{self, Composition};
@@ -271,6 +271,18 @@ fn apply_changes(
                 panels::dock(node, (buffer, window), docking).map_err(refused)?;
                 result_for(node, Some(buffer), Some(window))
             }
+            Operation::Compare(comparing) => {
+                // The user may have closed the list while its row was on the way.
+                let list = comparing.description.list();
+                if list.is_none_or(|name| node.state().buffer_named(name).is_some()) {
+                    comparisons::open(node, *comparing).map_err(refused)?;
+                }
+                Landed::default()
+            }
+            Operation::EndComparison(ui, name) => {
+                comparisons::close(node, name, ui).map_err(refused)?;
+                Landed::default()
+            }
             Operation::Plain(change) => apply_change(
                 node,
                 (proposal.author, group),
@@ -486,7 +498,7 @@ fn cause_of(node: &Node, author: AttachmentId) -> SaveCause {
 /// # Errors
 /// No such buffer, or not led by this node.
 pub(crate) fn show(node: &mut Node, buffer: BufferId, address: &str) -> Result<Landed, Refusal> {
-    let window = match windows::window_of_buffer(node, buffer) {
+    let window = match windows::own_window(node, buffer) {
         Some(window) => window,
         None => windows::new_window(node, buffer, Placement::Active).map_err(refused)?,
     };
@@ -566,9 +578,9 @@ fn check_close(node: &Node, change: &Change) -> Result<(), Refusal> {
     };
     windows::check_closing(node, *window).map_err(refused)?;
     let body = node.state().buffer_of(ViewId::Body(*window));
-    let is_shared = body.is_some_and(|body| node.state().windows_of(body).nth(1).is_some());
+    let is_shared = body.is_some_and(|body| node.state().own_windows_of(body).nth(1).is_some());
     let body = body.and_then(|body| node.state().buffer(body));
-    if body.is_some_and(Buffer::is_unsaved) && !is_shared {
+    if body.is_some_and(Buffer::is_unsaved) && !is_shared && !node.state().is_side(*window) {
         let words = "the window's buffer is modified";
         return Err(Refusal::Refused(String::from(words)));
     }
@@ -577,14 +589,18 @@ fn check_close(node: &Node, change: &Change) -> Result<(), Refusal> {
 
 fn close(node: &mut Node, window: WindowId) -> Result<Landed, Refusal> {
     let body = node.state().buffer_of(ViewId::Body(window));
-    windows::close_window(node, window).map_err(refused)?;
+    // An earlier change may have closed it together with another window.
+    if body.is_some() {
+        sides::close_with_dependents(node, window).map_err(refused)?;
+    }
     Ok(result_for(node, body, None))
 }
 
 /// Deletes a buffer that was loaded without a window, unless it is in use.
 fn unload(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
-    // Only the layout's leader knows about every window.
-    let is_hidden = node.leads(Shard::Layout) && windows::window_of_buffer(node, id).is_none();
+    // Only the layout's leader knows about every window, but a fixed text gets no new one.
+    let is_known = node.leads(Shard::Layout) || node.state().is_fixed(id);
+    let is_hidden = is_known && windows::window_of_buffer(node, id).is_none();
     if is_hidden && node.state().buffer(id).is_some_and(|it| !it.is_unsaved()) {
         node.delete_shard(Shard::Buffer(id))?;
     }

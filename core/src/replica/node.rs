@@ -53,6 +53,8 @@ use crate::text::edit::Splices;
 
 /// Missing for every author but a panel's tool. The released [`NodeError`] has no such variant.
 pub(super) const WRITE_ACCESS: &str = "write access to the panel";
+/// Missing for every author.
+pub(super) const FIXED_ACCESS: &str = "write access to the text";
 
 /// The reason why an operation on a node failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -87,6 +89,7 @@ fn describe_missing(what: &str) -> String {
     match what {
         private::DAEMON_SUPPORT => crate::replica::private::unsupported().message,
         WRITE_ACCESS => crate::model::panel::READ_ONLY.into(),
+        FIXED_ACCESS => "this text is read-only; edit its file instead".into(),
         _ => alloc::format!("{what} does not exist"),
     }
 }
@@ -374,8 +377,11 @@ impl Node {
         self.append(Shard::Buffer(id), Op::Buffer(op))
     }
 
-    /// Checks that a buffer is not a panel, or that its own tool's proposal is being applied.
+    /// Checks that a buffer is not fixed, and that only its own tool's proposal changes a panel.
     pub(super) fn check_writable(&self, id: BufferId) -> Result<(), NodeError> {
+        if self.state.is_fixed(id) {
+            return Err(NodeError::Missing(FIXED_ACCESS));
+        }
         let Some(dock) = self.state.dock(id) else {
             return Ok(());
         };

@@ -1,7 +1,9 @@
 //! Internal: creates, places and closes windows and columns.
 
+pub mod comparisons;
 pub(super) mod panels;
 pub(crate) mod repair;
+pub(crate) mod sides;
 pub mod tags;
 
 use alloc::string::{String, ToString};
@@ -113,16 +115,23 @@ pub fn new_column(node: &mut Node) -> Result<ColumnId, NodeError> {
 
 /// Checks that this node leads every shard that closing a window changes.
 pub(super) fn check_closing(node: &Node, id: WindowId) -> Result<(), NodeError> {
+    check_frame(node, id)?;
+    match node.state().window(id).map(|window| window.body) {
+        Some(Body::Buffer(body)) if !node.state().is_side(id) => {
+            node.check_led(Shard::Buffer(body))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks that this node leads a window, its tag and the layout.
+fn check_frame(node: &Node, id: WindowId) -> Result<(), NodeError> {
     let window = node.state().window(id);
     let window = window.ok_or(NodeError::Missing("the window"))?;
     let shards = [Shard::Layout, Shard::Window(id), Shard::Buffer(window.tag)];
     shards
         .into_iter()
-        .try_for_each(|shard| node.check_led(shard))?;
-    match window.body {
-        Body::Buffer(body) => node.check_led(Shard::Buffer(body)),
-        Body::Term(_) => Ok(()),
-    }
+        .try_for_each(|shard| node.check_led(shard))
 }
 
 /// Closes a column and its windows, even if they have unsaved changes.
@@ -149,8 +158,9 @@ pub fn close_column(node: &mut Node, id: ColumnId) -> Result<(), NodeError> {
     let mut parts = windows.iter();
     parts.try_for_each(|window| check_closing(node, *window))?;
     for window in windows {
-        close_window(node, window)?;
+        remove_window(node, window, false)?;
     }
+    sides::retire_halves(node)?;
     node.append_layout(LayoutOp::ColumnDel(id))?;
     if let Some(heir) = heir {
         node.append_layout(LayoutOp::ColumnWeights(vec![heir]))?;
@@ -334,12 +344,22 @@ pub(crate) fn zerox(node: &mut Node, window: WindowId) -> Result<WindowId, NodeE
     Ok(id)
 }
 
-/// Closes a window, and its buffer if no other window shows it, even with unsaved changes.
+/// Closes a window, and its buffer if no other window shows it, even with unsaved changes. A side
+/// of a comparison closes together with the other one, and never discards text.
 ///
 /// # Errors
 /// The window does not exist, or part of it has another leader. Nothing has changed.
 pub fn close_window(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
     check_closing(node, window)?;
+    match node.state().comparison_of(window) {
+        Some(comparison) => sides::end(node, |it| it.windows == comparison.windows).map(drop),
+        None if node.state().is_side(window) => sides::retire(node, window),
+        None => remove_window(node, window, false),
+    }
+}
+
+/// Removes a window. Its buffer stays if it has another window or leader, or with `keeps_buffer`.
+fn remove_window(node: &mut Node, window: WindowId, keeps_buffer: bool) -> Result<(), NodeError> {
     let closed = node
         .state()
         .window(window)
@@ -367,21 +387,27 @@ pub fn close_window(node: &mut Node, window: WindowId) -> Result<(), NodeError> 
     if had_focus {
         focus(node, heir.map(|(window, _)| ViewId::Body(window)))?;
     }
-    if let Body::Buffer(body) = body {
-        leave_buffer(node, body, window)?;
+    if let Body::Buffer(body) = body
+        && node.leads(Shard::Buffer(body))
+    {
+        let view = ViewId::Body(window);
+        if !keeps_buffer && node.state().windows_of(body).all(|other| other == window) {
+            node.delete_shard(Shard::Buffer(body))?;
+        } else if node.existing(body)?.view(view).is_some() {
+            node.append_buffer(body, BufferOp::ViewDel(view))?;
+        }
     }
     node.trackers.renaming.cancel(window);
     node.delete_shard(Shard::Window(window))?;
     node.delete_shard(Shard::Buffer(tag))
 }
 
-fn leave_buffer(node: &mut Node, body: BufferId, window: WindowId) -> Result<(), NodeError> {
-    let is_shared = node.state().windows_of(body).any(|other| other != window);
-    if is_shared {
-        node.append_buffer(body, BufferOp::ViewDel(ViewId::Body(window)))?;
-        return Ok(());
-    }
-    node.delete_shard(Shard::Buffer(body))
+/// Like [`window_of_buffer`], without the sides of comparisons, unless the text is fixed.
+pub(crate) fn own_window(node: &Node, buffer: BufferId) -> Option<WindowId> {
+    let state = node.state();
+    let window =
+        window_of_buffer(node, buffer).filter(|it| !state.is_side(*it) || state.is_fixed(buffer));
+    window.or_else(|| state.own_windows_of(buffer).next())
 }
 
 /// Returns the window that shows a buffer: the focused one if it does, else the first.

@@ -8,6 +8,7 @@
 mod batching;
 mod callers;
 mod clients;
+mod comparisons;
 mod config;
 mod context;
 mod diverged;

@@ -2,6 +2,7 @@
 //! with the daemon alone.
 
 mod changes;
+mod comparing;
 
 use std::fs;
 use std::path::PathBuf;
@@ -14,6 +15,7 @@ use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
 use self::changes::{merge, merge_formats, merge_undone, reapply, reapply_private, revert};
+use self::comparing::{compare_change, compare_directories, compare_files, compare_with_disk};
 use super::screen;
 
 const TEXT: &str = "one\ntwo\nthree\n";
@@ -138,6 +140,10 @@ in_both_modes! {
     merge,
     merge_formats,
     merge_undone,
+    compare_with_disk,
+    compare_files,
+    compare_directories,
+    compare_change,
 }
 
 fn edit_and_undo(s: &mut Session) {

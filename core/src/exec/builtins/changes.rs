@@ -1,47 +1,84 @@
 //! `Changes`, `Revert` and `Merge`.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::files::close_diff;
+use super::comparisons;
+use super::files::disk;
+use super::lists::{self, List};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
-use crate::ids::ViewId;
+use crate::ids::{BufferId, ViewId};
 use crate::model::buffer::Buffer;
+use crate::model::comparison::{Description, Mode, Row};
 use crate::model::entry::BufferKind;
+use crate::protocol::v2::extension::comparison::ComparisonRequest;
 use crate::protocol::v2::extension::history::{ChangeId, HistoryRequest, Reversal};
 use crate::protocol::v2::extension::{Request, payload};
-use crate::replica::buffers;
 use crate::replica::rewriting::{self, Rewrite};
-use crate::replica::windows::{self, Placement};
 use crate::text::Span;
 
-const WINDOW: &str = "+Changes";
-const WINDOW_ROWS: u16 = 12;
+pub(super) const LIST: &str = "+Changes";
 
 pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
-    let request = Request::History(HistoryRequest::List(call.argument.clone()));
+    let author = call.argument.clone();
+    if cx.task().script.is_none() {
+        return open_list(cx, author);
+    }
+    let request = Request::History(HistoryRequest::List(author.clone()));
     cx.ask_extension(Purpose::Query, request, |cx, reply| {
         let text: String = payload::decode(&reply.answer?)?;
         cx.capture(&text);
-        let node = cx.env.node_mut();
-        let (buffer, window) = windows::scratch_window(node, WINDOW, Placement::LastColumn)?;
-        let view = ViewId::Body(window);
-        rewriting::set_scratch_text(node, buffer, &text)?;
-        buffers::select(node, view, Span::at(0))?;
-        buffers::set_origin(node, view, 0)?;
-        cx.focus(view, WINDOW_ROWS)
+        if comparisons::is_available(&cx.env) {
+            open_list(cx, author)?;
+        }
+        Ok(())
     })
+}
+
+fn open_list(cx: &mut Context<'_>, author: String) -> Result {
+    comparisons::require_support(&cx.env)?;
+    let request = Request::Comparison(ComparisonRequest::ListChanges(author));
+    cx.ask_extension(Purpose::Query, request, |cx, reply| {
+        let rows: Vec<Row> = payload::decode(&reply.answer?)?;
+        let list = List {
+            keys: &[("r", "Revert")],
+            ..List::of_comparisons(LIST.into(), rows)
+        };
+        lists::open(cx, list, |cx, view| {
+            cx.focus(view, lists::ROWS_MAX)?;
+            if cx.env.has_ui() {
+                show_row(cx, view, Mode::Show)?;
+            }
+            Ok(())
+        })
+    })
+}
+
+pub(super) fn show_row(cx: &mut Context<'_>, view: ViewId, mode: Mode) -> Result {
+    let name = format!("{LIST}+Diff");
+    let Some((change, buffer)) = current_change(&cx.env, view) else {
+        return comparisons::close(cx, &name);
+    };
+    let description = Box::new(Description {
+        name,
+        panel: LIST.into(),
+        commands: Vec::from(["Revert".into()]),
+        ..Description::default()
+    });
+    let request = ComparisonRequest::ShowChange(change, buffer, description, mode);
+    comparisons::ask(cx, mode, Request::Comparison(request))
 }
 
 pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let id = match call.argument.as_str() {
-        "" => change_at_cursor(&cx.task().title.clone(), &cx.env, call),
+        "" => current_change(&cx.env, call.view).map(|(id, _)| id),
         argument => ChangeId::parse(argument),
     };
     let id =
@@ -74,26 +111,18 @@ pub(crate) fn revert(cx: &mut Context<'_>, call: &Call) -> Result {
     })
 }
 
-/// Returns the change whose entry in `+Changes` has the executed word, or else the cursor. An
-/// entry starts with the line that reverts it: `command` and an id.
-fn change_at_cursor(command: &str, env: &Env<'_>, call: &Call) -> Option<ChangeId> {
-    let body = env.body(call.view).ok()?;
-    let (_, buffer) = env.buffer(body).ok()?;
-    let text = Some(buffer.text()).filter(|_| buffer.name() == WINDOW)?;
-    let at = if body == call.view {
-        call.at
-    } else {
-        env.dot(body)
-    };
-    (0..=text.line_of(at.q0)).rev().find_map(|line| {
-        let line = text.slice(text.line_content(text.line_start(line)));
-        let (_, arguments) = line.split_once(' ').filter(|(name, _)| *name == command)?;
-        ChangeId::parse(arguments.split(' ').next()?)
-    })
+/// Returns the change and the buffer of the current row of `+Changes`.
+fn current_change(env: &Env<'_>, view: ViewId) -> Option<(ChangeId, BufferId)> {
+    let (_, id) = lists::current(env, view).filter(|(list, _)| list == LIST)?;
+    let (change, buffer) = id.split_once(' ')?;
+    Some((
+        ChangeId::parse(change)?,
+        BufferId::new(buffer.parse().ok()?),
+    ))
 }
 
 pub(crate) fn merge(cx: &mut Context<'_>, call: &Call) -> Result {
-    let body = cx.env.body(call.view)?;
+    let body = disk::file_body(&cx.env, call.view)?;
     cx.with_lease(body, move |cx| {
         let (id, buffer) = cx.env.buffer(body)?;
         if buffer.kind() != BufferKind::File {
@@ -104,11 +133,13 @@ pub(crate) fn merge(cx: &mut Context<'_>, call: &Call) -> Result {
         let request = Request::History(HistoryRequest::Merge(id));
         cx.ask_extension(Purpose::Get(id), request, move |cx, reply| {
             let conflicts: usize = payload::decode(&reply.answer?)?;
-            close_diff(cx, id)?;
+            disk::close(cx, id)?;
             if conflicts == 0 {
                 cx.say("merged without conflicts");
                 return Ok(());
             }
+            let own = cx.env.state().own_windows_of(id).next().map(ViewId::Body);
+            let body = own.filter(|_| cx.env.buffer(body).is_err()).unwrap_or(body);
             if let Some(marker) = cx.env.buffer(body)?.1.text().find("<<<<<<< buffer", 0) {
                 cx.select(body, Span::at(marker.q0))?;
             }

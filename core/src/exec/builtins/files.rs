@@ -1,15 +1,14 @@
-//! Saving and reloading files, and the diff that is shown when a file has changed on disk.
+//! Saving and reloading files.
 
+pub(super) mod disk;
 mod exit;
 pub(crate) mod sudo;
 
-use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 pub(crate) use self::exit::exit;
-use super::shell;
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::env::Env;
@@ -20,13 +19,10 @@ use crate::exec::save::Save;
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::entry::{BufferKind, BufferOp, SaveCause};
-use crate::model::format::charset_of;
-use crate::protocol::v2::{ClientMessage, ErrorCode, PipeInput};
+use crate::protocol::v2::{ClientMessage, ErrorCode};
 use crate::replica::node::NodeError;
-use crate::replica::rewriting;
-use crate::replica::windows::{self, Placement};
-use crate::text::Span;
-use crate::text::name::{list, quote, unquote};
+use crate::replica::windows;
+use crate::text::name::{list, unquote};
 
 /// How often a save is repeated that has reached the daemon after its lease was taken away.
 const FENCED_COUNT_MAX: u8 = 3;
@@ -48,7 +44,11 @@ pub(super) fn put_window(
     name: &str,
     is_forced: bool,
 ) -> Result {
-    let body = cx.env.body(view)?;
+    let body = if name.is_empty() {
+        disk::file_body(&cx.env, view)?
+    } else {
+        cx.env.body(view)?
+    };
     let (id, buffer) = cx.env.buffer(body)?;
     if name.is_empty() && buffer.kind() != BufferKind::File {
         return Err(Error::alert(
@@ -213,7 +213,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
                     let note = format!("saved late, together with later edits: {}", save.name);
                     cx.print_after_stall(&note);
                 }
-                return close_diff(cx, buffer);
+                return disk::close(cx, buffer);
             }
             Ok(_) => return Ok(()),
             // A tool asks for one version only.
@@ -237,7 +237,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         if error.code == ErrorCode::ChangedOnDisk {
             error.advise_overwrite();
             if is_own && !save.is_naming {
-                cx.attempt(|cx| show_diff(cx, buffer));
+                cx.attempt(|cx| disk::show_conflict(cx, buffer, cause));
             }
         }
         Err(sudo::offer(cx, &save, error.into()))
@@ -263,7 +263,7 @@ fn may_repeat(env: &Env<'_>, save: &Save) -> bool {
 
 /// Reloads a window's file, after one warning if it is modified and not `is_forced`.
 pub(crate) fn get(cx: &mut Context<'_>, view: ViewId, is_forced: bool) -> Result {
-    let body = cx.env.body(view)?;
+    let body = disk::file_body(&cx.env, view)?;
     cx.with_lease(body, move |cx| {
         let (id, buffer) = cx.env.buffer(body)?;
         if buffer.name().is_empty() {
@@ -285,7 +285,7 @@ pub(crate) fn reload(cx: &mut Context<'_>, buffer: BufferId) -> Result {
     let message = |request| ClientMessage::FileGet { request, buffer };
     cx.ask(Purpose::Get(buffer), message, move |cx, reply| {
         reply.answer.inspect_err(|_| report_beside(cx, buffer))?;
-        close_diff(cx, buffer)
+        disk::close(cx, buffer)
     })
 }
 
@@ -294,51 +294,4 @@ fn report_beside(cx: &mut Context<'_>, buffer: BufferId) {
     if !cx.env.name(buffer).is_empty() {
         cx.task().directory = cx.env.state().directory_for(cx.env.name(buffer)).into();
     }
-}
-
-fn show_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
-    let Some(text) = cx.env.state().buffer(buffer) else {
-        return Ok(());
-    };
-    let input = PipeInput {
-        buffer,
-        version: text.version(),
-        at: Span::new(0, text.text().len()),
-    };
-    let file = quote(text.name());
-    let diff = "diff -u --label 'on disk' --label 'here' --";
-    let command = match charset_of(text).setting() {
-        None => format!("{diff} {file} -"),
-        // The buffer arrives on standard input as UTF-8.
-        Some(from) => {
-            format!("{{ iconv -c -f {from} -t UTF-8 <{file} | {diff} - /dev/fd/3; }} 3<&0")
-        }
-    };
-    // diff's status for files that differ would be reported as a failure.
-    let command = command + " || test $? = 1";
-    shell::capture(cx, &command, Some(input), Vec::new(), move |cx, reply| {
-        reply.answer?;
-        let file = cx.env.name(buffer).to_owned();
-        if reply.text.is_empty() || file.is_empty() || !cx.env.is_leading() {
-            return Ok(());
-        }
-        let name = file.rsplit('/').next().unwrap_or_default();
-        let advice = "In its window, Merge keeps both, Put! overwrites and Get reloads.";
-        let text = format!("{name} changed on disk.\n{advice}\n{}", reply.text);
-        let node = cx.env.node_mut();
-        let (diff, _) =
-            windows::scratch_window(node, &format!("{file}+Diff"), Placement::LastColumn)?;
-        Ok(rewriting::set_scratch_text(node, diff, &text)?)
-    })
-}
-
-pub(super) fn close_diff(cx: &mut Context<'_>, buffer: BufferId) -> Result {
-    let name = format!("{}+Diff", cx.env.name(buffer));
-    let diff = cx.env.state().buffer_named(&name);
-    if cx.env.is_leading()
-        && let Some(window) = diff.and_then(|id| windows::window_of_buffer(cx.env.node(), id))
-    {
-        windows::close_window(cx.env.node_mut(), window)?;
-    }
-    Ok(())
 }

@@ -151,9 +151,9 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         ));
     }
     // The logged focus can still be another UI's.
-    let shows_it = |it: &WindowId| cx.env.state().buffer_of(ViewId::Body(*it)) == Some(buffer);
+    let shows_it = |it: &WindowId| cx.env.state().own_windows_of(buffer).any(|own| own == *it);
     let focused = cx.env.focus.and_then(ViewId::window).filter(shows_it);
-    let window = match focused.or_else(|| windows::window_of_buffer(cx.env.node(), buffer)) {
+    let window = match focused.or_else(|| windows::own_window(cx.env.node(), buffer)) {
         Some(window) if !target.is_clone => window,
         _ => {
             let inherited = settings::include_directories(&cx.env, ViewId::Top);

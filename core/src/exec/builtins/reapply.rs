@@ -4,18 +4,25 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use alloc::{format, vec};
 
+use super::comparisons;
 use super::open::{self, Target};
 use crate::exec::call::Call;
 use crate::exec::context::Context;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, Shard, Version, ViewId, WindowId};
+use crate::limits::PIECE_LEN_MAX;
 use crate::model::buffer::is_recovered_name;
+use crate::model::comparison::{Description, Mode};
+use crate::protocol::v2::extension::comparison::{Content, Show};
 use crate::replica::rewriting::{self, Rewrite};
 use crate::replica::windows;
 use crate::text::conflict::block::{Block, Mismatch};
-use crate::text::edit::Splice;
+use crate::text::edit::{self, Splice};
 use crate::text::{Span, name};
+
+/// Follows the name of `+Recovered` in that of a conflict's comparison.
+const SUFFIX: &str = "+Diff";
 
 /// The chosen block, while the command waits for its file and the leases.
 struct Choice {
@@ -29,10 +36,11 @@ struct Choice {
 pub(crate) fn reapply(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let (_, buffer) = cx.env.buffer(cx.env.body(call.view)?)?;
-    if !is_recovered_name(buffer.name()) {
-        return show_first(cx);
-    }
-    let choice = Choice::at_cursor(&cx.env, call)?;
+    let choice = match Choice::compared(&cx.env, call.view) {
+        Some(choice) => choice,
+        None if is_recovered_name(buffer.name()) => Choice::at_cursor(&cx.env, call)?,
+        None => return show_first(cx),
+    };
     let path = choice.block.conflict.name.clone();
     if choice.target(&cx.env).is_some() || !path.starts_with('/') {
         return choice.take_leases(cx);
@@ -51,6 +59,33 @@ pub(crate) fn reapply(cx: &mut Context<'_>, call: &Call) -> Result {
         });
         Ok(())
     })
+}
+
+/// Compares the conflict at the cursor in `+Recovered`.
+pub(super) fn compare(cx: &mut Context<'_>, call: &Call) -> Result {
+    let choice = Choice::at_cursor(&cx.env, call)?;
+    let (_, source) = cx.env.buffer(choice.source)?;
+    let conflict = &choice.block.conflict;
+    let lines = || [&conflict.yours, &conflict.current].map(|it| Content::Text(format!("{it}\n")));
+    let show = Show {
+        description: Description {
+            name: format!("{}{SUFFIX}", source.name()),
+            path: conflict.name.clone(),
+            labels: ["yours".into(), "current".into()],
+            line: u32::try_from(conflict.line).unwrap_or(0),
+            commands: vec!["Reapply".into()],
+            ..Description::default()
+        },
+        sides: choice.in_file(&cx.env).unwrap_or_else(lines),
+        is_private: source.is_private(),
+        mode: Mode::Focus,
+    };
+    if conflict.yours.len() + conflict.current.len() > PIECE_LEN_MAX {
+        return Err(Error::alert(
+            "this conflict is too large to compare; read it in +Recovered",
+        ));
+    }
+    comparisons::show(cx, show)
 }
 
 /// Returns the buffer, the window and the position of the session's first conflict.
@@ -73,6 +108,16 @@ fn show_first(cx: &mut Context<'_>) -> Result {
         cx.focus(view, open::ROWS_MIN)?;
         open::reveal(cx, view, Span::at(start))?;
         cx.say("run Reapply again to take your side of this conflict");
+        if cx.task().script.is_none() && comparisons::is_available(&cx.env) {
+            compare(
+                cx,
+                &Call {
+                    view,
+                    at: Span::at(start),
+                    argument: "".into(),
+                },
+            )?;
+        }
         Ok(())
     })
 }
@@ -87,16 +132,56 @@ impl Choice {
         } else {
             env.dot(source)
         };
+        let is_alone = Block::find_all(buffer.text()).len() == 1;
+        Self::find(env, source, |block| is_alone || block.contains(at.q0)).ok_or_else(none)
+    }
+
+    /// Returns the conflict that a view's comparison shows. The cursor in `+Recovered` tells apart
+    /// those of the same line.
+    fn compared(env: &Env<'_>, view: ViewId) -> Option<Self> {
+        let shown = env
+            .state()
+            .comparison_of(env.window(view).ok()?)?
+            .description;
+        let name = shown
+            .name
+            .strip_suffix(SUFFIX)
+            .filter(|it| is_recovered_name(it))?;
+        let source = ViewId::Body(windows::window_of_buffer(
+            env.node(),
+            env.state().buffer_named(name)?,
+        )?);
+        let is_shown = |it: &Block| {
+            it.conflict.name == shown.path && it.conflict.line == u64::from(shown.line)
+        };
+        Self::find(env, source, |it| {
+            is_shown(it) && it.contains(env.dot(source).q0)
+        })
+        .or_else(|| Self::find(env, source, is_shown))
+    }
+
+    fn find(env: &Env<'_>, source: ViewId, is_chosen: impl Fn(&Block) -> bool) -> Option<Self> {
+        let (_, buffer) = env.buffer(source).ok()?;
         let mut blocks = Block::find_all(buffer.text());
-        let is_chosen = |block: &Block| blocks.len() == 1 || block.contains(at.q0);
-        let index = blocks.iter().position(is_chosen).ok_or_else(none)?;
-        let block = blocks.remove(index);
-        Ok(Self {
+        let block = blocks.remove(blocks.iter().position(is_chosen)?);
+        Some(Self {
             removal: block.removal(&blocks),
             block,
             source,
             version: buffer.version(),
         })
+    }
+
+    /// Returns the file with the user's lines, and its buffer, if it is open and not too large.
+    fn in_file(&self, env: &Env<'_>) -> Option<[Content; 2]> {
+        let (id, file) = env.buffer(self.target(env)?).ok()?;
+        let text = Some(file.text()).filter(|it| it.len_bytes() <= PIECE_LEN_MAX as u64)?;
+        let mut yours = text.clone();
+        edit::apply(
+            &mut yours,
+            &self.block.replacement(text, self.block.locate(text).ok()?),
+        );
+        Some([Content::Text(yours.to_string()), Content::Buffer(id)])
     }
 
     /// Returns the body that shows the file. Unnamed buffers are told apart by their text.
@@ -106,7 +191,7 @@ impl Choice {
         let mut windows = buffers
             .filter(|(_, buffer)| buffer.name() == name)
             .filter(|(_, buffer)| !name.is_empty() || self.block.locate(buffer.text()).is_ok())
-            .filter_map(|(id, _)| windows::window_of_buffer(env.node(), id));
+            .filter_map(|(id, _)| windows::own_window(env.node(), id));
         let first = windows.next()?;
         windows.next().is_none().then_some(ViewId::Body(first))
     }
@@ -163,6 +248,7 @@ impl Choice {
         ];
         let line = file.text().line_of(at.q0) + 1;
         let message = format!("reapplied at {}:{line}", name::list(&[file.name()]));
+        let comparison = format!("{}{SUFFIX}", source.name());
         let node = cx.env.node_mut();
         let group = node.new_group();
         rewriting::rewrite(node, parts, group).map_err(|refusal| refuse(&refusal.to_string()))?;
@@ -170,6 +256,6 @@ impl Choice {
         let cursor = cx.env.buffer(target)?.1.text().align(at.q0);
         open::reveal(cx, target, Span::at(cursor))?;
         cx.say(&message);
-        Ok(())
+        comparisons::close(cx, &comparison)
     }
 }

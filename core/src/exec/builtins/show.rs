@@ -10,6 +10,7 @@ use crate::exec::effect::Effect;
 use crate::exec::error::Result;
 use crate::exec::keyboard::Right;
 use crate::ids::{BufferId, ViewId};
+use crate::model::comparison::Comparing;
 use crate::model::proposal::Change;
 use crate::replica::windows;
 use crate::sam::regexp::Dialect;
@@ -38,6 +39,9 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
         // Even the focused window waits, or an earlier change would take the focus from it later.
         Change::Show { buffer, address } => cx.ask_keyboard(move |cx, _| show(cx, buffer, address)),
         _ => {
+            if let Some(comparing) = change.comparing() {
+                return focus_comparison(cx, &comparing);
+            }
             let docking = change.docking();
             let panel = docking.and_then(|it| cx.env.state().buffer_named(it.name));
             panel.map_or(Ok(()), |buffer| show(cx, buffer, String::new()))
@@ -46,7 +50,7 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
 }
 
 fn show(cx: &mut Context<'_>, buffer: BufferId, address: String) -> Result {
-    let Some(window) = windows::window_of_buffer(cx.env.node(), buffer) else {
+    let Some(window) = windows::own_window(cx.env.node(), buffer) else {
         return Ok(());
     };
     let view = ViewId::Body(window);
@@ -63,4 +67,16 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, address: String) -> Result {
         }
         Ok(())
     })
+}
+
+fn focus_comparison(cx: &mut Context<'_>, new: &Comparing) -> Result {
+    let ui = cx.env.node().attachment();
+    match cx
+        .env
+        .state()
+        .replaced_comparison(&new.description, ui, new.mode)
+    {
+        Some(comparison) => cx.focus(ViewId::Body(comparison.windows[1]), ROWS_MIN),
+        None => Ok(()),
+    }
 }

@@ -18,7 +18,7 @@ use crate::model::entry::{BufferKind, LayoutOp};
 use crate::model::layout::Column;
 use crate::model::term::mode;
 use crate::replica::node::NodeError;
-use crate::replica::windows::{self, Placement};
+use crate::replica::windows::{self, Placement, sides};
 
 /// An unnamed window with fewer characters is closed without a warning, as in acme.
 const UNNAMED_COUNT_MAX: u64 = 100;
@@ -102,6 +102,10 @@ fn add_clone(cx: &mut Context<'_>, window: WindowId) -> Result {
 }
 
 pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
+    let window = cx.env.window(call.view)?;
+    if cx.env.state().is_side(window) {
+        return close_side(cx, window);
+    }
     with_window(cx, call, |cx, window| {
         let (id, buffer) = cx.env.buffer(ViewId::Body(window))?;
         let warned = cx.runtime.warned.get(&id).copied();
@@ -118,6 +122,18 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
         } else {
             finish(cx)
         }
+    })
+}
+
+/// Ends a comparison. That discards no text, so it needs no warning.
+fn close_side(cx: &mut Context<'_>, side: WindowId) -> Result {
+    let list = cx.env.state().list_of(side).map(Shard::Buffer);
+    cx.with_lead(Vec::from_iter(list), move |cx| {
+        // A save that is still running decides whether the file stays open, and may end it too.
+        cx.after_saves(move |cx| match cx.env.state().window(side) {
+            Some(_) => close(cx, side),
+            None => Ok(()),
+        })
     })
 }
 
@@ -151,7 +167,7 @@ fn other_files(cx: &mut Context<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
     let others = env.state().windows().filter_map(|(window, _)| {
         let (id, buffer) = env.buffer(ViewId::Body(window)).ok()?;
         let is_file = matches!(buffer.kind(), BufferKind::File | BufferKind::Directory);
-        (id != own && is_file && !elsewhere.contains(&window))
+        (id != own && is_file && !env.state().is_side(window) && !elsewhere.contains(&window))
             .then(|| (window, env.leads(id) && !buffer.is_unsaved()))
     });
     let (saved, kept): (Vec<_>, Vec<_>) = others.partition(|(_, is_saved)| *is_saved);
@@ -161,7 +177,7 @@ fn other_files(cx: &mut Context<'_>, own: BufferId) -> (Vec<WindowId>, usize) {
 
 pub(super) fn close(cx: &mut Context<'_>, window: WindowId) -> Result {
     cx.env.require_lead()?;
-    windows::close_window(cx.env.node_mut(), window)?;
+    sides::close_with_dependents(cx.env.node_mut(), window)?;
     cx.emit(Effect::Closed);
     Ok(())
 }
@@ -210,7 +226,7 @@ fn warn_of_losses(
     for view in windows.iter().copied().map(ViewId::Body) {
         let (id, buffer) = cx.env.buffer(view)?;
         let is_trivial = buffer.name().is_empty() && buffer.text().len() < UNNAMED_COUNT_MAX;
-        let mut showing = cx.env.state().windows_of(id);
+        let mut showing = cx.env.state().own_windows_of(id);
         if is_trivial || showing.any(|window| !windows.contains(&window)) {
             continue;
         }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use super::{Buffer, View};
 use crate::ids::ViewId;
 use crate::model::entry::{BufferKind, BufferOp};
-use crate::model::records::PRIVATE;
+use crate::model::records::{FIXED, PRIVATE};
 
 const VALUE: &str = "yes";
 /// The name that viewers see in place of a private buffer's.
@@ -20,7 +20,21 @@ pub(crate) fn is_marker(op: &BufferOp) -> bool {
     matches!(op, BufferOp::Setting { key, value: Some(_) } if key == PRIVATE.key())
 }
 
+/// Returns whether an operation is the last one of its buffer that is journaled.
+pub(crate) fn ends_journaling(op: &BufferOp) -> bool {
+    is_marker(op) || matches!(op, BufferOp::Setting { key, value: Some(_) } if key == FIXED.key())
+}
+
 impl Buffer {
+    pub(crate) fn is_fixed(&self) -> bool {
+        FIXED.get(self).is_some()
+    }
+
+    /// Returns whether the contents are not journaled, so that a restart closes the buffer.
+    pub(crate) fn is_transient(&self) -> bool {
+        self.is_private() || self.is_fixed()
+    }
+
     /// Returns whether the contents must stay out of the state directory and away from tools.
     #[must_use]
     pub fn is_private(&self) -> bool {

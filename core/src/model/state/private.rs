@@ -33,10 +33,14 @@ impl State {
         self.buffers().filter(|(_, buffer)| buffer.is_private())
     }
 
-    /// Returns a copy in which each private buffer is an empty placeholder.
+    pub(crate) fn is_transient_shard(&self, shard: Shard) -> bool {
+        matches!(shard, Shard::Buffer(id) if self.buffer(id).is_some_and(Buffer::is_transient))
+    }
+
+    /// Returns a copy in which each private or fixed buffer is an empty placeholder.
     pub(crate) fn redacted(&self) -> Self {
         let mut copy = self.clone();
-        for (id, buffer) in self.private_buffers() {
+        for (id, buffer) in self.buffers().filter(|(_, it)| it.is_transient()) {
             copy.add_buffer(id, buffer.redacted());
         }
         copy

@@ -160,7 +160,8 @@ fn from_extension(request: extension::Request) -> Request {
         E::ToTool(message) => Request::Tool(ToolRequest::Message(message)),
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
         E::Feed(request) => Request::Feed(request),
-        E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {
+        E::Comparison(request) => Request::File(FileRequest::Comparison(request)),
+E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {
             path: Some(save.path),
             is_forced: save.is_forced,
             sudo: Some(save.password),

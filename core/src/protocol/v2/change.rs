@@ -1,13 +1,15 @@
 //! The changes that protocol 2 has no variant for.
 //!
 //! They travel as empty annotation layers with reserved names, which only this module knows. Only
-//! the daemon may set and unload: from any other author those are ordinary layers.
+//! the daemon may set, unload and compare: from any other author those are ordinary layers.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, BufferId, GroupId, SERVER, Version};
+use crate::model::comparison::{Comparing, Mode};
 use crate::model::panel::{Dock, Docking};
 use crate::model::proposal::{Change, Proposal, Refusal};
 use crate::model::records::{self, Codec as _, Scope, Setting};
@@ -18,6 +20,8 @@ const UNLOAD: &str = "unload:";
 const GROUP_PREFIX: &str = "undo-group:";
 const CONTINUED_PREFIX: &str = "continued-undo-group:";
 const DOCK_PREFIX: &str = "dock:";
+const COMPARE_PREFIX: &str = "compare:\t";
+const END_PREFIX: &str = "end-comparison:";
 
 /// A proposed change as the leader sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,6 +35,10 @@ pub(crate) enum Operation<'a> {
     JoinGroup(BufferId, Joining),
     /// Made by [`Change::dock`]. An older leader ignores it, and shows ordinary output.
     Dock(Docking<'a>),
+    /// Made by [`Change::compare`].
+    Compare(Box<Comparing>),
+    /// Made by [`Change::end_comparison`].
+    EndComparison(AttachmentId, &'a str),
     /// A change that means what its variant says.
     Plain(&'a Change),
 }
@@ -64,6 +72,15 @@ impl<'a> Operation<'a> {
         let (SERVER, Change::Annotate { buffer, layer, .. }) = (author, change) else {
             return Self::Plain(change);
         };
+        if let Some(comparing) = change.comparing() {
+            return Self::Compare(Box::new(comparing));
+        }
+        if let Some((ui, name)) = layer
+            .strip_prefix(END_PREFIX)
+            .and_then(<(AttachmentId, &str)>::decode)
+        {
+            return Self::EndComparison(ui, name);
+        }
         match layer.strip_prefix(SETTING_PREFIX) {
             Some(assignment) => {
                 let setting = match assignment.split_once('=') {
@@ -86,6 +103,7 @@ impl<'a> Operation<'a> {
                 (!is_optional).then_some(Feature::BufferSettings)
             }
             Self::Unload(_) => Some(Feature::Unload),
+            Self::Compare(_) | Self::EndComparison(..) => Some(Feature::Comparisons),
             Self::JoinGroup(..) | Self::Dock(_) | Self::Plain(_) => None,
         }
     }
@@ -149,6 +167,37 @@ impl Change {
             takes_focus: fields.next()?.parse().ok()?,
             dock: Dock::decode(fields.next()?)?,
         })
+    }
+
+    /// Internal: returns a change that opens a comparison. Propose it alone.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn compare(top: BufferId, comparing: &Comparing) -> Self {
+        empty_layer(
+            top,
+            Version::default(),
+            format!("{COMPARE_PREFIX}{}", comparing.encode()),
+        )
+    }
+
+    pub(crate) fn comparing(&self) -> Option<Comparing> {
+        let Self::Annotate { layer, .. } = self else {
+            return None;
+        };
+        Comparing::decode(layer.strip_prefix(COMPARE_PREFIX)?)
+    }
+
+    /// Internal: returns a change that closes a UI's comparison, or else all with that name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn end_comparison(top: BufferId, ui: AttachmentId, name: &str) -> Self {
+        empty_layer(top, Version::default(), format!("{END_PREFIX}{ui}.{name}"))
+    }
+
+    /// Returns whether it opens a panel or a comparison that takes the keyboard.
+    pub(crate) fn takes_focus(&self) -> bool {
+        self.docking().is_some_and(|it| it.takes_focus)
+            || self.comparing().is_some_and(|it| it.mode == Mode::Focus)
     }
 
     pub(crate) fn join_group(buffer: BufferId, base: Version, joining: Joining) -> Self {

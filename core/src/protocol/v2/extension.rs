@@ -9,6 +9,8 @@ pub mod call;
 #[doc(hidden)]
 pub mod cause;
 pub mod channel;
+#[doc(hidden)]
+pub mod comparison;
 pub mod exec;
 #[doc(hidden)]
 pub mod feed;
@@ -154,6 +156,9 @@ pub enum Request {
     /// Internal: like `FilePut`, through `sudo`. The error is `Denied` if a password may help.
     #[doc(hidden)]
     SudoSave(sudo::SudoSave, Epoch),
+    /// Internal: opens or closes a comparison.
+    #[doc(hidden)]
+    Comparison(comparison::ComparisonRequest),
 }
 
 impl Request {
@@ -201,6 +206,7 @@ impl Request {
             Self::RequireTrust(_) => Feature::RequireTrust,
             Self::Feed(_) => Feature::Feed,
             Self::SudoSave(..) => Feature::Sudo,
+            Self::Comparison(_) => Feature::Comparisons,
             _ => Feature::Extensions,
         }
     }

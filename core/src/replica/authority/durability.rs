@@ -16,8 +16,9 @@ use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, ConnectionId, Place, Seq, Shard};
 use crate::journal::{Item, Marks};
 use crate::log::{Log, SharedRecord};
+use crate::model::buffer::private::ends_journaling;
+use crate::model::entry::Op;
 use crate::protocol::v2::{AckMark, ServerMessage};
-use crate::replica::private::PrivateShards;
 
 #[derive(Debug)]
 pub(super) struct Durability {
@@ -34,7 +35,8 @@ pub(super) struct Durability {
     replies: VecDeque<(Place, Output)>,
     /// Connections whose `Welcome` waits for the journal.
     postponed: BTreeSet<ConnectionId>,
-    private: PrivateShards,
+    /// The private and fixed buffers.
+    transient: BTreeSet<Shard>,
 }
 
 #[derive(Debug)]
@@ -57,7 +59,7 @@ impl Durability {
             unsynced: VecDeque::new(),
             replies: VecDeque::new(),
             postponed: BTreeSet::new(),
-            private: PrivateShards::new(),
+            transient: BTreeSet::new(),
         }
     }
 
@@ -85,13 +87,18 @@ impl Durability {
         })
     }
 
-    /// Queues entries as one item, without those of private buffers.
+    /// Queues entries as one item, without those of private and fixed buffers.
     pub(super) fn push_entries(&mut self, records: &[SharedRecord]) {
-        // The entry that makes a buffer private is journaled, so that recovery closes the buffer.
-        let is_public = |record: &&SharedRecord| {
-            self.private.note(record) || !self.private.contains(record.shard)
-        };
-        let public: Vec<SharedRecord> = records.iter().filter(is_public).cloned().collect();
+        let mut public = Vec::with_capacity(records.len());
+        for record in records {
+            if !self.transient.contains(&record.shard) {
+                public.push(record.clone());
+            }
+            // This entry itself is journaled, so that recovery closes the buffer.
+            if matches!(&record.entry.op, Op::Buffer(op) if ends_journaling(op)) {
+                self.transient.insert(record.shard);
+            }
+        }
         if !public.is_empty() {
             self.push(Item::Entries(public));
         }

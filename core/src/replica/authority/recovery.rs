@@ -147,7 +147,7 @@ impl Authority {
             ..Self::with(replay.node, genesis)
         };
         authority.proposals.history = replay.history;
-        authority.close_private_buffers();
+        authority.close_transient_buffers();
         authority.restore_attachments(now, replay.attachments);
         if !canary::is_on(Canary::FencesKept) {
             authority.change_leases(now, |leases| leases.fence_all(replay.reserved.epoch));
@@ -162,12 +162,12 @@ impl Authority {
         Ok(authority)
     }
 
-    /// Closes private buffers, whose text was never journaled, and tells the user which files they
-    /// were. The layout's next leader removes their windows from the columns.
-    fn close_private_buffers(&mut self) {
+    /// Closes the buffers whose text was never journaled, and tells the user which private files
+    /// they were. The layout's next leader removes their windows from the columns.
+    fn close_transient_buffers(&mut self) {
         let state = self.node.state().clone();
         let mut shards = BTreeSet::new();
-        for (id, buffer) in state.private_buffers() {
+        for (id, buffer) in state.buffers().filter(|(_, it)| it.is_transient()) {
             shards.insert(Shard::Buffer(id));
             shards.extend(state.windows_of(id).map(Shard::Window));
             if buffer.kind() == BufferKind::File {

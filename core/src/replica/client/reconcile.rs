@@ -57,8 +57,8 @@ impl Reconciler<'_> {
     fn reconcile(&mut self, shard: Shard) -> Option<(BufferId, Version)> {
         let (old, continuity) = (self.old, self.continuity);
         let mark = self.fresh.log.mark(shard);
-        if continuity.has_restarted && mark.is_none() && old.state.is_private_shard(shard) {
-            // Private buffers do not survive a restart. The UI restores their whole contents.
+        if continuity.has_restarted && mark.is_none() && old.state.is_transient_shard(shard) {
+            // It does not survive a restart. The UI restores the whole of a private buffer.
             return None;
         }
         let shared_mark = mark.filter(|mark| has_mark(old, mark));

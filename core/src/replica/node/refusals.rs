@@ -2,13 +2,13 @@
 
 use alloc::string::{String, ToString};
 
-use super::{NodeError, WRITE_ACCESS};
+use super::{FIXED_ACCESS, NodeError, WRITE_ACCESS};
 use crate::model::proposal::Refusal;
 
 /// Converts a node's error into the refusal for the proposal's author.
 pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
     match error {
-        NodeError::Missing(WRITE_ACCESS) => Refusal::Refused(error.to_string()),
+        NodeError::Missing(WRITE_ACCESS | FIXED_ACCESS) => Refusal::Refused(error.to_string()),
         NodeError::Missing(what) => Refusal::NotFound(what.into()),
         NodeError::Log(crate::log::LogError::NotLeader { .. }) => {
             Refusal::Retry(String::from("the leader is changing"))

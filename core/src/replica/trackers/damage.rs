@@ -80,7 +80,7 @@ pub(in crate::replica) fn is_changed(buffer: &Buffer) -> bool {
             .undo_group()
             .or_else(|| buffer.redo_group())
             .is_some(),
-        BufferKind::Scratch => !buffer.text().is_empty(),
+        BufferKind::Scratch => !buffer.text().is_empty() && !buffer.is_fixed(),
         BufferKind::Tag => false,
     }
 }

@@ -116,6 +116,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::Unknown
         | R::ListTrust
         | R::RequireTrust(_)
+        | R::Comparison(_)
         | R::SudoSave(..)
         | R::Feed(_)
         | R::SetTrust { .. }

@@ -23,10 +23,11 @@ const SETTINGS: [&str; 16] = [
     "wrap-indent",
 ];
 
-const BUFFER_RECORDS: [&str; 9] = [
+const BUFFER_RECORDS: [&str; 10] = [
     records::DOCK.key(),
     records::ENCODING.key(),
     records::EOL.key(),
+    records::FIXED.key(),
     records::HELP_TOPIC.key(),
     records::PANES.key(),
     records::PANEL_WIDTHS.key(),
@@ -50,7 +51,9 @@ pub fn is_shown(scope: Scope, key: &str) -> bool {
                 || records::EDITORCONFIG.parameter(key).is_some()
         }
         Scope::Window => {
-            key == records::SEEN_ALERTS.key() || key == records::PROJECT_TERMINAL.key()
+            key == records::COMPARISON.key()
+                || key == records::SEEN_ALERTS.key()
+                || key == records::PROJECT_TERMINAL.key()
         }
     }
 }

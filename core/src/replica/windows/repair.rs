@@ -45,6 +45,7 @@ pub(crate) fn fix_layout(node: &mut Node) -> Result<bool, NodeError> {
         is_mended = true;
     }
     is_mended |= end_half(node, half)?;
+    is_mended |= super::sides::retire_halves(node)?;
     Ok(show_unseen(node)? || is_mended)
 }
 

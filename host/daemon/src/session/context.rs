@@ -1,9 +1,9 @@
 //! The part of a session that every service may use: the replicated state, the clock and the ways
 //! to answer. A service queues its effects here, and the session's loop carries them out in order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{ConnectionId, Millis, ProposalId, SERVER};
+use apex_core::ids::{BufferId, ConnectionId, Millis, ProposalId, SERVER};
 use apex_core::model::buffer::errors_name;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::{Change, Outcome};
@@ -37,6 +37,8 @@ pub(super) enum Then {
     /// Lets a command's reader continue. It also continues after a refusal, which is logged.
     Resume(oneshot::Sender<()>),
     Answer(Reply),
+    /// Answers, and keeps these buffers loaded until then.
+    Compare(Reply, Vec<BufferId>),
 }
 
 #[derive(Debug)]
@@ -48,6 +50,8 @@ pub(super) struct Context {
     pub(super) subscriptions: Subscriptions,
     pub(super) clients: Clients,
     pub(super) clock: Clock,
+    /// The buffers of comparisons, which are unloaded when they have no window.
+    pub(super) compared: BTreeSet<BufferId>,
     proposals: BTreeMap<ProposalId, Then>,
 }
 
@@ -59,6 +63,7 @@ impl Context {
             subscriptions: Subscriptions::default(),
             clients: Clients::default(),
             clock,
+            compared: BTreeSet::new(),
             proposals: BTreeMap::new(),
         }
     }
@@ -177,6 +182,14 @@ impl Context {
         self.authority.act_for(SERVER, None);
     }
 
+    /// Returns the buffers of each undecided proposal that opens or closes a comparison.
+    pub(super) fn undecided_comparisons(&self) -> impl Iterator<Item = &[BufferId]> {
+        self.proposals.values().filter_map(|then| match then {
+            Then::Compare(_, buffers) => Some(buffers.as_slice()),
+            _ => None,
+        })
+    }
+
     /// Returns the command of which a request is a part.
     pub(super) fn cause_of(&self, client: &Reply) -> Option<Cause> {
         self.authority.cause_of(client.attachment, client.id)
@@ -206,7 +219,9 @@ impl Context {
     pub(super) fn decided(&mut self, id: ProposalId, outcome: &Outcome) {
         let what = match self.proposals.remove(&id) {
             None => return,
-            Some(Then::Answer(reply)) => return self.answer_outcome(&reply, outcome),
+            Some(Then::Answer(reply) | Then::Compare(reply, _)) => {
+                return self.answer_outcome(&reply, outcome);
+            }
             Some(Then::Log(what)) => what,
             Some(Then::Resume(reader)) => {
                 let _ = reader.send(());

@@ -48,6 +48,7 @@ mod script;
 mod scrolling;
 mod search;
 mod sharing;
+mod sides;
 mod slow;
 mod snippets;
 mod terminals;
@@ -599,6 +600,7 @@ impl World {
                     self.tell_daemon(ui, message);
                 }
                 is_quiet &= !self.report_activities(ui);
+                is_quiet &= !self.serve_comparison(ui);
                 is_quiet &= !self.advance_feed(ui);
             }
             if let Some((place, _)) = self.authority.take_items().pop() {

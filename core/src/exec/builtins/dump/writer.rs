@@ -57,8 +57,11 @@ impl Writer {
         let view = ViewId::Body(window);
         env.require_text(view)?;
         let (id, buffer) = env.buffer(view)?;
-        // Load would open either as an ordinary file.
-        if buffer.is_private() || env.state().dock(id).is_some() {
+        // Load would open any of these as an ordinary file.
+        if buffer.is_private()
+            || env.state().dock(id).is_some()
+            || env.state().is_spare_side(window)
+        {
             return Ok(());
         }
         let original = self.buffers.iter().position(|other| *other == id);

@@ -121,6 +121,7 @@ impl Script {
         let mut seen = BTreeSet::new();
         let windows = state.layout().into_iter().flat_map(Layout::windows);
         let (terminals, texts): (Vec<_>, Vec<_>) = windows
+            .filter(|it| Some(ViewId::Body(*it)) == body || !state.is_spare_side(*it))
             .map(ViewId::Body)
             // A loop over files would otherwise fail at a panel, which is read-only.
             .filter(|view| Some(*view) == body || state.dock_of(*view).is_none())

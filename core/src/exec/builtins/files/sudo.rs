@@ -77,6 +77,6 @@ fn send(cx: &mut Context<'_>, save: SudoSave) -> Result {
             return Err(error);
         }
         cx.status(done);
-        super::close_diff(cx, id)
+        super::disk::close(cx, id)
     })
 }

@@ -87,5 +87,5 @@ pub(crate) fn moves_focus(change: &Change) -> bool {
     matches!(
         change,
         Change::Open { .. } | Change::Show { .. } | Change::Look { .. }
-    ) || change.docking().is_some_and(|it| it.takes_focus)
+    ) || change.takes_focus()
 }

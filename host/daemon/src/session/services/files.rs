@@ -5,6 +5,7 @@
 //! an [`Event`].
 
 mod agent;
+mod comparing;
 mod errors;
 mod history;
 mod line_merge;
@@ -31,9 +32,10 @@ use apex_core::model::proposal::Outcome;
 use apex_core::protocol::event::Topic;
 use apex_core::protocol::request::FileRequest;
 use apex_core::protocol::v2::extension::agent::AgentRequest;
+use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::payload;
-use apex_core::protocol::v2::{Answer, ErrorCode, extension};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 
 use self::history::authors::Authors;
 use self::history::{listing, revert};
@@ -49,6 +51,7 @@ use crate::channels::reply::{Reply, Response};
 use crate::channels::session::Move;
 use crate::locate;
 use crate::mailbox::Mailbox;
+use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::path_of;
@@ -61,6 +64,8 @@ pub(in crate::session) struct Event(Box<Work>);
 enum Work {
     /// A request that changes nothing has its answer.
     Answer(Reply, Response),
+    /// The texts of a comparison have been read, unless there is an error.
+    Compare(Reply, Show, Result<(), ErrorMessage>),
     Open(opening::Event),
     Load(loading::Event),
     Reload(reloading::Compared),
@@ -171,6 +176,7 @@ impl Files {
                 self.operations.enqueue(reply, operation);
             }
             FileRequest::History(request) => self.history(ctx, reply, request),
+            FileRequest::Comparison(request) => self.compare(ctx, reply, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
                 self.reload_for_agent(ctx, reply, buffer);
             }
@@ -216,6 +222,38 @@ impl Files {
         }
     }
 
+    fn compare(&self, ctx: &mut Context, reply: Reply, request: ComparisonRequest) {
+        let state = ctx.state().clone();
+        let is_on_disk = |side: &Content| matches!(side, Content::Disk(_));
+        match request {
+            ComparisonRequest::Show(mut show) if show.sides.iter().any(is_on_disk) => {
+                self.mailbox.post_result(move || {
+                    let result = comparing::read_sides(&state, &mut show);
+                    Work::Compare(reply, *show, result)
+                });
+            }
+            ComparisonRequest::Show(show) => comparisons::show(ctx, reply, *show),
+            ComparisonRequest::Close(name) => comparisons::close(ctx, reply, &name),
+            ComparisonRequest::Pair(paths) => {
+                self.answer_later(reply, move || payload::encode(&comparing::pair(&paths)?));
+            }
+            ComparisonRequest::ListChanges(filter) => {
+                let authors = self.authors.clone();
+                let now = ctx.now();
+                let rows = move || payload::encode(&listing::rows(&state, &authors, &filter, now));
+                self.answer_later(reply, rows);
+            }
+            ComparisonRequest::ShowChange(id, buffer, description, mode) => {
+                self.mailbox.post_result(move || {
+                    match revert::preview(&state, id, buffer, *description, mode) {
+                        Ok(show) => Work::Compare(reply, show, Ok(())),
+                        Err(error) => Work::Answer(reply, Err(error)),
+                    }
+                });
+            }
+        }
+    }
+
     fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
         if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
             let message = "the buffer has unsaved changes";
@@ -251,6 +289,11 @@ impl Files {
         let tracker = &mut self.tracker;
         match *event.0 {
             Work::Answer(reply, answer) => ctx.answer(&reply, answer),
+            Work::Compare(reply, show, Ok(())) => comparisons::show(ctx, reply, show),
+            Work::Compare(reply, show, Err(error)) => {
+                comparisons::watch_buffers(ctx, &show);
+                ctx.answer(&reply, Err(error));
+            }
             Work::Open(event) => {
                 if let Some((open, version)) = self.opens.event(ctx, tracker, event) {
                     self.reloads.reload_for_open(open, version);

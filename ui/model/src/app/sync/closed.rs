@@ -30,7 +30,10 @@ impl Closed {
                 && buffer.saved().is_none()
                 && !buffer.is_modified()
                 && !buffer.text().is_empty();
-            buffer.kind() != BufferKind::Tag && !is_partly_loaded && !node.state().is_private(*id)
+            buffer.kind() != BufferKind::Tag
+                && !is_partly_loaded
+                && !before.is_fixed(*id)
+                && !node.state().is_private(*id)
         };
         let attachments = &node.state().meta().attachments;
         let copy = |(id, buffer): (BufferId, &Buffer)| Self {

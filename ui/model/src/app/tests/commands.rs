@@ -128,29 +128,6 @@ fn a_theme_is_chosen_for_the_session() {
 }
 
 #[test]
-fn what_changed_on_disk_is_shown_beside_what_is_here() {
-    let mut world = World::new(80, 40);
-    world.open("/t/f", "|");
-    world.disk.insert("/t/f".into(), "other".into());
-    world.act(0, "type mine\nkey Ctrl-S");
-    let (command, input) = world.piped.last().unwrap();
-    assert!(
-        command.starts_with("diff ") && command.ends_with(" /t/f - || test $? = 1"),
-        "{command}"
-    );
-    assert_eq!(input, "mine");
-    let text = world.text_of("/t/f+Diff").unwrap();
-    assert!(
-        text.contains("Put!") && text.ends_with("-other\n+mine\n"),
-        "{text}"
-    );
-    execute(&mut world, "Put!");
-    assert_eq!(world.disk["/t/f"], "mine");
-    assert_eq!(world.text_of("/t/f+Diff"), None);
-    world.check_hashes();
-}
-
-#[test]
 fn a_dump_is_written_and_loaded() {
     let mut world = World::in_columns(80, 40);
     world.disk.insert("/t/a.txt".into(), "one\ntwo\n".into());

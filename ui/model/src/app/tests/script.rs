@@ -34,7 +34,6 @@ impl World {
                 (format!("{}.txt\n", name.unwrap().1), 0)
             }
             "cat /t/d" => (self.disk["/t/d"].clone(), 0),
-            diff if diff.starts_with("diff ") => ("-other\n+mine\n".into(), 1),
             _ => (String::new(), 127),
         };
         if pipe.output == PipeOutput::Answer {

@@ -1,9 +1,10 @@
-//! The text of `+Changes`.
+//! The recent changes: as rows for `+Changes`, and as diffs for scripts and older UIs.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use apex_core::ids::{GroupId, Millis};
+use apex_core::ids::{BufferId, GroupId, Millis};
+use apex_core::model::comparison::Row;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::history::ChangeId;
 use apex_core::text::{Span, Text};
@@ -19,18 +20,87 @@ const LINE_COUNT_MAX: usize = 100;
 const LINE_LEN_MAX: usize = 200;
 const CONTEXT_LINES: u8 = 1;
 
+/// An undo group, and its steps in each buffer, newest first.
+struct Change {
+    /// Its id, author and age.
+    title: String,
+    id: ChangeId,
+    steps: Vec<(BufferId, Step)>,
+}
+
+/// Returns a row for each file of each change.
+pub(in crate::session) fn rows(
+    state: &State,
+    authors: &Authors,
+    filter: &str,
+    now: Millis,
+) -> Vec<Row> {
+    let mut rows = Vec::new();
+    for mut change in recent(state, authors, filter, now) {
+        change.steps.dedup_by_key(|(buffer, _)| *buffer);
+        for (buffer, step) in &change.steps {
+            let name = apex_core::text::name::list(&[name_of(state, *buffer)]);
+            let line = step.after.line_of(step.undo[0].at.q0) + 1;
+            rows.push(Row {
+                id: format!("{} {buffer}", change.id),
+                text: format!("{}  {name}:{line}", change.title),
+            });
+        }
+    }
+    if rows.is_empty() {
+        rows.push(Row {
+            id: String::new(),
+            text: nothing(filter),
+        });
+    }
+    rows
+}
+
 pub(in crate::session) fn list(
     state: &State,
     authors: &Authors,
     filter: &str,
     now: Millis,
 ) -> String {
-    let buffers = state.buffers().map(|(_, buffer)| buffer);
-    let buffers: Vec<_> = buffers.filter(|buffer| steps::is_tracked(buffer)).collect();
+    let entry = |change: Change| {
+        let mut lines = Vec::new();
+        for (buffer, step) in &change.steps {
+            push_diff(&mut lines, name_of(state, *buffer), step);
+        }
+        if lines.len() > LINE_COUNT_MAX {
+            lines.truncate(LINE_COUNT_MAX);
+            lines.push(format!("(only the first {LINE_COUNT_MAX} lines are shown)"));
+        }
+        (!lines.is_empty()).then(|| format!("Revert {}\n{}\n", change.title, lines.join("\n")))
+    };
+    let changes = recent(state, authors, filter, now);
+    let entries: Vec<String> = changes.into_iter().filter_map(entry).collect();
+    if entries.is_empty() {
+        return nothing(filter) + "\n";
+    }
+    entries.join("\n")
+}
+
+fn nothing(filter: &str) -> String {
+    match filter {
+        "" => "no changes in open files".into(),
+        _ => format!("no changes by {filter}; try user, tool, agent or a name"),
+    }
+}
+
+fn name_of(state: &State, id: BufferId) -> &str {
+    state.buffer(id).map_or("", |buffer| buffer.name())
+}
+
+fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Change> {
+    let buffers: Vec<_> = state
+        .buffers()
+        .filter(|(_, it)| steps::is_tracked(it))
+        .collect();
     let edits = authors.edits.iter().enumerate();
     let times: BTreeMap<_, _> = edits.map(|(order, (id, at))| (*id, (order, *at))).collect();
     let mut depths: BTreeMap<GroupId, usize> = BTreeMap::new();
-    for buffer in &buffers {
+    for (_, buffer) in &buffers {
         for (depth, group) in buffer.undo_groups().take(DEPTH_MAX).enumerate() {
             depths.entry(group.id()).or_insert(depth);
         }
@@ -40,35 +110,26 @@ pub(in crate::session) fn list(
     groups.sort_by_key(|id| (Reverse(times.get(id)), depths[id]));
     groups.truncate(CHANGE_COUNT_MAX);
 
-    let mut diffs: BTreeMap<GroupId, Vec<String>> = BTreeMap::new();
-    for buffer in buffers {
+    let mut found: BTreeMap<GroupId, Vec<(BufferId, Step)>> = BTreeMap::new();
+    for (id, buffer) in buffers {
         let recent = steps::of(buffer).take(DEPTH_MAX);
-        for step in recent.filter(|step| groups.contains(&step.group)) {
-            push_diff(diffs.entry(step.group).or_default(), buffer.name(), &step);
+        for step in recent.filter(|step| groups.contains(&step.group) && !step.undo.is_empty()) {
+            found.entry(step.group).or_default().push((id, step));
         }
     }
-    let entry = |id: GroupId| {
-        let mut lines = diffs.remove(&id).filter(|lines| !lines.is_empty())?;
-        if lines.len() > LINE_COUNT_MAX {
-            lines.truncate(LINE_COUNT_MAX);
-            lines.push(format!("(only the first {LINE_COUNT_MAX} lines are shown)"));
-        }
+    let change = |group: GroupId| {
+        let id = ChangeId(group);
         let age = times
-            .get(&id)
+            .get(&group)
             .map_or_else(String::new, |(_, at)| age(*at, now));
-        let author = authors.of(state, id);
-        Some(format!(
-            "Revert {}  {author}{age}\n{}\n",
-            ChangeId(id),
-            lines.join("\n")
-        ))
+        let title = format!("{id}  {}{age}", authors.of(state, group));
+        Some(Change {
+            title,
+            id,
+            steps: found.remove(&group)?,
+        })
     };
-    let entries: Vec<String> = groups.into_iter().filter_map(entry).collect();
-    match (entries.is_empty(), filter) {
-        (false, _) => entries.join("\n"),
-        (true, "") => "no changes in open files\n".into(),
-        (true, _) => format!("no changes by {filter}; try user, tool, agent or a name\n"),
-    }
+    groups.into_iter().filter_map(change).collect()
 }
 
 fn age(at: Millis, now: Millis) -> String {

@@ -1,12 +1,14 @@
 //! Computes the edits that take back one change and keep all later ones.
 
-use apex_core::ids::GroupId;
+use apex_core::ids::{BufferId, GroupId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::buffer::history::Standing;
+use apex_core::model::comparison::{Description, Mode};
 use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::comparison::{Content, Show};
 use apex_core::protocol::v2::extension::history::{ChangeId, Reversal};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
-use apex_core::text::edit::Splice;
+use apex_core::text::edit::{self, Splice};
 use apex_core::text::{Text, diff};
 
 use crate::session::services::files::{line_merge, steps};
@@ -45,6 +47,55 @@ pub(in crate::session) fn plan(state: &State, id: ChangeId) -> Result<Vec<Revers
         return Err(fail(ErrorCode::Denied, "it is already reverted"));
     }
     Ok(reversals)
+}
+
+/// Compares a buffer with what reverting a change would leave. If later edits are in the way, it
+/// compares the texts before and after the change instead.
+pub(in crate::session) fn preview(
+    state: &State,
+    id: ChangeId,
+    buffer: BufferId,
+    mut description: Description,
+    mode: Mode,
+) -> Result<Show, ErrorMessage> {
+    let gone = || {
+        ErrorMessage::new(
+            ErrorCode::NotFound,
+            "no open file has that change; run Changes",
+        )
+    };
+    let found = state
+        .buffer(buffer)
+        .filter(|it| steps::is_tracked(it))
+        .ok_or_else(gone)?;
+    let step = steps::of(found)
+        .find(|step| step.group == id.0)
+        .ok_or_else(gone)?;
+    let fixed = |text: &Text| Content::Text(text.to_string());
+    let (labels, sides) = match reverse(found, id.0) {
+        Ok(splices) if !splices.is_empty() => {
+            let mut without = found.text().clone();
+            edit::apply(&mut without, &splices);
+            let line = found.text().line_of(splices[0].at.q0) + 1;
+            description.line = u32::try_from(line).unwrap_or(0);
+            (
+                [format!("without {id}"), "now".into()],
+                [fixed(&without), Content::Buffer(buffer)],
+            )
+        }
+        _ => (
+            [format!("before {id}"), format!("after {id}")],
+            [&step.before, &step.after].map(fixed),
+        ),
+    };
+    description.labels = labels;
+    description.path = found.name().into();
+    Ok(Show {
+        description,
+        sides,
+        is_private: false,
+        mode,
+    })
 }
 
 /// Rebases the group's undo over the later edits. Where they overlap, the lines may still merge.

@@ -20,6 +20,7 @@ use apex_core::replica::{buffers, windows};
 
 use crate::channels::reply::Reply;
 use crate::project::buffers::Buffers;
+use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::session::services::files::loading::Loader;
 use crate::session::services::files::lookup;
@@ -109,6 +110,7 @@ impl Windowless {
                 ctx.answer(&client, Ok(Answer::Opened { buffer, is_new }));
             }
         }
+        self.released.extend(comparisons::take_unused(ctx));
         self.unload_released(ctx, loader);
         deleted
     }
@@ -123,6 +125,7 @@ impl Windowless {
                 && windows::window_of_buffer(ctx.authority.node(), id).is_none()
                 && self.held.values().all(|held| !held.contains(&id))
                 && !self.orphans.contains(&id)
+                && !comparisons::is_awaited(ctx, id)
                 && !self.is_unloading(id)
             {
                 let change = Change::unload(id, buffer.version());

@@ -1,0 +1,87 @@
+//! The comparison of a buffer with its file on disk.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::exec::builtins::comparisons;
+use crate::exec::context::Context;
+use crate::exec::env::Env;
+use crate::exec::error::Result;
+use crate::ids::{BufferId, ViewId};
+use crate::model::comparison::{Description, Mode};
+use crate::model::entry::SaveCause;
+use crate::protocol::v2::extension::comparison::{Content, Show};
+
+pub(crate) fn comparison(env: &Env<'_>, buffer: BufferId) -> Show {
+    let path = env.name(buffer);
+    Show {
+        description: Description {
+            name: name(env, buffer),
+            path: path.into(),
+            labels: ["on disk".into(), "here".into()],
+            ..Description::default()
+        },
+        sides: [Content::Disk(path.into()), Content::Buffer(buffer)],
+        is_private: false,
+        mode: Mode::Focus,
+    }
+}
+
+/// Shows why a save was refused. It takes the keyboard only from the same file, and keeps the
+/// cursor, so that further typing lands where it would have.
+pub(super) fn show_conflict(cx: &mut Context<'_>, buffer: BufferId, cause: SaveCause) -> Result {
+    if !comparisons::is_available(&cx.env) || cx.env.name(buffer).is_empty() {
+        return Ok(());
+    }
+    let mut show = comparison(&cx.env, buffer);
+    show.description.commands = Vec::from(["Merge", "Put!", "Get"].map(String::from));
+    show.mode = Mode::Show;
+    if let Some(view) = cx.env.focus
+        && cx.env.state().buffer_of(view) == Some(buffer)
+        && cause != SaveCause::Tool
+        && cx.is_awaited()
+    {
+        let line = cx.env.buffer(view)?.1.text().line_of(cx.env.dot(view).q0);
+        show.description.line = u32::try_from(line + 1).unwrap_or(0);
+        show.mode = Mode::Focus;
+    }
+    comparisons::show(cx, show)
+}
+
+/// Closes the comparison, which a save or a reload has outdated. Returns to the file's own window
+/// if it had the focus.
+pub(crate) fn close(cx: &mut Context<'_>, buffer: BufferId) -> Result {
+    let name = name(&cx.env, buffer);
+    let focused = cx
+        .env
+        .focus
+        .and_then(|it| cx.env.state().comparison_of(it.window()?));
+    let own = cx.env.state().own_windows_of(buffer).next();
+    if let Some((focused, own)) = focused.zip(own)
+        && focused.description.name == name
+    {
+        cx.select(
+            ViewId::Body(own),
+            cx.env.dot(ViewId::Body(focused.windows[1])),
+        )?;
+        cx.focus(ViewId::Body(own), 1)?;
+    }
+    comparisons::close(cx, &name)
+}
+
+/// Returns the body whose file a command means. In a fixed side, that is the other side.
+pub(crate) fn file_body(env: &Env<'_>, view: ViewId) -> Result<ViewId> {
+    let window = env.window(view)?;
+    let sides = env.state().comparison_of(window).map(|it| it.windows);
+    let is_live = |view: &ViewId| env.buffer(*view).is_ok_and(|(_, it)| !it.is_fixed());
+    let mut bodies = [window]
+        .into_iter()
+        .chain(sides.into_iter().flatten())
+        .map(ViewId::Body);
+    Ok(bodies.find(is_live).unwrap_or(ViewId::Body(window)))
+}
+
+fn name(env: &Env<'_>, buffer: BufferId) -> String {
+    format!("{}+Diff", env.name(buffer))
+}

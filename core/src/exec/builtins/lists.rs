@@ -1,0 +1,138 @@
+//! Built-in lists: panels that belong to no tool. A list's buffer holds the ids of its rows, so any
+//! UI can run its commands.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::exec::context::{Context, ThenWith};
+use crate::exec::env::Env;
+use crate::exec::error::{Error, Result};
+use crate::ids::{BufferId, Shard, ViewId};
+use crate::model::comparison::{Row, SEPARATOR};
+use crate::model::entry::BufferKind;
+use crate::model::panel::{self, Dock, Expander, Side};
+use crate::model::records::{DOCK, LIST_FOLLOW, LIST_KEYS, LIST_ROWS};
+use crate::replica::buffers;
+use crate::replica::windows::{self, Placement};
+use crate::text::Span;
+
+/// The command line that shows the comparison of the current row.
+pub(super) const FOLLOW_COMPARISON: &str = "Compare -row";
+/// The height of a long list of comparisons.
+pub(super) const ROWS_MAX: u16 = 8;
+
+#[derive(Default)]
+pub(crate) struct List {
+    pub(crate) name: String,
+    pub(crate) rows: Vec<Row>,
+    /// By default, the bottom.
+    pub(crate) side: Option<Side>,
+    /// As in [`Dock`].
+    pub(crate) size: u16,
+    /// The command line for Enter or a click.
+    pub(crate) activate: &'static str,
+    /// The command line that runs when the user moves to another row.
+    pub(crate) follow: &'static str,
+    /// Keys and their command lines.
+    pub(crate) keys: &'static [(&'static str, &'static str)],
+    pub(crate) is_private: bool,
+    /// The id of the row that becomes the current one. By default, the current row stays.
+    pub(crate) current: Option<String>,
+}
+
+impl List {
+    /// Returns a list whose rows `Compare` shows, starting at the first.
+    pub(super) fn of_comparisons(name: String, rows: Vec<Row>) -> Self {
+        Self {
+            name,
+            size: u16::try_from(rows.len()).unwrap_or(ROWS_MAX).min(ROWS_MAX),
+            current: rows.first().map(|row| row.id.clone()),
+            rows,
+            activate: "Compare",
+            follow: FOLLOW_COMPARISON,
+            ..Self::default()
+        }
+    }
+}
+
+/// Opens a list or replaces its rows, and continues with its body. The focus stays where it is.
+pub(crate) fn open(cx: &mut Context<'_>, list: List, then: impl ThenWith<ViewId>) -> Result {
+    let old = cx.env.state().buffer_named(&list.name);
+    cx.with_lead(Vec::from_iter(old.map(Shard::Buffer)), move |cx| {
+        cx.env.require_lead()?;
+        let view = fill(cx, list)?;
+        then(cx, view)
+    })
+}
+
+/// Returns the name of a list and the id of its current row, from the list or from its comparison.
+pub(crate) fn current(env: &Env<'_>, view: ViewId) -> Option<(String, String)> {
+    let list = env.state().list_of(env.window(view).ok()?)?;
+    Some((env.name(list).into(), current_id(env, list)?))
+}
+
+fn current_id(env: &Env<'_>, list: BufferId) -> Option<String> {
+    let buffer = env.state().buffer(list)?;
+    let body = ViewId::Body(windows::window_of_buffer(env.node(), list)?);
+    let row = usize::try_from(panel::row_at(buffer.text(), env.dot(body).q0)?).ok()?;
+    LIST_ROWS
+        .get(buffer)?
+        .split(SEPARATOR)
+        .nth(row)
+        .map(String::from)
+}
+
+fn fill(cx: &mut Context<'_>, list: List) -> Result<ViewId> {
+    let id = buffer_for(cx, &list)?;
+    let current = list.current.or_else(|| current_id(&cx.env, id));
+    let ids: Vec<&str> = list.rows.iter().map(|row| row.id.as_str()).collect();
+    let row = ids.iter().position(|id| Some(*id) == current.as_deref());
+    let mut dock = Dock::new("", list.side.unwrap_or(Side::Bottom));
+    dock.size = list.size;
+    dock.activate = list.activate;
+    let node = cx.env.node_mut();
+    for setting in [
+        LIST_ROWS.set(&ids.join(SEPARATOR)),
+        LIST_FOLLOW.set(list.follow),
+        LIST_KEYS.set(list.keys.into()),
+        DOCK.set(dock),
+    ] {
+        node.append_buffer(id, setting.into())?;
+    }
+    buffers::set_fixed_text(node, id, &list.rows.iter().map(line).collect::<String>())?;
+    let (_, window) = windows::scratch_window(node, &list.name, Placement::LastColumn)?;
+    let view = ViewId::Body(window);
+    let at = panel::cursor(cx.env.buffer(view)?.1.text(), row.unwrap_or(0) as u64);
+    cx.select(view, Span::at(at))?;
+    Ok(view)
+}
+
+/// Returns a list's buffer. It replaces an output window of that name, as older UIs make them.
+fn buffer_for(cx: &mut Context<'_>, list: &List) -> Result<BufferId> {
+    let state = cx.env.state().clone();
+    let node = cx.env.node_mut();
+    if let Some(old) = state.buffer_named(&list.name) {
+        if state.is_fixed(old) && state.is_private(old) >= list.is_private {
+            return Ok(old);
+        }
+        if state
+            .buffer(old)
+            .is_some_and(|it| it.kind() != BufferKind::Scratch)
+        {
+            return Err(Error::alert(format!(
+                "{} is open as a file; close it first",
+                list.name
+            )));
+        }
+        state
+            .windows_of(old)
+            .try_for_each(|it| windows::close_window(node, it))?;
+    }
+    Ok(buffers::new_fixed(node, &list.name, list.is_private)?)
+}
+
+fn line(row: &Row) -> String {
+    let prefix = panel::prefix(0, Expander::Leaf, false, row.text.chars().next());
+    format!("{prefix}{}\n", row.text.replace(char::is_control, "?"))
+}

@@ -1,0 +1,72 @@
+//! Internal: the requests that open and close comparisons.
+//!
+//! These types are encoded by position: add variants at the end, and never change fields.
+
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::history::ChangeId;
+use crate::ids::BufferId;
+use crate::model::comparison::{Description, Mode, Row};
+
+/// Stands for a file that one side lacks, as it does for git.
+pub const NO_FILE: &str = "/dev/null";
+
+/// Unless a variant says otherwise, the answer is `Done` once the leader has carried it out.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ComparisonRequest {
+    Show(Box<Show>),
+    /// Closes the asking UI's comparison with this name, or else every one with it.
+    Close(String),
+    /// Finds what there is to compare at two absolute paths. The payload is a [`Pairing`].
+    Pair([String; 2]),
+    /// Lists recent changes whose author contains this word. The payload is a `Vec<Row>`, and each
+    /// id is a change and a buffer, separated by a space.
+    ListChanges(String),
+    /// Shows a change of a buffer. The daemon fills in the path and the labels.
+    ShowChange(ChangeId, BufferId, Box<Description>, Mode),
+}
+
+/// A comparison to open or replace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Show {
+    pub description: Description,
+    /// Before and after.
+    pub sides: [Content; 2],
+    /// Whether the fixed texts are private even if their file is not.
+    pub is_private: bool,
+    pub mode: Mode,
+}
+
+/// What a side shows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Content {
+    /// A buffer, which needs no window.
+    Buffer(BufferId),
+    /// A fixed text.
+    Text(String),
+    /// The file at an absolute path as a fixed text, which is empty if there is no such file.
+    Disk(String),
+}
+
+/// The things at two paths.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Pairing {
+    Files([String; 2]),
+    /// The files that differ. Each id is two quoted paths.
+    Directories(Vec<Row>),
+}
+
+/// Returns the path that a comparison of two paths is about.
+pub(crate) fn subject<'a>(before: &'a str, after: &'a str) -> &'a str {
+    if after == NO_FILE { before } else { after }
+}
+
+/// Returns the name of the comparison or the list that `Compare` opens for two clean paths.
+#[must_use]
+pub fn name_for(before: &str, after: &str) -> String {
+    alloc::format!("{}+Compare", subject(before, after).trim_end_matches('/'))
+}

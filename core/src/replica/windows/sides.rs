@@ -1,0 +1,87 @@
+//! Closes the windows of comparisons.
+
+use alloc::vec::Vec;
+
+use crate::ids::{BufferId, Shard, ViewId, WindowId};
+use crate::model::comparison::Comparison;
+use crate::model::entry::BufferKind;
+use crate::model::records::{COMPARISON, PRIVATE_COMPARISON, WINDOWLESS};
+use crate::replica::node::{Node, NodeError};
+use crate::replica::trackers::damage::is_changed;
+use crate::replica::windows;
+
+/// Ends the chosen comparisons. Returns whether there were any.
+pub(crate) fn end(
+    node: &mut Node,
+    is_chosen: impl Fn(&Comparison) -> bool,
+) -> Result<bool, NodeError> {
+    let chosen = node.state().comparisons().filter(is_chosen);
+    let sides: Vec<WindowId> = chosen.flat_map(|it| it.windows).collect();
+    sides
+        .iter()
+        .try_for_each(|side| windows::check_frame(node, *side))?;
+    sides.iter().try_for_each(|side| retire(node, *side))?;
+    Ok(!sides.is_empty())
+}
+
+/// Closes a window and whatever makes no sense without it: a built-in list and its comparison close
+/// together, and a file's last own window takes the file's comparisons with it. The caller must
+/// have checked for unsaved text as if those did not exist.
+pub(crate) fn close_with_dependents(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
+    windows::check_closing(node, window)?;
+    let state = node.state().clone();
+    let body = node.buffer_of(ViewId::Body(window))?;
+    let list = state.list_of(window);
+    if state.own_windows_of(body).eq([window]) {
+        let depends = |side: &WindowId| {
+            [state.buffer_of(ViewId::Body(*side)), state.list_of(*side)].contains(&Some(body))
+        };
+        end(node, |it| it.windows.iter().any(depends))?;
+    }
+    windows::close_window(node, window)?;
+    let is_used = node
+        .state()
+        .comparisons()
+        .any(|it| state.list_of(it.windows[1]) == list);
+    match list.filter(|id| *id != body && !is_used && node.leads(Shard::Buffer(*id))) {
+        Some(list) => state
+            .windows_of(list)
+            .try_for_each(|it| windows::close_window(node, it)),
+        None => Ok(()),
+    }
+}
+
+/// Closes the sides that have lost the other one. Returns whether there were any.
+pub(super) fn retire_halves(node: &mut Node) -> Result<bool, NodeError> {
+    let state = node.state();
+    let halves: Vec<WindowId> = state
+        .windows()
+        .map(|(id, _)| id)
+        .filter(|id| state.is_side(*id) && state.comparison_of(*id).is_none())
+        .filter(|id| windows::check_frame(node, *id).is_ok())
+        .collect();
+    halves.iter().try_for_each(|side| retire(node, *side))?;
+    Ok(!halves.is_empty())
+}
+
+/// Closes a side, or makes it an ordinary window if its text would be lost.
+pub(super) fn retire(node: &mut Node, side: WindowId) -> Result<(), NodeError> {
+    let id = node.buffer_of(ViewId::Body(side))?;
+    let is_last = node.state().windows_of(id).eq([side]);
+    if is_last && is_only_copy(node, id) {
+        node.append_window(side, COMPARISON.clear().into())?;
+        node.append_window(side, PRIVATE_COMPARISON.clear().into())?;
+        return Ok(());
+    }
+    // The daemon unloads what stays, once the tool that has loaded it lets go.
+    let buffer = node.state().buffer(id);
+    let is_held = buffer.is_some_and(|it| WINDOWLESS.get(it).is_some() && !is_changed(it));
+    windows::remove_window(node, side, is_held)
+}
+
+fn is_only_copy(node: &Node, id: BufferId) -> bool {
+    node.state().buffer(id).is_some_and(|buffer| {
+        let is_output = buffer.kind() == BufferKind::Scratch && !buffer.is_fixed();
+        is_output || buffer.is_unsaved() || node.has_draft(id)
+    })
+}
