@@ -17,6 +17,9 @@ pub mod statements;
 
 pub mod servers;
 
+#[doc(hidden)]
+pub mod history;
+
 pub mod settings;
 
 pub mod settings_file;

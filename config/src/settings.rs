@@ -7,8 +7,8 @@ use apex_core::model::records::{self, Owner, Scope};
 pub use apex_core::model::switch::truth;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
 
-use crate::servers;
 use crate::spelling::nearest;
+use crate::{history, servers};
 
 /// The key of the setting that names the theme. Only a UI knows which themes exist.
 pub const THEME: &str = "theme";
@@ -289,6 +289,20 @@ pub const SETTINGS: &[Setting] = &[
         .help("`sam` limits regular expressions to the sam editor's syntax."),
     Setting::new(PATTERNS_SETTING, "password managers' temporary files")
         .help("Colon-separated patterns of files to open as private buffers."),
+    Setting::new(history::SWITCH, "on")
+        .help("`off` stores no more versions of files.")
+        .switch(),
+    Setting::new(history::DAYS, "30")
+        .help("The days for which a version is kept.")
+        .checked(history::check_days),
+    Setting::new(history::SIZE, "256MB")
+        .help("The size of a session's history, above which the oldest versions are removed.")
+        .checked(history::check_size),
+    Setting::new(history::FILE_SIZE, "8MB")
+        .help("The size of the largest file that gets versions, up to 8MB.")
+        .checked(history::check_file_size),
+    Setting::new(history::EXCLUDE, UNSET)
+        .help("Colon-separated patterns of files that get no versions."),
     Setting::new("tool.tidy.off", UNSET).help("Patterns of files that tidy skips."),
     Setting::new("tool.tidy.keep-blanks", UNSET)
         .help("Patterns of files in which tidy keeps trailing whitespace."),

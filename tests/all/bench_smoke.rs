@@ -8,8 +8,8 @@ use apex_tests::bench::keys::{self, Place};
 use apex_tests::bench::tools::{self, Amount};
 use apex_tests::bench::trace::{NAMES, Trace};
 use apex_tests::bench::{
-    edit, entries, followers, idle, journal, link, open, recovery, run, selections, terminals,
-    typists, vim,
+    edit, entries, followers, history, idle, journal, link, open, recovery, run, selections,
+    terminals, typists, vim,
 };
 use apex_tests::harness::deadlines::{Deadline, with_real};
 
@@ -32,6 +32,12 @@ fn the_edit_bench_finds_a_wrong_text() {
         error.to_string().starts_with("the result is wrong: "),
         "{error}"
     );
+}
+
+#[test]
+fn the_history_bench_reads_back_what_it_stored() {
+    let table = history::run(1, 3, 5).unwrap().to_string();
+    assert!(table.contains("MB on disk"), "{table}");
 }
 
 #[test]

@@ -37,6 +37,7 @@ mod takeover;
 mod term_cli;
 mod term_input;
 pub(super) mod terminals;
+mod versions;
 mod vim;
 mod watchers;
 mod win;

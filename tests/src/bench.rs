@@ -46,6 +46,8 @@ pub mod entries;
 
 pub mod journal;
 
+pub mod history;
+
 pub mod followers;
 
 pub mod recovery;
@@ -80,7 +82,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 29] = [
+pub const NAMES: [&str; 30] = [
     "edit",
     "scale",
     "snapshot",
@@ -98,6 +100,7 @@ pub const NAMES: [&str; 29] = [
     "beside",
     "languages",
     "journal",
+    "history",
     "followers",
     "attach",
     "open",
@@ -162,6 +165,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "beside" => beside::run(5, 200)?,
         "languages" => beside::run_languages(200)?,
         "journal" => journal::run(1000)?,
+        "history" => history::run(7, 200, 1000)?,
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,

@@ -39,6 +39,8 @@ pub mod screen;
 
 pub mod peer;
 
+pub mod history;
+
 mod barrier;
 
 pub mod pty;

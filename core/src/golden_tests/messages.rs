@@ -757,7 +757,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with the feed", read("with the feed")),
         ("with causes", read("with causes")),
         ("with sudo", read("with sudo")),
-        ("with comparisons", Features::ALL),
+        ("with comparisons", read("with comparisons")),
+        ("with versions", Features::ALL),
     ];
     check_lines(
         file,

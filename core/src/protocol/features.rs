@@ -87,10 +87,13 @@ pub enum Feature {
     /// Internal: the daemon prepares comparisons, and as a leader the peer opens them.
     #[doc(hidden)]
     Comparisons,
+    /// Internal: the daemon keeps earlier versions of files.
+    #[doc(hidden)]
+    Versions,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 28] = [
+const NAMES: [(Feature, &str); 29] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -119,6 +122,7 @@ const NAMES: [(Feature, &str); 28] = [
     (Feature::Causes, "causes"),
     (Feature::Sudo, "sudo"),
     (Feature::Comparisons, "comparisons"),
+    (Feature::Versions, "versions"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

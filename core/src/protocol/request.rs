@@ -15,6 +15,7 @@ use super::v2::extension::feed::FeedRequest;
 use super::v2::extension::history::HistoryRequest;
 use super::v2::extension::presence::PresenceRequest;
 use super::v2::extension::shell::{Login, Mention, Origin};
+use super::v2::extension::versions::VersionRequest;
 use super::v2::extension::{terminal, trust};
 use super::v2::{Pipe, Run, SessionName, ToolOrder};
 use crate::bytes::Bytes;
@@ -61,6 +62,9 @@ pub enum Request {
     /// Internal: for the connection's feed. There is no reply.
     #[doc(hidden)]
     Feed(FeedRequest),
+    /// Internal: for the session's history service.
+    #[doc(hidden)]
+    Versions(VersionRequest),
 }
 
 /// A request about the daemon or its machine.

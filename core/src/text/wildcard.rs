@@ -26,8 +26,10 @@ pub fn matches(pattern: &str, name: &str) -> bool {
     }
 }
 
-/// Like [`matches()`], but a pattern without a slash applies to the path's last component.
-pub(crate) fn matches_file(pattern: &str, path: &str) -> bool {
+/// Internal: like [`matches()`], but a pattern without a slash applies to the last component.
+#[doc(hidden)]
+#[must_use]
+pub fn matches_file(pattern: &str, path: &str) -> bool {
     match path.rsplit_once('/') {
         Some((_, last)) if !pattern.contains('/') => matches(pattern, last),
         _ => matches(pattern, path),

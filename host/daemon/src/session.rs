@@ -53,6 +53,7 @@ use self::services::presence::Presence;
 use self::services::processes::{self, Processes};
 use self::services::terminals::{self, StopCause, Terminals};
 use self::services::tools::{self, Tools};
+use self::services::versions::{self, Versions};
 use self::settings::Settings;
 pub(crate) use self::setup::new_authority;
 use self::viewers::Viewers;
@@ -75,6 +76,7 @@ enum Event {
     Terminals(terminals::Event),
     Commands(commands::Event),
     Tools(tools::Event),
+    Versions(versions::Event),
     /// A project's settings may have changed.
     Project(PathDigest),
     /// The journal's thread has made progress, or has failed.
@@ -108,6 +110,7 @@ struct Session {
     viewers: Viewers,
     waiters: Waiters,
     journal: Journal,
+    versions: Versions,
     /// The inputs of clients that wait until the journal has started.
     held: Vec<Queued>,
     active_at: Millis,
@@ -144,6 +147,8 @@ impl Session {
         let (known, journals) = (KnownFiles::default(), &config.journals_dir);
         let commands = Commands::new(events.map(Event::Commands), daemon.connections.next());
         ctx.clients.connect(commands.connection, commands.peer());
+        let dir = journals.join(handle.id.to_string());
+        let versions = Versions::new(events.map(Event::Versions), &dir);
         let mut link = config.tools.link(handle, daemon.connections.clone());
         (link.known, link.environments) = (known.clone(), environments.clone());
         let presence = Presence::new(link.typing.clone());
@@ -156,6 +161,7 @@ impl Session {
                 known,
                 journals.clone(),
                 daemon.clone(),
+                &versions.history,
             ),
             processes: Processes::new(
                 events.map(Event::Processes),
@@ -164,7 +170,12 @@ impl Session {
             ),
             terminals: Terminals::new(events.map(Event::Terminals), launcher, holders, routes),
             tools: Tools::new(events.map(Event::Tools), tools.clone(), link),
-            journal: Journal::new(events.map(|()| Event::Journal), journals.clone()),
+            journal: Journal::new(
+                events.map(|()| Event::Journal),
+                journals.clone(),
+                versions.history.clone(),
+            ),
+            versions,
             settings: Settings::new(config.settings_path.clone()),
             projects: ProjectSettings::new(daemon.trust.clone(), events.map(Event::Project)),
             presence,
@@ -235,7 +246,7 @@ impl Session {
                 warnings.extend(setup::lay_out(ctx, &self.config).await);
                 self.settings.reload(ctx);
             }
-            Origin::Restored(_) => {
+            Origin::Restored(..) => {
                 warnings.extend(rescue::found(&self.config.rescue_dirs, ctx.label()));
                 self.terminals.adopt(ctx).await;
             }
@@ -247,7 +258,8 @@ impl Session {
         ctx.out.clear();
         match origin {
             Origin::New => self.journal.open_early(),
-            Origin::Restored(file) => {
+            Origin::Restored(file, journal) => {
+                self.versions.history.recover(*journal);
                 self.files.restore(ctx);
                 self.files.clean_up(ctx);
                 self.journal.continue_at(file);
@@ -303,6 +315,7 @@ impl Session {
             Event::Input(_)
                 | Event::Tools(_)
                 | Event::Project(_)
+                | Event::Versions(_)
                 | Event::Journal
                 | Event::Deadline
         ) {
@@ -327,6 +340,7 @@ impl Session {
                 self.tools.event(&mut self.ctx, event);
             }
             Event::Project(id) => self.projects.reload(ctx, id),
+            Event::Versions(event) => self.versions.event(ctx, &self.journal, event),
             Event::Journal => {
                 let changes = self.journal.poll(ctx);
                 if let Some(error) = &self.journal.failure {
@@ -514,6 +528,11 @@ impl Session {
                 self.tools.request(ctx, reply, request);
             }
             Request::Presence(request) => self.presence.request(ctx, reply, request),
+            Request::Versions(request) => {
+                // The answer must include the entries so far.
+                self.journal.flush(ctx);
+                self.versions.request(ctx, &reply, request);
+            }
             Request::Subscribe(Topic::Commands) => ctx.subscriptions.add(Topic::Commands, reply),
             Request::Subscribe(Topic::ToolChannel) => self.tools.subscribe(ctx, reply),
             Request::Subscribe(Topic::Terminals) => self.terminals.watch(ctx, reply),
@@ -739,6 +758,8 @@ impl Session {
             self.files.flush_saves(ctx);
         }
         self.processes.kill_all();
+        self.journal.flush(ctx);
+        self.versions.stop().await;
         let rescued = if stop.is_deleted {
             self.journal.delete(ctx).await;
             None

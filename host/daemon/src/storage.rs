@@ -1,7 +1,9 @@
-//! Everything that the daemon reads from or writes to disk: the user's files and the journals.
+//! Everything that the daemon reads from or writes to disk: files, their history and the journals.
 
 pub mod disk;
 
 pub mod files;
+
+pub(crate) mod history;
 
 pub mod journal;

@@ -168,6 +168,8 @@ fn a_flip_or_cut_after_a_clean_stop_gives_the_whole_text_or_a_warning_and_the_fi
                 warning.contains("damaged journal") && !warning.contains("in full"),
                 "{case}: {warning}"
             );
+            // The file history stays with a session that could be restored.
+            state.retain(|path, _| !(path.ends_with("history.sqlite") && path.exists()));
             assert!(
                 state
                     .values()

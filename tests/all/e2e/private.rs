@@ -26,7 +26,7 @@ pub(super) fn paste(pty: &mut Pty, text: &str) {
     pty.keys(&format!("\x1b[200~{text}\x1b[201~"));
 }
 
-fn contains(path: &Path, needle: &str) -> bool {
+pub(super) fn contains(path: &Path, needle: &str) -> bool {
     if let Ok(entries) = fs::read_dir(path) {
         return entries
             .flatten()

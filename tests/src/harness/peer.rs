@@ -12,12 +12,16 @@ use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::model::proposal::{Change, Outcome};
+use apex_core::model::role::Role;
 use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::{ClientFrame, Request};
 use apex_core::protocol::v2::{
     AckMark, Answer, ClientMessage, ErrorCode, ErrorMessage, Hello, Query, ServerMessage,
     SessionName, Takeover,
 };
-use apex_core::protocol::wire::{Frames, Preamble, PreambleReader, encode_client};
+use apex_core::protocol::wire::{
+    Frames, Preamble, PreambleReader, encode_client, encode_client_frame,
+};
 use apex_core::replica::client::{Client, ClientEvent};
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
@@ -180,9 +184,20 @@ impl Peer {
     /// join, and the others are told to come again.
     #[must_use]
     pub fn join(home: &Home, kind: AttachmentKind, takeover: Takeover) -> Self {
+        Self::join_as(home, kind, takeover, PEER_NAME)
+    }
+
+    /// Like [`Self::follow`], as an agent or a subcommand.
+    #[must_use]
+    pub fn in_role(home: &Home, role: Role) -> Self {
+        let name = role.attachment_name(PEER_NAME);
+        Self::join_as(home, AttachmentKind::Tool, Takeover::Watch, &name)
+    }
+
+    fn join_as(home: &Home, kind: AttachmentKind, takeover: Takeover, name: &str) -> Self {
         let patience = Patience::new();
         loop {
-            let mut peer = Self::greet(home, kind, takeover);
+            let mut peer = Self::greet(home, kind, takeover, name);
             let is_joined = peer.wait(|peer| {
                 let is_refused = peer.errors.iter().any(|e| e.code == ErrorCode::Retry);
                 let joined = peer.client.node().map(|_| true);
@@ -196,11 +211,11 @@ impl Peer {
     }
 
     /// Asks to join.
-    fn greet(home: &Home, kind: AttachmentKind, takeover: Takeover) -> Self {
+    fn greet(home: &Home, kind: AttachmentKind, takeover: Takeover, name: &str) -> Self {
         let client = Client::new(Hello {
             session: SessionName::Label("main".into()),
             kind,
-            name: PEER_NAME.into(),
+            name: name.into(),
             takeover,
             is_follower: true,
             resume: None,
@@ -450,6 +465,15 @@ impl Peer {
         let request = self.client.next_request();
         self.raw.say(&message(request));
         self.wait(|peer| peer.answers.get(&request).cloned())
+    }
+
+    /// Sends an extension request and waits for its answer.
+    #[track_caller]
+    pub fn request(&mut self, request: Request) -> Result<Answer, ErrorMessage> {
+        let id = self.client.next_request();
+        self.raw
+            .bytes(&encode_client_frame(&ClientFrame::Extension(id, request)));
+        self.wait(|peer| peer.answers.get(&id).cloned())
     }
 
     /// Asks a question of the session.

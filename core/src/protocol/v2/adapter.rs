@@ -161,7 +161,8 @@ fn from_extension(request: extension::Request) -> Request {
         E::Diagnostics => Request::Tool(ToolRequest::Diagnostics),
         E::Feed(request) => Request::Feed(request),
         E::Comparison(request) => Request::File(FileRequest::Comparison(request)),
-E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {
+        E::Versions(request) => Request::Versions(request),
+        E::SudoSave(save, epoch) => Request::File(FileRequest::Save(Save {
             path: Some(save.path),
             is_forced: save.is_forced,
             sudo: Some(save.password),

@@ -24,6 +24,8 @@ pub mod shell;
 pub mod sudo;
 pub mod terminal;
 pub mod trust;
+#[doc(hidden)]
+pub mod versions;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -159,6 +161,9 @@ pub enum Request {
     /// Internal: opens or closes a comparison.
     #[doc(hidden)]
     Comparison(comparison::ComparisonRequest),
+    /// Internal: reads or changes the file history.
+    #[doc(hidden)]
+    Versions(versions::VersionRequest),
 }
 
 impl Request {
@@ -207,6 +212,7 @@ impl Request {
             Self::Feed(_) => Feature::Feed,
             Self::SudoSave(..) => Feature::Sudo,
             Self::Comparison(_) => Feature::Comparisons,
+            Self::Versions(_) => Feature::Versions,
             _ => Feature::Extensions,
         }
     }

@@ -33,6 +33,9 @@ pub enum Warning {
     Settings,
     /// A project's `settings.toml` has a mistake, or a setting that it may not make.
     ProjectSettings,
+    /// Internal: the file history is damaged, or cannot be written.
+    #[doc(hidden)]
+    History,
 }
 
 impl Warning {
@@ -42,6 +45,7 @@ impl Warning {
             Self::Plumbing => ("ignoring the plumbing rules: ", ""),
             Self::Settings => ("settings.toml: ", ""),
             Self::ProjectSettings => (".apex/settings.toml: ", ""),
+            Self::History => ("file history: ", ""),
             Self::Quarantine => (
                 "",
                 " (move or delete that directory to dismiss this warning)",

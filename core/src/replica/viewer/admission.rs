@@ -118,6 +118,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::RequireTrust(_)
         | R::Comparison(_)
         | R::SudoSave(..)
+        | R::Versions(_)
         | R::Feed(_)
         | R::SetTrust { .. }
         | R::ResolvePaths(_)

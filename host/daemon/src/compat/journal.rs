@@ -8,6 +8,7 @@ use tokio::sync::oneshot;
 
 use self::directory::{Directory, DirectoryError, Held};
 use crate::mailbox::Mailbox;
+use crate::storage::history::History;
 pub use crate::storage::journal::writer::{
     FilesResult as Holding, JournalWriter as Keeper, Progress,
 };
@@ -36,7 +37,8 @@ impl Directory {
 #[doc(hidden)]
 impl Keeper {
     pub fn begin(dir: &Path, number: u64, checkpoint: Checkpoint) -> std::io::Result<Self> {
-        Self::start(dir, number, checkpoint, Mailbox::new(|()| true))
+        let signal = Mailbox::new(|()| true);
+        Self::start(dir, number, checkpoint, signal, History::default())
     }
 
     pub fn hold(&self) -> oneshot::Receiver<Holding> {

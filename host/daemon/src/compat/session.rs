@@ -79,9 +79,9 @@ pub fn start_kept(
     found: apex_core::journal::Found,
 ) -> Result<(String, Started), RecoverError> {
     let incarnation = Incarnation(uuid::Uuid::new_v4());
-    let authority = Authority::recover(found.kept, incarnation, config.clock.now())?;
+    let authority = Authority::recover(found.kept.clone(), incarnation, config.clock.now())?;
     let label = authority.node().state().meta().label.clone();
-    let origin = Origin::Restored(found.number);
+    let origin = Origin::Restored(found.number, Box::new(found.kept));
     Ok((label, spawn(authority, origin, config)))
 }
 

@@ -357,7 +357,7 @@ impl Daemon {
         for restored in sessions {
             let old = restored.authority.node().state().meta().label.clone();
             let label = self.sessions.unused_label(&old);
-            let origin = Origin::Restored(restored.next_number);
+            let origin = Origin::Restored(restored.next_number, Box::new(restored.journal));
             let session = self.start(restored.authority, origin, label.clone());
             if label != old {
                 session.post(queue::Input::Rename(label));

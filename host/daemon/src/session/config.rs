@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use apex_core::journal::Kept;
+
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::tool_host::ToolHandle;
 use crate::clock::Clock;
@@ -11,7 +13,7 @@ use crate::clock::Clock;
 pub(crate) enum Origin {
     New,
     /// A journal, which continues with the file of this number.
-    Restored(u64),
+    Restored(u64, Box<Kept>),
     /// An export, which gets this label.
     Imported(String),
 }

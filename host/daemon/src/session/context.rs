@@ -7,6 +7,7 @@ use apex_core::ids::{BufferId, ConnectionId, Millis, ProposalId, SERVER};
 use apex_core::model::buffer::errors_name;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::proposal::{Change, Outcome};
+use apex_core::model::role::Role;
 use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
 use apex_core::protocol::v2::extension::cause::Cause;
@@ -112,6 +113,12 @@ impl Context {
     /// Returns whether a requester is still attached through the connection that it used.
     pub(super) fn is_connected(&self, client: &Reply) -> bool {
         self.authority.connection_of(client.attachment) == client.connection()
+    }
+
+    /// Returns on whose behalf a requester acts.
+    pub(super) fn role_of(&self, client: &Reply) -> Role {
+        let attached = self.state().meta().attachments.get(&client.attachment);
+        attached.map_or(Role::Editor, |it| Role::of(it.kind, &it.name))
     }
 
     /// Returns the connection of the leading UI.

@@ -9,5 +9,6 @@ pub(super) mod presence;
 pub(super) mod processes;
 pub(super) mod terminals;
 pub(super) mod tools;
+pub(super) mod versions;
 
 pub(super) use self::launcher::Launcher;

@@ -55,6 +55,7 @@ use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::path_of;
+use crate::storage::history::History;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
 #[derive(Debug)]
@@ -93,6 +94,7 @@ impl Files {
         known: KnownFiles,
         journals_dir: PathBuf,
         daemon: DaemonHandle,
+        history: &History,
     ) -> Self {
         let mailbox = mailbox.map(|work| Event(Box::new(work)));
         let backups = journals_dir.with_file_name("backups");
@@ -100,8 +102,8 @@ impl Files {
             tracker: Tracker::new(mailbox.map(Work::Load), known),
             opens: Opens::new(mailbox.map(Work::Open)),
             reloads: Reloads::new(mailbox.map(Work::Reload)),
-            saves: Saves::new(mailbox.map(Work::Save), backups),
-            operations: Operations::new(mailbox.map(Work::Operation), daemon),
+            saves: Saves::new(mailbox.map(Work::Save), backups, history.clone()),
+            operations: Operations::new(mailbox.map(Work::Operation), daemon, history.clone()),
             authors: Authors::new(ctx.state()),
             texts: Texts::default(),
             mailbox,

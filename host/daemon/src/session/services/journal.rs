@@ -15,6 +15,7 @@ use crate::clock::Clock;
 use crate::durations::Durations;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Level};
+use crate::storage::history::History;
 use crate::storage::journal;
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::usage::Usage;
@@ -58,6 +59,8 @@ pub(in crate::session) struct Journal {
     mailbox: Mailbox<()>,
     journals_dir: PathBuf,
     writer: Option<JournalWriter>,
+    /// Follows the same items.
+    history: History,
     phase: Phase,
     /// The number of this run's first file.
     first_file: u64,
@@ -84,11 +87,16 @@ struct Schedule {
 
 impl Journal {
     /// The mailbox is signalled whenever [`Self::poll`] has something to do.
-    pub(in crate::session) fn new(mailbox: Mailbox<()>, journals_dir: PathBuf) -> Self {
+    pub(in crate::session) fn new(
+        mailbox: Mailbox<()>,
+        journals_dir: PathBuf,
+        history: History,
+    ) -> Self {
         Self {
             mailbox,
             journals_dir,
             writer: None,
+            history,
             phase: Phase::Closed,
             first_file: 1,
             first: Place::default(),
@@ -115,7 +123,9 @@ impl Journal {
         (self.first, self.sent) = (checkpoint.upto, checkpoint.upto);
         self.usage = Usage::new(&checkpoint.state);
         let (dir, mailbox) = (self.dir(ctx), self.mailbox.clone());
-        match JournalWriter::start(&dir, self.first_file, checkpoint, mailbox) {
+        let history = self.history.clone();
+        history.begin(checkpoint.state.clone(), checkpoint.upto);
+        match JournalWriter::start(&dir, self.first_file, checkpoint, mailbox, history) {
             Ok(writer) => self.writer = Some(writer),
             Err(error) => return self.failed(ctx, &error.to_string()),
         }
@@ -163,7 +173,7 @@ impl Journal {
         })
     }
 
-    fn flush(&mut self, ctx: &mut Context) {
+    pub(in crate::session) fn flush(&mut self, ctx: &mut Context) {
         self.schedule.flush_at = None;
         let items = ctx.authority.take_items();
         let (Some(&(last, _)), Some(writer)) = (items.last(), &self.writer) else {
@@ -171,6 +181,7 @@ impl Journal {
         };
         self.timing.start(last, ctx.clock.now_us());
         let is_wasteful = self.usage.record(&items, ctx.state());
+        self.history.follow(&items, ctx.state());
         writer.put(items);
         if is_wasteful {
             writer.compact();
@@ -258,6 +269,17 @@ impl Journal {
             .is_some()
         {
             self.checkpoint(ctx);
+        }
+    }
+
+    /// Starts replacing the journal with the present state. The future says whether that worked.
+    pub(in crate::session) fn rewrite(&self) -> impl Future<Output = bool> + use<> {
+        let files = self.writer.as_ref().map(|it| it.rewriter().rewrite());
+        async move {
+            match files {
+                Some(files) => matches!(files.await, Ok(Ok(_))),
+                None => false,
+            }
         }
     }
 
@@ -357,7 +379,7 @@ mod tests {
         let (temp, mut ctx) = (TempDir::new(), Context::for_test());
         let (dir, (mailbox, mut signals)) = (temp.path().join("journals"), Mailbox::channel());
         std::fs::write(&dir, "not a directory").unwrap();
-        let mut journal = Journal::new(mailbox, dir.clone());
+        let mut journal = Journal::new(mailbox, dir.clone(), History::default());
         assert!(journal.start(&mut ctx).is_none());
         let mut next_change = async |journal: &mut Journal, ctx: &mut Context| loop {
             signals.recv().await.unwrap();

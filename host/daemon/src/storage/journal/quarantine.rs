@@ -13,6 +13,7 @@ use apex_core::text::Text;
 
 use super::directory::{Directory, DirectoryError};
 use crate::clock;
+use crate::storage::history::is_store_file;
 
 const REPORT: &str = "report.txt";
 /// The longest report that is shown, in bytes. A notice must be able to hold it.
@@ -32,14 +33,20 @@ impl Quarantine {
         Self(journals_dir.with_file_name("quarantine"))
     }
 
-    /// Preserves the files of a journal. The originals stay in place.
-    pub(crate) fn add(&self, journal: &Path) -> Result<QuarantinedJournal, DirectoryError> {
+    /// Preserves the files of a journal. The originals stay in place. The file history is included
+    /// only if its session is lost, because forgetting and `apex kill` would miss the copy.
+    pub(crate) fn add(
+        &self,
+        journal: &Path,
+        is_lost: bool,
+    ) -> Result<QuarantinedJournal, DirectoryError> {
         let session = journal.file_name().unwrap_or_default().to_string_lossy();
         let mut paths = (clock::unix_seconds()..).map(|at| self.0.join(format!("{at}-{session}")));
         let path = paths.find(|path| !path.exists());
         let path = path.expect("the range is unbounded");
         let directory = Directory::open(&path)?;
-        for name in Directory::at(journal).names()? {
+        let names = Directory::at(journal).names()?.into_iter();
+        for name in names.filter(|name| is_lost || !is_store_file(name)) {
             let path = path.join(&name);
             preserve(&journal.join(&name), &path)
                 .map_err(|source| DirectoryError { path, source })?;

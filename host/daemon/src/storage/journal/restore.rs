@@ -30,6 +30,8 @@ pub(crate) struct Restored {
     pub(crate) authority: Authority,
     /// The number of its next journal file.
     pub(crate) next_number: u64,
+    /// What it was restored from.
+    pub(crate) journal: Kept,
     /// Whether its latest changes were lost.
     pub(crate) is_incomplete: bool,
 }
@@ -69,7 +71,7 @@ pub(crate) fn restore(
     if !problems.is_empty() {
         let state = authority.as_ref().map(|authority| authority.node().state());
         let texts = stranded::extract(state.unwrap_or(&State::new()), &salvage.stranded);
-        let mut quarantined = quarantine.add(dir)?;
+        let mut quarantined = quarantine.add(dir, authority.is_none())?;
         for (index, stranded) in texts.iter().enumerate() {
             quarantined.save_text(&file_name(index, stranded), &stranded.text)?;
         }
@@ -80,11 +82,14 @@ pub(crate) fn restore(
     if authority.is_none() {
         super::remove(dir);
     }
-    Ok(authority.map(|authority| Restored {
-        authority,
-        next_number: salvage.next_number,
-        is_incomplete: salvage.is_incomplete,
-    }))
+    Ok(authority
+        .zip(salvage.prefix)
+        .map(|(authority, journal)| Restored {
+            authority,
+            journal,
+            next_number: salvage.next_number,
+            is_incomplete: salvage.is_incomplete,
+        }))
 }
 
 /// Replays the prefix, shortening it if an item has a valid checksum but does not apply.
@@ -93,7 +98,7 @@ fn replay_prefix(
     problems: &mut Vec<String>,
     now: Millis,
 ) -> Option<Authority> {
-    let mut prefix = salvage.prefix.take()?;
+    let prefix = salvage.prefix.as_mut()?;
     loop {
         let mut kept = prefix.clone();
         let incarnation = Incarnation(uuid::Uuid::new_v4());

@@ -24,6 +24,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::DiskJournalError;
 use super::directory::{Directory, DirectoryError, OpenFiles};
 use crate::mailbox::Mailbox;
+use crate::storage::history::{History, is_store_file};
 
 /// The number of checkpoints after which no older file remains.
 const REWRITE_CHECKPOINT_COUNT: u8 = 2;
@@ -79,8 +80,10 @@ impl JournalWriter {
         number: u64,
         checkpoint: Checkpoint,
         signal: Mailbox<()>,
+        history: History,
     ) -> io::Result<Self> {
         let (mut worker, inbox, writer) = Worker::new(dir, checkpoint.session, number, signal);
+        worker.history = history;
         let thread = thread::Builder::new().name("journal".into());
         thread.spawn(move || worker.run(&inbox))?;
         writer.checkpoint(checkpoint);
@@ -188,6 +191,7 @@ struct Worker {
     reports: mpsc::UnboundedSender<Progress>,
     signal: Mailbox<()>,
     last_report: Progress,
+    history: History,
 }
 
 impl Worker {
@@ -213,6 +217,7 @@ impl Worker {
             reports: sender,
             signal,
             last_report: Progress::default(),
+            history: History::default(),
         };
         let len = 0;
         (
@@ -313,7 +318,10 @@ impl Worker {
         };
         self.next_number = self.next_number.max(number + 1);
         let (mut directory, queue) = (Directory::at(&self.dir), self.queue.clone());
+        let history = self.history.clone();
         let write = move || {
+            // After a crash, history catches up only from the newest checkpoint.
+            history.sync();
             let result = write_checkpoint(&mut directory, number, &checkpoint);
             // The journal may have been closed meanwhile.
             drop(queue.send(Message::CheckpointDone(number, result)));
@@ -346,7 +354,8 @@ impl Worker {
     /// Returns whether an earlier run left far more on disk than the session needs now.
     fn is_oversized(&self) -> bool {
         let directory = Directory::at(&self.dir);
-        let names = directory.names().unwrap_or_default();
+        let mut names = directory.names().unwrap_or_default();
+        names.retain(|name| !is_store_file(name));
         let lens = names.iter().filter_map(|name| directory.len(name).ok());
         lens.sum::<u64>() > 4 * self.checkpoint_len + 2 * CHECKPOINT_LEN_MIN
     }

@@ -11,6 +11,7 @@ use apex_core::limits;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Exec, MetaOp};
 use apex_core::model::proposal::Change;
+use apex_core::model::role::Role;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::extension::cause::{Cause, Subject};
 use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
@@ -232,6 +233,11 @@ impl Router {
         let (state, mode) = (ctx.state(), submission.mode);
         let is_private = state.is_private_view(ViewId::Body(submission.window));
         let is_for_tool = mode != Mode::Look && is_tool_command(state, &submission.text);
+        if !is_for_tool && !submission.text.is_empty() && ctx.role_of(&script) == Role::Agent {
+            // It would run with the user's rights, which include the file history.
+            let message = "an agent can run only the commands of tools";
+            return Err(ErrorMessage::new(ErrorCode::Denied, message));
+        }
         if is_for_tool && is_private {
             let message = "tools cannot access a private buffer";
             return Err(ErrorMessage::new(ErrorCode::Denied, message));

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use apex_core::ids::{BufferId, ProposalId};
+use apex_core::ids::{AttachmentId, BufferId, ProposalId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{SaveCause, Saved};
 use apex_core::model::proposal::{Change, Landed, Outcome};
@@ -22,6 +22,7 @@ use crate::project::buffers::Buffers;
 use crate::project::is_vcs_metadata;
 use crate::session::context::{Context, Then};
 use crate::storage::files::{name_of, path_of, paths};
+use crate::storage::history::History;
 
 #[derive(Debug)]
 pub(super) enum Operation {
@@ -47,6 +48,7 @@ pub(super) struct Operations {
     daemon: DaemonHandle,
     queue: VecDeque<(Reply, Operation)>,
     stage: Stage,
+    history: History,
 }
 
 #[derive(Debug)]
@@ -72,12 +74,17 @@ enum OperationError {
 }
 
 impl Operations {
-    pub(super) const fn new(mailbox: Mailbox<Finished>, daemon: DaemonHandle) -> Self {
+    pub(super) const fn new(
+        mailbox: Mailbox<Finished>,
+        daemon: DaemonHandle,
+        history: History,
+    ) -> Self {
         Self {
             mailbox,
             daemon,
             queue: VecDeque::new(),
             stage: Stage::Idle,
+            history,
         }
     }
 
@@ -91,8 +98,12 @@ impl Operations {
         {
             self.stage = Stage::Running;
             let state = state.clone();
+            let history = self.history.clone();
             self.mailbox.post_result(move || {
-                let result = run(&state, &operation);
+                let result = run(&state, &history, &operation);
+                if result.is_ok() {
+                    record(&history, &operation, tool.attachment);
+                }
                 Finished(tool, operation, result)
             });
         }
@@ -181,17 +192,17 @@ fn corrections(changes: Vec<Change>, landed: &[Landed]) -> Vec<Change> {
 }
 
 /// Returns the new names of buffers. Blocks.
-fn run(state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
+fn run(state: &State, history: &History, operation: &Operation) -> Result<Names, ErrorMessage> {
     let no_names = |()| Vec::new();
     let (verb, path, result) = match operation {
         Operation::Create(path, text) => ("create", path, create(state, path, text).map(no_names)),
         Operation::Rename(moved) => ("rename", &moved.from, rename(state, moved)),
         Operation::Follow(moved) => return Ok(new_names(state, moved)),
-        Operation::Delete(path) => ("delete", path, delete(state, path).map(no_names)),
+        Operation::Delete(path) => ("delete", path, delete(state, history, path).map(no_names)),
         Operation::CreateDirectory(path) => {
             ("create", path, create_directory(state, path).map(no_names))
         }
-        Operation::Trash(path) => ("delete", path, trash(state, path).map(no_names)),
+        Operation::Trash(path) => ("delete", path, trash(state, history, path).map(no_names)),
     };
     result.map_err(|error| {
         let code = match &error {
@@ -203,6 +214,15 @@ fn run(state: &State, operation: &Operation) -> Result<Names, ErrorMessage> {
         };
         ErrorMessage::new(code, format!("cannot {verb} {}: {error}", path.display()))
     })
+}
+
+fn record(history: &History, operation: &Operation, tool: AttachmentId) {
+    match operation {
+        Operation::Create(path, _) => history.created(path, tool),
+        Operation::Rename(it) | Operation::Follow(it) => history.moved(&it.from, &it.to),
+        Operation::Delete(path) | Operation::Trash(path) => history.deleted(path, tool),
+        Operation::CreateDirectory(_) => {}
+    }
 }
 
 fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> {
@@ -241,16 +261,16 @@ fn new_names(state: &State, Move { from, to }: &Move) -> Names {
     names.collect()
 }
 
-fn delete(state: &State, path: &Path) -> Result<(), OperationError> {
+fn delete(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
     if path.symlink_metadata()?.is_dir() {
         return Ok(fs::remove_dir(path)?);
     }
-    check_removable(state, path)?;
+    prepare_removal(state, history, path)?;
     Ok(fs::remove_file(path)?)
 }
 
-fn trash(state: &State, path: &Path) -> Result<(), OperationError> {
-    check_removable(state, path)?;
+fn trash(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
+    prepare_removal(state, history, path)?;
     trash::delete(path).map_err(|error| match error {
         trash::Error::FileSystem { path, source } => {
             OperationError::Trash(format!("{}: {source}", path.display()))
@@ -259,11 +279,12 @@ fn trash(state: &State, path: &Path) -> Result<(), OperationError> {
     })
 }
 
-fn check_removable(state: &State, path: &Path) -> Result<(), OperationError> {
+fn prepare_removal(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
     check_unprotected(state, path)?;
     if buffers_under(state, path).any(|(_, buffer, _)| buffer.is_modified()) {
         return Err(OperationError::Unsaved);
     }
+    history.preserve(path, "before deleting");
     Ok(())
 }
 

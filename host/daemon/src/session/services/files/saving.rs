@@ -32,6 +32,7 @@ use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Then};
 use crate::storage::disk::{Written, backup, sudo, temporary};
 use crate::storage::files::{Known, paths};
+use crate::storage::history::History;
 
 #[derive(Debug)]
 pub(super) enum Event {
@@ -49,10 +50,11 @@ pub(super) struct Saves {
     pub(super) hooks: Hooks,
     queue: VecDeque<Prepared>,
     writing: BTreeSet<BufferId>,
+    history: History,
 }
 
 impl Saves {
-    pub(super) fn new(mailbox: Mailbox<Event>, backups: PathBuf) -> Self {
+    pub(super) fn new(mailbox: Mailbox<Event>, backups: PathBuf, history: History) -> Self {
         Self {
             mailbox,
             backups,
@@ -60,6 +62,7 @@ impl Saves {
             hooks: Hooks::default(),
             queue: VecDeque::new(),
             writing: BTreeSet::new(),
+            history,
         }
     }
 
@@ -163,6 +166,7 @@ impl Saves {
             is_incomplete: save.is_incomplete && reloaded.is_none(),
             backups: self.backups.clone(),
             sudo: save.request.sudo.take(),
+            history: self.history.clone(),
         };
         tracker.known.begin_write(id);
         self.writing.insert(id);
@@ -182,6 +186,10 @@ impl Saves {
         result: &Result<Done, ErrorMessage>,
     ) -> Option<BufferId> {
         let id = save.request.buffer;
+        if result.is_ok() && (save.request.part.is_none() || save.buffer.is_private()) {
+            self.history
+                .saved(id, save.buffer.clone(), save.name.clone());
+        }
         // Recorded first, so that the buffer is clean by the time the command finishes.
         if let Ok(Done::OwnFile { written, eol }) = result {
             record(ctx, tracker, save, written, *eol);

@@ -39,7 +39,14 @@ impl Rig {
     fn service(ctx: &Context, dir: &TempDir) -> (Files, UnboundedReceiver<Event>) {
         let ((mailbox, events), journals) = (Mailbox::channel(), dir.path().join("journals"));
         let (daemon, _) = DaemonHandle::new();
-        let files = Files::new(ctx, mailbox, KnownFiles::default(), journals, daemon);
+        let files = Files::new(
+            ctx,
+            mailbox,
+            KnownFiles::default(),
+            journals,
+            daemon,
+            &History::default(),
+        );
         (files, events)
     }
 

@@ -14,6 +14,7 @@ use apex_core::protocol::v2::extension::feed::FeedRequest;
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::presence::{Position, PresenceRequest};
 use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
+use apex_core::protocol::v2::extension::versions::VersionRequest;
 use apex_core::protocol::v2::extension::{Request, call, exec, overlay, sudo, terminal, trust};
 use apex_core::protocol::v2::{
     ClientMessage, ErrorCode, Pipe, PipeOutput, Query, Run, ServerMessage, ToolOrder,
@@ -112,6 +113,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::ListTrust,
         R::RequireTrust(root()),
         R::SudoSave(sudo, Epoch::default()),
+        R::Versions(VersionRequest::List { path: file() }),
         R::Feed(FeedRequest::Received(0)),
         R::SetTrust { action, directory: root(), is_explicit: true },
         R::ResolvePaths(vec![root()]),

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::ids::{AttachmentId, GroupId, Millis, SERVER};
 use apex_core::log::SharedRecord;
-use apex_core::model::entry::{AttachmentKind, BufferOp, MetaOp, Op};
-use apex_core::model::role::Role;
+use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::model::state::State;
+
+use crate::storage::history::describe_author;
 
 const RECORD_COUNT_MAX: usize = 8192;
 
@@ -22,7 +23,7 @@ impl Authors {
         let attached = state.meta().attachments.iter();
         Self {
             names: attached
-                .map(|(id, it)| (*id, describe(it.kind, &it.name)))
+                .map(|(id, it)| (*id, describe_author(it.kind, &it.name)))
                 .collect(),
             edits: VecDeque::new(),
         }
@@ -32,7 +33,7 @@ impl Authors {
         for record in records {
             match &record.entry.op {
                 Op::Meta(MetaOp::Attach { id, kind, name }) => {
-                    self.names.insert(*id, describe(*kind, name));
+                    self.names.insert(*id, describe_author(*kind, name));
                     if self.names.len() > RECORD_COUNT_MAX {
                         self.names.pop_first();
                     }
@@ -58,18 +59,8 @@ impl Authors {
         }
         let attached = state.meta().attachments.get(&id);
         attached
-            .map(|it| describe(it.kind, &it.name))
+            .map(|it| describe_author(it.kind, &it.name))
             .or_else(|| self.names.get(&id).cloned())
             .unwrap_or_else(|| "unknown".into())
-    }
-}
-
-fn describe(kind: AttachmentKind, name: &str) -> String {
-    let name = name.replace(char::is_control, " ");
-    match Role::of(kind, &name) {
-        Role::Editor => "user".into(),
-        Role::Command => format!("user ({name})"),
-        Role::Agent => name,
-        _ => format!("tool {name}"),
     }
 }

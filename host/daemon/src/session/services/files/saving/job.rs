@@ -10,6 +10,7 @@ use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, Saved};
 use apex_core::model::format::{self, Eol, EolCounts};
+use apex_core::model::records::LATEST_MERGE;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 use apex_core::text::charset::{Charset, EncodeError, NonAscii};
@@ -23,6 +24,7 @@ use crate::storage::disk::save::save;
 use crate::storage::disk::sudo::{self, SudoError};
 use crate::storage::disk::{self, DiskError, Written};
 use crate::storage::files::{self, Found, GuardError, Known, Reader, paths};
+use crate::storage::history::History;
 
 /// One write.
 pub(super) struct Job {
@@ -41,6 +43,7 @@ pub(super) struct Job {
     pub(super) backups: PathBuf,
     /// The password, for a save through `sudo`.
     pub(super) sudo: Option<Bytes>,
+    pub(super) history: History,
 }
 
 /// A successful write.
@@ -153,6 +156,11 @@ impl Job {
         }
         self.ensure_directory(&canonical)?;
         let is_private = self.buffer.is_private();
+        // Otherwise the guard has found contents that the buffer once had.
+        let may_be_unseen = self.is_forced || LATEST_MERGE.get(&self.buffer).is_some();
+        if may_be_unseen && !is_private && canonical.is_file() {
+            self.history.preserve(&canonical, "overwritten");
+        }
         let backups = (!is_private).then_some(self.backups.as_path());
         let pieces: Box<dyn Iterator<Item = Vec<u8>>> = match encoded {
             Some(bytes) => Box::new(std::iter::once(bytes)),

@@ -1,0 +1,116 @@
+//! The history service: decides who may use the file history, and passes on its answers.
+
+use std::path::Path;
+
+use apex_core::model::role::Role;
+use apex_core::protocol::v2::extension::versions::VersionRequest;
+use apex_core::protocol::v2::wording::Warning;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+
+use super::journal::Journal;
+use crate::channels::reply::{Peer, Reply, Response};
+use crate::mailbox::Mailbox;
+use crate::session::context::Context;
+use crate::storage::history::{History, Report};
+
+/// The most requests that wait for the history's thread.
+const REQUEST_COUNT_MAX: usize = 4096;
+
+#[derive(Debug)]
+pub(in crate::session) enum Event {
+    Answer(Reply, Box<Response>),
+    /// The answer waits until the journal has dropped the forgotten text too.
+    Forgotten(Reply, Box<Response>),
+    Report(Report),
+}
+
+#[derive(Debug)]
+pub(in crate::session) struct Versions {
+    mailbox: Mailbox<Event>,
+    pub(in crate::session) history: History,
+    request_count: usize,
+}
+
+impl Versions {
+    pub(in crate::session) fn new(mailbox: Mailbox<Event>, dir: &Path) -> Self {
+        Self {
+            history: History::start(dir, &mailbox.map(Event::Report)),
+            mailbox,
+            request_count: 0,
+        }
+    }
+
+    pub(in crate::session) fn request(
+        &mut self,
+        ctx: &mut Context,
+        reply: &Reply,
+        request: VersionRequest,
+    ) {
+        let is_forget = matches!(request, VersionRequest::Forget { .. });
+        let is_allowed = match ctx.role_of(reply) {
+            Role::Editor | Role::Command => true,
+            // The tool host has checked the permission.
+            Role::Tool => matches!(reply.peer(), Some(Peer::Local(_))) && !is_forget,
+            _ => false,
+        };
+        if !is_allowed {
+            let message = "only the user and permitted tools can use the file history";
+            return ctx.refuse(reply, ErrorCode::Denied, message);
+        }
+        if self.request_count >= REQUEST_COUNT_MAX {
+            return ctx.refuse(
+                reply,
+                ErrorCode::Retry,
+                "the file history is busy; try again",
+            );
+        }
+        let event = if is_forget {
+            Event::Forgotten
+        } else {
+            Event::Answer
+        };
+        let mailbox = self.mailbox.clone();
+        let client = reply.clone();
+        let answer = move |answer| _ = mailbox.post(event(client, Box::new(answer)));
+        if self.history.request(reply.attachment, request, answer) {
+            self.request_count += 1;
+        } else {
+            let message = "the file history has stopped; run `apex daemon restart`";
+            ctx.refuse(reply, ErrorCode::System, message);
+        }
+    }
+
+    pub(in crate::session) fn event(&mut self, ctx: &mut Context, journal: &Journal, event: Event) {
+        match event {
+            Event::Answer(reply, answer) => {
+                self.request_count -= 1;
+                ctx.answer(&reply, *answer);
+            }
+            Event::Forgotten(reply, mut answer) => {
+                let rewritten = journal.rewrite();
+                let mailbox = self.mailbox.clone();
+                tokio::spawn(async move {
+                    if !rewritten.await && answer.is_ok() {
+                        let message = "cannot erase the text from the journal; make room on the \
+                            disk, then forget the file again";
+                        *answer = Err(ErrorMessage::new(ErrorCode::System, message));
+                    }
+                    mailbox.post(Event::Answer(reply, answer));
+                });
+            }
+            Event::Report(Report::Erased) => drop(journal.rewrite()),
+            Event::Report(Report::Problems(problems)) => {
+                let warnings = Vec::from_iter(problems.iter().map(|it| Warning::History.text(it)));
+                for warning in &warnings {
+                    tracing::error!(session = ctx.label(), "{warning}");
+                }
+                ctx.replace_warnings(Warning::History, warnings);
+            }
+        }
+    }
+
+    pub(in crate::session) async fn stop(&self) {
+        let history = self.history.clone();
+        drop(tokio::task::spawn_blocking(move || history.stop()).await);
+    }
+}

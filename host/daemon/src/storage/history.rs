@@ -1,0 +1,181 @@
+//! File history: the earlier versions of a session's files, and the thread that keeps them.
+//!
+//! The thread follows the entries that go to the journal, so it never sees private text, and the
+//! journal can repeat whatever a crash kept it from storing. See `docs/internals/history.md`.
+
+mod changes;
+mod database;
+mod delta;
+mod error;
+mod follower;
+mod keeper;
+mod moment;
+mod policy;
+mod recorder;
+mod requests;
+mod retention;
+mod store;
+#[cfg(test)]
+mod tests;
+mod version;
+
+use std::path::Path;
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread::{self, Thread};
+use std::time::Duration;
+
+use apex_core::ids::{AttachmentId, BufferId, Place};
+use apex_core::journal::{Item, Kept};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::versions::VersionRequest;
+use apex_core::protocol::v2::{Answer, ErrorMessage};
+
+use self::keeper::Keeper;
+pub(crate) use self::recorder::describe_author;
+pub(crate) use self::store::{Report, is_store_file};
+use self::version::now_ms;
+use crate::mailbox::Mailbox;
+
+/// How long entries gather, so that most keys wake no thread.
+const GATHER: Duration = Duration::from_millis(250);
+/// How long other work waits for the thread before it continues regardless.
+const WAIT_MAX: Duration = Duration::from_secs(5);
+
+type Job = Box<dyn FnOnce(&mut Keeper) + Send>;
+
+/// A handle to the thread, which does its jobs in order. The default handle has no thread.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct History(Option<(Sender<Job>, Thread)>);
+
+impl History {
+    /// Starts the thread for a session's directory. The first version creates the store.
+    pub(crate) fn start(dir: &Path, reports: &Mailbox<Report>) -> Self {
+        let keeper = Keeper::new(dir, reports.clone());
+        let (sender, jobs) = mpsc::channel();
+        let thread = thread::Builder::new().name("history".into());
+        match thread.spawn(move || run(keeper, &jobs)) {
+            Ok(handle) => Self(Some((sender, handle.thread().clone()))),
+            Err(error) => {
+                let problem = format!("cannot start: {error}; restart apexd");
+                reports.post(Report::Problems(vec![problem]));
+                Self(None)
+            }
+        }
+    }
+
+    /// Stores what the previous run had only journaled.
+    pub(crate) fn recover(&self, journal: Kept) {
+        self.post(move |keeper| keeper.recover(&journal));
+    }
+
+    /// Starts following a session whose journal continues after `place`.
+    pub(crate) fn begin(&self, state: State, place: Place) {
+        self.post(move |keeper| keeper.begin(&state, place));
+    }
+
+    /// Queues the journal's next items. `state` includes them.
+    pub(crate) fn follow(&self, items: &[(Place, Item)], state: &State) {
+        let records = recorder::relevant(items);
+        if records.is_empty() {
+            return;
+        }
+        // While a clone of the state exists, the next key has to copy its buffer.
+        let needs_state = records.iter().any(|(_, it)| recorder::needs_state(it));
+        let state = needs_state.then(|| state.clone());
+        let now = now_ms();
+        self.queue(Box::new(move |keeper| {
+            keeper.follow(&records, state.as_ref(), now);
+        }));
+    }
+
+    /// Records that a buffer was written under a name.
+    pub(crate) fn saved(&self, id: BufferId, buffer: Buffer, name: String) {
+        self.post(move |keeper| keeper.saved(id, &buffer, &name));
+    }
+
+    /// Stores a file, or the files in a directory, that will be destroyed. Blocks.
+    pub(crate) fn preserve(&self, path: &Path, reason: &'static str) {
+        let path = path.to_owned();
+        self.wait_for(move |keeper| keeper.preserve(&path, reason));
+    }
+
+    /// Records a new file.
+    pub(crate) fn created(&self, path: &Path, by: AttachmentId) {
+        let path = path.to_owned();
+        self.post(move |keeper| keeper.created(&path, by));
+    }
+
+    /// Records that a file or directory was deleted.
+    pub(crate) fn deleted(&self, path: &Path, by: AttachmentId) {
+        let path = path.to_owned();
+        self.post(move |keeper| keeper.deleted(&path, by));
+    }
+
+    /// Records that a file or directory was renamed. Blocks, because the journal does not know.
+    pub(crate) fn moved(&self, from: &Path, to: &Path) {
+        let update = version::Update::Move(from.to_owned(), to.to_owned());
+        self.wait_for(move |keeper| keeper.update(update));
+    }
+
+    /// Serves a request that the session has admitted. Returns false if the thread has stopped.
+    pub(crate) fn request(
+        &self,
+        from: AttachmentId,
+        request: VersionRequest,
+        answer: impl FnOnce(Result<Answer, ErrorMessage>) + Send + 'static,
+    ) -> bool {
+        self.post(move |keeper| answer(requests::serve(keeper, from, request)))
+    }
+
+    /// Blocks until the versions in all entries so far are stored.
+    pub(crate) fn sync(&self) {
+        self.wait_for(|_| {});
+    }
+
+    /// Stores the latest edits, and ends the thread. Blocks.
+    pub(crate) fn stop(&self) {
+        self.wait_for(Keeper::stop);
+    }
+
+    fn wait_for(&self, job: impl FnOnce(&mut Keeper) + Send + 'static) {
+        let (done, finished) = mpsc::channel::<()>();
+        self.post(move |keeper| {
+            job(keeper);
+            keeper.store.commit().ok();
+            drop(done);
+        });
+        if finished.recv_timeout(WAIT_MAX) == Err(RecvTimeoutError::Timeout) {
+            tracing::warn!("continuing without waiting for the file history");
+        }
+    }
+
+    fn post(&self, job: impl FnOnce(&mut Keeper) + Send + 'static) -> bool {
+        let thread = self.queue(Box::new(job));
+        thread.map(Thread::unpark).is_some()
+    }
+
+    fn queue(&self, job: Job) -> Option<&Thread> {
+        let (sender, thread) = self.0.as_ref()?;
+        sender.send(job).is_ok().then_some(thread)
+    }
+}
+
+fn run(mut keeper: Keeper, jobs: &Receiver<Job>) {
+    loop {
+        let first = match jobs.recv_timeout(keeper.idle_time()) {
+            Ok(job) => Some(job),
+            Err(RecvTimeoutError::Timeout) => None,
+            Err(RecvTimeoutError::Disconnected) => return,
+        };
+        // A wait inside a channel consumes wakeups, so the queue is emptied before parking.
+        for job in first.into_iter().chain(jobs.try_iter()) {
+            job(&mut keeper);
+            if keeper.is_stopped {
+                return;
+            }
+        }
+        keeper.tick(now_ms());
+        thread::park_timeout(GATHER);
+    }
+}

@@ -1,0 +1,317 @@
+//! The SQLite database: files, and their versions as chains of deltas.
+
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::Place;
+use rusqlite::{Connection, OptionalExtension as _, Params, Row, params};
+
+use super::delta::{self, Delta};
+use super::error::{Result, StoreError};
+use super::version::{Hash, Kind, NewVersion, Source, hash, now_ms};
+use crate::storage::files::{name_of, path_of};
+
+const FORMAT: u32 = 1;
+/// The most deltas that are applied to read a version.
+const CHAIN_COUNT_MAX: u64 = 128;
+/// With `EXTRA`, a commit also syncs the removal of its rollback journal.
+const PRAGMAS: &str = "PRAGMA secure_delete = ON; PRAGMA synchronous = EXTRA; \
+    PRAGMA temp_store = MEMORY; PRAGMA cell_size_check = ON;";
+
+#[derive(Debug)]
+pub(super) struct Database {
+    pub(super) sql: Connection,
+}
+
+#[derive(Debug)]
+pub(super) struct FileRow {
+    pub(super) id: u64,
+    pub(super) path: PathBuf,
+    pub(super) is_private: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct VersionRow {
+    pub(super) id: u64,
+    pub(super) time_ms: u64,
+    pub(super) author: String,
+    pub(super) reason: String,
+    pub(super) kind: Kind,
+    pub(super) is_new_file: bool,
+    pub(super) added: u64,
+    pub(super) removed: u64,
+    pub(super) len: u64,
+    pub(super) hash: Hash,
+    pub(super) encoding: Option<String>,
+    depth: u64,
+}
+
+impl Database {
+    pub(super) fn new(sql: Connection) -> Result<Self> {
+        let format = sql.query_row("PRAGMA user_version", [], |row| row.get(0))?;
+        if format > FORMAT {
+            return Err(StoreError::Newer(format));
+        }
+        sql.execute_batch(PRAGMAS)?;
+        if format == 0 {
+            let schema = include_str!("schema.sql");
+            sql.execute_batch(&format!(
+                "PRAGMA auto_vacuum = FULL; BEGIN; {schema} PRAGMA user_version = {FORMAT}; COMMIT;"
+            ))?;
+        }
+        Ok(Self { sql })
+    }
+
+    pub(super) fn rows<T>(
+        &self,
+        query: &str,
+        parameters: impl Params,
+        read: impl FnMut(&Row<'_>) -> rusqlite::Result<T>,
+    ) -> Result<Vec<T>> {
+        let mut statement = self.sql.prepare(query)?;
+        let rows = statement.query_map(parameters, read)?;
+        Ok(rows.collect::<rusqlite::Result<_>>()?)
+    }
+
+    pub(super) fn number(&self, query: &str) -> Result<u64> {
+        Ok(self.sql.query_row(query, [], |row| row.get(0))?)
+    }
+
+    pub(super) fn place(&self) -> Result<Place> {
+        self.number("SELECT place FROM progress").map(Place::new)
+    }
+
+    pub(super) fn set_place(&self, place: Place) -> Result {
+        self.sql.execute(
+            "UPDATE progress SET place = ?1 WHERE place != ?1",
+            [place.raw()],
+        )?;
+        Ok(())
+    }
+
+    pub(super) fn file(&self, path: &Path) -> Result<Option<FileRow>> {
+        Ok(self.files("path = ?", [name_of(path)])?.pop())
+    }
+
+    /// Returns the files at or under a path, sorted.
+    pub(super) fn files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+        // `0` is the character after `/`.
+        let filter = "path = ?1 OR (path > ?1 || '/' AND path < ?1 || '0') ORDER BY path";
+        self.files(filter, [name_of(path).trim_end_matches('/')])
+    }
+
+    fn files(&self, filter: &str, parameters: impl Params) -> Result<Vec<FileRow>> {
+        let query = format!("SELECT id, path, is_private FROM files WHERE {filter}");
+        self.rows(&query, parameters, |row| {
+            Ok(FileRow {
+                id: row.get(0)?,
+                path: path_of(&row.get::<_, String>(1)?),
+                is_private: row.get(2)?,
+            })
+        })
+    }
+
+    pub(super) fn versions(&self, filter: &str, values: impl Params) -> Result<Vec<VersionRow>> {
+        let query = format!(
+            "SELECT id, time_ms, author, reason, kind, is_new_file, added, removed, len, hash, \
+             encoding, depth FROM versions WHERE {filter}"
+        );
+        self.rows(&query, values, |row| {
+            Ok(VersionRow {
+                id: row.get(0)?,
+                time_ms: row.get(1)?,
+                author: row.get(2)?,
+                reason: row.get(3)?,
+                kind: match row.get::<_, u8>(4)? {
+                    0 => Kind::Unsaved,
+                    1 => Kind::Saved,
+                    2 => Kind::Deleted,
+                    _ => Kind::Elsewhere,
+                },
+                is_new_file: row.get(5)?,
+                added: row.get(6)?,
+                removed: row.get(7)?,
+                len: row.get(8)?,
+                hash: row.get(9)?,
+                encoding: row.get(10)?,
+                depth: row.get(11)?,
+            })
+        })
+    }
+
+    /// Returns a file's newest version of one of these kinds.
+    pub(super) fn newest(&self, file: u64, kinds: &[Kind]) -> Result<Option<VersionRow>> {
+        let mask: u64 = kinds.iter().map(|kind| 1_u64 << *kind as u8).sum();
+        let filter = "file = ? AND (1 << kind) & ? ORDER BY id DESC LIMIT 1";
+        Ok(self.versions(filter, [file, mask])?.pop())
+    }
+
+    /// Returns the version that describes a file or its buffer now.
+    pub(super) fn present(&self, file: u64) -> Result<Option<VersionRow>> {
+        self.newest(file, &[Kind::Unsaved, Kind::Saved, Kind::Deleted])
+    }
+
+    /// Returns a version's contents, or `None` if they are damaged.
+    pub(super) fn contents(&self, version: &VersionRow) -> Result<Option<Vec<u8>>> {
+        let query = "SELECT base, delta FROM versions WHERE id = ? AND ifnull(base, 0) < id";
+        let mut statement = self.sql.prepare(query)?;
+        let mut deltas: Vec<Vec<u8>> = Vec::new();
+        let mut next = Some(version.id);
+        while let Some(id) = next {
+            let row = statement.query_row([id], |row| Ok((row.get(0)?, row.get(1)?)));
+            let Some((base, delta)) = row.optional()? else {
+                return Ok(None);
+            };
+            deltas.push(delta);
+            next = base;
+        }
+        let bytes = deltas
+            .iter()
+            .try_rfold(Vec::new(), |old, it| delta::apply(&old, it));
+        Ok(bytes.filter(|bytes| hash(bytes) == version.hash))
+    }
+
+    pub(super) fn add(&self, new: &NewVersion) -> Result {
+        let hash = hash(&new.bytes);
+        let inode = new.path.metadata().ok().map(|it| it.ino().cast_signed());
+        self.follow_outside_rename(&new.path, inode, hash)?;
+        let file = self.ensure_file(&new.path)?;
+        if file.is_private && new.source != Source::Buffer {
+            return Ok(());
+        }
+        let update = "UPDATE files SET is_private = 0, inode = ifnull(?, inode) WHERE id = ?";
+        self.sql.execute(update, params![inode, file.id])?;
+        let Some(same) = self.duplicate(file.id, new, hash)? else {
+            return self.insert(file.id, new, hash);
+        };
+        self.sql.execute(
+            "UPDATE versions SET seen_ms = ? WHERE id = ?",
+            [now_ms(), same.id],
+        )?;
+        if same.kind == Kind::Unsaved && new.kind == Kind::Saved {
+            let update = "UPDATE versions SET kind = ?, reason = ? WHERE id = ?";
+            self.sql
+                .execute(update, params![new.kind as u8, new.reason, same.id])?;
+        }
+        Ok(())
+    }
+
+    fn duplicate(&self, file: u64, new: &NewVersion, hash: Hash) -> Result<Option<VersionRow>> {
+        let mut candidates = Vec::new();
+        if new.source == Source::Precaution {
+            candidates.extend(self.newest(file, &[Kind::Saved, Kind::Deleted])?);
+        }
+        candidates.extend(self.present(file)?);
+        let same = candidates.into_iter().find(|old| {
+            old.hash == hash
+                && (old.kind == Kind::Deleted) == (new.kind == Kind::Deleted)
+                && (new.source != Source::Request || old.reason == new.reason)
+                && new
+                    .charset
+                    .is_none_or(|it| it.setting() == old.encoding.as_deref())
+        });
+        match same {
+            Some(same) if self.contents(&same)?.is_some() => Ok(Some(same)),
+            _ => Ok(None),
+        }
+    }
+
+    fn insert(&self, file: u64, new: &NewVersion, hash: Hash) -> Result {
+        let previous = self.present(file)?;
+        let previous = previous.as_ref();
+        // Reading the base back keeps damage from spreading to new versions.
+        let old = previous.map_or(Ok(None), |it| self.contents(it))?;
+        let whole = Delta::whole(&new.bytes);
+        let delta = old.map(|old| Delta::between(&old, &new.bytes));
+        let (added, removed) = match (previous, &delta) {
+            _ if new.kind == Kind::Deleted => (0, whole.added),
+            (Some(it), Some(delta)) if it.kind != Kind::Deleted => (delta.added, delta.removed),
+            _ => (whole.added, 0),
+        };
+        let link = previous.zip(delta).filter(|(base, delta)| {
+            base.depth + 1 < CHAIN_COUNT_MAX && delta.new_len() <= new.bytes.len() / 2
+        });
+        let (base, depth, delta) = match link {
+            Some((base, delta)) => (Some(base.id), base.depth + 1, delta),
+            None => (None, 0, whole),
+        };
+        let encoding = match new.charset {
+            Some(charset) => charset.setting(),
+            None if str::from_utf8(&new.bytes).is_ok() && !new.bytes.contains(&0) => None,
+            None => previous.and_then(|it| it.encoding.as_deref()),
+        };
+        self.sql.execute(
+            "INSERT INTO versions VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            params![
+                file,
+                new.time_ms
+                    .max(previous.map_or(0, |it| it.time_ms))
+                    .min(now_ms()),
+                now_ms(),
+                new.author,
+                new.reason,
+                new.kind as u8,
+                new.is_new_file && previous.is_none(),
+                added,
+                removed,
+                new.bytes.len(),
+                hash,
+                encoding,
+                base,
+                depth,
+                delta.encode(),
+            ],
+        )?;
+        Ok(())
+    }
+
+    /// Gives an unknown file the history of a missing one with the same inode and contents.
+    fn follow_outside_rename(&self, path: &Path, inode: Option<i64>, hash: Hash) -> Result {
+        if self.file(path)?.is_some() {
+            return Ok(());
+        }
+        for old in self.files("inode = ?", [inode])? {
+            let saved = self.newest(old.id, &[Kind::Saved])?;
+            if saved.is_some_and(|it| it.hash == hash && it.len > 0) && !old.path.exists() {
+                return self.rename(&old.path, path);
+            }
+        }
+        Ok(())
+    }
+
+    /// Moves the files at or under a path. Versions that the new path already has are kept.
+    pub(super) fn rename(&self, from: &Path, to: &Path) -> Result {
+        for old in self.files_under(from)? {
+            let rest = old.path.iter().skip(from.iter().count());
+            let path: PathBuf = to.iter().chain(rest).collect();
+            if let Some(other) = self.file(&path)?.filter(|it| it.id != old.id) {
+                self.sql.execute(
+                    "UPDATE versions SET file = ? WHERE file = ?",
+                    [old.id, other.id],
+                )?;
+                self.sql
+                    .execute("DELETE FROM files WHERE id = ?", [other.id])?;
+            }
+            let update = "UPDATE files SET path = ? WHERE id = ?";
+            self.sql.execute(update, params![name_of(&path), old.id])?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn hide(&self, path: &Path) -> Result {
+        let file = self.ensure_file(path)?;
+        self.sql
+            .execute("UPDATE files SET is_private = 1 WHERE id = ?", [file.id])?;
+        Ok(())
+    }
+
+    fn ensure_file(&self, path: &Path) -> Result<FileRow> {
+        self.sql.execute(
+            "INSERT OR IGNORE INTO files (path) VALUES (?)",
+            [name_of(path)],
+        )?;
+        Ok(self
+            .file(path)?
+            .ok_or(rusqlite::Error::QueryReturnedNoRows)?)
+    }
+}

@@ -1,0 +1,317 @@
+//! A copy of one buffer, which decides at which of its entries the text becomes a version.
+
+use std::collections::VecDeque;
+use std::path::PathBuf;
+
+use apex_core::ids::Version;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved};
+use apex_core::model::format::charset_of;
+use apex_core::model::records::BLANK_CONTENT;
+use apex_core::text::Text;
+use apex_core::text::charset::Charset;
+use apex_core::text::lines::BOM;
+
+use super::version::{DISK, Kind, NewVersion, Source, Update, now_ms};
+use crate::storage::files::paths::canonical;
+
+pub(super) const PAUSE_MS: u64 = 2_000;
+/// The longest run of edits without a version.
+const RUN_MS_MAX: u64 = 60_000;
+/// The most versions between the edits of one run, apart from those that would lose text.
+const RUN_VERSION_COUNT_MAX: u32 = 100;
+/// The fewest characters whose removal is preceded by a version.
+const REMOVED_COUNT_MIN: u64 = 80;
+/// After this long, a text is stored again before it is replaced, so that it does not expire early.
+const REFRESH_MS: u64 = 3_600_000;
+/// The most edits that can overtake the entry of a save that is then recovered from the journal.
+const RECENT_COUNT_MAX: usize = 64;
+pub(super) const EDITED: &str = "edited";
+
+/// The circumstances of an entry.
+pub(super) struct Arrival<'a> {
+    pub(super) time_ms: u64,
+    pub(super) author: &'a str,
+    /// Whether each undo group is a change of its own, as opposed to a piece of typing.
+    pub(super) is_stepwise: bool,
+    pub(super) is_recovery: bool,
+    pub(super) limits: &'a ApplyLimits,
+}
+
+#[derive(Debug)]
+pub(super) struct Follower {
+    pub(super) buffer: Buffer,
+    /// Who made the present text, and when.
+    author: String,
+    changed_ms: u64,
+    status: Status,
+    /// When the present run of edits started, and how many versions it has had.
+    run: Option<(u64, u32)>,
+    /// The unstored text before the newest undo group, which may turn out to discard it.
+    displaced: Option<Moment>,
+    recent: VecDeque<(Version, Moment)>,
+    /// The path under which the buffer's versions were stored before it was renamed.
+    pub(super) former: Option<PathBuf>,
+    is_new_file: bool,
+}
+
+/// Whether the store has the present text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Status {
+    StoredAt(u64),
+    Edited,
+    /// Undo or Redo has led to it from a stored text.
+    Stepped,
+}
+
+#[derive(Clone, Debug)]
+struct Moment {
+    text: Text,
+    charset: Charset,
+    author: String,
+    time_ms: u64,
+}
+
+impl Follower {
+    pub(super) fn new(buffer: Buffer) -> Self {
+        Self {
+            author: if buffer.is_modified() {
+                "unknown"
+            } else {
+                DISK
+            }
+            .into(),
+            changed_ms: now_ms(),
+            status: Status::StoredAt(0),
+            run: None,
+            displaced: None,
+            recent: VecDeque::new(),
+            former: None,
+            is_new_file: buffer.saved().is_none()
+                && (buffer.text().is_empty() || !canonical(buffer.name()).exists()),
+            buffer,
+        }
+    }
+
+    /// Applies the buffer's next entry. Returns false if it does not fit.
+    pub(super) fn apply(
+        &mut self,
+        entry: &Entry,
+        op: &BufferOp,
+        at: &Arrival<'_>,
+        out: &mut Vec<Update>,
+    ) -> bool {
+        self.tick(at.time_ms, out);
+        let status = self.prepare(op, at, out);
+        let name = self.buffer.name().to_owned();
+        let digest = self.buffer.saved().map(|saved| saved.digest);
+        if self.buffer.apply(op, entry.origin, at.limits).is_err() {
+            return false;
+        }
+        if let Some(status) = status {
+            self.status = status;
+            self.changed_ms = at.time_ms;
+            at.author.clone_into(&mut self.author);
+            self.run.get_or_insert((at.time_ms, 0));
+        }
+        if name != self.buffer.name() {
+            self.is_new_file = !self.path().exists();
+            if self.former.is_none() && name.starts_with('/') {
+                self.former = Some(canonical(&name));
+            }
+        }
+        match op {
+            BufferOp::Load { text } => self.is_new_file &= text.chars().eq([BOM]),
+            BufferOp::Saved(saved) if saved.cause == SaveCause::Load => {
+                self.loaded(saved, digest, out);
+            }
+            BufferOp::Saved(saved) if at.is_recovery => self.recover_save(saved, out),
+            BufferOp::Setting { key, .. } if key == BLANK_CONTENT.key() => self.keep_displaced(out),
+            _ => {}
+        }
+        true
+    }
+
+    /// Keeps the text that an operation replaces. Returns the next text's status, if there is one.
+    fn prepare(
+        &mut self,
+        op: &BufferOp,
+        at: &Arrival<'_>,
+        out: &mut Vec<Update>,
+    ) -> Option<Status> {
+        let next = match op {
+            BufferOp::Edit { .. } => Status::Edited,
+            BufferOp::Undo { .. } | BufferOp::Redo { .. } => Status::Stepped,
+            BufferOp::Name { .. } => {
+                self.flush(EDITED, out);
+                return None;
+            }
+            _ => return None,
+        };
+        if at.is_recovery {
+            self.recent.truncate(RECENT_COUNT_MAX);
+            self.recent
+                .push_front((self.buffer.version(), self.moment()));
+        }
+        match (self.status, op) {
+            (Status::StoredAt(_), _) => self.flush(EDITED, out),
+            (_, BufferOp::Edit { splices, group, .. }) => {
+                let is_new_group = group.is_some() && *group != self.buffer.undo_group();
+                if is_new_group {
+                    self.displaced = Some(self.moment());
+                }
+                let removed: u64 = splices.iter().map(|splice| splice.at.len()).sum();
+                let is_large = removed >= self.buffer.text().len().clamp(2, REMOVED_COUNT_MIN);
+                let is_due =
+                    is_large || at.author != self.author || (is_new_group && at.is_stepwise);
+                let (_, count) = self.run.get_or_insert((at.time_ms, 0));
+                if is_due && *count < RUN_VERSION_COUNT_MAX {
+                    *count += 1;
+                    self.flush(EDITED, out);
+                }
+            }
+            (Status::Edited, _) => self.flush("before undo", out),
+            (Status::Stepped, _) => {}
+        }
+        Some(next)
+    }
+
+    /// Handles the end of a load, a reload, a discard or a file's move.
+    fn loaded(&mut self, saved: &Saved, old_digest: Option<[u8; 32]>, out: &mut Vec<Update>) {
+        self.keep_displaced(out);
+        if old_digest == Some(saved.digest) {
+            self.follow_rename(out);
+        }
+        self.former = None;
+        self.is_new_file = false;
+        if !self.buffer.is_modified() {
+            self.author = DISK.into();
+            self.changed_ms = now_ms();
+            let reason = old_digest.map_or("opened", |_| "reloaded");
+            out.push(Update::Add(self.version(
+                self.moment(),
+                Kind::Saved,
+                reason,
+            )));
+            self.mark_stored();
+        }
+    }
+
+    /// Completes the version that a save of this buffer has written.
+    pub(super) fn saved(&mut self, written: Version, new: &mut NewVersion, out: &mut Vec<Update>) {
+        if self.author != DISK {
+            new.author.clone_from(&self.author);
+        }
+        if new.path != self.path() {
+            return;
+        }
+        new.is_new_file = std::mem::take(&mut self.is_new_file) || self.former.is_some();
+        self.follow_rename(out);
+        if written == self.buffer.version() {
+            self.mark_stored();
+        } else {
+            // The present text must follow the saved one.
+            self.status = Status::Edited;
+            self.run.get_or_insert((new.time_ms, 0));
+        }
+    }
+
+    fn recover_save(&mut self, saved: &Saved, out: &mut Vec<Update>) {
+        let present = (self.buffer.version(), self.moment());
+        let known = self.recent.iter().chain([&present]);
+        let found = known.rev().find(|(version, _)| *version == saved.version);
+        if let Some((_, moment)) = found {
+            let mut new = self.version(moment.clone(), Kind::Saved, "saved");
+            new.source = Source::Precaution;
+            self.saved(saved.version, &mut new, out);
+            out.push(Update::Add(new));
+        }
+    }
+
+    /// If the former file still exists, the new one is a copy, and each has its own history.
+    fn follow_rename(&mut self, out: &mut Vec<Update>) {
+        if let Some(former) = self.former.take().filter(|it| !it.exists()) {
+            out.push(Update::Move(former, self.path()));
+        }
+    }
+
+    fn keep_displaced(&mut self, out: &mut Vec<Update>) {
+        if let Some(moment) = self.displaced.take() {
+            out.push(Update::Add(self.version(moment, Kind::Unsaved, EDITED)));
+        }
+    }
+
+    pub(super) const fn is_being_edited(&self) -> bool {
+        self.run.is_some()
+    }
+
+    /// Ends a run of edits that has paused, or has lasted too long.
+    pub(super) fn tick(&mut self, now_ms: u64, out: &mut Vec<Update>) {
+        let Some((start_ms, _)) = self.run else {
+            return;
+        };
+        if now_ms.abs_diff(self.changed_ms) >= PAUSE_MS || now_ms.abs_diff(start_ms) >= RUN_MS_MAX {
+            self.run = None;
+            self.flush(EDITED, out);
+        }
+    }
+
+    /// Makes the present text a version, unless it has recently become one.
+    pub(super) fn flush(&mut self, reason: &str, out: &mut Vec<Update>) {
+        let version = match self.status {
+            Status::StoredAt(at) if at.abs_diff(now_ms()) < REFRESH_MS => return,
+            Status::StoredAt(_) if !self.buffer.is_modified() => {
+                if self.buffer.saved().is_none() {
+                    return;
+                }
+                self.version(self.moment(), Kind::Saved, "opened")
+            }
+            Status::Stepped => self.unsaved("undone"),
+            _ => self.unsaved(reason),
+        };
+        out.push(Update::Add(version));
+        self.mark_stored();
+    }
+
+    pub(super) fn mark_stored(&mut self) {
+        self.status = Status::StoredAt(now_ms());
+        self.displaced = None;
+    }
+
+    /// Stops assuming that the store has accepted the present text.
+    pub(super) const fn mark_stale(&mut self) {
+        if let Status::StoredAt(at) = &mut self.status {
+            *at = 0;
+        }
+    }
+
+    pub(super) fn unsaved(&self, reason: &str) -> NewVersion {
+        self.version(self.moment(), Kind::Unsaved, reason)
+    }
+
+    pub(super) fn path(&self) -> PathBuf {
+        match self.buffer.name() {
+            name if name.starts_with('/') => canonical(name),
+            _ => PathBuf::new(),
+        }
+    }
+
+    fn moment(&self) -> Moment {
+        Moment {
+            text: self.buffer.text().clone(),
+            charset: charset_of(&self.buffer),
+            author: self.author.clone(),
+            time_ms: self.changed_ms,
+        }
+    }
+
+    fn version(&self, moment: Moment, kind: Kind, reason: &str) -> NewVersion {
+        NewVersion {
+            kind,
+            time_ms: moment.time_ms,
+            author: moment.author,
+            is_new_file: self.is_new_file,
+            ..NewVersion::of_text(&self.path(), &moment.text, moment.charset, reason)
+        }
+    }
+}

@@ -1,0 +1,295 @@
+//! The state of the history's thread: passes versions from buffers and from disk to the store.
+
+use std::collections::BTreeSet;
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use apex_core::ids::{AttachmentId, BufferId, Place};
+use apex_core::journal::Kept;
+use apex_core::log::SharedRecord;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::format::charset_of;
+use apex_core::model::state::State;
+use apex_sys::file::read_bounded;
+
+use super::database::{Database, FileRow, VersionRow};
+use super::follower::{EDITED, Follower};
+use super::policy::{PRIVATE, Policy};
+use super::recorder::{self, Recorder, USER};
+use super::store::{Reply, Report, Store};
+use super::version::{Kind, NewVersion, Source, Update, hash, now_ms};
+use crate::mailbox::Mailbox;
+use crate::storage::files::paths::canonical;
+
+/// How often old versions are removed.
+const MAINTENANCE_MS: u64 = 3_600_000;
+/// How often a failing store is tried again.
+const RETRY_MS: u64 = 2_000;
+/// The most files, and bytes, that are stored from a directory before it is deleted.
+const PRESERVED_COUNT_MAX: usize = 1000;
+const PRESERVED_LEN_MAX: usize = 32_000_000;
+const ON_DISK: &str = "on disk";
+
+#[derive(Debug)]
+pub(super) struct Keeper {
+    pub(super) recorder: Recorder,
+    pub(super) store: Store,
+    maintained_ms: u64,
+    committed_ms: u64,
+    pub(super) is_stopped: bool,
+}
+
+impl Keeper {
+    pub(super) fn new(dir: &Path, reports: Mailbox<Report>) -> Self {
+        Self {
+            recorder: Recorder::new(),
+            store: Store::new(dir, reports),
+            maintained_ms: now_ms(),
+            committed_ms: 0,
+            is_stopped: false,
+        }
+    }
+
+    pub(super) fn recover(&mut self, journal: &Kept) {
+        let stored = self.store.read(Database::place).unwrap_or_default();
+        let records = recorder::relevant(&journal.items);
+        if records.last().is_none_or(|(last, _)| *last <= stored) {
+            return;
+        }
+        let state = &journal.checkpoint.state;
+        self.store.policy = Policy::of(state);
+        self.recorder.is_recovering = true;
+        self.recorder.adopt(state, &self.store.policy);
+        let now = now_ms();
+        let (old, new) = records.split_at(records.partition_point(|(at, _)| *at <= stored));
+        for (_, record) in old {
+            self.recorder
+                .apply(record, now, &mut self.store.policy, &mut Vec::new());
+        }
+        self.follow(new, None, now);
+        self.flush_edits();
+        self.recorder = Recorder::new();
+    }
+
+    pub(super) fn begin(&mut self, state: &State, place: Place) {
+        self.store.policy = Policy::of(state);
+        self.recorder.adopt(state, &self.store.policy);
+        // A save may have reached the file but not the journal.
+        let modified = self
+            .recorder
+            .followers()
+            .filter(|it| it.buffer.is_modified());
+        for path in modified.map(|it| it.path()).collect::<Vec<_>>() {
+            if let Ok(version) = self.read_disk(&path, Source::Precaution, ON_DISK) {
+                self.update(Update::Add(version));
+            }
+        }
+        // This can go back, if the store was ahead of the journal at a crash.
+        self.store.place = place;
+        self.store.maintain(now_ms());
+    }
+
+    pub(super) fn follow(
+        &mut self,
+        all: &[(Place, SharedRecord)],
+        state: Option<&State>,
+        now: u64,
+    ) {
+        let before = state.map(|_| self.store.policy.clone());
+        for item in all.chunk_by(|a, b| a.0 == b.0) {
+            for (place, record) in item {
+                let mut out = Vec::new();
+                self.recorder
+                    .apply(record, now, &mut self.store.policy, &mut out);
+                out.into_iter().for_each(|it| self.update(it));
+                self.store.place = *place;
+            }
+            self.store.bound();
+        }
+        if let Some(state) = state {
+            self.recorder.adopt(state, &self.store.policy);
+        }
+        if before.is_some_and(|it| it != self.store.policy) {
+            self.store.maintain(now);
+        }
+    }
+
+    pub(super) fn saved(&mut self, id: BufferId, buffer: &Buffer, name: &str) {
+        let path = canonical(name);
+        if buffer.is_private() {
+            return self.update(Update::Hide(path));
+        }
+        if !self.accepts(&path, buffer.text().len()) {
+            return;
+        }
+        let mut new = NewVersion::of_text(&path, buffer.text(), charset_of(buffer), "saved");
+        new.author = USER.into();
+        new.is_new_file = buffer.saved().is_none_or(|it| canonical(&it.path) != path);
+        let mut out = Vec::new();
+        if let Some(follower) = self.recorder.follower(id) {
+            follower.saved(buffer.version(), &mut new, &mut out);
+        }
+        out.push(Update::Add(new));
+        out.into_iter().for_each(|it| self.update(it));
+    }
+
+    pub(super) fn preserve(&mut self, root: &Path, reason: &str) {
+        if root.is_symlink() || !self.store.policy.is_on() {
+            return;
+        }
+        let entries = ignore::WalkBuilder::new(root)
+            .hidden(false)
+            .build()
+            .flatten();
+        let files = entries.filter(|it| it.file_type().is_some_and(|kind| kind.is_file()));
+        let mut len = 0;
+        for file in files.take(PRESERVED_COUNT_MAX) {
+            if let Ok(version) = self.read_disk(file.path(), Source::Precaution, reason) {
+                len += version.bytes.len();
+                self.update(Update::Add(version));
+            }
+            if len > PRESERVED_LEN_MAX {
+                break;
+            }
+        }
+    }
+
+    pub(super) fn created(&mut self, path: &Path, by: AttachmentId) {
+        if let Ok(mut version) = self.read_disk(path, Source::Scan, "created") {
+            version.author = self.recorder.author(by);
+            version.is_new_file = true;
+            self.update(Update::Add(version));
+        }
+    }
+
+    pub(super) fn deleted(&mut self, path: &Path, by: AttachmentId) {
+        // After a failure, a later scan finds the deletion.
+        self.catch_up(path, &self.recorder.author(by)).ok();
+    }
+
+    /// Makes the newest versions at or under a path those of the buffers, or else of the disk.
+    /// Reading continues while the disk is full, so a failure to write is only reported.
+    pub(super) fn catch_up(&mut self, root: &Path, author: &str) -> Reply<()> {
+        let mut open = BTreeSet::<PathBuf>::new();
+        self.with_followers(|follower, out| {
+            let path = follower.path();
+            if path.starts_with(root) {
+                follower.flush(EDITED, out);
+                open.insert(path);
+            }
+        });
+        if self.store.commit().is_err() {
+            return Ok(());
+        }
+        for file in self.store.read(|db| db.files_under(root))? {
+            let present = self.store.read(|db| db.present(file.id))?;
+            let Some(present) = present.filter(|_| !file.is_private) else {
+                continue;
+            };
+            if let Some(mut new) = self.scan(&file, present, open.contains(&file.path))? {
+                new.author = author.into();
+                self.update(Update::Add(new));
+                self.store.bound();
+            }
+        }
+        self.store.commit().ok();
+        Ok(())
+    }
+
+    /// Returns a file's next version, if the disk has one.
+    fn scan(
+        &mut self,
+        file: &FileRow,
+        present: VersionRow,
+        is_open: bool,
+    ) -> Reply<Option<NewVersion>> {
+        let metadata = match file.path.metadata().map_err(|error| error.kind()) {
+            Ok(metadata) if !is_open || present.kind == Kind::Deleted => metadata,
+            Err(ErrorKind::NotFound | ErrorKind::NotADirectory)
+                if present.kind == Kind::Saved || (present.kind == Kind::Unsaved && !is_open) =>
+            {
+                let saved = self.store.read(|db| db.newest(file.id, &[Kind::Saved]))?;
+                let last = saved.unwrap_or(present);
+                let bytes = self.store.read(|db| db.contents(&last))?;
+                return Ok(bytes.map(|bytes| NewVersion {
+                    kind: Kind::Deleted,
+                    ..NewVersion::new(&file.path, bytes, Source::Scan, "deleted")
+                }));
+            }
+            _ => return Ok(None),
+        };
+        let changed_ms = metadata.ctime() * 1000 + metadata.ctime_nsec() / 1_000_000;
+        let time_ms = u64::try_from(changed_ms).unwrap_or_default();
+        let found = self.read_disk(&file.path, Source::Scan, ON_DISK).ok();
+        let new = found.filter(|it| present.kind != Kind::Saved || hash(&it.bytes) != present.hash);
+        Ok(new.map(|new| NewVersion { time_ms, ..new }))
+    }
+
+    pub(super) fn read_disk(
+        &self,
+        path: &Path,
+        source: Source,
+        reason: &str,
+    ) -> io::Result<NewVersion> {
+        let bytes = read_bounded(path, self.store.policy.file_len_max())?;
+        Ok(NewVersion::new(path, bytes, source, reason))
+    }
+
+    /// Returns why a file of this size gets no versions.
+    pub(super) fn refusal(&self, path: &Path, len: u64) -> Option<&'static str> {
+        let private = self.recorder.is_open_privately(path).then_some(PRIVATE);
+        private.or_else(|| self.store.policy.refusal(path, len))
+    }
+
+    fn accepts(&self, path: &Path, len: u64) -> bool {
+        self.store.policy.is_on() && path.is_absolute() && self.refusal(path, len).is_none()
+    }
+
+    /// Every version passes the policy here.
+    pub(super) fn update(&mut self, update: Update) {
+        match &update {
+            Update::Add(new) if !self.accepts(&new.path, new.bytes.len() as u64) => {}
+            _ => self.store.push(update),
+        }
+    }
+
+    fn with_followers(&mut self, mut visit: impl FnMut(&mut Follower, &mut Vec<Update>)) {
+        let mut out = Vec::new();
+        self.recorder.followers().for_each(|it| visit(it, &mut out));
+        out.into_iter().for_each(|it| self.update(it));
+    }
+
+    fn flush_edits(&mut self) {
+        self.with_followers(|follower, out| follower.tick(u64::MAX, out));
+    }
+
+    /// Returns how long [`Self::tick`] can wait.
+    pub(super) fn idle_time(&mut self) -> Duration {
+        let is_edited = self.recorder.followers().any(|it| it.is_being_edited());
+        Duration::from_millis(match (is_edited, self.store.is_failing()) {
+            (true, _) => 0,
+            (false, true) => RETRY_MS,
+            (false, false) => MAINTENANCE_MS,
+        })
+    }
+
+    pub(super) fn tick(&mut self, now: u64) {
+        self.with_followers(|follower, out| follower.tick(now, out));
+        if !self.store.is_failing() || now.abs_diff(self.committed_ms) >= RETRY_MS {
+            self.committed_ms = now;
+            self.store.commit().ok();
+        }
+        if now.abs_diff(self.maintained_ms) >= MAINTENANCE_MS {
+            self.maintained_ms = now;
+            self.store.maintain(now);
+        }
+    }
+
+    pub(super) fn stop(&mut self) {
+        self.flush_edits();
+        self.store.maintain(now_ms());
+        self.is_stopped = true;
+    }
+}

@@ -1,0 +1,101 @@
+//! Which files get versions, and how long those are kept.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use apex_config::history::{self, DAYS, EXCLUDE, FILE_SIZE, SIZE, SWITCH};
+use apex_config::settings::{SETTINGS, truth};
+use apex_core::model::state::State;
+use apex_core::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
+use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+use apex_core::text::wildcard;
+use apex_sys::project;
+
+use crate::storage::files::name_of;
+
+pub(super) const DAY_MS: u64 = 24 * 3600 * 1000;
+pub(super) const PRIVATE: &str = "it is private";
+pub(super) const TOO_LARGE: &str = "it is larger than history.file-size";
+/// Files that programs create for one call of an editor.
+const TEMPORARY_PATTERNS: &str = "*/crontab.??????/crontab:*/git-blob-??????/*:*/git-difftool.*/*";
+
+/// The session's settings that concern history.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Policy(BTreeMap<String, String>);
+
+impl Policy {
+    pub(super) fn of(state: &State) -> Self {
+        let own = state
+            .meta()
+            .settings
+            .iter()
+            .filter(|(key, _)| Self::reads(key));
+        Self(
+            own.map(|(key, value)| (key.clone(), value.clone()))
+                .collect(),
+        )
+    }
+
+    pub(super) fn reads(key: &str) -> bool {
+        [SWITCH, DAYS, SIZE, FILE_SIZE, EXCLUDE, PATTERNS_SETTING].contains(&key)
+    }
+
+    pub(super) fn set(&mut self, key: &str, value: Option<&str>) {
+        match value {
+            Some(value) => self.0.insert(key.into(), value.into()),
+            None => self.0.remove(key),
+        };
+    }
+
+    pub(super) fn is_on(&self) -> bool {
+        self.value(SWITCH, truth).unwrap_or(true)
+    }
+
+    /// A mistyped limit is no limit, so that it erases nothing.
+    pub(super) fn age_ms_max(&self) -> u64 {
+        self.value(DAYS, history::days)
+            .map_or(u64::MAX, |days| days.saturating_mul(DAY_MS))
+    }
+
+    pub(super) fn store_len_max(&self) -> u64 {
+        self.value(SIZE, history::size).unwrap_or(u64::MAX)
+    }
+
+    pub(super) fn file_len_max(&self) -> u64 {
+        self.value(FILE_SIZE, history::size)
+            .unwrap_or(u64::MAX)
+            .min(CONTENTS_LEN_MAX)
+    }
+
+    /// Returns why a file of this size gets no versions.
+    pub(super) fn refusal(&self, path: &Path, len: u64) -> Option<&'static str> {
+        let name = name_of(path);
+        let matches = |all: &str| {
+            all.split(':')
+                .any(|it| wildcard::matches_file(it.trim(), &name))
+        };
+        let is_temporary = |dir: &Path| project::is_shared(dir) || dir == std::env::temp_dir();
+        if matches(
+            self.0
+                .get(PATTERNS_SETTING)
+                .map_or(PATTERNS_DEFAULT, String::as_str),
+        ) {
+            Some(PRIVATE)
+        } else if self.0.get(EXCLUDE).is_some_and(|it| matches(it)) {
+            Some("it matches history.exclude")
+        } else if matches(TEMPORARY_PATTERNS) || path.parent().is_some_and(is_temporary) {
+            Some("it is a temporary file")
+        } else if project::is_vcs_metadata(path) {
+            Some("it is version control metadata")
+        } else {
+            (len > self.file_len_max()).then_some(TOO_LARGE)
+        }
+    }
+
+    fn value<T>(&self, key: &str, parse: fn(&str) -> Option<T>) -> Option<T> {
+        match self.0.get(key) {
+            Some(value) => parse(value),
+            None => parse(SETTINGS.iter().find(|it| it.key == key)?.default),
+        }
+    }
+}

@@ -1,0 +1,240 @@
+//! Follows a session's entries: its files, their authors and the settings.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use apex_config::settings::{KEYS, VIM_KEYS};
+use apex_core::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard};
+use apex_core::journal::Item;
+use apex_core::log::{Record, SharedRecord};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{
+    ApplyLimits, AttachmentKind, BufferKind, BufferOp, Entry, MetaOp, Op,
+};
+use apex_core::model::records::PRIVATE;
+use apex_core::model::role::Role;
+use apex_core::model::state::State;
+
+use super::follower::{Arrival, Follower};
+use super::policy::Policy;
+use super::version::Update;
+use crate::storage::files::paths::canonical;
+
+const AUTHOR_COUNT_MAX: usize = 8192;
+pub(super) const USER: &str = "user";
+
+#[derive(Debug)]
+pub(super) struct Recorder {
+    files: BTreeMap<BufferId, OpenFile>,
+    authors: BTreeMap<AttachmentId, String>,
+    limits: ApplyLimits,
+    has_vim_keys: bool,
+    pub(super) is_recovering: bool,
+}
+
+#[derive(Debug, Default)]
+struct OpenFile {
+    name: String,
+    applied: Seq,
+    is_private: bool,
+    /// Absent if the buffer is private or too large, or if history is off.
+    follower: Option<Follower>,
+}
+
+/// Returns an attachment's name as the author of a change.
+pub(crate) fn describe_author(kind: AttachmentKind, name: &str) -> String {
+    let name = name.replace(char::is_control, " ");
+    match Role::of(kind, &name) {
+        Role::Editor => USER.into(),
+        Role::Command => format!("user ({name})"),
+        Role::Agent => name,
+        _ => format!("tool {name}"),
+    }
+}
+
+/// Returns the entries that a recorder needs.
+pub(super) fn relevant(items: &[(Place, Item)]) -> Vec<(Place, SharedRecord)> {
+    let is_relevant = |record: &&SharedRecord| match &record.entry.op {
+        Op::Buffer(BufferOp::Select(_) | BufferOp::Origin { .. } | BufferOp::Annotate { .. }) => {
+            false
+        }
+        Op::Buffer(_) | Op::Meta(MetaOp::Attach { .. } | MetaOp::ShardDel(_)) => true,
+        Op::Meta(MetaOp::Setting { key, .. }) => key == KEYS || Policy::reads(key),
+        _ => false,
+    };
+    let mut found = Vec::new();
+    for (place, item) in items {
+        if let Item::Entries(records) = item {
+            found.extend(
+                records
+                    .iter()
+                    .filter(is_relevant)
+                    .map(|it| (*place, it.clone())),
+            );
+        }
+    }
+    found
+}
+
+/// Returns whether [`Recorder::adopt`] should follow a relevant entry.
+pub(super) const fn needs_state(record: &Record) -> bool {
+    matches!(
+        record.entry.op,
+        Op::Meta(MetaOp::Setting { .. }) | Op::Buffer(BufferOp::Saved(_))
+    )
+}
+
+impl Recorder {
+    pub(super) fn new() -> Self {
+        Self {
+            files: BTreeMap::new(),
+            authors: BTreeMap::new(),
+            limits: State::new().meta().limits,
+            has_vim_keys: false,
+            is_recovering: false,
+        }
+    }
+
+    /// Starts and stops following buffers as the policy demands. Copies that are up to date are
+    /// replaced, to share their memory with the session again.
+    pub(super) fn adopt(&mut self, state: &State, policy: &Policy) {
+        let meta = state.meta();
+        self.limits = meta.limits;
+        self.has_vim_keys = meta.settings.get(KEYS).is_some_and(|it| it == VIM_KEYS);
+        for (id, it) in &meta.attachments {
+            self.authors.insert(*id, describe_author(it.kind, &it.name));
+        }
+        for (id, buffer) in state
+            .buffers()
+            .filter(|(_, it)| it.kind() == BufferKind::File)
+        {
+            let file = self.files.entry(id).or_default();
+            let applied = state.applied(Shard::Buffer(id)).unwrap_or_default();
+            if !is_followed(buffer, policy, self.is_recovering) {
+                file.follower = None;
+                file.name = buffer.name().into();
+            } else if file.follower.is_none() {
+                file.follower = Some(Follower::new(buffer.clone()));
+                file.name = buffer.name().into();
+                file.applied = applied;
+            } else if let Some(follower) = &mut file.follower
+                && file.applied == applied
+            {
+                follower.buffer = buffer.clone();
+            }
+        }
+    }
+
+    pub(super) fn apply(
+        &mut self,
+        record: &Record,
+        time_ms: u64,
+        policy: &mut Policy,
+        out: &mut Vec<Update>,
+    ) {
+        match (&record.entry.op, record.shard) {
+            (Op::Meta(MetaOp::Attach { id, kind, name }), _) => {
+                self.authors.insert(*id, describe_author(*kind, name));
+                while self.authors.len() > AUTHOR_COUNT_MAX {
+                    self.authors.pop_first();
+                }
+            }
+            (Op::Meta(MetaOp::Setting { key, value }), _) if Policy::reads(key) => {
+                policy.set(key, value.as_deref());
+                self.followers().for_each(Follower::mark_stale);
+            }
+            (Op::Meta(MetaOp::ShardDel(Shard::Buffer(id))), _) => {
+                if let Some(mut follower) = self.files.remove(id).and_then(|it| it.follower) {
+                    follower.flush("before closing", out);
+                }
+            }
+            (
+                Op::Buffer(BufferOp::Create {
+                    kind: BufferKind::File,
+                    name,
+                }),
+                Shard::Buffer(id),
+            ) => {
+                self.files.entry(id).or_insert_with(|| OpenFile {
+                    name: name.clone(),
+                    follower: Some(Follower::new(Buffer::new(BufferKind::File, name.clone()))),
+                    ..OpenFile::default()
+                });
+            }
+            (Op::Buffer(op), Shard::Buffer(id)) => {
+                let entry = &record.entry;
+                let author = match entry.origin {
+                    Some(origin) if origin.author == SERVER => "command".into(),
+                    origin => self.author(origin.map_or(entry.attachment, |it| it.author)),
+                };
+                let arrival = Arrival {
+                    time_ms,
+                    author: &author,
+                    is_stepwise: self.has_vim_keys || author != USER || entry.attachment == SERVER,
+                    is_recovery: self.is_recovering,
+                    limits: &self.limits,
+                };
+                if let Some(file) = self.files.get_mut(&id).filter(|it| it.applied < entry.seq) {
+                    file.apply(entry, op, &arrival, out);
+                    file.follower
+                        .take_if(|it| !is_followed(&it.buffer, policy, self.is_recovering));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Only a UI lives long enough to drop out of the table, and the daemon acts for the user.
+    pub(super) fn author(&self, id: AttachmentId) -> String {
+        self.authors.get(&id).map_or(USER, String::as_str).into()
+    }
+
+    pub(super) fn follower(&mut self, id: BufferId) -> Option<&mut Follower> {
+        self.files.get_mut(&id)?.follower.as_mut()
+    }
+
+    pub(super) fn followers(&mut self) -> impl Iterator<Item = &mut Follower> {
+        self.files
+            .values_mut()
+            .filter_map(|it| it.follower.as_mut())
+    }
+
+    pub(super) fn is_open_privately(&self, path: &Path) -> bool {
+        self.files
+            .values()
+            .any(|it| it.is_private && canonical(&it.name) == path)
+    }
+
+    pub(super) fn is_open(&self, path: &Path) -> bool {
+        self.files.values().any(|it| canonical(&it.name) == path)
+    }
+}
+
+impl OpenFile {
+    fn apply(&mut self, entry: &Entry, op: &BufferOp, at: &Arrival<'_>, out: &mut Vec<Update>) {
+        self.applied = entry.seq;
+        if matches!(op, BufferOp::Setting { key, value: Some(_) } if key == PRIVATE.key()) {
+            self.is_private = true;
+            let former = self.follower.take().and_then(|it| it.former);
+            let own = self.name.starts_with('/').then(|| canonical(&self.name));
+            for path in own.into_iter().chain(former).filter(|it| !it.is_dir()) {
+                out.extend([Update::Hide(path.clone()), Update::Erase(path)]);
+            }
+        } else if let Some(follower) = &mut self.follower {
+            if follower.apply(entry, op, at, out) {
+                follower.buffer.name().clone_into(&mut self.name);
+            } else {
+                self.follower = None;
+            }
+        } else if let BufferOp::Name { name, .. } = op {
+            self.name.clone_from(name);
+        }
+    }
+}
+
+/// Recovery has no later state from which to adopt buffers when history is switched on.
+fn is_followed(buffer: &Buffer, policy: &Policy, is_recovering: bool) -> bool {
+    (policy.is_on() || is_recovering)
+        && !buffer.is_private()
+        && buffer.text().len() <= policy.file_len_max()
+}

@@ -1,0 +1,279 @@
+//! Answers the requests of clients and tools.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::extension::versions::{
+    Contents, FileVersion, LABEL_LEN_MAX, ProjectChanges, VersionRequest,
+};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_sys::project;
+use jiff::tz::TimeZone;
+
+use super::changes::{self, Since};
+use super::error::StoreError;
+use super::keeper::Keeper;
+use super::moment;
+use super::policy::{PRIVATE, TOO_LARGE};
+use super::store::Reply;
+use super::version::{DISK, Kind, NewVersion, Source, Update, hash, local_time, now_ms, timestamp};
+use crate::storage::files::{name_of, paths};
+
+/// The most versions in a list.
+const LISTED_COUNT_MAX: u64 = 20_000;
+
+pub(super) fn serve(
+    keeper: &mut Keeper,
+    from: AttachmentId,
+    request: VersionRequest,
+) -> Reply<Answer> {
+    let author = keeper.recorder.author(from);
+    match request {
+        VersionRequest::Forget { path } => payload::encode(&forget(keeper, &resolve(&path)?)?),
+        _ if !keeper.store.policy.is_on() => fail(
+            ErrorCode::BadOp,
+            "history is switched off; run `apex set history on`",
+        ),
+        VersionRequest::List { path } => payload::encode(&list(keeper, &resolve(&path)?)?),
+        VersionRequest::Read { path, id } => {
+            // This may exceed the limit of other payloads, but it fits in a frame.
+            let bytes = postcard::to_allocvec(&read(keeper, &resolve(&path)?, id)?);
+            let bytes = bytes.expect("contents always encode").into();
+            Ok(Answer::Piece {
+                bytes,
+                is_last: true,
+            })
+        }
+        VersionRequest::Changes { directory, since } => {
+            payload::encode(&project_changes(keeper, &root_of(&directory)?, &since)?)
+        }
+        VersionRequest::Marks { directory } => {
+            let root = root_of(&directory)?;
+            let marks = keeper.store.read(|db| changes::marks(db, &root))?;
+            payload::encode(&Vec::from_iter(marks.into_iter().map(|(mark, _)| mark)))
+        }
+        VersionRequest::Mark { directory, name } => {
+            let root = root_of(&directory)?;
+            check_label(&name)?;
+            keeper.catch_up(&root, DISK)?;
+            keeper
+                .store
+                .write(|db| changes::set_mark(db, &root, &name, &author))?;
+            Ok(Answer::Done)
+        }
+        VersionRequest::Store { path, reason } => {
+            let versions = present_versions(keeper, &resolve(&path)?, &reason)?;
+            store(keeper, versions)
+        }
+        VersionRequest::StoreContents {
+            path,
+            reason,
+            contents,
+        } => {
+            let version = NewVersion {
+                kind: Kind::Elsewhere,
+                author,
+                ..NewVersion::new(
+                    &resolve(&path)?,
+                    contents.to_vec(),
+                    Source::Request,
+                    &reason,
+                )
+            };
+            store(keeper, vec![version])
+        }
+    }
+}
+
+fn list(keeper: &mut Keeper, path: &Path) -> Reply<Vec<FileVersion>> {
+    keeper.catch_up(path, DISK)?;
+    let Some(file) = admit(keeper, path, 0)? else {
+        admit(keeper, path, len_on_disk(path))?;
+        // The store's failure may be the reason why it has nothing.
+        return keeper.store.commit().map(|()| Vec::new());
+    };
+    let filter = "file = ? ORDER BY id DESC LIMIT ?";
+    let rows = keeper
+        .store
+        .read(|db| db.versions(filter, [file, LISTED_COUNT_MAX]))?;
+    let open = keeper.recorder.followers().find(|it| it.path() == path);
+    let current = open.map(|it| hash(&it.unsaved("").bytes));
+    let zone = TimeZone::system();
+    let versions = rows.into_iter().map(|row| FileVersion {
+        id: row.id,
+        time_ms: row.time_ms,
+        time: local_time(row.time_ms, &zone),
+        author: row.author,
+        reason: row.reason,
+        added: row.added,
+        removed: row.removed,
+        bytes: row.len,
+        hash: format!("{:032x}", u128::from_be_bytes(row.hash)),
+        saved: row.kind == Kind::Saved,
+        deleted: row.kind == Kind::Deleted,
+        current: current == Some(row.hash),
+    });
+    Ok(versions.collect())
+}
+
+fn read(keeper: &mut Keeper, path: &Path, id: u64) -> Reply<Contents> {
+    // The contents may be about to replace the present text.
+    keeper.catch_up(path, DISK)?;
+    let key = [admit(keeper, path, 0)?, Some(id)].map(|it| it.map(u64::cast_signed));
+    let Some(row) = keeper
+        .store
+        .read(|db| db.versions("file = ? AND id = ?", key))?
+        .pop()
+    else {
+        let message = format!(
+            "{} has no version {id}; list its versions again",
+            path.display()
+        );
+        return fail(ErrorCode::NotFound, message);
+    };
+    let bytes = keeper
+        .store
+        .read(|db| db.contents(&row)?.ok_or(StoreError::Version(id)))?;
+    Ok(Contents {
+        bytes: bytes.into(),
+        encoding: row.encoding,
+    })
+}
+
+fn project_changes(keeper: &mut Keeper, root: &Path, since: &str) -> Reply<ProjectChanges> {
+    let now = timestamp(now_ms()).to_zoned_datetime(TimeZone::system());
+    let marks = keeper.store.read(|db| changes::marks(db, root))?;
+    let (time_ms, since) = if let Some((mark, since)) = marks.iter().find(|it| it.0.name == since) {
+        (mark.time_ms, *since)
+    } else if let Some(time) = moment::parse(since, &now) {
+        let time_ms = u64::try_from(time.as_millisecond()).unwrap_or_default();
+        (time_ms, Since::Time(time_ms))
+    } else {
+        let message = format!("{since:?} is neither a mark nor a time; try 1h, 14:30 or a date");
+        return fail(ErrorCode::NotFound, message);
+    };
+    keeper.catch_up(root, DISK)?;
+    let mut files = Vec::new();
+    for file in keeper.store.read(|db| db.files_under(root))? {
+        if !file.is_private && keeper.refusal(&file.path, 0).is_none() {
+            files.extend(keeper.store.read(|db| changes::of_file(db, &file, since))?);
+        }
+    }
+    Ok(ProjectChanges {
+        root: name_of(root),
+        since: local_time(time_ms, now.time_zone()),
+        files,
+    })
+}
+
+/// Returns the contents of a file and of its unsaved buffer.
+fn present_versions(keeper: &mut Keeper, path: &Path, reason: &str) -> Reply<Vec<NewVersion>> {
+    admit(keeper, path, len_on_disk(path))?;
+    let name = path.display();
+    let mut versions = match keeper.read_disk(path, Source::Request, reason) {
+        Ok(version) => vec![version],
+        Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+        Err(_) if path.exists() && !path.is_file() => {
+            return refuse(path, "it is not a regular file");
+        }
+        Err(error) => return fail(ErrorCode::System, format!("cannot read {name}: {error}")),
+    };
+    let is_open = keeper.recorder.is_open(path);
+    match keeper.recorder.followers().find(|it| it.path() == path) {
+        Some(open) if open.buffer.is_modified() => versions.push(open.unsaved(reason)),
+        None if is_open => return refuse(path, TOO_LARGE),
+        _ => {}
+    }
+    if versions.is_empty() {
+        return fail(ErrorCode::NotFound, format!("no file {name}"));
+    }
+    Ok(versions)
+}
+
+fn store(keeper: &mut Keeper, versions: Vec<NewVersion>) -> Reply<Answer> {
+    for version in &versions {
+        check_label(&version.reason)?;
+        admit(keeper, &version.path, version.bytes.len() as u64)?;
+    }
+    versions
+        .into_iter()
+        .for_each(|it| keeper.update(Update::Add(it)));
+    keeper.store.commit().map(|()| Answer::Done)
+}
+
+fn forget(keeper: &mut Keeper, path: &Path) -> Reply<u64> {
+    keeper.store.commit().ok();
+    let count = keeper.store.read(|db| {
+        let count = |id| db.number(&format!("SELECT count(*) FROM versions WHERE file = {id}"));
+        db.files_under(path)?
+            .iter()
+            .map(|file| count(file.id))
+            .sum()
+    })?;
+    for open in keeper
+        .recorder
+        .followers()
+        .filter(|it| it.path().starts_with(path))
+    {
+        open.mark_stored();
+    }
+    keeper.update(Update::Erase(path.to_owned()));
+    keeper.store.commit()?;
+    if let Some(damaged) = keeper.store.damaged().first() {
+        let message = format!(
+            "versions may remain in {}; delete that file",
+            damaged.display()
+        );
+        return fail(ErrorCode::System, message);
+    }
+    Ok(count)
+}
+
+/// Checks that a file may have a version of this size. Returns its id if the store knows it.
+fn admit(keeper: &mut Keeper, path: &Path, len: u64) -> Reply<Option<u64>> {
+    if let Some(why) = keeper.refusal(path, len) {
+        return refuse(path, why);
+    }
+    keeper.store.commit().ok();
+    match keeper.store.read(|db| db.file(path))? {
+        Some(file) if file.is_private => refuse(path, PRIVATE),
+        file => Ok(file.map(|it| it.id)),
+    }
+}
+
+fn len_on_disk(path: &Path) -> u64 {
+    path.metadata().map_or(0, |it| it.len())
+}
+
+fn resolve(name: &str) -> Reply<PathBuf> {
+    match paths::join("", name) {
+        Ok(name) => Ok(paths::canonical(&name)),
+        Err(error) => fail(ErrorCode::Limit, error.to_string()),
+    }
+}
+
+fn root_of(directory: &str) -> Reply<PathBuf> {
+    let directory = resolve(directory)?;
+    Ok(project::root(&directory).unwrap_or(&directory).to_owned())
+}
+
+fn check_label(label: &str) -> Reply<()> {
+    if label.trim().is_empty() || label.len() > LABEL_LEN_MAX || label.contains(char::is_control) {
+        let message = format!("invalid name or reason; use one line of 1 to {LABEL_LEN_MAX} bytes");
+        return fail(ErrorCode::Limit, message);
+    }
+    Ok(())
+}
+
+fn refuse<T>(path: &Path, why: &str) -> Reply<T> {
+    fail(
+        ErrorCode::Denied,
+        format!("{} has no history, because {why}", path.display()),
+    )
+}
+
+fn fail<T>(code: ErrorCode, message: impl Into<String>) -> Reply<T> {
+    Err(ErrorMessage::new(code, message))
+}

@@ -1,0 +1,224 @@
+//! Drives the store and a follower directly, with chosen times.
+
+use std::fs;
+use std::path::Path;
+
+use apex_core::ids::{Epoch, GroupId, SERVER, Seq};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, BufferOp, Entry, Op};
+use apex_core::model::state::State;
+use apex_core::text::Span;
+use apex_core::text::edit::Splice;
+
+use super::delta::{self, Delta};
+use super::follower::{Arrival, Follower, PAUSE_MS};
+use super::policy::DAY_MS;
+use super::store::{NAME, Report, Store};
+use super::version::{NewVersion, Source, Update, hash, now_ms};
+use crate::mailbox::Mailbox;
+use crate::storage::disk::testing::{TempDir, assert_fails};
+
+const FIXTURE: &[u8] = include_bytes!("../../../../../tests/data/history-1.sqlite");
+
+fn open(dir: &TempDir) -> Store {
+    Store::new(dir.path(), Mailbox::new(|_| true))
+}
+
+fn add(store: &mut Store, path: impl AsRef<Path>, bytes: &[u8]) {
+    let version = NewVersion::new(path.as_ref(), bytes.into(), Source::Buffer, "saved");
+    store.push(Update::Add(version));
+}
+
+/// Returns the readable versions of a file, oldest first.
+fn contents(store: &mut Store, path: impl AsRef<Path>) -> Vec<Vec<u8>> {
+    store.commit().unwrap();
+    let all = store.read(|db| {
+        let file = db.file(path.as_ref())?.map(|it| it.id);
+        let rows = db.versions("file = ? ORDER BY id", [file])?;
+        rows.iter()
+            .filter_map(|row| db.contents(row).transpose())
+            .collect()
+    });
+    all.unwrap()
+}
+
+fn execute(store: &mut Store, sql: &str) {
+    store.write(|db| Ok(db.sql.execute_batch(sql)?)).unwrap();
+}
+
+/// Returns bytes that do not compress.
+fn noise(seed: u8, blocks: u8) -> Vec<u8> {
+    (0..blocks).flat_map(|block| hash(&[seed, block])).collect()
+}
+
+fn add_similar(store: &mut Store, count: u8) -> Vec<Vec<u8>> {
+    let all = Vec::from_iter((0..count).map(|it| [noise(0, 20), vec![it]].concat()));
+    all.iter().for_each(|it| add(store, "/a", it));
+    all
+}
+
+#[test]
+fn a_delta_restores_any_bytes() {
+    let bytes = |seed| {
+        let all = noise(seed, seed % 4).into_iter();
+        Vec::from_iter(all.map(|it| b"a\n\n\r\0\xC3\xA9\x85"[usize::from(it % 8)]))
+    };
+    for old in (0..30).map(bytes) {
+        for new in (0..30).map(bytes) {
+            assert_eq!(
+                delta::apply(&old, &Delta::between(&old, &new).encode()),
+                Some(new)
+            );
+        }
+    }
+}
+
+#[test]
+fn typing_becomes_a_version_at_a_pause_or_after_a_minute() {
+    let mut follower = Follower::new(Buffer::new(BufferKind::File, "/a".into()));
+    let mut out = Vec::new();
+    for second in 0..70 {
+        let op = BufferOp::Edit {
+            splices: vec![Splice::new(Span::at(0), "x")].into(),
+            group: Some(GroupId::new(1)),
+            dot: None,
+        };
+        let entry = Entry {
+            seq: Seq::default(),
+            attachment: SERVER,
+            epoch: Epoch::default(),
+            origin: None,
+            op: Op::Buffer(op.clone()),
+        };
+        let limits = State::new().meta().limits;
+        let at = Arrival {
+            time_ms: second * 1000,
+            author: "user",
+            is_stepwise: false,
+            is_recovery: false,
+            limits: &limits,
+        };
+        assert!(follower.apply(&entry, &op, &at, &mut out));
+    }
+    follower.tick(69_000 + PAUSE_MS, &mut out);
+    let [Update::Add(first), Update::Add(second)] = &out[..] else {
+        panic!("{out:?}")
+    };
+    assert_eq!([first.bytes.len(), second.bytes.len()], [60, 70]);
+}
+
+#[test]
+fn versions_outlive_their_expired_bases() {
+    let dir = TempDir::new();
+    let store = &mut open(&dir);
+    let all = add_similar(store, 140);
+    execute(
+        store,
+        "UPDATE versions SET seen_ms = 0 WHERE id <= 120 AND id != 5",
+    );
+    assert_eq!(
+        store.read(|db| db.number("SELECT max(depth) FROM versions")),
+        Ok(127)
+    );
+    store.maintain(now_ms() + 29 * DAY_MS);
+    assert_eq!(contents(store, "/a"), [&all[4..5], &all[120..]].concat());
+    store.maintain(now_ms() + 31 * DAY_MS);
+    assert!(contents(store, "/a").is_empty());
+}
+
+#[test]
+fn the_oldest_versions_make_room_unless_the_limit_is_mistyped() {
+    let dir = TempDir::new();
+    let store = &mut open(&dir);
+    let all = Vec::from_iter((0..40).map(|seed| noise(seed, 250)));
+    all.iter().for_each(|it| add(store, "/a", it));
+    store.policy.set("history.size", Some("100"));
+    assert_eq!(contents(store, "/a"), all);
+    store.policy.set("history.size", Some("100KB"));
+    store.maintain(now_ms());
+    let kept = contents(store, "/a");
+    assert!(kept.len() > 5 && all.ends_with(&kept));
+    assert!(dir.join(NAME).metadata().unwrap().len() <= 100_000);
+}
+
+#[test]
+fn a_rename_keeps_the_versions_of_a_deleted_file_with_the_new_name() {
+    let dir = TempDir::new();
+    let store = &mut open(&dir);
+    for (path, bytes) in [("/new/a", b"1"), ("/o%/a", b"2"), ("/o%.x/a", b"3")] {
+        add(store, path, bytes);
+    }
+    store.push(Update::Move("/o%".into(), "/new".into()));
+    assert_eq!(contents(store, "/new/a"), [b"1", b"2"]);
+    assert_eq!(contents(store, "/o%.x/a"), [b"3"]);
+}
+
+#[test]
+fn a_file_that_another_program_moved_keeps_its_versions_but_a_copy_gets_none() {
+    let dir = TempDir::new();
+    let store = &mut open(&dir);
+    add(store, dir.write("a", "1"), b"1");
+    add(store, dir.write("a", "2"), b"2");
+    store.commit().unwrap();
+    fs::rename(dir.join("a"), dir.join("b")).unwrap();
+    add(store, dir.write("copy", "2"), b"2");
+    add(store, dir.join("b"), b"2");
+    assert_eq!(contents(store, dir.join("b")), [b"1", b"2"]);
+    assert_eq!(contents(store, dir.join("copy")), [b"2"]);
+}
+
+#[test]
+fn versions_wait_while_the_disk_is_full() {
+    let dir = TempDir::new();
+    let (mailbox, mut reports) = Mailbox::channel();
+    let store = &mut Store::new(dir.path(), mailbox);
+    // The limit ends with the connection, which an error closes.
+    execute(store, "PRAGMA max_page_count = 1");
+    add(store, "/a", &noise(0, 255));
+    assert_fails(store.commit(), "disk is full");
+    assert_eq!(contents(store, "/a"), [noise(0, 255)]);
+    for count in [0, 1, 0] {
+        assert!(matches!(reports.try_recv(), Ok(Report::Problems(all)) if all.len() == count));
+    }
+}
+
+#[test]
+fn a_damaged_version_is_neither_returned_nor_built_upon() {
+    let dir = TempDir::new();
+    let store = &mut open(&dir);
+    let all = add_similar(store, 3);
+    execute(
+        store,
+        "UPDATE versions SET delta = (SELECT delta FROM versions WHERE id = 2) WHERE id = 3",
+    );
+    assert_eq!(contents(store, "/a"), all[..2]);
+    add(store, "/a", &all[2]);
+    assert_eq!(contents(store, "/a"), all);
+}
+
+#[test]
+fn a_newer_store_is_left_alone() {
+    let dir = TempDir::new();
+    execute(&mut open(&dir), "PRAGMA user_version = 2");
+    let before = fs::read(dir.join(NAME)).unwrap();
+    let store = &mut open(&dir);
+    add(store, "/a", b"1");
+    assert_fails(store.commit(), "newer apex");
+    assert_eq!(fs::read(dir.join(NAME)).unwrap(), before);
+}
+
+#[test]
+fn format_1_stays_readable() {
+    let dir = TempDir::new();
+    dir.write(NAME, FIXTURE);
+    let store = &mut open(&dir);
+    add(store, "/project/a", b"one\r\nlater");
+    let expected: [&[u8]; 4] = [b"one\r\ntwo", b"one\r\n2", b"1\r\n2", b"one\r\nlater"];
+    assert_eq!(contents(store, "/project/a"), expected);
+    assert_eq!(contents(store, "/project/wide"), [b"\xFF\xFEa\0"]);
+    let rows = store.read(|db| db.versions("1 ORDER BY id", [])).unwrap();
+    assert_eq!([&rows[1].author, &rows[1].reason], ["user", "saved"]);
+    assert_eq!(rows[3].encoding.as_deref(), Some("UTF-16LE"));
+    let key = store.read(|db| db.file("/project/key".as_ref())).unwrap();
+    assert!(key.unwrap().is_private);
+}
