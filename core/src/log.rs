@@ -691,6 +691,14 @@ impl Log {
         ended.is_some_and(|log| log.chain_at(mark.seq) == Some(mark.chain))
     }
 
+    /// Returns the retained records of a shard that this mirror has deleted.
+    pub(crate) fn ended_records(&self, shard: Shard) -> impl Iterator<Item = &SharedRecord> {
+        self.ended
+            .get(&shard)
+            .into_iter()
+            .flat_map(|it| &it.records)
+    }
+
     /// Drops the log of a deleted shard once it is no longer needed.
     pub fn forget_end(&mut self, shard: Shard) {
         self.ended.remove(&shard);

@@ -401,6 +401,7 @@ impl Client {
         out.extend(created.into_iter().map(ClientMessage::CreateShard));
         self.outbox.send(node, &mut self.checker, out);
         for shard in deleted {
+            out.extend(self.outbox.last_edits(node, shard));
             self.outbox.remove(shard);
             out.push(ClientMessage::DeleteShard(shard));
         }

@@ -11,7 +11,7 @@ use crate::canary::{self, Canary};
 use crate::ids::{ProposalId, Seq, Shard};
 use crate::limits;
 use crate::log::SharedRecord;
-use crate::model::entry::Origin;
+use crate::model::entry::{BufferOp, Op, Origin};
 use crate::model::mru::MruMap;
 use crate::protocol::v2::{AckMark, ClientMessage, Mark};
 use crate::protocol::wire;
@@ -66,6 +66,32 @@ impl Outbox {
             checker.tell(&marks);
             out.push(ClientMessage::HashMarks(marks));
         }
+    }
+
+    /// Returns the user's unsent edits of a buffer that it has deleted, for the file history.
+    pub(super) fn last_edits(&self, node: &Node, shard: Shard) -> Option<ClientMessage> {
+        let sent = self.last_sent(shard)?;
+        let mut entries = Vec::new();
+        let mut len = 0;
+        let mut has_edit = false;
+        for record in node
+            .log
+            .ended_records(shard)
+            .filter(|it| it.entry.seq > sent)
+        {
+            let entry = &record.entry;
+            len += record.bytes.len();
+            // The daemon might reject these, and then the deletion too.
+            if entry.origin.is_some()
+                || entry.attachment != node.attachment
+                || len > limits::APPEND_LEN_MAX
+            {
+                break;
+            }
+            has_edit |= matches!(entry.op, Op::Buffer(BufferOp::Edit { group: Some(_), .. }));
+            entries.push(record.bytes.clone());
+        }
+        has_edit.then(|| ClientMessage::Append(Vec::from([(shard, entries)])))
     }
 
     /// Records an acknowledgement, and drops the entries that can no longer be lost.
