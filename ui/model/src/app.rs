@@ -5,6 +5,7 @@
 
 mod browser;
 mod commands;
+mod comparison;
 mod editor;
 mod events;
 mod failure;
@@ -163,6 +164,7 @@ impl App {
         }
         self.router.time_waits(&self.ws);
         self.ws.follow_decorations();
+        self.router.link.update(&mut self.ws);
     }
 
     /// Sends the first messages of a connection.

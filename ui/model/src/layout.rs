@@ -5,8 +5,10 @@
 
 use apex_core::ids::{ColumnId, ViewId, WindowId};
 
+pub(crate) mod differences;
 pub(crate) mod docks;
 pub(crate) mod folds;
+pub(crate) mod pair;
 pub(crate) mod panes;
 pub(crate) mod share;
 pub(crate) mod tree;

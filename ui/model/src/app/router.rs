@@ -1,6 +1,7 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
 mod browser;
+mod comparing;
 mod events;
 mod functions;
 mod held;
@@ -25,6 +26,9 @@ use super::commands::Commands;
 use super::commands::help::{Configuration, Help};
 use super::commands::obstacles::Obstacles;
 use super::commands::running::{Goal, Running};
+use super::comparison::bars::Bars;
+use super::comparison::colours::Colours;
+use super::comparison::link::Link;
 use super::editor::clipboard::Clipboard;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
@@ -69,7 +73,7 @@ use super::windows::panel::Panel;
 use super::windows::recent_files::RecentFiles;
 use super::windows::scroll::AutoScroll;
 use super::workspace::Workspace;
-use super::{terminal, tools, windows};
+use super::{comparison, terminal, tools, windows};
 use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 
@@ -114,6 +118,9 @@ pub(super) struct Router {
     recovery: Recovery,
     pub(super) panel: Panel,
     pub(super) rows: Rows,
+    pub(super) link: Link,
+    bars: Bars,
+    colours: Colours,
     follow: Follow,
     recent_files: RecentFiles,
     obstacles: Obstacles,
@@ -162,7 +169,8 @@ impl Router {
             let result = match (task, view) {
                 (Task::Edit(edit), Some(view)) => self.apply_edit(ws, view, edit),
                 (Task::Vim(command), Some(view)) => self.run_vim(ws, view, &command),
-                (Task::Edit(_) | Task::Vim(_), None) => Err(Failure::Evident),
+                (Task::Take(take), Some(view)) => self.apply_take(ws, view, take),
+                (Task::Edit(_) | Task::Vim(_) | Task::Take(_), None) => Err(Failure::Evident),
                 (Task::Command(invocation, clicked), _) => pending::aim(ws, invocation, clicked)
                     .map(|it| self.start(ws, Goal::of(ws, &it), it)),
                 (Task::Lease(ticket), _) => {
@@ -382,7 +390,7 @@ impl Router {
                 windows::tag_or_body(ws);
             }
             Edit::Escape => {
-                let is_used = panel::escape(ws);
+                let is_used = comparison::actions::escape(ws) || panel::escape(ws);
                 if !is_used {
                     return focused_edit(ws, edit);
                 }
@@ -396,7 +404,9 @@ impl Router {
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
         let is_for_program = self.pointer.is_idle() && self.terminal.mouse(ws, mouse);
-        let is_used = is_for_program || self.click_in_browser(ws, mouse)?;
+        let is_used = is_for_program
+            || self.click_in_comparison(ws, mouse)?
+            || self.click_in_browser(ws, mouse)?;
         if is_used {
             return Ok(());
         }

@@ -1,5 +1,6 @@
 //! Builds what the user sees: frames, the top row and the theme.
 
+pub(super) mod comparisons;
 pub(super) mod file_row;
 pub(super) mod notices;
 pub(super) mod outlines;

@@ -7,6 +7,7 @@ mod clipboard;
 mod coding;
 mod commands;
 mod company;
+mod comparing;
 mod consent;
 mod decorations;
 mod drafts;

@@ -115,6 +115,11 @@ impl Vim {
         matches!(self.state, State::Normal) && self.grammar.is_empty() && self.pause.is_none()
     }
 
+    /// Returns the operator that waits for its motion.
+    pub(super) fn operator(&self) -> Option<Operator> {
+        self.grammar.operator()
+    }
+
     pub(super) const fn is_inserting(&self) -> bool {
         self.state.is_insert()
     }

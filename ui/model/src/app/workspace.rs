@@ -26,6 +26,7 @@ use apex_core::text::Span;
 use super::events::{Effect, Exit};
 use super::failure::{Failure, Result, fail, miss};
 use super::input::task::Task;
+use super::screen::comparisons::Comparisons;
 use super::screen::outlines::Outlines;
 use super::sync::presence::peers::Peers;
 use super::sync::session::Session;
@@ -35,6 +36,8 @@ use super::windows::geometry::Geometry;
 use super::windows::geometry::recent::RecentWindows;
 use super::windows::placement::history::History;
 use crate::layout::Size;
+use crate::layout::differences::other;
+use crate::layout::folds::Fold;
 use crate::layout::wrap::{Decor, Flow, Top};
 use crate::view::metrics::{Layout, Options};
 use crate::view::{self, Status};
@@ -64,6 +67,7 @@ pub(super) struct Workspace {
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
     pub(super) outlines: Outlines,
+    pub(super) comparisons: Comparisons,
     pub(super) activities: Activities,
     pub(super) causes: Causes,
     pub(super) home: Option<Home>,
@@ -117,6 +121,7 @@ impl Workspace {
             recent: RecentWindows::default(),
             decorations: Store::default(),
             outlines: Outlines::default(),
+            comparisons: Comparisons::default(),
             activities: Activities::default(),
             causes: Causes::default(),
             home: None,
@@ -219,7 +224,31 @@ impl Workspace {
     pub(super) fn decor(&self, view: ViewId) -> Decor<'_> {
         let origin = self.text(view).map_or(0, |(_, _, shown)| shown.origin);
         let sources = (self.node(), &self.decorations);
-        self.outlines.decor(sources, view, origin)
+        let mut decor = self.outlines.decor(sources, view, origin);
+        let Some((side, open)) = self.comparisons.side_of(view).zip(self.comparisons.shown())
+        else {
+            return decor;
+        };
+        let is_inline = open
+            .record
+            .windows
+            .iter()
+            .any(|it| self.geometry.visible.window(*it).is_none());
+        decor.revision += self.comparisons.revision;
+        decor.comparing(self.comparisons.decor(self.node(), side, is_inline))
+    }
+
+    /// Closes folds, in a comparison on both sides.
+    pub(super) fn close_folds(&mut self, view: ViewId, folds: Vec<Fold>) {
+        if let Some((it, open)) = self.decor(view).compared.zip(self.comparisons.shown()) {
+            let twins = folds
+                .iter()
+                .filter_map(|fold| it.differences.mirrored(it.side, *fold))
+                .collect();
+            let twin = open.views()[other(it.side)];
+            self.outlines.close(self.session.node(), twin, twins);
+        }
+        self.outlines.close(self.session.node(), view, folds);
     }
 
     /// Moves decorations and folds through new edits, and opens the folds that selections are in.
@@ -230,8 +259,18 @@ impl Workspace {
         self.decorations.advance(node);
         self.peers.advance(node);
         self.outlines.follow(node);
+        self.comparisons.follow_edits(node);
+        // This side's cursor only follows the other's.
+        let passive = self
+            .comparisons
+            .shown()
+            .map(|it| it.views()[other(it.side)]);
         let views = &self.pending.views;
-        for view in self.geometry.visible_bodies() {
+        for view in self
+            .geometry
+            .visible_bodies()
+            .filter(|it| Some(*it) != passive)
+        {
             let none = || Selections::from(Span::default());
             let selections = || views.selections(node, view).unwrap_or_else(none);
             self.outlines
@@ -317,6 +356,9 @@ impl Workspace {
     /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan
     /// goes into its draft.
     pub(super) fn apply(&mut self, view: ViewId, plan: Plan, group: GroupId) -> Result {
+        if !plan.splices.is_empty() {
+            self.require_writable(view)?;
+        }
         let client = &mut self.session.client;
         self.pending.apply(client, view, plan, group).or_else(fail)
     }
@@ -378,8 +420,9 @@ impl Workspace {
         }
     }
 
+    /// A comparison is shown in panes with either layout.
     pub(super) fn has_panes(&self) -> bool {
-        Layout::of(self.state()) == Layout::Panes
+        Layout::of(self.state()) == Layout::Panes || self.comparisons.shown().is_some()
     }
 
     /// Focuses the pane that was used last, or else the panel or the session's tag.
@@ -399,7 +442,11 @@ impl Workspace {
             None,
             &self.recent,
         );
-        panes.active().or(panes.shown.panel)
+        let compared = self
+            .comparisons
+            .pair()
+            .map(|it| it.companion.unwrap_or(it.windows[it.side]));
+        compared.or(panes.active()).or(panes.shown.panel)
     }
 
     /// Returns the root that paths are shown relative to, ending in a slash.
@@ -446,6 +493,17 @@ impl Workspace {
         {
             self.error(&error);
         }
+    }
+
+    pub(super) fn require_writable(&self, view: ViewId) -> Result {
+        if self
+            .state()
+            .buffer_of(view)
+            .is_some_and(|id| self.state().is_fixed(id))
+        {
+            return miss("this side of the comparison is read-only");
+        }
+        Ok(())
     }
 
     pub(super) fn require_focus(&self) -> Result<ViewId> {
@@ -500,6 +558,7 @@ impl Workspace {
     pub(super) fn refresh(&mut self) {
         let result = tags::refresh(self.node_mut());
         self.check(result);
+        self.follow_comparisons();
         let node = self.session.node();
         self.pending.views.update(node);
         let exists = |view: &ViewId| node.state().buffer_of(*view).is_some();
@@ -531,7 +590,33 @@ impl Workspace {
         }
     }
 
+    /// Keeps the focus in a comparison that is replaced, and returns it to where it was before a
+    /// comparison opened or was covered.
+    fn follow_comparisons(&mut self) {
+        let Some(node) = self.session.client.node() else {
+            return;
+        };
+        let state = node.state();
+        let was_inside = self
+            .focused_body()
+            .is_some_and(|it| self.comparisons.side_of(it).is_some());
+        let focus = self.focused_window();
+        let mut next = self.comparisons.update(node, focus);
+        if next.is_none() && focus.is_some_and(|it| state.window(it).is_none()) {
+            let previous = self
+                .recent
+                .find(|it| state.window(it).is_some() && !self.is_elsewhere(it));
+            next = previous.filter(|it| was_inside || state.is_side(*it));
+            self.comparisons.update(node, next);
+        }
+        self.comparisons.follow_edits(node);
+        if let Some(window) = next {
+            self.set_focus(ViewId::Body(window));
+        }
+    }
+
     pub(super) fn arrange(&mut self) {
+        self.follow_comparisons();
         let Some(state) = &self.session.client.node().map(Node::shown_state) else {
             self.geometry
                 .update(&State::new(), Options::default(), None);
@@ -541,6 +626,11 @@ impl Workspace {
         options.has_buttons =
             self.geometry.is_browser && options.has_trim && !self.session.is_viewer();
         options.project = self.own_project().cloned();
+        options.compared = self.comparisons.views();
+        if options.compared.is_some() {
+            options.layout = Layout::Panes;
+        }
+        self.geometry.panes.shown.pair = self.comparisons.pair();
         let has_company = self.session.has_company();
         if let Some(tag @ ViewId::Tag(_)) = self.focus
             && let Some(area) = self.geometry.text_area(tag)

@@ -7,6 +7,7 @@ use apex_core::ids::WindowId;
 use apex_core::model::panel::Side;
 
 use super::docks::Docks;
+use super::pair::Pair;
 use super::tree::{PANE_COUNT_MAX, Tree};
 use super::{Rect, shares};
 
@@ -26,6 +27,8 @@ pub(crate) struct Arrangement {
     pub(crate) docks: Docks,
     /// The window that hides all others.
     pub(crate) zoomed: Option<WindowId>,
+    /// The comparison that covers the tree.
+    pub(crate) pair: Option<Pair>,
 }
 
 impl Arrangement {
@@ -79,9 +82,9 @@ impl Arrangement {
         let (centre, strip) = (self.docks.centre(area), self.strip());
         let limit = area.height / 5 * 2 + 1;
         let above = match &self.tree {
-            None => 0,
-            Some(_) if strip.is_empty() => area.height,
-            Some(_) => {
+            None if self.pair.is_none() => 0,
+            _ if strip.is_empty() => area.height,
+            _ => {
                 let rows = self.panel_rows.unwrap_or_else(|| {
                     let width = centre.width / u16::try_from(strip.len()).unwrap_or(1);
                     let output = self.panel.map_or(0, |panel| needed(panel, width, limit));
@@ -91,8 +94,11 @@ impl Arrangement {
                 area.height - rows.max(PANEL_ROWS_MIN).min(room)
             }
         };
-        let panes = self.tree.as_ref();
-        let mut areas = panes.map_or_else(Vec::new, |it| it.areas(centre.first_rows(above)));
+        let mut areas = match (self.pair, &self.tree) {
+            (Some(pair), _) => pair.areas(centre.first_rows(above)),
+            (None, Some(tree)) => tree.areas(centre.first_rows(above)),
+            (None, None) => Vec::new(),
+        };
         let mut rest = centre.lowered(above);
         for (window, width) in strip.iter().zip(shares(rest.width, &vec![1; strip.len()])) {
             areas.push((*window, Rect { width, ..rest }));

@@ -9,6 +9,7 @@
 //! 5. Inline text stays in the row of the cluster after it, and is cut if the two do not fit. Every
 //!    row therefore starts at a position of its own.
 
+mod aligned;
 mod decor;
 mod decorated;
 mod flow;
@@ -19,7 +20,7 @@ mod unwrapped;
 
 use apex_core::text::Text;
 
-pub(crate) use self::decor::{Decor, Inlay, Virtual};
+pub(crate) use self::decor::{Compared, Decor, Inlay, Virtual};
 pub(crate) use self::decorated::DecoratedRow;
 pub(crate) use self::flow::{Flow, Wrap};
 pub(crate) use self::page::Top;

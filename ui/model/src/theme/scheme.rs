@@ -31,6 +31,9 @@ pub(crate) const PRIMARY_SELECTION: &str = "ui.selection.primary";
 pub(crate) const SHADED_ROW: &str = "ui.row";
 /// The share of the text colour in that shade.
 const SHADE_PERCENT: u16 = 16;
+/// The style of a comparison's changed words. Without a background, it deepens the row's shade.
+pub(crate) const CHANGED_WORD: &str = "ui.changed";
+const CHANGED_PERCENT: u16 = 25;
 
 /// The part of a cell's style that one theme entry sets.
 #[derive(Clone, Copy, Debug, Default)]
@@ -191,6 +194,13 @@ impl Scheme {
                 .filter(|_| depth == Depth::Indexed && below.ink != self.text().ink);
             let shade = tint.unwrap_or_else(|| rgb::mix(ground, ink, SHADE_PERCENT));
             patch.background.get_or_insert(from_rgb(shade));
+        }
+        if name == CHANGED_WORD
+            && let Some((ground, ink)) = exact(below.ground).zip(exact(below.ink))
+        {
+            patch
+                .background
+                .get_or_insert(from_rgb(rgb::mix(ground, ink, CHANGED_PERCENT)));
         }
         if let Some((own, below)) = patch.background.and_then(exact).zip(exact(below.ground))
             && HIGHLIGHTS.contains(&name)

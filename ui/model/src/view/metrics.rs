@@ -78,6 +78,15 @@ pub(crate) struct Options {
     pub(crate) unabridged: Option<ViewId>,
     /// The root that paths are relative to, in place of the session's.
     pub(crate) project: Option<Rc<str>>,
+    pub(crate) compared: Option<ComparedViews>,
+}
+
+/// The sides of the shown comparison, which are laid out alike.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ComparedViews {
+    pub(crate) views: [ViewId; 2],
+    /// Whether long lines are cut, whatever the settings say.
+    pub(crate) is_cut: bool,
 }
 
 impl Options {
@@ -91,24 +100,63 @@ impl Options {
             expanded: None,
             unabridged: None,
             project: None,
+            compared: None,
+        }
+    }
+
+    fn comparison_of(&self, view: ViewId) -> Option<ComparedViews> {
+        self.compared.filter(|it| it.views.contains(&view))
+    }
+
+    /// Returns the view whose settings apply to a view. Both sides of a comparison use its file's.
+    fn settings_view(&self, state: &State, view: ViewId) -> ViewId {
+        let Some(ComparedViews {
+            views: [before, after],
+            ..
+        }) = self.comparison_of(view)
+        else {
+            return view;
+        };
+        if file(state, after).is_some() {
+            after
+        } else {
+            before
         }
     }
 
     /// Returns the preferences of a view, whose language or project may have its own.
     pub(crate) fn preferences_in(&self, state: &State, view: ViewId) -> Preferences {
-        let settings = file(state, view).map(|file| BufferSettings::new(state, file));
+        let settings = file(state, self.settings_view(state, view))
+            .map(|file| BufferSettings::new(state, file));
         let settings = settings.filter(BufferSettings::has_overrides);
-        settings.map_or(self.preferences, |it| Preferences::of(state, Some(&it)))
+        let mut found = settings.map_or(self.preferences, |it| Preferences::of(state, Some(&it)));
+        if self.comparison_of(view).is_some_and(|it| it.is_cut) {
+            found.wrap = Wrap::Off;
+        }
+        found
     }
 
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
     pub(crate) fn gutter(&self, state: &State, view: ViewId, width: u16) -> u16 {
+        let numbered = |it: &Buffer| {
+            u16::try_from(it.text().line_count().ilog10() + 1)
+                .unwrap_or(0)
+                .max(3)
+                + 2
+        };
+        if let Some(compared) = self
+            .comparison_of(view)
+            .filter(|_| width >= NUMBERED_WIDTH_MIN)
+        {
+            let sides = compared
+                .views
+                .into_iter()
+                .filter_map(|it| text_of(state, it));
+            return sides.map(|(_, it)| numbered(it)).max().unwrap_or(0);
+        }
         let has_numbers = self.preferences_in(state, view).numbers != Numbers::Off;
         match file(state, view) {
-            Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => {
-                let lines = file.text().line_of(file.text().len()) + 1;
-                u16::try_from(lines.ilog10() + 1).unwrap_or(0).max(3) + 2
-            }
+            Some(file) if has_numbers && width >= NUMBERED_WIDTH_MIN => numbered(file),
             // Each row of a panel starts with a space.
             None if state.dock_of(view).is_some() => 0,
             _ => self.gap(width),
@@ -122,7 +170,7 @@ impl Options {
 
     /// Returns how a view's text is laid out in `area`, which excludes the gutter.
     pub(crate) fn flow<'a>(&self, state: &'a State, view: ViewId, area: Rect) -> Option<Flow<'a>> {
-        let (id, buffer) = text_of(state, view)?;
+        let (id, buffer) = text_of(state, self.settings_view(state, view))?;
         let shape = shape(state, (id, buffer), area);
         let mut omitted = [Span::default(); 2];
         let (elided, has_ellipsis) = match view {
@@ -142,6 +190,7 @@ impl Options {
         let wrap = match preferences.wrap {
             _ if shape.is_of_cells => Wrap::Characters,
             _ if state.dock(id).is_some() => Wrap::Off,
+            wrap if self.comparison_of(view).is_some() => wrap,
             // Commands, messages and questions must be readable without scrolling.
             Wrap::Off if buffer.kind() != BufferKind::File && self.has_trim => Wrap::Words,
             Wrap::Off if buffer.kind() != BufferKind::File => Wrap::Characters,

@@ -35,7 +35,7 @@ pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) 
 
 fn is_stale(scene: &Scene<'_>, view: ViewId) -> bool {
     let dock = scene.state.dock_of(view);
-    dock.is_some_and(|dock| !scene.state.meta().has_tool(dock.tool))
+    dock.is_some_and(|dock| !dock.tool.is_empty() && !scene.state.meta().has_tool(dock.tool))
 }
 
 fn add_style(grid: &mut Grid, area: Rect, name: &str) {

@@ -4,6 +4,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::state::State;
 
 use super::metrics::Options;
+use crate::layout::pair::Pair;
 use crate::layout::panes::Arrangement;
 use crate::layout::{ColumnArea, Rect, Screen, Size, WindowArea, arrange};
 
@@ -19,9 +20,14 @@ pub(crate) fn lay_out_panes(
     shown: &Arrangement,
 ) -> Screen {
     let mut screen = arrange(size, &[], &mut |_, _| 1);
-    let areas = match shown.zoomed {
-        Some(window) => vec![(window, below_top_row(size))],
-        None => pane_areas(state, size, options, shown),
+    let areas = match (shown.zoomed, shown.pair) {
+        (Some(window), Some(pair)) if pair.windows.contains(&window) => Pair {
+            companion: None,
+            ..pair
+        }
+        .areas(below_top_row(size)),
+        (Some(window), _) => vec![(window, below_top_row(size))],
+        (None, _) => pane_areas(state, size, options, shown),
     };
     let column = |(window, area): (WindowId, Rect)| {
         // A long tag leaves at least half of its pane to the body, and all of a tool's panel.
@@ -38,6 +44,12 @@ pub(crate) fn lay_out_panes(
         })
     };
     screen.columns = areas.into_iter().filter_map(column).collect();
+    if let Some(pair) = shown.pair {
+        let windows = screen.columns.iter_mut().flat_map(|it| &mut it.windows);
+        pair.divide(&mut Vec::from_iter(
+            windows.filter(|it| pair.windows.contains(&it.id)),
+        ));
+    }
     screen
 }
 

@@ -147,7 +147,9 @@ impl<'a> Roles<'a> {
             let fold = decor.fold_over(item.at.q0);
             fold.is_none_or(|fold| item.at.q1 > fold.q1 + 1)
         };
-        for layer in decor.layers(&[Kind::RowStyle]) {
+        // A comparison's marks are the lowest layer.
+        let marks = layers.first().copied().filter(|_| decor.compared.is_some());
+        for layer in decor.layers(&[Kind::RowStyle]).chain(marks) {
             let lines = Span::new(text.line_start(text.line_of(visible.q0)), visible.q1);
             let items = layer.touching(lines).filter(|it| it.kind == Kind::RowStyle);
             for item in items.filter(is_shown) {

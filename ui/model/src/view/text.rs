@@ -15,9 +15,10 @@ use super::margins::{self, Line};
 use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
 use super::scene::{Caret, Extras, Scene, Sweep, spans_of};
-use super::{glyphs, guides, metrics};
+use super::{changes, glyphs, guides, metrics};
 use crate::layout::Rect;
-use crate::layout::wrap::{DecoratedRow, Flow, Glyph, Row, Shown};
+use crate::layout::differences::other;
+use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Row, Shown};
 use crate::theme::{Mark, Role, Surface};
 
 /// Everything that the cells of a view depend on, apart from what the whole frame depends on.
@@ -90,8 +91,13 @@ impl<'a> TextView<'a> {
             has_focus,
             ..
         } = self.key;
-        let (text, layers) = (self.buffer.text(), self.layers());
+        let text = self.buffer.text();
         let top = self.flow.top(text, view.origin);
+        let compared = self.flow.decor.compared;
+        let marks =
+            compared.map(|it| changes::layer(it, self.visible(top.start), self.key.version));
+        let layers: Vec<_> = marks.iter().chain(self.layers()).collect();
+        let mut other_rows = Vec::new();
         let mut roles = self.roles(top.start, &layers);
         grid.fill(gutter, roles.plain);
         grid.fill(area, roles.plain);
@@ -111,6 +117,7 @@ impl<'a> TextView<'a> {
             let at = place;
             (end, place.y) = (row.end, place.y + 1);
             if let Some(line) = line {
+                other_rows.extend(line.other_row.map(|start| (at.y, start)));
                 return glyphs::line(grid, at, line, flow);
             }
             roles.start_row(self.buffer, row.visible());
@@ -128,6 +135,9 @@ impl<'a> TextView<'a> {
             }
         });
         self.paint_margins(grid, &lines, &layers);
+        for run in other_rows.chunk_by(|a, b| a.0 + 1 == b.0) {
+            self.paint_other_side(grid, run);
+        }
         for (peer, y) in named {
             peer.label(grid, &lines, y);
         }
@@ -145,6 +155,48 @@ impl<'a> TextView<'a> {
         }
     }
 
+    /// Paints adjacent rows of an inline comparison's other side, given the place and start of each.
+    fn paint_other_side(&self, grid: &mut Grid, rows: &[(u16, u64)]) -> Option<Painted> {
+        let compared = self.flow.decor.compared?;
+        let side = other(compared.side);
+        let id = self.extras.options.compared?.views[side];
+        let (buffer_id, buffer) = metrics::text_of(self.scene.state, id)?;
+        let (y, origin) = *rows.first()?;
+        let height = u16::try_from(rows.len()).ok()?;
+        let mut decor = Decor::default();
+        decor.compared = Some(Compared { side, ..compared });
+        let key = Key {
+            id,
+            buffer: buffer_id,
+            version: buffer.version(),
+            gutter: Rect {
+                y,
+                height,
+                ..self.key.gutter
+            },
+            area: Rect {
+                y,
+                height,
+                ..self.key.area
+            },
+            view: View {
+                dot: Span::default(),
+                origin,
+            },
+            has_focus: false,
+            sweep: None,
+            ..self.key
+        };
+        let view = Self {
+            buffer,
+            flow: self.flow.decorated(decor),
+            selections: &[],
+            key,
+            ..*self
+        };
+        Some(view.paint(grid))
+    }
+
     /// Returns the cell of the program's cursor, which is in row `y`, and the row where its screen
     /// starts if the screen's corner is in view.
     fn program_cursor(&self, y: u16) -> Option<((u16, u16), Option<u16>)> {
@@ -155,9 +207,9 @@ impl<'a> TextView<'a> {
         area.contains(x, y).then_some(((x, y), top))
     }
 
-    /// Returns the preferences for guides, which only files have.
+    /// Returns the preferences for guides, which only files and comparisons have.
     fn preferences(&self) -> Preferences {
-        if self.buffer.kind() == BufferKind::File {
+        if self.buffer.kind() == BufferKind::File || self.flow.decor.compared.is_some() {
             self.key.preferences
         } else {
             Preferences::default()
@@ -181,7 +233,13 @@ impl<'a> TextView<'a> {
         let layers = store
             .into_iter()
             .flat_map(|store| store.layers(self.key.buffer));
+        let colours = self
+            .flow
+            .decor
+            .compared
+            .and_then(|it| it.colours[it.side].as_ref());
         layers
+            .chain(colours)
             .filter(|layer| layer.version() == self.key.version)
             .collect()
     }
@@ -200,14 +258,20 @@ impl<'a> TextView<'a> {
             roles.add_path(metrics::file_name(self.buffer));
         }
         if !layers.is_empty() {
-            let (decor, height) = (self.flow.decor, key.area.height);
-            let end = match decor.hidden {
-                [] => text.line_start(text.line_of(origin) + u64::from(height)),
-                _ => self.flow.sight(text, origin, u64::MAX, height.into()).1,
-            };
-            roles.add_layers(layers, text, Span::new(origin, end), decor);
+            roles.add_layers(layers, text, self.visible(origin), self.flow.decor);
         }
         roles
+    }
+
+    /// Returns a span that includes all visible text.
+    fn visible(&self, origin: u64) -> Span {
+        let text = self.buffer.text();
+        let height = self.key.area.height;
+        let end = match self.flow.decor.hidden {
+            [] => text.line_start(text.line_of(origin) + u64::from(height)),
+            _ => self.flow.sight(text, origin, u64::MAX, height.into()).1,
+        };
+        Span::new(origin, end)
     }
 
     fn paint_margins(&self, grid: &mut Grid, lines: &[Line], layers: &[&Layer]) {
@@ -226,7 +290,9 @@ impl<'a> TextView<'a> {
             margins::fold_marks(grid, key.gutter, lines, text, self.flow.decor);
         }
         if !layers.is_empty() || !self.flow.decor.hidden.is_empty() {
-            margins::decorations(grid, key.gutter, lines, layers);
+            // The signs of tools would be mistaken for a comparison's.
+            let count = self.flow.decor.compared.map_or(layers.len(), |_| 1);
+            margins::decorations(grid, key.gutter, lines, &layers[..count]);
         }
     }
 }

@@ -44,6 +44,8 @@ pub(crate) enum Interest {
     Released,
     /// Later input has taken effect, so its steps would act at the wrong place.
     Abandoned,
+    /// It shows a panel's current row. The user goes on meanwhile.
+    Following,
 }
 
 /// What a command has to bring about before the keys that follow it.
@@ -68,6 +70,10 @@ impl<T> Row<T> {
         }
     }
 
+    pub(crate) fn is_following(&self) -> bool {
+        self.interest == Interest::Following
+    }
+
     fn awaited(&self) -> Option<&T> {
         (self.interest == Interest::Awaited).then_some(&self.command)
     }
@@ -78,6 +84,20 @@ impl Running {
     pub(crate) fn holding(&self, engine: &Engine) -> impl Iterator<Item = (Ticket, Goal)> {
         let awaited = self.tasks.iter().filter_map(Row::awaited).copied();
         awaited.filter(|(ticket, goal)| *goal != Goal::Unknown || engine.holds_keys(*ticket))
+    }
+
+    /// Returns whether a command that shows a panel's row is running.
+    pub(crate) fn is_following(&self) -> bool {
+        let mut calls = self
+            .calls
+            .iter()
+            .filter(|row| row.command.progress != Progress::Finished);
+        self.tasks.iter().any(Row::is_following) || calls.any(Row::is_following)
+    }
+
+    pub(crate) fn stop_following(&mut self) {
+        self.tasks.retain(|row| !row.is_following());
+        self.calls.retain(|row| !row.is_following());
     }
 
     pub(crate) fn awaits_tool(&self) -> bool {
@@ -96,10 +116,13 @@ impl Running {
 
     /// Stops waiting, because an input takes effect. Tools' commands outlast the input to dialogs.
     pub(crate) fn move_on(&mut self, has_dialog: bool) {
-        for row in &mut self.tasks {
+        for row in self.tasks.iter_mut().filter(|row| !row.is_following()) {
             row.interest = Interest::Abandoned;
         }
         self.calls.retain_mut(|row| {
+            if row.is_following() {
+                return true;
+            }
             if has_dialog && row.interest != Interest::Abandoned {
                 row.interest = Interest::Released;
                 return true;

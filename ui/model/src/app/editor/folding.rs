@@ -171,6 +171,9 @@ fn folds_touching(ws: &Workspace, view: ViewId, at: Span) -> Vec<Fold> {
     let Some(buffer) = ws.buffer(view) else {
         return Vec::new();
     };
+    if let Some(compared) = ws.decor(view).compared {
+        return compared.differences.folds(compared.side, None);
+    }
     let layers = ws.decor(view).fold_layers();
     let items = layers.iter().flat_map(|layer| layer.touching(at));
     let ranges = items.filter(|item| item.kind.is_fold());
@@ -184,7 +187,7 @@ fn close(ws: &mut Workspace, view: ViewId, folds: Vec<Fold>) -> bool {
     if folds.is_empty() {
         return false;
     }
-    ws.outlines.close(ws.session.node(), view, folds);
+    ws.close_folds(view, folds);
     let Some(((flow, _), (_, buffer, shown))) = ws.flow(view).zip(ws.text(view)) else {
         return true;
     };

@@ -21,6 +21,7 @@ use apex_core::ids::ViewId;
 
 use crate::app::browser::transfer;
 use crate::app::commands::settings;
+use crate::app::comparison::actions::{self as comparison, Taking};
 use crate::app::editor::folding;
 use crate::app::events::Effect;
 use crate::app::router::{Function, Router};
@@ -239,6 +240,27 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| windows::move_focused(ws, Direction::Left)),
         call("move-window-right", "Alt-Shift-Right", "move the window right",
             |_, ws| windows::move_focused(ws, Direction::Right)),
+    ]),
+    ("Comparisons", &[
+        call("next-change", "", "go to the next change of a comparison",
+            |ui, ws| ui.step_to_change(ws, true)),
+        call("previous-change", "", "go to the previous change of a comparison",
+            |ui, ws| ui.step_to_change(ws, false)),
+        call("take-change", "", "take the change from the other side",
+            |ui, ws| ui.take_changes(ws, Taking::Selected)),
+        call("give-change", "", "give the change to the other side",
+            |ui, ws| ui.take_changes(ws, Taking::Give)),
+        call("take-all-changes", "", "take all changes from the other side",
+            |ui, ws| ui.take_changes(ws, Taking::All)),
+        call("other-side", "", "go to the other side", |_, ws| comparison::switch_side(ws)),
+        call("next-compared-file", "", "compare the next row of the list",
+            |_, ws| comparison::step_file(ws, true)),
+        call("previous-compared-file", "", "compare the previous row of the list",
+            |_, ws| comparison::step_file(ws, false)),
+        call("toggle-inline", "", "compare inline or side by side",
+            |_, ws| comparison::toggle_inline(ws)),
+        call("close-comparison", "", "close the comparison",
+            |ui, ws| comparison::close(ws).and_then(|next| ui.route(ws, next))),
     ]),
     ("Sessions and messages", &[
         command("sessions", "Alt-S", "switch to another session", "Sessions")

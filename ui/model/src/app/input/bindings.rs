@@ -11,6 +11,7 @@ use apex_core::model::{preset, records};
 
 use self::tool_keymaps::ToolKeymaps;
 use super::intent::is_listing;
+use crate::app::comparison::keys::ComparisonKeys;
 use crate::app::overlay::next_keys::NextKeys;
 use crate::app::part::Part;
 use crate::app::terminal::{self, win};
@@ -34,6 +35,7 @@ pub(crate) struct Bindings {
     /// The lines of `keys.toml` that were ignored.
     pub(crate) problems: Vec<String>,
     pub(crate) tools: ToolKeymaps,
+    pub(crate) comparison: ComparisonKeys,
     mode: Option<String>,
     /// The start of a sequence that waits for its next key.
     typed: Sequence,
@@ -346,11 +348,18 @@ impl Bindings {
     }
 
     fn tool_layers(&self, ws: &Workspace, to: Keyboard) -> ToolLayers<'_> {
-        match to {
+        let mut found = match to {
             Keyboard::Vim(Mode::Operator) => ToolLayers::default(),
             Keyboard::Vim(Mode::Normal | Mode::Visual) => self.tools.layers(ws, true),
             _ => self.tools.layers(ws, false),
-        }
+        };
+        let mode = if let Keyboard::Vim(mode) = to {
+            Some(mode)
+        } else {
+            None
+        };
+        found.layers.extend(self.comparison.layers(ws, mode));
+        found
     }
 
     /// A key that a program should receive is bound to itself.

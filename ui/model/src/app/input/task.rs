@@ -1,6 +1,7 @@
 //! The input that can wait in the queue of pending input.
 
 use apex_core::exec::{Invocation, Ticket};
+use apex_core::ids::WindowId;
 use apex_core::replica::anchor::Anchor;
 use apex_core::replica::pending::{self, Role};
 use apex_core::text::{Span, cluster};
@@ -17,6 +18,15 @@ pub(crate) enum Task {
     Command(Invocation, Option<Anchor<Span>>),
     /// A running command that needs the buffer's lease.
     Lease(Ticket),
+    Take(Take),
+}
+
+/// An edit that takes changes from the other side of a comparison. Later keys wait for it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Take {
+    pub(crate) windows: [WindowId; 2],
+    /// The side whose selection says which changes, unless it is all of them.
+    pub(crate) selected_in: Option<usize>,
 }
 
 impl pending::Task for Task {
@@ -25,6 +35,7 @@ impl pending::Task for Task {
             Self::Edit(edit) if edit.changes_text() => Role::Edit,
             Self::Vim(command) if command.changes_text() => Role::Edit,
             Self::Edit(_) | Self::Vim(_) => Role::Motion,
+            Self::Take(_) => Role::Edit,
             Self::Command(..) => Role::Command,
             Self::Lease(_) => Role::Lease,
         }
@@ -33,7 +44,7 @@ impl pending::Task for Task {
     fn text(&self) -> Option<&str> {
         match self {
             Self::Edit(edit) => edit.text(),
-            Self::Vim(_) | Self::Command(..) | Self::Lease(_) => None,
+            Self::Vim(_) | Self::Command(..) | Self::Lease(_) | Self::Take(_) => None,
         }
     }
 
@@ -42,7 +53,7 @@ impl pending::Task for Task {
             Self::Edit(edit) => edit.uses_clipboard(),
             // The text that it inserts is known only when it runs.
             Self::Vim(command) => command.changes_text(),
-            Self::Command(..) | Self::Lease(_) => false,
+            Self::Command(..) | Self::Lease(_) | Self::Take(_) => false,
         }
     }
 

@@ -71,7 +71,7 @@ impl Router {
             Some(Closes::Window(window)) => {
                 let view = ViewId::Body(window);
                 // With `Del`, a second click would discard the changes.
-                if ws.buffer(view).is_some_and(Buffer::is_unsaved) {
+                if ws.buffer(view).is_some_and(Buffer::is_unsaved) && !ws.state().is_side(window) {
                     ws.set_focus(view);
                     return self.open_menu_at(ws, Subject::Unsaved, mouse);
                 }

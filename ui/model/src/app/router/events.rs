@@ -4,6 +4,7 @@ use apex_core::ids::{Shard, ViewId};
 use apex_core::protocol::v2::ServerMessage;
 
 use super::Router;
+use crate::app::comparison::bars::Bars;
 use crate::app::events::Event;
 use crate::app::sync::pending::Turn;
 use crate::app::sync::recovery;
@@ -130,6 +131,7 @@ impl Router {
         }
         let chosen = self.bindings.keymap.has_vim_keys();
         self.bindings.reload(file);
+        self.bars = Bars::default();
         if self.bindings.keymap.has_vim_keys() != chosen {
             ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
         }

@@ -77,7 +77,10 @@ impl Router {
         let is_early_search = (lacks_cursor || lacks_rows)
             && !ws.session.is_offline()
             && matches!(self.peek(ws, input.clone()), Some(Input::Action(it)) if searches(it));
-        is_behind_edits || is_early_search || self.lacks_text(ws, input)
+        is_behind_edits
+            || is_early_search
+            || self.lacks_text(ws, input)
+            || self.lacks_comparison(ws, input)
     }
 
     /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
@@ -152,6 +155,8 @@ impl Router {
         ws.awaits_lead = false;
         ws.session.awaited = None;
         self.running.move_on(false);
+        self.running.stop_following();
+        self.rows.moved = None;
         ws.causes.keyboard.note_input(ws.now, false);
         self.clipboard.cancel();
         self.resume_paste(ws);
@@ -235,7 +240,9 @@ impl Router {
     /// there was one.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> bool {
         let awaited = self.awaited_view.take();
-        if awaited.is_some_and(|view| ws.focus != Some(view)) {
+        // The keys for a comparison are meant for the one that replaces it.
+        let is_compared = ws.comparisons.side_of(ws.command_view()).is_some();
+        if awaited.is_some_and(|view| ws.focus != Some(view)) && !is_compared {
             let target = Target::File { is_private: false };
             self.gate
                 .refuse(ws, &self.bindings.keymap, target, CANCELLED);

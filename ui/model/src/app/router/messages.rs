@@ -240,6 +240,9 @@ impl Router {
                 let popup = Popup::new(tool, id, contents, is_invited);
                 return self.overlays.assist.show(ws, popup, command.is_some());
             }
+            Update::Highlighted(request, ref blocks) => {
+                self.colours.receive(ws, request, blocks);
+            }
             // This names no request, so it counts only with a daemon that sends no steps.
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
             _ => {}

@@ -33,10 +33,12 @@ macro_rules! parts {
             $($router)+.recent_files,
             // It can show another window, and the rest work on the visible ones.
             $($router)+.follow,
+            $($router)+.link,
             $($router)+.auto_scroll,
             // A tool's panel has its own rule for scrolling, which overrides the general one.
             $($router)+.rows,
             // These tell the front end and programs about the final layout.
+            $($router)+.colours,
             $($router)+.media,
             $($router)+.terminal_views,
         ]
@@ -74,7 +76,8 @@ impl Router {
             if self.startup.is_finished() {
                 self.observe_jumps(ws);
             }
-            if !self.advance(ws) {
+            let has_advanced = self.follow_row(ws) || self.advance(ws);
+            if !has_advanced {
                 return;
             }
         }
@@ -123,6 +126,7 @@ impl Router {
         self.panel
             .update(ws, &printed, self.overlays.dialogs.awaits_tool());
         panes::update(ws);
+        self.bars.update(ws, &mut self.bindings);
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);
         }

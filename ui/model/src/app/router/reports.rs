@@ -78,8 +78,12 @@ impl Router {
         let notice = self.notices.status(ws, &self.bindings);
         let mut line = status::line(ws, notice, warning, progress, hint, is_block);
         let file = ws.focused_body().and_then(|view| ws.buffer(view));
-        let is_read_only =
-            ws.session.is_viewer() || file.is_some_and(|it| UNWRITABLE.get(it).is_some());
+        let is_fixed = ws.focus.is_some_and(|it| {
+            ws.comparisons.side_of(it).is_some() && ws.require_writable(it).is_err()
+        });
+        let is_read_only = ws.session.is_viewer()
+            || is_fixed
+            || file.is_some_and(|it| UNWRITABLE.get(it).is_some());
         let marked = attention::summary(ws);
         let mode = self.bindings.mode(ws);
         for state in mode
@@ -118,6 +122,7 @@ impl Router {
     /// Paints what covers the windows' text.
     pub(crate) fn paint_over(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
         self.media.paint(ws, grid);
+        self.bars.paint(ws, grid);
         placeholders::paint(ws, grid);
         if !ws.message.text.is_empty() && !ws.session.is_acme() && !self.overlays.has_keyboard() {
             message::paint(Rc::make_mut(grid), &self.status(ws, None));

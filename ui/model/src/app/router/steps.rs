@@ -27,8 +27,15 @@ impl Router {
             && let MetaOp::Exec(exec) = op
             && let Some(call) = Call::begin(ws, &self.bindings, *request, exec)
         {
-            self.running.calls.push(Row::new(call, self.is_step(ws)));
-            self.overlays.dialogs.on_sent(*request);
+            let is_following = self.running.tasks.iter().any(Row::is_following)
+                && ws.state().follow_command(exec.buffer) == Some(&exec.text);
+            let mut row = Row::new(call, self.is_step(ws) && !is_following);
+            if is_following {
+                row.interest = Interest::Following;
+            } else {
+                self.overlays.dialogs.on_sent(*request);
+            }
+            self.running.calls.push(row);
         }
     }
 
@@ -45,7 +52,7 @@ impl Router {
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
         self.bindings.tools.hung.retain(|tool| *tool != call.tool);
-        if row.interest == Interest::Abandoned {
+        if matches!(row.interest, Interest::Abandoned | Interest::Following) {
             return true;
         }
         let is_played = row.is_played;

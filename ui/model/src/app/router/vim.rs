@@ -132,6 +132,10 @@ impl Router {
         let tools = &self.bindings.tools;
         let is_form = || tools.in_place_of_saving(ws, view).is_some();
         let parsed = match word {
+            // A comparison's `do` and `dp` are the only actions that follow an operator.
+            Word::Counted(_) if self.vim.operator().is_some_and(|it| it != Operator::Delete) => {
+                self.vim.feed(Word::Unknown)
+            }
             Word::Counted(name) => {
                 let step = Step::Named(name.into());
                 let count = self.vim.cancel().unwrap_or(1);

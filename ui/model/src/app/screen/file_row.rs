@@ -25,7 +25,9 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
         return None;
     }
     let project = Segment::new(Part::Project, format!(" {} ", project(ws)));
-    let taken = project.text.width() + view::status_width(status);
+    let compared = comparisons(ws);
+    let widths = compared.iter().chain([&project]).map(|it| it.text.width());
+    let taken = widths.sum::<usize>() + view::status_width(status);
     let room = usize::from(ws.geometry.size.width).saturating_sub(taken);
     let catalog = &ws.geometry.panes.catalog;
     let split = catalog
@@ -35,7 +37,7 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
         .filter(|index| is_listed(ws, catalog.tabs[*index].window))
         .collect();
     let tab = |index: usize| catalog.tabs[index.checked_sub(split).map_or(index, |it| outputs[it])];
-    let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+    let buffer = |window| listed_buffer(ws, window);
     let current = ws.focused_window().and_then(buffer);
     let active = ws.geometry.panes.active().and_then(buffer);
     let position = |buffer: Option<BufferId>| match *catalog.positions.get(&buffer?)? {
@@ -64,7 +66,37 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
         }
     }
     row.insert(0, project);
+    row.extend(compared);
     Some(row)
+}
+
+/// Returns the buffer whose tab stands for a window. A comparison has a tab of its own.
+fn listed_buffer(ws: &Workspace, window: WindowId) -> Option<BufferId> {
+    ws.state()
+        .buffer_of(ViewId::Body(window))
+        .filter(|_| !ws.state().is_side(window))
+}
+
+fn comparisons(ws: &Workspace) -> Vec<Segment> {
+    let button = if ws.geometry.options.has_buttons {
+        CLOSE_BUTTON
+    } else {
+        ""
+    };
+    let segments = ws.comparisons.all().iter().map(|open| {
+        let window = open.window();
+        let part = Part::Window {
+            window,
+            is_focused: ws.focused_window() == Some(window),
+            is_visible: ws.geometry.visible.window(window).is_some(),
+        };
+        let name = shortened(
+            last_component(&open.record.description.name),
+            LABEL_WIDTH_MAX,
+        );
+        Segment::new(part, format!(" {name} {button}"))
+    });
+    segments.collect()
 }
 
 /// Returns whether an output window is in the panel, or may hold something unseen.
@@ -180,11 +212,11 @@ pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
             return Some(Intent::command(ViewId::Body(window), "Del"));
         }
         (Part::Window { window, .. }, MouseKind::Down(_)) => {
-            let buffer = |window| ws.state().buffer_of(ViewId::Body(window));
+            let buffer = |window| listed_buffer(ws, window);
             let shown = ws
                 .geometry
                 .visible_windows()
-                .find(|id| buffer(*id) == buffer(window));
+                .find(|id| buffer(*id).is_some() && buffer(*id) == buffer(window));
             ws.set_focus(ViewId::Body(shown.unwrap_or(window)));
         }
         (Part::Project, MouseKind::Down(_)) => ws.set_focus(ViewId::Top),

@@ -59,6 +59,7 @@ impl Feed {
         let bodies = ws.geometry.visible_bodies();
         let wanted: BTreeSet<Shard> = bodies
             .filter(|view| ws.geometry.text_area(*view).is_some_and(|it| it.height > 0))
+            .chain(ws.comparisons.views().into_iter().flat_map(|it| it.views))
             .filter_map(|view| Some(state.shard_of(state.buffer_of(view)?)))
             .chain(engine.awaited_shards())
             .collect();

@@ -78,6 +78,9 @@ pub(crate) fn aim(
 
 /// Returns an edit or a command of vim keys if it can be applied now, and otherwise queues it.
 pub(crate) fn admit(ws: &mut Workspace, view: ViewId, task: Task) -> Result<Option<Task>> {
+    if task.role() == Role::Edit {
+        ws.require_writable(view)?;
+    }
     if !ws.pending.must_wait(&ws.session.client, view, &task) {
         return Ok(ws.text(view).map(|_| task));
     }
@@ -180,7 +183,7 @@ pub(crate) fn take_saves(ws: &mut Workspace) -> Vec<Invocation> {
 
 fn moves_focus(ws: &Workspace, task: &Task) -> bool {
     let Task::Command(invocation, _) = task else {
-        return matches!(task, Task::Vim(_));
+        return matches!(task, Task::Vim(_) | Task::Take(_));
     };
     let Some((_, line)) = tools::command_line(ws, invocation) else {
         return true;
@@ -195,7 +198,9 @@ pub(crate) fn has_commands(ws: &Workspace) -> bool {
 
 fn command_views(ws: &Workspace) -> impl Iterator<Item = ViewId> {
     let tasks = ws.pending.tasks();
-    tasks.filter_map(|(view, task)| (!matches!(task, Task::Edit(_) | Task::Vim(_))).then_some(view))
+    tasks.filter_map(|(view, task)| {
+        matches!(task, Task::Command(..) | Task::Lease(_)).then_some(view)
+    })
 }
 
 /// Shows what the queue waits for, and returns the failure of any edit in it.

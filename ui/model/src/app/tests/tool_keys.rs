@@ -1,5 +1,6 @@
 //! Tools' keymaps, and the keys and steps that follow a tool's command. The test plays the tool.
 
+mod comparisons;
 mod results;
 
 use apex_config::keys::{RESERVED, SHORTCUTS, SPECIAL, TOOL_ACTIONS};

@@ -128,12 +128,19 @@ pub(crate) fn moved(styles: &[StyledSpan], to: impl Fn(u64) -> u64) -> Vec<Style
 
 /// Returns the request's id, or `None` if no tool provides highlighting.
 fn ask(ws: &mut Workspace, source: &Source) -> Option<u64> {
-    let providers = tools::providers(ws, &records::HIGHLIGHTER);
+    ask_of(ws, &tools::providers(ws, &records::HIGHLIGHTER), source)
+}
+
+pub(crate) fn ask_of(
+    ws: &mut Workspace,
+    providers: &[AttachmentId],
+    source: &Source,
+) -> Option<u64> {
     if providers.is_empty() || ws.session.is_offline() {
         return None;
     }
     let id = ws.session.client.next_request().raw();
-    for tool in providers {
+    for &tool in providers {
         tools::send(ws, tool, Event::Highlight(id, source.clone()));
     }
     Some(id)

@@ -30,6 +30,10 @@ pub(crate) struct Rows {
     last_click: Option<Click>,
     /// The visible panels at the last update.
     shown: BTreeMap<ViewId, Shown>,
+    /// The panel whose follow command has yet to run for its current row.
+    pub(crate) moved: Option<ViewId>,
+    /// The panel that the user steps through, and the start of its current row.
+    followed: Option<(ViewId, Anchor<u64>)>,
 }
 
 /// A press on a row. It may be held while the rows change, so its target is found on arrival.
@@ -71,6 +75,41 @@ impl Rows {
         {
             self.clicks.extend(Click::at(ws, mouse.x, mouse.y));
         }
+    }
+
+    /// Notes whether the user has gone to another row, in a panel or from its comparison.
+    fn watch_row(&mut self, ws: &Workspace) {
+        let last = self.followed.take();
+        let focus = ws.command_view();
+        let open = ws
+            .comparisons
+            .shown()
+            .filter(|it| it.views().contains(&focus));
+        let view = open
+            .and_then(|it| it.list(ws.state()))
+            .map_or(focus, ViewId::Body);
+        self.moved.take_if(|it| *it != view);
+        let Some((text, row)) = follow_command(ws, view).and_then(|_| current(ws, view)) else {
+            return;
+        };
+        // A click changes the row together with the focus.
+        let last = last
+            .as_ref()
+            .filter(|it| it.0 == view)
+            .map(|it| &it.1)
+            .or(self.shown.get(&view).map(|it| &it.dot));
+        if last.is_some_and(|at| panel::row_at(text, at.get(ws.node())) != Some(row)) {
+            self.moved = Some(view);
+        }
+        self.followed = ws
+            .anchor(view, panel::cursor(text, row), Gravity::Left)
+            .map(|at| (view, at));
+    }
+
+    pub(crate) fn take_follow_command(&mut self, ws: &Workspace) -> Option<Intent> {
+        let view = self.moved.take_if(|_| !ws.session.is_offline())?;
+        let line = follow_command(ws, view).filter(|_| ws.session.client.can_lead())?;
+        Some(Intent::tool(ws, view, ws.state().dock_of(view)?.tool, line))
     }
 
     /// Handles a press in a panel. No button selects or executes the text there.
@@ -128,6 +167,7 @@ impl Rows {
 impl Part for Rows {
     /// Scrolls the visible panels after their rows, current row or size have changed.
     fn settle(&mut self, ws: &mut Workspace) {
+        self.watch_row(ws);
         let views = ws.geometry.visible_bodies();
         let panels = views.filter(|view| ws.state().dock_of(*view).is_some());
         // Scrolling would stop a watcher from following the leader.
@@ -218,6 +258,23 @@ fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
     Some(())
 }
 
+/// Goes to the next or previous row that has no expander, if there is one.
+pub(crate) fn step_to_leaf(ws: &mut Workspace, view: ViewId, is_forward: bool) -> Option<()> {
+    let (text, row) = current(ws, view)?;
+    let is_leaf = |row: &u64| panel::outline(text, *row).0 == Expander::Leaf;
+    let next = if is_forward {
+        (row + 1..panel::row_count(text)).find(is_leaf)
+    } else {
+        (0..row).rfind(is_leaf)
+    };
+    go_to(ws, view, next?, Reveal::Cursor);
+    Some(())
+}
+
+fn follow_command(ws: &Workspace, view: ViewId) -> Option<&str> {
+    ws.state().follow_command(ws.state().buffer_of(view)?)
+}
+
 fn go_to(ws: &mut Workspace, view: ViewId, row: u64, how: Reveal) {
     if let Some(q) = text(ws, view).map(|text| panel::cursor(text, row)) {
         ws.set_dot(view, Span::at(q));
@@ -241,7 +298,12 @@ fn leave(ws: &mut Workspace) -> Result {
         ws.text(view).is_some() && ws.state().dock_of(view).is_none()
     };
     let window = if ws.has_panes() {
-        ws.geometry.panes.active().or(ws.geometry.panes.shown.panel)
+        let side = ws.comparisons.pair().map(|it| it.windows[it.side]);
+        ws.geometry
+            .panes
+            .active()
+            .or(side)
+            .or(ws.geometry.panes.shown.panel)
     } else {
         let mut all = ws.geometry.visible_windows();
         ws.recent

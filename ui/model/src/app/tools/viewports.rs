@@ -5,7 +5,9 @@ use apex_core::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
 use apex_core::protocol::v2::extension::channel::ToTool;
 
 use super::channel;
+use crate::app::comparison::sides::Sides;
 use crate::app::workspace::Workspace;
+use crate::layout::differences::other;
 use crate::view::Frame;
 
 /// A longer viewport has lines that are cut or folded, and is reported without the hidden parts.
@@ -25,7 +27,13 @@ impl Viewports {
         let public = frame
             .viewports()
             .filter(|viewport| is_public(viewport.buffer))
-            .flat_map(|viewport| visible_parts(ws, viewport));
+            .flat_map(|viewport| visible_parts(ws, viewport))
+            .chain(
+                inline_parts(ws)
+                    .into_iter()
+                    .flatten()
+                    .filter(|it| is_public(it.buffer)),
+            );
         let mut current: Vec<_> = public.take(VIEWPORT_COUNT_MAX).collect();
         for viewport in self.0.iter_mut().chain(&mut current) {
             viewport.advance(node);
@@ -52,4 +60,18 @@ fn visible_parts(ws: &Workspace, whole: Viewport) -> Vec<Viewport> {
         return spans.into_iter().map(part).collect();
     }
     vec![whole]
+}
+
+/// Returns the lines that an inline comparison shows of the side whose window is hidden.
+fn inline_parts(ws: &Workspace) -> Option<Vec<Viewport>> {
+    let sides = Sides::of(ws).filter(|it| !it.is_visible(other(it.side)))?;
+    let side = other(sides.side);
+    let version = ws.buffer(sides.views[side])?.version();
+    let part = |at: &_| Viewport {
+        window: sides.open.record.windows[side],
+        buffer: sides.buffers[side],
+        version,
+        at: *at,
+    };
+    Some(sides.visible_spans()[side].iter().map(part).collect())
 }

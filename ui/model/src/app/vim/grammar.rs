@@ -86,6 +86,10 @@ impl Grammar {
             && self.awaited.is_none()
     }
 
+    pub(super) fn operator(&self) -> Option<Operator> {
+        self.operator.map(|(operator, _)| operator)
+    }
+
     pub(super) const fn has_operator(&self) -> bool {
         self.operator.is_some()
     }

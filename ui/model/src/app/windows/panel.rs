@@ -244,7 +244,7 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
                 return false;
             }
             // With no pane to return to, the keys that follow would land in the session's tag.
-            if ws.geometry.panes.active().is_some() {
+            if ws.geometry.panes.active().is_some() || ws.comparisons.shown().is_some() {
                 panes::close_panel(ws);
             }
             ws.focus != Some(view)

@@ -26,6 +26,9 @@ pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Result<Option<Intent>> {
         };
         return Ok(Some(Intent::command(ws.command_view(), command)));
     }
+    if ws.comparisons.shown().is_some() {
+        return miss("a comparison cannot be split; close it first");
+    }
     let panes = &ws.geometry.panes;
     let Some((active, area)) = panes.active().and_then(|id| Some((id, area_of(ws, id)?))) else {
         return miss(NO_FOCUS);
@@ -57,6 +60,9 @@ pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
         return Ok((!hide_shared_dock(ws)).then(|| Intent::command(body, "Del")));
     }
     let window = focused(ws)?;
+    if ws.state().is_side(window) {
+        return Ok(Some(Intent::command(ViewId::Body(window), "Del")));
+    }
     let shown = &mut ws.geometry.panes.shown;
     match &mut shown.tree {
         _ if shown.panel == Some(window) => close_panel(ws),
@@ -158,7 +164,7 @@ fn move_border(
     let above = centre.first_rows(panel_top.unwrap_or(u16::MAX) - whole.y);
     let own_side = shown.docks.side_of(window).filter(|it| *it != Side::Bottom);
     shown.zoomed = None;
-    let tree = shown.tree.as_mut();
+    let tree = shown.tree.as_mut().filter(|_| shown.pair.is_none());
     let mut has_moved = tree.is_some_and(|tree| tree.move_border(above, window, axis, to));
     let follows_pane = !strip.contains(&window);
     let border = panel_top.map(|at| Border { at, follows_pane });
@@ -221,7 +227,12 @@ pub(crate) fn step(ws: &mut Workspace, is_forward: bool) -> Result {
     let current = panes.active().and_then(buffer);
     let index = windows.iter().position(|window| buffer(*window) == current);
     windows.rotate_left(index.unwrap_or(0));
-    let shown: Vec<_> = panes.shown.panes().into_iter().map(buffer).collect();
+    let uncovered = panes
+        .shown
+        .panes()
+        .into_iter()
+        .filter(|_| panes.shown.pair.is_none());
+    let shown: Vec<_> = uncovered.map(buffer).collect();
     match windows.into_iter().find(|id| !shown.contains(&buffer(*id))) {
         Some(window) => focus(ws, window),
         None => return miss("no other file is open"),
@@ -244,7 +255,7 @@ pub(crate) fn swap_towards(ws: &mut Workspace, direction: Direction) -> Result {
 
 /// Closes the copies that splits no longer show, and stores the arrangement for the next UI.
 pub(crate) fn update(ws: &mut Workspace) {
-    if !ws.has_panes() || !ws.session.is_leading() {
+    if !ws.has_panes() || !ws.session.is_leading() || ws.comparisons.shown().is_some() {
         return;
     }
     if ws.pending.is_empty() {
@@ -278,7 +289,7 @@ fn is_spare(ws: &Workspace, window: WindowId) -> bool {
         .text(ViewId::Body(window))
         .zip(ws.text(ViewId::Tag(window)));
     texts.is_some_and(|((body, ..), (_, tag, _))| {
-        ws.state().windows_of(body).count() > 1 && tag.undo_group().is_none()
+        ws.state().own_windows_of(body).count() > 1 && tag.undo_group().is_none()
     })
 }
 

@@ -67,7 +67,10 @@ impl AutoScroll {
 
     fn follow_output(&mut self, ws: &mut Workspace, view: ViewId) -> Option<()> {
         let (_, buffer, shown) = ws.text(view)?;
-        if buffer.kind() != BufferKind::Scratch || ws.terminal(view).is_some() {
+        if buffer.kind() != BufferKind::Scratch
+            || ws.terminal(view).is_some()
+            || ws.comparisons.side_of(view).is_some()
+        {
             return None;
         }
         let area = ws.geometry.text_area(view).filter(|area| area.height > 0)?;
@@ -132,6 +135,7 @@ impl AutoScroll {
             && ws.terminal(view).is_none()
             && let Some((_, _, shown)) = ws.text(view)
             && !(shown.dot.q0..shown.dot.q1).contains(&shown.origin)
+            && !shows_change_above(ws, view)
         {
             reveal(ws, view, shown.dot.q0, Reveal::Near);
         }
@@ -146,6 +150,21 @@ impl Part for AutoScroll {
         }
         sideways::forget_unused(ws);
         self.follow_focus(ws);
+    }
+}
+
+/// Returns whether a side of a comparison shows the start of the other side's lines that precede
+/// its cursor. They may be too many for the cursor to fit.
+fn shows_change_above(ws: &Workspace, view: ViewId) -> bool {
+    let Some(((flow, height), (_, buffer, shown))) = ws.flow(view).zip(ws.text(view)) else {
+        return false;
+    };
+    let text = buffer.text();
+    flow.decor.compared.is_some() && {
+        let top = flow.top(text, shown.origin);
+        let own = flow.top_of(text, shown.dot.q0);
+        let bottom = flow.scroll_screen(text, top, i64::from(height) - 1);
+        own.skip > 0 && (top.start..=bottom.start).contains(&own.start)
     }
 }
 
@@ -286,6 +305,9 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
     };
     let top = near.unwrap_or_else(|| scroll(row, -margin.max(height / 4)));
     let end = || flow.top_of(text, text.len());
+    if flow.decor.compared.is_some() {
+        return Some(top);
+    }
     if buffer.kind() == BufferKind::Scratch && ws.terminal(view).is_none() && !ws.session.is_acme()
     {
         // The end of long output fills its window.

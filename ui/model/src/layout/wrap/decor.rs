@@ -7,6 +7,7 @@ use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::replica::node::decorations::Store;
 use apex_core::text::Span;
 
+use crate::layout::differences::Differences;
 use crate::layout::folds::hides;
 
 /// The most items that one search for inline text reads in a layer.
@@ -26,6 +27,17 @@ pub(crate) struct Decor<'a> {
     pub(crate) revision: u64,
     /// The `skip` of the view's top.
     pub(crate) skip: usize,
+    pub(crate) compared: Option<Compared<'a>>,
+}
+
+/// One side of a comparison.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Compared<'a> {
+    pub(crate) differences: &'a Differences,
+    pub(crate) colours: &'a [Option<Layer>; 2],
+    pub(crate) side: usize,
+    /// Whether the view shows the other side's changed lines too.
+    pub(crate) is_inline: bool,
 }
 
 /// Text that is shown but is not in the buffer.
@@ -33,6 +45,8 @@ pub(crate) struct Decor<'a> {
 pub(crate) struct Virtual<'a> {
     pub(crate) text: &'a str,
     pub(crate) style: &'a str,
+    /// The start of the row of a comparison's other side that is shown in its place.
+    pub(crate) other_row: Option<u64>,
 }
 
 /// Virtual text inside a row.
@@ -62,6 +76,17 @@ impl<'a> Decor<'a> {
             has_inlays: has(&[Kind::Inline][..]),
             has_lines: has(&[Kind::LineAbove, Kind::LineBelow][..]),
             ..decor
+        }
+    }
+
+    /// Puts a comparison in the place of tools' text and folds, which the other side lacks.
+    pub(crate) const fn comparing(self, compared: Option<Compared<'a>>) -> Self {
+        Self {
+            source: None,
+            has_inlays: false,
+            has_lines: compared.is_some(),
+            compared,
+            ..self
         }
     }
 
@@ -153,6 +178,7 @@ impl<'a> Virtual<'a> {
         Self {
             text: item.text.lines().next().unwrap_or_default(),
             style: layer.styles().get(item.style).map_or("", String::as_str),
+            other_row: None,
         }
     }
 }

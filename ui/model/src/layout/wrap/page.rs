@@ -6,6 +6,7 @@
 use apex_core::model::decoration::Kind;
 use apex_core::text::{Span, Text};
 
+use super::aligned::{Aligned, Gap};
 use super::decor::Virtual;
 use super::decorated::DecoratedRow;
 use super::flow::Flow;
@@ -26,11 +27,19 @@ type Visit<'v> = &'v mut dyn FnMut(&DecoratedRow<'_>, Option<Virtual<'_>>);
 struct Block<'a> {
     above: Vec<Virtual<'a>>,
     below: Vec<Virtual<'a>>,
+    /// A comparison has these instead. They can be too tall to list.
+    gap_above: Gap,
+    gap_below: Gap,
 }
 
 impl Block<'_> {
     const fn height(&self) -> usize {
-        self.above.len() + 1 + self.below.len()
+        self.lead() + 1 + self.below.len() + self.gap_below.height
+    }
+
+    /// Returns the rows above the text.
+    const fn lead(&self) -> usize {
+        self.above.len() + self.gap_above.height
     }
 }
 
@@ -46,7 +55,7 @@ impl<'a> Flow<'a> {
     /// Returns the screen row that holds `q`.
     pub(crate) fn top_of(self, text: &'a Text, q: u64) -> Top {
         let row = self.bare_row_of(text, q);
-        let (start, skip) = (row.start, self.block(text, &row).above.len());
+        let (start, skip) = (row.start, self.block(text, &row).lead());
         Top { start, skip }
     }
 
@@ -54,10 +63,23 @@ impl<'a> Flow<'a> {
     pub(crate) fn for_screen_rows(self, text: &'a Text, top: Top, count: u16, visit: Visit<'_>) {
         let (mut skip, mut count) = (top.skip, usize::from(count.max(1)));
         self.walk(text, top.start, true, &mut |row| {
-            let Block { above, below } = self.block(text, row);
-            let lines = above.into_iter().map(Some).chain([None]);
-            let lines = lines.chain(below.into_iter().map(Some));
-            for line in lines.skip(std::mem::take(&mut skip)).take(count) {
+            let block = self.block(text, row);
+            let skip = std::mem::take(&mut skip);
+            let gap = |gap, skip| {
+                Aligned::of(self)
+                    .into_iter()
+                    .flat_map(move |it| it.lines(gap, skip))
+                    .map(Some)
+            };
+            let last = gap(block.gap_below, skip.saturating_sub(block.lead() + 1));
+            let lines = block.above.into_iter().map(Some).chain([None]);
+            let lines = lines.chain(block.below.into_iter().map(Some));
+            let lines = lines.skip(skip.saturating_sub(block.gap_above.height));
+            for line in gap(block.gap_above, skip)
+                .chain(lines)
+                .chain(last)
+                .take(count)
+            {
                 visit(row, line);
                 count -= 1;
             }
@@ -88,7 +110,7 @@ impl<'a> Flow<'a> {
         let (mut passed, mut found) = (0, None);
         self.walk(text, top.start, false, &mut |row| {
             let block = self.block(text, row);
-            found = row.holds(q).then_some(passed + block.above.len());
+            found = row.holds(q).then_some(passed + block.lead());
             passed += block.height();
             found.is_none() && passed < top.skip + usize::from(count)
         });
@@ -122,12 +144,28 @@ impl<'a> Flow<'a> {
         Top { start, skip }
     }
 
+    /// Returns the screen row of a comparison's other side that is level with one of this side.
+    pub(crate) fn level(self, top: Top) -> Option<Top> {
+        let (start, skip) = Aligned::of(self)?.level(top.start, top.skip);
+        Some(Top { start, skip })
+    }
+
     fn block(self, text: &Text, row: &DecoratedRow<'_>) -> Block<'a> {
         let mut block = Block::default();
         if !self.decor.has_lines {
             return block;
         }
         let starts_line = row.start == 0 || text.char_at(row.start - 1) == Some('\n');
+        if let Some((aligned, compared)) = Aligned::of(self).zip(self.decor.compared) {
+            let line = text.line_of(row.start);
+            if starts_line {
+                block.gap_above = aligned.gap_above(compared.side, line);
+            }
+            if row.ends_line {
+                block.gap_below = aligned.gap_below(compared.side, line);
+            }
+            return block;
+        }
         let line = match (starts_line, row.ends_line) {
             (false, false) => return block,
             (true, true) => Span::new(row.start, row.limit()),

@@ -98,7 +98,12 @@ impl ToolKeymaps {
             return Vec::new();
         };
         let is_panel = ws.state().dock_of(view).is_some();
+        let comparison = view.window().and_then(|it| ws.state().comparison_of(it));
+        let owner = comparison.as_ref().map(|it| it.description.tool.as_str());
         let applies = |it: &&ToolKeymap| match &it.published.scope {
+            Scope::Output(_) if owner.is_some_and(|owner| owner != tools::name(ws, it.tool)) => {
+                false
+            }
             Scope::Output(name) => {
                 name == buffer.name() && (is_panel || is_output_of(ws, buffer, it.tool))
             }
@@ -166,7 +171,7 @@ impl ToolKeymap {
         format!("{} in {place}", tools::name(ws, self.tool))
     }
 
-    fn mode(&self) -> Option<&str> {
+    pub(crate) fn mode(&self) -> Option<&str> {
         match &self.published.scope {
             Scope::Mode(name) => Some(name),
             _ => None,

@@ -20,6 +20,7 @@ use crate::app::windows::geometry::catalog::last_component;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
+use crate::layout::differences::AFTER;
 
 /// What choosing an item does.
 #[derive(Clone, Debug)]
@@ -122,6 +123,10 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
         )
     });
     let entry = |id| {
+        if let Some(comparison) = state.comparison_of(id) {
+            let item = item(comparison.description.name, "comparison".into());
+            return (comparison.windows[AFTER] == id).then_some((item, Target::Window(id)));
+        }
         let (buffer_id, buffer, view) = ws.text(ViewId::Body(id))?;
         let label = state.shown_name(buffer_id).to_owned();
         let has_preview = label.starts_with('/') && state.buffer_named(&label) == Some(buffer_id);

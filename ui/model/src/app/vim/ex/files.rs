@@ -30,8 +30,9 @@ fn buffer<'a>(scene: &'a Scene<'_>) -> Option<(BufferId, &'a Buffer)> {
 
 /// Returns whether closing the window would lose changes.
 fn is_last_copy(scene: &Scene<'_>) -> bool {
-    buffer(scene)
-        .is_some_and(|(id, it)| it.is_unsaved() && scene.ws.state().windows_of(id).count() == 1)
+    buffer(scene).is_some_and(|(id, it)| {
+        it.is_unsaved() && scene.ws.state().own_windows_of(id).eq(scene.view.window())
+    })
 }
 
 pub(super) fn ex(line: &str) -> Step {

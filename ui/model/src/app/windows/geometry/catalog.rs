@@ -63,7 +63,7 @@ impl Catalog {
             .collect();
         let all = || {
             let windows = state.layout().into_iter().flat_map(Layout::windows);
-            windows.filter(|window| !elsewhere.contains(window))
+            windows.filter(|window| !elsewhere.contains(window) && !state.is_side(*window))
         };
         let sets = [&self.documents, &self.outputs, &self.docked];
         let is_known = |id| sets.iter().any(|set| set.contains(&id));
@@ -128,6 +128,14 @@ pub(crate) fn is_help(state: &State, window: WindowId) -> bool {
 /// Returns the root of the project that has this window as the terminal of its panel.
 pub(crate) fn terminal_project(state: &State, window: WindowId) -> Option<&str> {
     PROJECT_TERMINAL.get(state.window(window)?)
+}
+
+/// Returns whether a window is one that panes show.
+pub(crate) fn is_document(state: &State, window: WindowId) -> bool {
+    state.window(window).is_some()
+        && !state.is_side(window)
+        && state.dock_of(ViewId::Body(window)).is_none()
+        && !is_output(state, window)
 }
 
 fn is_output(state: &State, window: WindowId) -> bool {

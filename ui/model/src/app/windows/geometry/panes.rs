@@ -61,7 +61,10 @@ impl Panes {
         let is_first = !std::mem::replace(&mut self.is_restored, true);
         if is_first {
             let stored = PANES.get(top).and_then(Arrangement::decode);
-            self.shown = stored.unwrap_or_default();
+            self.shown = Arrangement {
+                pair: self.shown.pair,
+                ..stored.unwrap_or_default()
+            };
             self.shown.docks = Docks::decode(PANEL_WIDTHS.get(top).unwrap_or_default());
         }
         let root = project.or_else(|| USER_PROJECT.get(top));
@@ -104,7 +107,7 @@ impl Panes {
             self.active = self.hidden(recent);
             self.shown.tree = self.active.map(Tree::Pane);
         }
-        if self.shown.tree.is_none() {
+        if self.shown.tree.is_none() && self.shown.pair.is_none() {
             self.shown.panel = self.shown.panel.or(self.catalog.outputs.last().copied());
         }
         let kept = focus.or(self.active);

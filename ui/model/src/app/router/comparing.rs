@@ -1,0 +1,91 @@
+//! Routes what a comparison and a list need from other parts: edits, clicks and commands.
+
+use apex_core::ids::ViewId;
+
+use super::Router;
+use crate::app::commands::running::{Goal, Interest, Row};
+use crate::app::comparison::sides::Sides;
+use crate::app::comparison::{actions, keys};
+use crate::app::failure::Result;
+use crate::app::input::intent::Intent;
+use crate::app::input::task::{Take, Task};
+use crate::app::sync::pending;
+use crate::app::workspace::Workspace;
+use crate::input::vim::word::{Token, VimInput, Word};
+use crate::input::{Action, Input, Mouse};
+
+impl Router {
+    pub(crate) fn step_to_change(&mut self, ws: &mut Workspace, is_forward: bool) -> Result {
+        self.link.enters_at_end = actions::step(ws, is_forward)? && !is_forward;
+        Ok(())
+    }
+
+    pub(crate) fn take_changes(&mut self, ws: &mut Workspace, which: actions::Taking) -> Result {
+        let (view, take) = actions::begin_take(ws, which)?;
+        if pending::admit(ws, view, Task::Take(take))?.is_some() {
+            self.apply_take(ws, view, take)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn apply_take(&mut self, ws: &mut Workspace, view: ViewId, take: Take) -> Result {
+        let plan = actions::plan_take(ws, view, take)?;
+        self.editor.reset();
+        self.editor.commit(ws, view, ws.selections(view), plan)?;
+        actions::end_take(ws, view);
+        Ok(())
+    }
+
+    /// Sees a press before the windows do. Returns whether it was on a comparison's bars.
+    pub(super) fn click_in_comparison(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<bool> {
+        let sides = Sides::of(ws).filter(|_| mouse.is_press() && self.pointer.is_idle());
+        let Some(view) = sides.map(|it| it.views[it.side]) else {
+            return Ok(false);
+        };
+        let intent = match self.bars.click(ws, mouse) {
+            Some(Some(Input::Tool { tool, line })) => Some(Intent::tool(ws, view, &tool, &line)),
+            Some(input) => input.map(Intent::Input),
+            None => {
+                actions::aim(ws, mouse);
+                return Ok(false);
+            }
+        };
+        self.route(ws, intent).map(|()| true)
+    }
+
+    /// Runs the command of the panel whose row has changed, once the earlier commands have ended.
+    /// Returns whether it did.
+    pub(super) fn follow_row(&mut self, ws: &mut Workspace) -> bool {
+        if self.running.is_following() || self.running.wait(&self.commands.engine).is_some() {
+            return false;
+        }
+        let Some(Intent::Run(invocation)) = self.rows.take_follow_command(ws) else {
+            return false;
+        };
+        let mut row = Row::new((self.commands.engine.watch_next(), Goal::Unknown), false);
+        row.interest = Interest::Following;
+        self.running.tasks.push(row);
+        self.call_engine(ws, |engine, env| engine.start(env, invocation));
+        true
+    }
+
+    /// Returns whether an input is meant for a comparison that has yet to arrive.
+    pub(super) fn lacks_comparison(&self, ws: &Workspace, input: &Input) -> bool {
+        let Some(sides) = Sides::of(ws) else {
+            return false;
+        };
+        let is_behind = self.rows.moved.is_some()
+            || self.running.is_following()
+            || sides.open.start.is_some() && sides.is_loading();
+        if !is_behind || ws.session.is_offline() || self.overlays.has_keyboard() {
+            return false;
+        }
+        match self.peek(ws, input.clone()) {
+            Some(
+                Input::Action(Action(name))
+                | Input::Vim(VimInput(Token::Word(Word::Counted(name)))),
+            ) if keys::ROWS.iter().any(|it| it.action == name) => true,
+            _ => sides.views.contains(&ws.command_view()),
+        }
+    }
+}

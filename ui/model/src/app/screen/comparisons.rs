@@ -1,0 +1,292 @@
+//! The session's comparisons as this UI sees them: which one is shown, and how its texts differ.
+
+use apex_core::ids::{BufferId, SERVER, Seq, Shard, ViewId, WindowId};
+use apex_core::model::comparison::{Comparison, Mode};
+use apex_core::model::decoration::Layer;
+use apex_core::model::state::State;
+use apex_core::replica::anchor::Revision;
+use apex_core::replica::node::Node;
+use apex_core::text::Span;
+
+use crate::app::editor::moved_lines::edit_since;
+use crate::app::windows::geometry::catalog::is_document;
+use crate::layout::differences::{AFTER, Differences, SIDES};
+use crate::layout::pair::Pair;
+use crate::layout::wrap::Compared;
+use crate::view::metrics::ComparedViews;
+
+/// Aligning wrapped lines takes a pass over their change. With a longer one, lines are cut.
+const WRAPPED_COUNT_MAX: u64 = 1 << 15;
+
+#[derive(Debug, Default)]
+pub(crate) struct Comparisons {
+    all: Vec<Open>,
+    /// An index into `all`.
+    shown: Option<usize>,
+    /// The document that had the focus when the comparison was shown without it.
+    companion: Option<WindowId>,
+    /// The layout's last entry when all windows were searched.
+    layout: Option<Seq>,
+    /// The user's choice.
+    pub(crate) is_inline: Option<bool>,
+    pub(crate) keys_width: u16,
+    /// The colours of the shown sides, if tools cannot decorate them.
+    pub(crate) colours: [Option<Layer>; 2],
+    /// Increases when a side looks different without an edit of its own.
+    pub(crate) revision: u64,
+}
+
+/// A comparison that this UI has asked for, or has had the focus in.
+#[derive(Debug)]
+pub(crate) struct Open {
+    pub(crate) record: Comparison,
+    /// The side with the cursor.
+    pub(crate) side: usize,
+    /// Where the cursor goes, until the texts have been shown.
+    pub(crate) start: Option<Start>,
+    /// Whether changes have moved since the folds were checked.
+    pub(crate) has_moved: bool,
+
+    compared: Option<([Revision; 2], Differences)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Start {
+    FirstChange,
+    Line(u64),
+    Cursor,
+}
+
+impl Comparisons {
+    pub(crate) fn all(&self) -> &[Open] {
+        &self.all
+    }
+
+    pub(crate) fn shown(&self) -> Option<&Open> {
+        self.all.get(self.shown?)
+    }
+
+    pub(crate) fn shown_mut(&mut self) -> Option<&mut Open> {
+        self.all.get_mut(self.shown?)
+    }
+
+    /// Returns which side of the shown comparison a view is.
+    pub(crate) fn side_of(&self, view: ViewId) -> Option<usize> {
+        self.shown()?.views().iter().position(|it| *it == view)
+    }
+
+    /// Follows the records and the focus. If the focused side has been replaced, it returns the
+    /// window in its place.
+    pub(crate) fn update(&mut self, node: &Node, focus: Option<WindowId>) -> Option<WindowId> {
+        let state = node.state();
+        let was_inside = self.shown().is_some_and(|it| it.side_of(focus).is_some());
+        let layout = state.applied(Shard::Layout);
+        let is_current = |it: &Open| state.comparison_of(it.window()).as_ref() == Some(&it.record);
+        let is_unknown = focus.is_some_and(|it| state.is_side(it)) && !was_inside;
+        if self.layout != layout || is_unknown || !self.all.iter().all(is_current) {
+            self.layout = layout;
+            self.load(node, focus);
+        }
+        let is_replaced = was_inside && focus.is_some_and(|it| !state.is_side(it));
+        let successor = self.shown().map(Open::window).filter(|_| is_replaced);
+        if let Some(window) = successor.or(focus).filter(|_| !self.all.is_empty()) {
+            self.follow_focus(state, window);
+        }
+        successor
+    }
+
+    fn load(&mut self, node: &Node, focus: Option<WindowId>) {
+        let state = node.state();
+        let document = focus.filter(|it| is_document(state, *it));
+        let was_shown = self.shown().map(|it| it.record.windows);
+        let mut old = std::mem::take(&mut self.all);
+        self.shown = None;
+        for record in state.comparisons() {
+            let is_own = record.ui == node.attachment();
+            let is_same = |it: &mut Open| {
+                it.record.description.name == record.description.name
+                    && (it.record.ui == record.ui || is_own)
+            };
+            let known = old.extract_if(.., is_same).next();
+            if known.is_none() && !is_own && !focus.is_some_and(|it| record.windows.contains(&it)) {
+                continue;
+            }
+            let is_new = known.as_ref().is_none_or(|it| it.record != record);
+            // The user may have left a list before the comparison of its row has arrived.
+            let is_late = document.is_some() && !record.description.panel.is_empty();
+            if is_new && is_own && record.mode == Mode::Show && !is_late {
+                self.shown = Some(self.all.len());
+                self.companion = document;
+            } else if known
+                .as_ref()
+                .is_some_and(|it| Some(it.record.windows) == was_shown)
+            {
+                self.shown.get_or_insert(self.all.len());
+            }
+            self.all.push(match known {
+                Some(known) if !is_new => known,
+                known => {
+                    let is_visited = !is_own && record.ui != SERVER;
+                    Open::new(record, known, is_visited)
+                }
+            });
+        }
+    }
+
+    fn follow_focus(&mut self, state: &State, window: WindowId) {
+        let has_focus =
+            |it: &Open| it.side_of(Some(window)).is_some() || it.list(state) == Some(window);
+        if !self.shown().is_some_and(has_focus) {
+            let is_left = is_document(state, window) && self.companion != Some(window);
+            let focused = self.all.iter().position(has_focus);
+            if is_left || focused.is_some() {
+                self.shown = focused;
+                self.companion = None;
+            }
+        }
+        self.companion.take_if(|it| !is_document(state, *it));
+        if let Some(open) = self.shown_mut() {
+            open.side = open.side_of(Some(window)).unwrap_or(open.side);
+        }
+    }
+
+    /// Brings the differences of the shown comparison up to date.
+    pub(crate) fn follow_edits(&mut self, node: &Node) {
+        let has_changed = self.shown_mut().and_then(|it| it.follow_edits(node));
+        self.revision += u64::from(has_changed == Some(true));
+    }
+
+    pub(crate) fn pair(&self) -> Option<Pair> {
+        self.shown().map(|open| Pair {
+            windows: open.record.windows,
+            side: open.side,
+            is_inline: self.is_inline,
+            companion: self.companion,
+            keys_width: self.keys_width,
+        })
+    }
+
+    pub(crate) fn views(&self) -> Option<ComparedViews> {
+        self.shown().map(|open| ComparedViews {
+            views: open.views(),
+            is_cut: open
+                .compared
+                .as_ref()
+                .is_some_and(|(_, it)| it.longest > WRAPPED_COUNT_MAX),
+        })
+    }
+
+    /// Returns what a view needs to lay out and paint a side.
+    pub(crate) fn decor(&self, node: &Node, side: usize, is_inline: bool) -> Option<Compared<'_>> {
+        let open = self.shown()?;
+        Some(Compared {
+            differences: open.differences(node)?,
+            colours: &self.colours,
+            side,
+            is_inline,
+        })
+    }
+}
+
+impl Open {
+    fn new(record: Comparison, old: Option<Self>, is_visited: bool) -> Self {
+        let description = &record.description;
+        // The rows of a built-in list can be versions of one file, each with its own changes.
+        let is_next_row = description.tool.is_empty() && record.mode != Mode::Update;
+        let old = old.filter(|it| it.record.description.path == description.path && !is_next_row);
+        let start = match (description.line, &old) {
+            _ if is_visited => Start::Cursor,
+            (0, Some(old)) => old.start.unwrap_or(Start::Cursor),
+            (0, None) => Start::FirstChange,
+            (line, _) => Start::Line(u64::from(line) - 1),
+        };
+        let Some(mut old) = old else {
+            return Self {
+                record,
+                side: AFTER,
+                start: Some(start),
+                has_moved: false,
+                compared: None,
+            };
+        };
+        if old.record.windows != record.windows || start != Start::Cursor {
+            old.start = Some(start);
+        }
+        Self { record, ..old }
+    }
+
+    pub(crate) const fn window(&self) -> WindowId {
+        self.record.windows[self.side]
+    }
+
+    pub(crate) fn views(&self) -> [ViewId; 2] {
+        self.record.windows.map(ViewId::Body)
+    }
+
+    pub(crate) fn buffers(&self, state: &State) -> Option<[BufferId; 2]> {
+        let [before, after] = self.views().map(|view| state.buffer_of(view));
+        Some([before?, after?])
+    }
+
+    fn side_of(&self, window: Option<WindowId>) -> Option<usize> {
+        self.record
+            .windows
+            .iter()
+            .position(|it| Some(*it) == window)
+    }
+
+    /// Returns the panel whose rows it steps through.
+    pub(crate) fn list(&self, state: &State) -> Option<WindowId> {
+        let name = Some(&self.record.description.panel).filter(|it| !it.is_empty())?;
+        let id = state
+            .buffer_named(name)
+            .filter(|id| state.dock(*id).is_some())?;
+        state.windows_of(id).next()
+    }
+
+    /// Returns the differences, unless a side has been edited since they were found.
+    pub(crate) fn differences(&self, node: &Node) -> Option<&Differences> {
+        let (revisions, differences) = self.compared.as_ref()?;
+        let buffers = self.buffers(node.state())?;
+        let is_current = |side: usize| {
+            // Text that is loaded or arrives late is not an edit.
+            let len = node.shown(buffers[side]).map(|it| it.text().len());
+            revisions[side] == node.revision(buffers[side])
+                && len == Some(differences.texts[side].len())
+        };
+        SIDES.into_iter().all(is_current).then_some(differences)
+    }
+
+    /// Returns whether a text has changed.
+    fn follow_edits(&mut self, node: &Node) -> Option<bool> {
+        if self.differences(node).is_some() {
+            return Some(false);
+        }
+        let buffers = self.buffers(node.state())?;
+        let [before, after] = buffers.map(|id| node.shown(id).map(|it| it.text().clone()));
+        let texts = [before?, after?];
+        let old = self
+            .compared
+            .take()
+            .filter(|(old, _)| old.map(Revision::buffer) == buffers);
+        let edited = old.and_then(|(revisions, mut differences)| {
+            for side in SIDES {
+                let old = &differences.texts[side];
+                let edit = edit_since(node, revisions[side], old, &texts[side]);
+                let len = edit.iter().fold(old.len(), |len, it| {
+                    (len + it.count()).saturating_sub(it.at.len())
+                });
+                (len == texts[side].len()).then_some(())?;
+                if let Some((first, last)) = edit.first().zip(edit.last()) {
+                    let at = Span::new(first.at.q0, last.at.q1);
+                    self.has_moved |= differences.edit(side, texts[side].clone(), at);
+                }
+            }
+            Some(differences)
+        });
+        self.has_moved |= edited.is_none();
+        let differences = edited.unwrap_or_else(|| Differences::new(texts));
+        self.compared = Some((buffers.map(|id| node.revision(id)), differences));
+        Some(true)
+    }
+}

@@ -1,0 +1,128 @@
+//! A tool's comparisons: its keys, its list and its colours.
+
+use apex_core::model::comparison::Mode;
+use apex_core::model::panel::{Dock, Docking, Side};
+use apex_core::model::records::{BUNDLED_TOOL, FOLLOW_ROWS, HIGHLIGHTER};
+use apex_core::protocol::v2::extension::comparison::{Content, Show};
+
+use super::*;
+use crate::app::tests::comparing::showing;
+
+impl Rig {
+    fn with_list() -> Self {
+        let mut rig = Self::new("|");
+        rig.set(FOLLOW_ROWS.at((rig.tool, "/t/+list")).set("Go row"));
+        let text = "   one\n ▾ group\n     two\n     three\n".into();
+        rig.propose(Change::Board {
+            name: "/t/+list".into(),
+            text,
+            column: None,
+        });
+        let mut docking = Docking::new("/t/+list", Dock::new("t", Side::Left));
+        docking.takes_focus = true;
+        let top = rig.world.authority.node().buffer_of(ViewId::Top).unwrap();
+        rig.propose(Change::dock(top, Version::default(), docking));
+        rig.world.run();
+        rig.world.pass(1000);
+        rig.show_row("one");
+        rig
+    }
+
+    fn show_row(&mut self, name: &str) {
+        let mut show = showing(["-\n".into(), format!("{name}\n-\nend\n")].map(Content::Text));
+        show.mode = Mode::Show;
+        show.description.tool = "t".into();
+        show.description.path = name.into();
+        show.description.panel = "/t/+list".into();
+        show.description.commands = vec!["Go stage".into()];
+        self.world.compare(show);
+    }
+
+    fn row(&self) -> u64 {
+        let ws = &self.world.uis[0].app.ws;
+        let list = ws.comparisons.shown().unwrap().list(ws.state()).unwrap();
+        let (_, buffer, shown) = ws.text(ViewId::Body(list)).unwrap();
+        buffer.text().line_of(shown.dot.q0)
+    }
+
+    fn highlight_request(&self) -> Option<u64> {
+        self.world.uis[0]
+            .requests
+            .iter()
+            .find_map(|(_, request)| match request {
+                extension::Request::ToTool(ToTool::Overlay(_, Overlay::Highlight(id, _))) => {
+                    Some(*id)
+                }
+                _ => None,
+            })
+    }
+}
+
+#[test]
+fn a_list_runs_one_command_at_a_time_and_ends_with_its_last_row() {
+    let mut rig = Rig::with_list();
+    rig.keys("Down Down Down");
+    assert_eq!((rig.row(), rig.commands()), (3, vec!["Go row"]));
+    rig.finish();
+    assert_eq!(rig.commands().len(), 2);
+    rig.finish();
+    assert_eq!(rig.commands().len(), 2);
+}
+
+#[test]
+fn keys_after_the_last_change_wait_for_the_next_file() {
+    let mut rig = Rig::with_list();
+    rig.keys("Alt-O Alt-J Alt-J Alt-J");
+    assert_eq!((rig.row(), rig.commands()), (2, vec!["Go row"]));
+    rig.show_row("two");
+    rig.finish();
+    rig.world.expect_text("change 2 of 2");
+    rig.keys("Alt-Shift-J Alt-Shift-J");
+    rig.show_row("one");
+    rig.finish();
+    rig.world.expect_text("change 2 of 2");
+    rig.keys("Esc Down");
+    assert_eq!(rig.row(), 1);
+}
+
+#[test]
+fn the_owners_commands_have_keys_and_buttons() {
+    let mut rig = Rig::with_list();
+    rig.bind("diff", Scope::Output("/t/+Diff".into()), &["s=Go stage"]);
+    rig.keys("Alt-O s");
+    rig.finish();
+    rig.world.act(0, "b1 s Go stage");
+    assert_eq!(rig.commands(), ["Go stage", "Go stage"]);
+}
+
+#[test]
+fn only_bundled_tools_colour_history_and_none_a_private_file() {
+    for (is_bundled, is_secret) in [(true, false), (false, false), (true, true)] {
+        let mut rig = Rig::new("|b\n");
+        rig.set(HIGHLIGHTER.at("t").set("on"));
+        if is_bundled {
+            rig.set(BUNDLED_TOOL.at("t").set("on"));
+        }
+        if is_secret {
+            rig.world.act(0, "key F8\ntype Private\\n");
+        }
+        let live = rig
+            .world
+            .authority
+            .node()
+            .state()
+            .buffer_named("/t/a.txt")
+            .unwrap();
+        let sides = [Content::Text("fn a\n".into()), Content::Buffer(live)];
+        rig.world.compare(Show {
+            is_private: true,
+            ..showing(sides)
+        });
+        assert_eq!(rig.highlight_request().is_some(), is_bundled && !is_secret);
+        if let Some(id) = rig.highlight_request() {
+            let styles = vec![vec![(Span::new(0, 2), "keyword".into())]];
+            rig.send(ToUi::Overlay(rig.tool, Update::Highlighted(id, styles)));
+            assert_eq!(rig.world.text_in_style("keyword"), "fn");
+        }
+    }
+}
