@@ -1,16 +1,16 @@
 //! Bundled tools keep their grants and denials across upgrades, and other files do not.
 
 use std::fs;
+use std::path::PathBuf;
 
 use apex_tests::harness::Home;
-use apex_tests::harness::home::{built, program, text};
+use apex_tests::harness::home::{Daemon, built, program, text};
 
 /// Written by the first release: `fmt` is granted, `tidy` in part, and `watch` is denied.
 const RELEASED_GRANTS: &str = include_str!("../../data/bundled-grants.toml");
 
-#[test]
-fn answers_carry_over_only_to_the_installed_tools_and_only_if_they_ask_for_no_more() {
-    let home = Home::new();
+/// Installs a daemon with some tools and starts it. Returns it with their directory.
+fn install(home: &Home, tools: &[&str]) -> (Daemon, PathBuf) {
     let (bin, bundled) = (
         home.path().join("bin"),
         home.path().join("lib/apex/plugins"),
@@ -22,7 +22,7 @@ fn answers_carry_over_only_to_the_installed_tools_and_only_if_they_ask_for_no_mo
     // Writing it from this process could make it "busy" while another test forks.
     let mut copy = home.program("cp".as_ref(), &[&program("apexd"), &bin]);
     assert!(copy.status().unwrap().success());
-    for tool in ["fmt", "tidy", "watch"] {
+    for tool in tools {
         for extension in ["toml", "wasm"] {
             fs::write(
                 bundled.join(tool).with_extension(extension),
@@ -33,7 +33,50 @@ fn answers_carry_over_only_to_the_installed_tools_and_only_if_they_ask_for_no_mo
     }
     let other = home.plugins();
     let arguments = ["--plugins", text(&other), "--plugins", text(&bundled)];
-    let _daemon = Home::start(home.program(&bin.join("apexd"), &arguments));
+    (
+        Home::start(home.program(&bin.join("apexd"), &arguments)),
+        bundled,
+    )
+}
+
+#[test]
+fn a_new_optional_permission_leaves_the_granted_ones_in_force() {
+    let home = Home::new();
+    let (_daemon, bundled) = install(&home, &["git"]);
+    home.precompile(&built("git", "wasm"));
+    let path = home.file("a.txt", b"");
+    home.commit_files();
+    home.file("untracked", b"");
+    home.ok(&["new", "main"]);
+    home.ok(&["open", text(&path)]);
+    home.ok(&["trust", text(&home.files())]);
+    home.ok(&["tool", "grant", "git"]);
+    let more = b"[[want]]\ncap = 'env'\nscope = 'LANG'\noptional = true\n".to_vec();
+    fs::write(
+        bundled.join("git.toml"),
+        [built("git", "toml"), more].concat(),
+    )
+    .unwrap();
+    let is_new = || {
+        home.ok(&["tool", "wants", "git"])
+            .contains("NEW: Read the environment")
+    };
+    home.wait_tool("git", |_| is_new());
+    home.ok(&["tool", "reload", "git"]);
+    let window = home.window_id("a.txt");
+    let status = || home.run(&["window", "-w", &window, "exec", "Status"]);
+    home.wait_tool("git", |it| {
+        super::note(it).is_empty() && status().text().contains("untracked")
+    });
+    home.ok(&["tool", "grant", "--needed", "git"]);
+    assert!(!status().text().contains("untracked"));
+}
+
+#[test]
+fn answers_carry_over_only_to_the_installed_tools_and_only_if_they_ask_for_no_more() {
+    let home = Home::new();
+    let (_daemon, bundled) = install(&home, &["fmt", "tidy", "watch"]);
+    let other = home.plugins();
     let wait_for =
         |line: &str| home.wait_tool("fmt", |_| home.ok(&["tool", "grants"]).contains(line));
     wait_for("fmt: granted\n");

@@ -87,6 +87,16 @@ pub(super) fn inherit(manifest: &Manifest, earlier_digest: &str, answer: Extent)
     })
 }
 
+/// Returns a manifest's permissions. Those that the version with this digest had are not optional.
+pub(super) fn keeping(manifest: &Manifest, earlier_digest: &str) -> Option<Vec<Permission>> {
+    let earlier = earlier(&manifest.id, earlier_digest)?;
+    let mut wants = manifest.wants.clone();
+    for want in &mut wants {
+        want.is_optional &= !is_covered(want, &earlier, false);
+    }
+    Some(wants)
+}
+
 /// Returns the permissions of a bundled tool that have this digest.
 pub(super) fn earlier(id: &str, digest: &str) -> Option<Manifest> {
     history().find(|old| old.id == id && old.wants_digest() == digest)
@@ -94,10 +104,17 @@ pub(super) fn earlier(id: &str, digest: &str) -> Option<Manifest> {
 
 /// With `is_partial` the user granted only required permissions, so none may have become required.
 fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bool {
-    let covers = |old: &Permission, new: &Permission| {
+    manifest
+        .wants
+        .iter()
+        .all(|new| is_covered(new, earlier, is_partial))
+}
+
+fn is_covered(new: &Permission, earlier: &Manifest, is_partial: bool) -> bool {
+    earlier.wants.iter().any(|old| {
         let is_narrowed = old.directory == "*" && new.directory == TRUSTED_PROJECT;
         // A commit runs the project's hooks.
-        let ran_any_code = LANGUAGE_TOOLS.contains(&manifest.id.as_str())
+        let ran_any_code = LANGUAGE_TOOLS.contains(&earlier.id.as_str())
             || command_line(&old.scope).starts_with("git commit ");
         let is_further_program = ran_any_code
             && new.directory == TRUSTED_PROJECT
@@ -108,9 +125,7 @@ fn asks_no_more(manifest: &Manifest, earlier: &Manifest, is_partial: bool) -> bo
                 || (old.scope == "buffer:*" && new.scope.starts_with("buffer:")))
             && (old.directory == new.directory || is_narrowed)
             && !(is_partial && old.is_optional && !new.is_optional)
-    };
-    let is_covered = |new| earlier.wants.iter().any(|old| covers(old, new));
-    manifest.wants.iter().all(is_covered)
+    })
 }
 
 /// Returns where a daemon's own tools are: in a tarball, under a prefix, or in a checkout.

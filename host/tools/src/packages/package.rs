@@ -8,7 +8,8 @@ use apex_daemon::lock::lock;
 use super::bundled;
 use super::manifest::Manifest;
 use super::watch::Contents;
-use crate::permissions::grants::{Applicant, Extent, GrantKey};
+use crate::permissions::capability::Permission;
+use crate::permissions::grants::{Applicant, Extent, GrantKey, Grants};
 
 /// Identifies a version without holding the component's bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +47,14 @@ impl Package {
             known.push(self.clone());
         }
         known.contains(self)
+    }
+
+    /// Returns its permissions. The optional ones that it keeps from an earlier grant count as
+    /// required, so that only the new ones wait for an answer.
+    pub(crate) fn wants(&self, path: &Path, grants: &Grants) -> Vec<Permission> {
+        let earlier = grants.outgrown(path, self);
+        let kept = earlier.and_then(|digest| bundled::keeping(&self.manifest, digest));
+        kept.unwrap_or_else(|| self.manifest.wants.clone())
     }
 
     /// Like [`Self::of`] for a filter, which may lack a manifest.

@@ -38,7 +38,9 @@ impl<'a> Request<'a> {
         running: Option<&Manifest>,
     ) -> Self {
         let (manifest, grants) = (&package.manifest, Grants::read(grants_path).ok());
-        let grants = grants.filter(|it| it.status(path, package) == GrantStatus::Changed);
+        let grants = grants.filter(|it| {
+            it.status(path, package) == GrantStatus::Changed || it.outgrown(path, package).is_some()
+        });
         let latest = grants.as_ref().and_then(|it| it.latest(&manifest.id));
         let earlier = latest.map_or(Earlier::None, |(digest, answer)| {
             let bundled = bundled::earlier(&manifest.id, digest);

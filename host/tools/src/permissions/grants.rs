@@ -206,6 +206,16 @@ impl Grants {
         Some((&grant.wants, grant.extent))
     }
 
+    /// Returns the digest of an earlier version's permissions, if the user granted them all and has
+    /// yet to answer for the optional ones that this version adds.
+    pub(crate) fn outgrown(&self, path: &Path, tool: &impl Applicant) -> Option<&str> {
+        let key = tool.key();
+        let (digest, answer) = self.latest(&key.id)?;
+        let is_answered = self.file.grants.iter().any(|grant| grant.matches(&key));
+        let is_partial = || self.status(path, tool) == GrantStatus::Answered(Extent::Needed);
+        (answer == Extent::All && !is_answered && is_partial()).then_some(digest)
+    }
+
     fn is_dev(&self, path: &Path) -> bool {
         self.file.devs.iter().any(|dev| is_same(&dev.path, path))
     }

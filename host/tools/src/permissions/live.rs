@@ -25,7 +25,7 @@ pub struct Permissions {
 }
 
 /// The requested permissions, by the user's answer.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Answers {
     granted: Vec<Permission>,
     pending: Vec<Permission>,
@@ -87,6 +87,11 @@ impl Permissions {
 
     pub(crate) fn set(&self, requested: &[Permission], status: GrantStatus) {
         *lock(&self.answers) = Answers::new(requested, status);
+    }
+
+    pub(crate) fn copy_from(&self, other: &Self) {
+        let answers = lock(&other.answers).clone();
+        *lock(&self.answers) = answers;
     }
 
     /// Returns a copy that only reads the directories which this may also write.

@@ -109,7 +109,7 @@ impl Slot {
     }
 
     /// Returns the file's version if it is compiled and granted.
-    fn runnable(&self, data_dir: &Path) -> Option<Version> {
+    fn runnable(&self, data_dir: &Path, grants: &Grants) -> Option<Version> {
         let FileState::Ready(package, loaded) = &self.file else {
             return None;
         };
@@ -119,7 +119,7 @@ impl Slot {
             tool: Tool {
                 name: Arc::clone(&self.name),
                 loaded: Arc::clone(loaded),
-                permissions: Permissions::of(&package.manifest.wants, self.status)
+                permissions: Permissions::of(&package.wants(&self.path, grants), self.status)
                     .with_advice(loaded.is_script()),
                 log: Arc::clone(&self.log),
                 owner: Some(Owner::new(data_dir, &self.path, Arc::clone(package)).into()),
@@ -315,7 +315,8 @@ impl Catalog {
             slot.replace(FileState::Invalid { why, sha256 });
             plan.stop.push(slot.path.clone());
         }
-        winner.status = match (Grants::read(&self.grants_path), winner.package()) {
+        let grants = Grants::read(&self.grants_path);
+        winner.status = match (&grants, winner.package()) {
             (Ok(grants), Some(package)) => grants.status(&winner.path, &**package),
             (Ok(_), None) => GrantStatus::Unknown,
             (Err(error), _) => {
@@ -329,7 +330,9 @@ impl Catalog {
             let why = format!("cannot add the filter to PATH: {error}");
             winner.log.push_host(&why);
         }
-        let version = winner.runnable(&self.data_dir);
+        let version = grants
+            .ok()
+            .and_then(|it| winner.runnable(&self.data_dir, &it));
         plan.run = version.map(|version| (version, winner.status));
         plan
     }

@@ -207,8 +207,7 @@ impl Runner {
         };
         match self.get(&new.path).map(|running| running.version.clone()) {
             Some(old) if old.package == new.package => {
-                let wants = &old.package.manifest.wants;
-                old.tool.permissions.set(wants, status);
+                old.tool.permissions.copy_from(&new.tool.permissions);
             }
             // A developer must see the crash, and not an earlier build that hides it.
             Some(_) if status == GrantStatus::GrantedDev => self.replace(new, None, true),
