@@ -83,6 +83,13 @@ pub fn state_files(directory: &Path) -> Vec<PathBuf> {
                 // These record each commit and reset, whichever branch it changes.
                 own.join("logs/HEAD"),
                 own.join("reftable/tables.list"),
+                // An operation in progress writes and removes these after the index.
+                own.join("MERGE_HEAD"),
+                own.join("CHERRY_PICK_HEAD"),
+                own.join("REVERT_HEAD"),
+                own.join("REBASE_HEAD"),
+                own.join("rebase-merge/msgnum"),
+                own.join("rebase-apply/next"),
                 repository.common_directory.join("info/attributes"),
                 directory.join(&repository.config.attributes_file),
             ]);
