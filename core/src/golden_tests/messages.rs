@@ -758,7 +758,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with causes", read("with causes")),
         ("with sudo", read("with sudo")),
         ("with comparisons", read("with comparisons")),
-        ("with versions", Features::ALL),
+        ("with versions", read("with versions")),
+        ("with secrets", Features::ALL),
     ];
     check_lines(
         file,

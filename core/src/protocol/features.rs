@@ -90,10 +90,13 @@ pub enum Feature {
     /// Internal: the daemon keeps earlier versions of files.
     #[doc(hidden)]
     Versions,
+    /// Internal: the UI asks for the passwords that tools and their programs need.
+    #[doc(hidden)]
+    Secrets,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 29] = [
+const NAMES: [(Feature, &str); 30] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -123,6 +126,7 @@ const NAMES: [(Feature, &str); 29] = [
     (Feature::Sudo, "sudo"),
     (Feature::Comparisons, "comparisons"),
     (Feature::Versions, "versions"),
+    (Feature::Secrets, "secrets"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -194,6 +194,7 @@ struct Sources {
     /// The source of the login variables.
     login: Option<Arc<Environment>>,
     agent: Option<AgentLink>,
+    runtime_dir: PathBuf,
     /// The changes made by `Local`. `None` removes a variable.
     overrides: BTreeMap<String, Option<OsString>>,
 }
@@ -208,6 +209,11 @@ impl Sources {
 }
 
 impl Environments {
+    /// Returns the private directory for the sockets that programs are given.
+    pub fn runtime_dir(&self) -> PathBuf {
+        lock(&self.0).runtime_dir.clone()
+    }
+
     /// Returns the environment for a program that runs in `directory`. Accesses the disk.
     pub fn lookup(&self, directory: &Path) -> Environment {
         self.lookup_for(None, directory)
@@ -327,6 +333,7 @@ impl Registry {
     ) -> Environments {
         let sources = Arc::new(Mutex::new(Sources {
             awaits_creator: is_new,
+            runtime_dir: runtime_dir.into(),
             agent: Some(AgentLink::new(runtime_dir, session)),
             ..Sources::default()
         }));

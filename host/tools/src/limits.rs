@@ -48,7 +48,7 @@ pub(crate) const SCRIPT_LEN_MAX: u64 = 4 << 20;
 /// Longest manifest, in bytes.
 pub const MANIFEST_LEN_MAX: u64 = 64 << 10;
 /// Most permissions that one manifest may ask for.
-pub const WANT_COUNT_MAX: usize = 64;
+pub const WANT_COUNT_MAX: usize = 128;
 /// Longest string in a manifest, in bytes.
 pub const MANIFEST_STRING_LEN_MAX: usize = 1024;
 /// Most compiled images kept on disk, in bytes.

@@ -29,6 +29,11 @@ mod requests;
 
 mod overlays;
 
+#[doc(hidden)]
+pub mod askpass;
+
+mod segments;
+
 mod calls;
 
 mod keymaps;

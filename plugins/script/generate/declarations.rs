@@ -13,7 +13,15 @@ const HEAD: &str = "\
 pub fn generate(world: &World) -> String {
     let interfaces = world.imports.iter().chain(&world.exports);
     let modules: String = interfaces.map(|id| module(world, *id)).collect();
-    format!("{HEAD}{modules}")
+    let interfaces = world.imports.iter().chain(&world.exports);
+    let aliases: String = interfaces.map(|id| alias(world, *id)).collect();
+    format!("{HEAD}{modules}\n// The names that earlier scripts import.\n{aliases}")
+}
+
+fn alias(world: &World, id: InterfaceId) -> String {
+    let old = format!("apex:tool/{}@1.2.0", world.name(id));
+    let new = module_name(world, id);
+    format!("declare module {old:?} {{\n  export * from {new:?};\n}}\n")
 }
 
 fn module(world: &World, id: InterfaceId) -> String {

@@ -80,6 +80,12 @@ declare module "apex" {
     fetch(url: string, options?: FetchOptions): Promise<Response>;
     /** The files of a project. Reading needs `dir.read`, and changing needs `dir.write`. */
     files: Files;
+    /** The earlier versions of files. */
+    history: History;
+    /** Declares a comparison. Its name, such as "+Diff", needs `shard.follow` and `.propose`. */
+    comparison(name: string, options?: ComparisonOptions): Comparison;
+    /** Shows a text in the top row for a directory, or removes it with "". Needs `notify`. */
+    status(directory: string, text: string, command?: string): void;
 
     /** Offers a service, which other tools call as "TOOL.NAME". Values travel as JSON. */
     provide(
@@ -110,13 +116,13 @@ declare module "apex" {
     decode(bytes: Uint8Array): string;
     /** Proposes changes in the form of wit.d.ts, as one Undo step. */
     propose(
-      ...changes: Array<import("apex:tool/proposals@1.2.0").Change>
-    ): Promise<Array<import("apex:tool/outcomes@1.2.0").Landed>>;
+      ...changes: Array<import("apex:tool/proposals@1.3.0").Change>
+    ): Promise<Array<import("apex:tool/outcomes@1.3.0").Landed>>;
     /** Waits for a request that a function in wit.d.ts has started. */
     finished(
       request: bigint,
       onItems?: (items: any[]) => unknown,
-    ): Promise<import("apex:tool/responses@1.2.0").Response>;
+    ): Promise<import("apex:tool/responses@1.3.0").Response>;
   }
 
   /** The events of `apex.on`. Those about buffers need `shard.follow`. */
@@ -148,7 +154,7 @@ declare module "apex" {
      * Any event in the form of wit.d.ts, before the event above that it causes. This follows
      * nothing by itself, so name the sources with `apex.follow`.
      */
-    entry(entry: import("apex:tool/types@1.2.0").Entry): unknown;
+    entry(entry: import("apex:tool/types@1.3.0").Entry): unknown;
   }
 
   /** One run of a command. */
@@ -166,6 +172,8 @@ declare module "apex" {
     readonly at: Range;
     /** The id of the current row, if the command was run in one of the tool's panels. */
     readonly row: string | undefined;
+    /** The selection, if the command was run in one of the tool's comparisons. */
+    readonly place: Place | undefined;
     /** False if a shell script ran the command, which cannot answer a prompt or picker. */
     readonly isInteractive: boolean;
 
@@ -173,6 +181,8 @@ declare module "apex" {
     print(text: string): void;
     /** Asks for a line of text. The result is undefined if the user cancels. */
     prompt(title: string, text?: string): Promise<string | undefined>;
+    /** Like `prompt`, but the answer is neither displayed nor stored. */
+    askSecret(title: string): Promise<string | undefined>;
     /** Lets the user choose an item. The result is undefined if the user cancels. */
     pick<T extends string | Item>(
       title: string,
@@ -385,6 +395,8 @@ declare module "apex" {
     activate?: string;
     /** The command that expands or collapses a branch, if it is not `activate`. */
     toggle?: string;
+    /** The command that runs when the user moves to another row. */
+    follow?: string;
   }
 
   export interface Panel {
@@ -418,11 +430,73 @@ declare module "apex" {
     mode?: string;
   }
 
+  export interface ComparisonOptions {
+    /** The name of the panel whose rows the user steps through from the comparison. */
+    panel?: string;
+    /** Up to 8 of the tool's commands, which are shown with their keys. */
+    commands?: string[];
+  }
+
+  export interface Comparison {
+    /** Opens it in the UI that ran a command. It takes the keyboard unless `focus` is false. */
+    show(call: Call, texts: Texts, options?: { focus?: boolean }): void;
+    /** Replaces its sides, if it is open. */
+    update(texts: Texts): void;
+    close(): void;
+  }
+
+  export interface Texts {
+    before: Side;
+    after: Side;
+    /** The file that they belong to, which selects their language. */
+    path?: string;
+    /** The line of `after` for the cursor, counted from 1. */
+    line?: number;
+  }
+
+  /** A read-only text, or a buffer that the user can edit. */
+  export type Side = { label: string; text: string } | { label: string; buffer: Buffer };
+
+  export interface Place {
+    name: string;
+    path: string;
+    isBefore: boolean;
+    /** Counted from 0. */
+    firstLine: number;
+    /** 0 if there is only a cursor. */
+    lineCount: number;
+  }
+
+  export interface History {
+    /** Stores a file and its unsaved buffer, or else `contents`. Needs `history.write`. */
+    store(path: string, reason: string, contents?: string | Uint8Array): Promise<void>;
+    /** Names the present moment in a directory's project. Needs `history.write`. */
+    mark(directory: string, name: string): Promise<void>;
+    /** Lists a file's versions, newest first. Needs `history.read`. */
+    versions(path: string): Promise<FileVersion[]>;
+    /** Returns the text of one of them. Needs `history.read`. */
+    read(path: string, id: number): Promise<string>;
+  }
+
+  /** An item of `apex history --json`. */
+  export interface FileVersion {
+    id: number;
+    time_ms: number;
+    author: string;
+    reason: string;
+    [field: string]: unknown;
+  }
+
   export interface ProgramOptions {
     /** The working directory. The default is "/". */
     directory?: string;
     /** Environment variables, which the permission's scope must list. */
     env?: Record<string, string>;
+    /**
+     * Lets the program ask the user of this command for passwords. The command continues in the
+     * background. Needs `process.authenticate`.
+     */
+    authenticate?: Call;
   }
 
   export interface RunOptions extends ProgramOptions {
@@ -512,20 +586,20 @@ declare module "apex" {
   export type Awaitable<T> = T | Promise<T>;
 
   // The exports of the component, which a compiled tool passes on with `export * from "apex"`.
-  export const alarms: import("apex:tool/alarms@1.2.0").Exports;
-  export const children: import("apex:tool/children@1.2.0").Exports;
-  export const commands: import("apex:tool/commands@1.2.0").Exports;
-  export const follower: import("apex:tool/follower@1.2.0").Exports;
-  export const highlighter: import("apex:tool/highlighter@1.2.0").Exports;
-  export const httpResponses: import("apex:tool/http-responses@1.2.0").Exports;
-  export const lifecycle: import("apex:tool/lifecycle@1.2.0").Exports;
-  export const outcomes: import("apex:tool/outcomes@1.2.0").Exports;
-  export const overlayEvents: import("apex:tool/overlay-events@1.2.0").Exports;
-  export const plumber: import("apex:tool/plumber@1.2.0").Exports;
-  export const responses: import("apex:tool/responses@1.2.0").Exports;
-  export const saveHook: import("apex:tool/save-hook@1.2.0").Exports;
-  export const serviceProvider: import("apex:tool/service-provider@1.2.0").Exports;
-  export const transfer: import("apex:tool/transfer@1.2.0").Exports;
+  export const alarms: import("apex:tool/alarms@1.3.0").Exports;
+  export const children: import("apex:tool/children@1.3.0").Exports;
+  export const commands: import("apex:tool/commands@1.3.0").Exports;
+  export const follower: import("apex:tool/follower@1.3.0").Exports;
+  export const highlighter: import("apex:tool/highlighter@1.3.0").Exports;
+  export const httpResponses: import("apex:tool/http-responses@1.3.0").Exports;
+  export const lifecycle: import("apex:tool/lifecycle@1.3.0").Exports;
+  export const outcomes: import("apex:tool/outcomes@1.3.0").Exports;
+  export const overlayEvents: import("apex:tool/overlay-events@1.3.0").Exports;
+  export const plumber: import("apex:tool/plumber@1.3.0").Exports;
+  export const responses: import("apex:tool/responses@1.3.0").Exports;
+  export const saveHook: import("apex:tool/save-hook@1.3.0").Exports;
+  export const serviceProvider: import("apex:tool/service-provider@1.3.0").Exports;
+  export const transfer: import("apex:tool/transfer@1.3.0").Exports;
 }
 
 /** Writes to the tool's log, which `apex tool log NAME` prints. */

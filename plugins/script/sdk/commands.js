@@ -1,19 +1,20 @@
 // Commands and lookups as functions. One that returns a promise runs until that settles.
-import * as desk from "apex:tool/desk@1.2.0";
-import * as editor from "apex:tool/editor@1.2.0";
-import * as keymaps from "apex:tool/keymaps@1.2.0";
-import * as overlays from "apex:tool/overlays@1.2.0";
-import * as panels from "apex:tool/panels@1.2.0";
-import * as selections from "apex:tool/selections@1.2.0";
+import * as comparisons from "apex:tool/comparisons@1.3.0";
+import * as desk from "apex:tool/desk@1.3.0";
+import * as editor from "apex:tool/editor@1.3.0";
+import * as keymaps from "apex:tool/keymaps@1.3.0";
+import * as overlays from "apex:tool/overlays@1.3.0";
+import * as panels from "apex:tool/panels@1.3.0";
+import * as selections from "apex:tool/selections@1.3.0";
 
 import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
 import { guarded, report, throwingRecord, toRecord } from "./errors.js";
 import { advice, checkFields, explainMissing } from "./names.js";
-import { pick, prompt } from "./overlays.js";
+import { askSecret, pick, prompt } from "./overlays.js";
 import { whenStarted } from "./requests.js";
 
 /** @import * as apex from "apex" */
-/** @import { Executed } from "apex:tool/types@1.2.0" */
+/** @import { Executed } from "apex:tool/types@1.3.0" */
 
 /** @type {Map<string, {summary: string, run(call: apex.Call): unknown, prompts?: boolean}>} */
 const declared = new Map();
@@ -49,6 +50,12 @@ class Call {
     return panels.rowOf(this.id) ?? undefined;
   }
 
+  get place() {
+    const place = comparisons.placeOf(this.id);
+    if (!place) return undefined;
+    return { ...place, firstLine: Number(place.firstLine), lineCount: Number(place.lineCount) };
+  }
+
   /** @param {string} text */
   print(text) {
     editor.print(this.id, String(text).replace(/\n?$/, "\n"));
@@ -57,6 +64,11 @@ class Call {
   /** @param {string} title */
   prompt(title, text = "") {
     return prompt(this.id, title, text);
+  }
+
+  /** @param {string} title */
+  askSecret(title) {
+    return askSecret(this.id, title);
   }
 
   /**
@@ -156,7 +168,7 @@ export function onLook(pattern, handler) {
   whenStarted(() => desk.addRule(0n, pattern, port));
 }
 
-/** @type {import("apex:tool/commands@1.2.0").Exports} */
+/** @type {import("apex:tool/commands@1.3.0").Exports} */
 export const commands = {
   listCommands() {
     areListed = true;
@@ -174,7 +186,7 @@ export const commands = {
   },
 };
 
-/** @type {import("apex:tool/plumber@1.2.0").Exports} */
+/** @type {import("apex:tool/plumber@1.3.0").Exports} */
 export const plumber = {
   plumb(port, { text, window }) {
     const result = throwingRecord(() => lookups[Number(port)]?.(text, new Window(window)) ?? true);

@@ -1,7 +1,7 @@
 // The tool's start and stop, the events of the buffers that it follows, and its save hook.
-import * as editor from "apex:tool/editor@1.2.0";
-import * as session from "apex:tool/session@1.2.0";
-import * as viewports from "apex:tool/viewports@1.2.0";
+import * as editor from "apex:tool/editor@1.3.0";
+import * as session from "apex:tool/session@1.3.0";
+import * as viewports from "apex:tool/viewports@1.3.0";
 
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
 import { declarePrompts } from "./commands.js";
@@ -12,7 +12,7 @@ import { runTask } from "./tasks.js";
 import { advance, changesOf, releaseAll, settle } from "./tracking.js";
 
 /** @import * as apex from "apex" */
-/** @import { Edited, Entry } from "apex:tool/types@1.2.0" */
+/** @import { Edited, Entry } from "apex:tool/types@1.3.0" */
 
 /** Each event, and the shards that it comes from unless the tool names others. */
 const SOURCES = new Map([
@@ -59,7 +59,7 @@ export function beforeSave(handler, { order = 150, timeout = 1000 } = {}) {
   whenStarted(() => editor.hookPut(order, timeout));
 }
 
-/** @type {import("apex:tool/lifecycle@1.2.0").Exports} */
+/** @type {import("apex:tool/lifecycle@1.3.0").Exports} */
 export const lifecycle = {
   start() {
     throwingRecord(runDeferred);
@@ -70,7 +70,7 @@ export const lifecycle = {
   stop: () => emit("stop"),
 };
 
-/** @type {import("apex:tool/follower@1.2.0").Exports} */
+/** @type {import("apex:tool/follower@1.3.0").Exports} */
 export const follower = {
   apply(batch) {
     // Handlers see the state after the whole batch, in which these buffers no longer exist.
@@ -138,7 +138,7 @@ function emitIfOpen(name, window) {
   if (session.windows().some(({ id }) => id === window)) emit(name, new Window(window));
 }
 
-/** @param {import("apex:tool/types@1.2.0").Event} event */
+/** @param {import("apex:tool/types@1.3.0").Event} event */
 function closedBy({ tag, val }) {
   return tag === "opened" && val.window === 0n ? val.buffer : undefined;
 }
@@ -149,7 +149,7 @@ function bufferIn(shard) {
   return kind === "buffer" ? [BigInt(id)] : [];
 }
 
-/** @type {import("apex:tool/save-hook@1.2.0").Exports} */
+/** @type {import("apex:tool/save-hook@1.3.0").Exports} */
 export const saveHook = {
   beforePut(put, buffer) {
     const run = async () => saveHandler?.(bufferOf(buffer));
@@ -160,7 +160,7 @@ export const saveHook = {
   },
 };
 
-/** @type {import("apex:tool/transfer@1.2.0").Exports} */
+/** @type {import("apex:tool/transfer@1.3.0").Exports} */
 export const transfer = {
   suspend: () => new Uint8Array(),
   resume() {},

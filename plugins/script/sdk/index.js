@@ -1,20 +1,23 @@
 // The module "apex". `apex.d.ts` documents its default export. The other exports are those of the
 // component, which a compiled tool passes on with `export * from "apex"`.
-import * as config from "apex:tool/config@1.2.0";
-import * as desk from "apex:tool/desk@1.2.0";
-import * as permissions from "apex:tool/permissions@1.2.0";
-import * as session from "apex:tool/session@1.2.0";
+import * as config from "apex:tool/config@1.3.0";
+import * as desk from "apex:tool/desk@1.3.0";
+import * as permissions from "apex:tool/permissions@1.3.0";
+import * as session from "apex:tool/session@1.3.0";
+import * as status from "apex:tool/status@1.3.0";
 
 import { Window, bufferOf } from "./buffers.js";
-import { command, onLook } from "./commands.js";
+import { checkCommand, command, onLook } from "./commands.js";
+import { comparison } from "./comparisons.js";
 import { Code, Level, fail, payloadOf } from "./errors.js";
 import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
+import { history } from "./history.js";
 import { explainMissing } from "./names.js";
 import { onComplete } from "./overlays.js";
 import { bind, onGutterClick, panel } from "./panels.js";
 import { isInstalled, run, spawn } from "./programs.js";
-import { finished, propose } from "./requests.js";
+import { finished, propose, whenStarted } from "./requests.js";
 import { ask, fetch, onHighlight, provide, storageOf } from "./services.js";
 import { follow } from "./sources.js";
 import { decode, encode } from "./text.js";
@@ -31,7 +34,7 @@ export { highlighter, httpResponses, serviceProvider } from "./services.js";
 const apex = {
   ...{ command, fail, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
   ...{ on, follow, beforeSave, files, run, spawn, isInstalled, fetch, provide, ask },
-  ...{ encode, decode, propose, finished },
+  ...{ encode, decode, propose, finished, comparison, history },
   storage: storageOf(null),
   projectStorage: storageOf,
   buffers: () => session.buffers().map(({ id }) => bufferOf(id)),
@@ -54,6 +57,10 @@ const apex = {
   notify(text, level = "info") {
     const notice = desk.notify(Level[level], text);
     return () => desk.clear(notice);
+  },
+  status(directory, text, onClick = "") {
+    checkCommand("apex.status", onClick);
+    whenStarted(() => status.setSegment(directory, text, onClick));
   },
   setting: (key) => desk.setting(key) ?? undefined,
   config: () => config.read().text,

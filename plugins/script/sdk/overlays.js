@@ -1,5 +1,6 @@
 // Prompts and pickers as promises, and completions as a function.
-import * as overlays from "apex:tool/overlays@1.2.0";
+import * as overlays from "apex:tool/overlays@1.3.0";
+import * as prompts from "apex:tool/prompts@1.3.0";
 
 import { Window, bufferOf, spanOf } from "./buffers.js";
 import { Code, guarded, payloadOf, toRecord } from "./errors.js";
@@ -30,7 +31,22 @@ let completer;
  * @returns {Promise<string | undefined>}
  */
 export function prompt(call, title, text) {
-  const id = overlays.prompt(call, title, text);
+  return answerTo(overlays.prompt(call, title, text));
+}
+
+/**
+ * @param {bigint} call
+ * @param {string} title
+ */
+export function askSecret(call, title) {
+  return answerTo(prompts.askSecret(call, title));
+}
+
+/**
+ * @param {bigint} id
+ * @returns {Promise<string | undefined>}
+ */
+function answerTo(id) {
   return new Promise((resolve) => dialogs.set(id, { resolve, items: new Map() }));
 }
 
@@ -106,7 +122,7 @@ function completionOf(completion) {
   return { label, kind, detail, documentation, filter: "", replace, text, snippet, extra: [] };
 }
 
-/** @param {import("apex:tool/overlay-events@1.2.0").CompletionRequest} request */
+/** @param {import("apex:tool/overlay-events@1.3.0").CompletionRequest} request */
 async function complete({ id, window, buffer, position, trigger }) {
   /** @type {overlays.Completion[]} */
   let items = [];
@@ -132,7 +148,7 @@ function answer(request, items) {
   }
 }
 
-/** @type {import("apex:tool/overlay-events@1.2.0").Exports} */
+/** @type {import("apex:tool/overlay-events@1.3.0").Exports} */
 export const overlayEvents = {
   queryChanged(id, generation, query) {
     fill(id, generation, query).catch((error) => overlays.setStatus(id, toRecord(error).message));

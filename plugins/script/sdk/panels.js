@@ -1,6 +1,7 @@
 // Panels and keymaps.
-import * as keymaps from "apex:tool/keymaps@1.2.0";
-import * as panels from "apex:tool/panels@1.2.0";
+import * as comparisons from "apex:tool/comparisons@1.3.0";
+import * as keymaps from "apex:tool/keymaps@1.3.0";
+import * as panels from "apex:tool/panels@1.3.0";
 
 import { checkCommand } from "./commands.js";
 import { checkFields, explainMissing } from "./names.js";
@@ -14,12 +15,14 @@ const ROW_FIELDS = ["id", "text", "depth", "isExpanded"];
 
 /** @type {apex.Apex["panel"]} */
 export function panel(name, given = {}) {
-  checkFields("a panel's options", given, ["side", "size", "activate", "toggle"]);
-  const { side = "left", size = 0, activate = "", toggle = "" } = given;
+  checkFields("a panel's options", given, ["side", "size", "activate", "toggle", "follow"]);
+  const { side = "left", size = 0, activate = "", toggle = "", follow = "" } = given;
   checkCommand("a panel's activate", activate);
   checkCommand("a panel's toggle", toggle);
+  checkCommand("a panel's follow", follow);
   if (!SIDES.includes(side)) throw new RangeError(`the side must be one of: ${SIDES.join(" ")}`);
   const options = { name, side: SIDES.indexOf(side), size, activate, toggle };
+  if (follow) whenStarted(() => comparisons.followRows(name, follow));
   const isOpen = () => panels.windowOf(name) !== null;
   /** @type {apex.Panel} */
   const result = {

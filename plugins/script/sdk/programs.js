@@ -1,6 +1,7 @@
 // Runs programs: to their end as a promise, or as a conversation.
-import * as process from "apex:tool/process@1.2.0";
-import * as programs from "apex:tool/programs@1.2.0";
+import * as process from "apex:tool/process@1.3.0";
+import * as programs from "apex:tool/programs@1.3.0";
+import * as prompts from "apex:tool/prompts@1.3.0";
 
 import { guarded } from "./errors.js";
 import { encode, streamDecoder } from "./text.js";
@@ -27,8 +28,14 @@ class Child {
    * @param {string[]} argv
    * @param {apex.SpawnOptions} options
    */
-  constructor(argv, { directory = "/", env = {}, onStdout, onStderr }) {
+  constructor(argv, { directory = "/", env = {}, authenticate, onStdout, onStderr }) {
     this.#id = process.start(argv, directory, Object.entries(env));
+    try {
+      if (authenticate) prompts.authenticate(this.#id, authenticate.id);
+    } catch (error) {
+      this.kill();
+      throw error;
+    }
     this.#streams = [onStdout, onStderr].map((listener) => ({ listener, decode: streamDecoder() }));
     /** @type {Promise<apex.Exit>} */
     this.exited = new Promise((resolve) => (this.#resolve = resolve));
@@ -106,7 +113,7 @@ export function isInstalled(argv, directory = "/") {
   return programs.isInstalled(argv, directory);
 }
 
-/** @type {import("apex:tool/children@1.2.0").Exports} */
+/** @type {import("apex:tool/children@1.3.0").Exports} */
 export const children = {
   output: (id, channel, bytes) => running.get(id)?.receive(channel, bytes),
   writable: (id) => running.get(id)?.flush(),

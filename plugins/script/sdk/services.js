@@ -1,8 +1,8 @@
 // Calls between tools, HTTP, storage and highlighting.
-import * as highlighting from "apex:tool/highlighting@1.2.0";
-import * as http from "apex:tool/http@1.2.0";
-import * as services from "apex:tool/services@1.2.0";
-import * as storage from "apex:tool/storage@1.2.0";
+import * as highlighting from "apex:tool/highlighting@1.3.0";
+import * as http from "apex:tool/http@1.3.0";
+import * as services from "apex:tool/services@1.3.0";
+import * as storage from "apex:tool/storage@1.3.0";
 
 import { bufferOf, spanOf } from "./buffers.js";
 import { guarded, throwingRecord } from "./errors.js";
@@ -13,7 +13,7 @@ import { Snapshot, decode, encode } from "./text.js";
 
 /** @type {Map<string, Parameters<apex.Apex["provide"]>[1]>} */
 const provided = new Map();
-/** @type {Pending<import("apex:tool/http-responses@1.2.0").HttpResponse>} */
+/** @type {Pending<import("apex:tool/http-responses@1.3.0").HttpResponse>} */
 const fetching = new Pending();
 /** @type {Parameters<apex.Apex["onHighlight"]>[0] | undefined} */
 let highlightHandler;
@@ -30,7 +30,7 @@ export async function ask(service, request = null, { buffer, timeout = 2000 } = 
   return JSON.parse((await finished(id)).output);
 }
 
-/** @type {import("apex:tool/service-provider@1.2.0").Exports} */
+/** @type {import("apex:tool/service-provider@1.3.0").Exports} */
 export const serviceProvider = {
   answer: ({ name, caller, buffer, request }) =>
     throwingRecord(() => {
@@ -56,7 +56,7 @@ export async function fetch(url, options = {}) {
   };
 }
 
-/** @type {import("apex:tool/http-responses@1.2.0").Exports} */
+/** @type {import("apex:tool/http-responses@1.3.0").Exports} */
 export const httpResponses = {
   received: (request, outcome) => fetching.settle(request, outcome),
 };
@@ -83,10 +83,10 @@ export function onHighlight(handler) {
   whenStarted(() => highlighting.provideHighlighting());
 }
 
-/** @type {import("apex:tool/highlighter@1.2.0").Exports} */
+/** @type {import("apex:tool/highlighter@1.3.0").Exports} */
 export const highlighter = {
   highlight(language, text) {
-    /** @type {import("apex:tool/highlighter@1.2.0").StyledSpan[]} */
+    /** @type {import("apex:tool/highlighter@1.3.0").StyledSpan[]} */
     let spans = [];
     guarded(() => {
       const ranges = highlightHandler?.(language, new Snapshot(text, 0, 0)) ?? [];

@@ -2,7 +2,7 @@
 // A function whose WIT result is an error throws an Error with that record as its `payload`.
 
 /** Records and ids shared by the other interfaces. */
-declare module "apex:tool/types@1.2.0" {
+declare module "apex:tool/types@1.3.0" {
   /**
    * A client of a session: a UI, a command or a tool. Ids start at 1 and are never reused. 0 is
    * the daemon.
@@ -286,15 +286,15 @@ declare module "apex:tool/types@1.2.0" {
  * several pieces. Reading a buffer requires the `shard.follow` permission with a scope that
  * matches its name, such as `buffer:*` or `buffer:*.rs`.
  */
-declare module "apex:tool/session@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type BufferInfo = import("apex:tool/types@1.2.0").BufferInfo;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type WindowInfo = import("apex:tool/types@1.2.0").WindowInfo;
-  export type Span = import("apex:tool/types@1.2.0").Span;
-  export type Selection = import("apex:tool/types@1.2.0").Selection;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type AttachmentId = import("apex:tool/types@1.2.0").AttachmentId;
+declare module "apex:tool/session@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type BufferInfo = import("apex:tool/types@1.3.0").BufferInfo;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type WindowInfo = import("apex:tool/types@1.3.0").WindowInfo;
+  export type Span = import("apex:tool/types@1.3.0").Span;
+  export type Selection = import("apex:tool/types@1.3.0").Selection;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
   /**
    * Returns this tool's id in the session. Edits made for its proposals have this id as their
    * author.
@@ -354,9 +354,9 @@ declare module "apex:tool/session@1.2.0" {
  * Converts between positions and line/column pairs, for working with programs that use lines and
  * columns.
  */
-declare module "apex:tool/positions@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/positions@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** A line and column, both zero-based. */
   export interface LineColumn {
     /** The line. */
@@ -386,14 +386,14 @@ declare module "apex:tool/positions@1.2.0" {
  * tags; a tag uses the name of its window's body. `put` requires `file.put`, `get-if-clean`
  * requires `file.get`, and `open` and `look` require `file.open`.
  */
-declare module "apex:tool/proposals@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type ProposalId = import("apex:tool/types@1.2.0").ProposalId;
-  export type Version = import("apex:tool/types@1.2.0").Version;
-  export type Splice = import("apex:tool/types@1.2.0").Splice;
-  export type Span = import("apex:tool/types@1.2.0").Span;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/proposals@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type ProposalId = import("apex:tool/types@1.3.0").ProposalId;
+  export type Version = import("apex:tool/types@1.3.0").Version;
+  export type Splice = import("apex:tool/types@1.3.0").Splice;
+  export type Span = import("apex:tool/types@1.3.0").Span;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** An edit to a buffer, given as splices. */
   export interface Edit {
     /** The buffer. */
@@ -517,10 +517,10 @@ declare module "apex:tool/proposals@1.2.0" {
 }
 
 /** Host services: logging, notices, settings and plumbing rules. */
-declare module "apex:tool/desk@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type CallId = import("apex:tool/types@1.2.0").CallId;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
+declare module "apex:tool/desk@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
   /**
    * Writes a line to the tool's log, which `apex tool log NAME` prints. `level` is 0 trace, 1
    * debug, 2 info, 3 warning or 4 error. Long lines are truncated, and some lines are dropped if
@@ -573,9 +573,9 @@ declare module "apex:tool/desk@1.2.0" {
  * Every function requires `shard.follow` for the buffer. Results reflect the disk at the time of
  * the call, so call these functions when a file is opened or saved, not for every edit.
  */
-declare module "apex:tool/project@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/project@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** A configuration file of a project. */
   export interface ConfigFile {
     /** The absolute path of the directory that contains it. */
@@ -635,8 +635,8 @@ declare module "apex:tool/project@1.2.0" {
  * this file lists as `command = ["program", "argument"]`, in any table. Users can thus choose a
  * tool's programs without changing its manifest.
  */
-declare module "apex:tool/config@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/config@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** A configuration file. */
   export interface UserFile {
     /** Its absolute path. */
@@ -671,9 +671,9 @@ declare module "apex:tool/config@1.2.0" {
  * At most 16 of those can be lists, searches or watches, and 64 can create, rename or delete.
  * More fail with limit (6).
  */
-declare module "apex:tool/files@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/files@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** Identifies a request in `responses`. `editor` uses the same sequence. */
   export type RequestId = bigint;
   /** A search for lines. */
@@ -756,13 +756,13 @@ declare module "apex:tool/files@1.2.0" {
  * Requests have the limits described in `files`, and start after the tool's earlier proposals are
  * decided. At most 16 built-in commands and 64 setting changes can be unfinished.
  */
-declare module "apex:tool/editor@1.2.0" {
-  export type AttachmentId = import("apex:tool/types@1.2.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type CallId = import("apex:tool/types@1.2.0").CallId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type RequestId = import("apex:tool/files@1.2.0").RequestId;
+declare module "apex:tool/editor@1.3.0" {
+  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
   /** Returns whether a client, such as `executed.asked-by`, is a UI rather than a script or a tool. */
   export function isUi(client: AttachmentId): boolean;
   /**
@@ -829,11 +829,11 @@ declare module "apex:tool/editor@1.2.0" {
  *   taken after the call into the tool returns.
  * - A layer or style name: 64 bytes. The text of one item: 4,096 bytes.
  */
-declare module "apex:tool/decorations@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Version = import("apex:tool/types@1.2.0").Version;
-  export type Span = import("apex:tool/types@1.2.0").Span;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/decorations@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Version = import("apex:tool/types@1.3.0").Version;
+  export type Span = import("apex:tool/types@1.3.0").Span;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** One decoration. */
   export interface Decoration {
     /**
@@ -897,11 +897,11 @@ declare module "apex:tool/decorations@1.2.0" {
 }
 
 /** The text that each attached UI shows. Since 1.1. */
-declare module "apex:tool/viewports@1.2.0" {
-  export type AttachmentId = import("apex:tool/types@1.2.0").AttachmentId;
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type Span = import("apex:tool/types@1.2.0").Span;
+declare module "apex:tool/viewports@1.3.0" {
+  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type Span = import("apex:tool/types@1.3.0").Span;
   /** The visible part of a window's body in one UI. */
   export interface Viewport {
     /** The UI. */
@@ -936,13 +936,13 @@ declare module "apex:tool/viewports@1.2.0" {
  * to this interface and pass 24 MiB, at most 3 MiB at once; more fail with limit (6). A tool's
  * overlays end with its instance. Since 1.1.
  */
-declare module "apex:tool/overlays@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type CallId = import("apex:tool/types@1.2.0").CallId;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type Version = import("apex:tool/types@1.2.0").Version;
-  export type Span = import("apex:tool/types@1.2.0").Span;
-  export type Splice = import("apex:tool/types@1.2.0").Splice;
+declare module "apex:tool/overlays@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type Version = import("apex:tool/types@1.3.0").Version;
+  export type Span = import("apex:tool/types@1.3.0").Span;
+  export type Splice = import("apex:tool/types@1.3.0").Splice;
   /** A prompt, picker or popup of this tool. */
   export type OverlayId = bigint;
   /** Text shown next to the cursor. */
@@ -1078,10 +1078,10 @@ declare module "apex:tool/overlays@1.2.0" {
  * Esc, Ctrl-Q, F1, F8, F9, Alt-P, Alt-X, Alt-Shift-Y and Alt-Shift-N cannot be bound. A binding is
  * ignored if the user has given its keys one of their actions or, except in `output`, any other.
  */
-declare module "apex:tool/keymaps@1.2.0" {
-  export type CallId = import("apex:tool/types@1.2.0").CallId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
+declare module "apex:tool/keymaps@1.3.0" {
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
   /** Where a keymap applies. */
   export type Scope =
     /**
@@ -1150,10 +1150,10 @@ declare module "apex:tool/keymaps@1.2.0" {
  *   20,000 segments that have a style are shown in it.
  * - A name or a command line: one line of 4,096 bytes.
  */
-declare module "apex:tool/panels@1.2.0" {
-  export type CallId = import("apex:tool/types@1.2.0").CallId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
+declare module "apex:tool/panels@1.3.0" {
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
   /** The options of a panel. */
   export interface Panel {
     /**
@@ -1237,8 +1237,8 @@ declare module "apex:tool/panels@1.2.0" {
  * A key has up to 1 KiB and a value up to 1 MiB. The quota is 8 MiB for all projects together,
  * counting each value with its key, its project's path and 64 bytes.
  */
-declare module "apex:tool/storage@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/storage@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** Returns a key's value, or none if it has none. */
   export function load(project: string | null, key: string): Uint8Array | null;
   /** Sets a key's value, or removes it. Fails with limit (6) beyond the tool's quota. */
@@ -1248,9 +1248,9 @@ declare module "apex:tool/storage@1.2.0" {
 }
 
 /** Tells a tool that runs git when to run it again. Since 1.2. */
-declare module "apex:tool/repository@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/repository@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /**
    * Requests one event for the next change to what git knows about a buffer's file: the index,
    * the current commit or branch, the attributes or the configuration, or which repository the file
@@ -1275,8 +1275,8 @@ declare module "apex:tool/repository@1.2.0" {
 }
 
 /** One-shot timers. They are cancelled when the tool restarts. */
-declare module "apex:tool/timers@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/timers@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /**
    * Calls `alarms.fired` with this tag once, after at least `after-ms` milliseconds. A pending
    * timer with the same tag is replaced.
@@ -1299,8 +1299,8 @@ declare module "apex:tool/timers@1.2.0" {
  * `start` fails with pending grant (2). A copy in the project's `node_modules/.bin` or `.venv/bin`
  * takes precedence over PATH.
  */
-declare module "apex:tool/process@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/process@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /**
    * Starts a program without a shell, and returns the process id used by the other functions and
    * by `children`. The program starts after the current call into the tool returns, so a call that
@@ -1326,8 +1326,8 @@ declare module "apex:tool/process@1.2.0" {
 }
 
 /** Looks for programs on the user's machine. Since 1.2. */
-declare module "apex:tool/programs@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/programs@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /**
    * Like `project.check-program`, but returns false instead of an error if the program is not
    * installed. Not found (3) thus means that the directory does not exist.
@@ -1336,7 +1336,7 @@ declare module "apex:tool/programs@1.2.0" {
 }
 
 /** Tells a tool which of its optional permissions the user has granted. Since 1.2. */
-declare module "apex:tool/permissions@1.2.0" {
+declare module "apex:tool/permissions@1.3.0" {
   /**
    * Returns whether a capability, such as "file.put", is granted for a subject now. The subject is
    * matched against the scopes in the manifest: "buffer:NAME" for a buffer, a path for "file.open",
@@ -1351,9 +1351,9 @@ declare module "apex:tool/permissions@1.2.0" {
  * Access to the session's terminals. A terminal's name is the command that it runs, such as
  * "bash".
  */
-declare module "apex:tool/terminal@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type TermId = import("apex:tool/types@1.2.0").TermId;
+declare module "apex:tool/terminal@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type TermId = import("apex:tool/types@1.3.0").TermId;
   /**
    * Returns at most the last `lines` lines of a terminal, including scrollback. Each ends with a
    * line feed. Requires the `shard.follow` permission with a scope that matches the terminal's
@@ -1379,11 +1379,11 @@ declare module "apex:tool/terminal@1.2.0" {
  *
  * The limits are 4096 selections, and 1024 changes in one command.
  */
-declare module "apex:tool/selections@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type CallId = import("apex:tool/types@1.2.0").CallId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type Version = import("apex:tool/types@1.2.0").Version;
+declare module "apex:tool/selections@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type Version = import("apex:tool/types@1.3.0").Version;
   /** A selection with a direction. It is a cursor if both ends are equal. */
   export interface Range {
     /** The end that stays in place when the selection is extended. */
@@ -1428,10 +1428,10 @@ declare module "apex:tool/selections@1.2.0" {
  * A service's full name is the providing tool's name, a dot and its own name, such as
  * "syntax.node". Requests and answers are text, by convention JSON.
  */
-declare module "apex:tool/services@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type RequestId = import("apex:tool/files@1.2.0").RequestId;
+declare module "apex:tool/services@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
   /**
    * Offers a service until the instance ends. Calls arrive in `service-provider.answer`. A name has
    * up to 64 letters, digits, `-` and `_`, and a tool can have 64 services.
@@ -1469,9 +1469,9 @@ declare module "apex:tool/services@1.2.0" {
  * The permissions, paths and requests are those of `files`. No function here visits subdirectories
  * to read or watch, so its cost does not depend on the size of the project.
  */
-declare module "apex:tool/directories@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type RequestId = import("apex:tool/files@1.2.0").RequestId;
+declare module "apex:tool/directories@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
   /** A name in a directory. */
   export interface DirectoryEntry {
     /** The name, without the directory. */
@@ -1514,9 +1514,9 @@ declare module "apex:tool/directories@1.2.0" {
 }
 
 /** HTTP requests that do not block the tool. Since 1.2. */
-declare module "apex:tool/http@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type RequestId = import("apex:tool/files@1.2.0").RequestId;
+declare module "apex:tool/http@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
   /** A request. */
   export interface HttpRequest {
     /** A method such as "GET". */
@@ -1544,10 +1544,10 @@ declare module "apex:tool/http@1.2.0" {
 }
 
 /** Colours for code outside buffers: in a picker's preview and in documentation. Since 1.2. */
-declare module "apex:tool/highlighting@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type Span = import("apex:tool/types@1.2.0").Span;
+declare module "apex:tool/highlighting@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type Span = import("apex:tool/types@1.3.0").Span;
   /** Code in a popup or in documentation. */
   export interface CodeBlock {
     /** Its code points in the text. */
@@ -1579,9 +1579,177 @@ declare module "apex:tool/highlighting@1.2.0" {
   export function findLanguage(name: string, buffer: BufferId | null): Array<[string, string]>;
 }
 
+/**
+ * Shows two texts in the comparison view. Since 1.3.
+ *
+ * To compare many files, list them in a panel, call `follow-rows`, and `show` each row's texts
+ * under the same name.
+ */
+declare module "apex:tool/comparisons@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  /** What a side shows. */
+  export type Content =
+    /**
+     * A buffer, which the user can edit there. Requires `shard.follow` and `shard.propose`. It
+     * needs no window, and the tool may `files.unload` it afterwards.
+     */
+    | { tag: "buffer"; val: BufferId }
+    /** A read-only text of up to 16 MiB. */
+    | { tag: "text"; val: string };
+  /** One of the two texts. */
+  export interface Side {
+    /** A short title, such as "HEAD". */
+    label: string;
+    /** The text. */
+    content: Content;
+  }
+  /** The options of a comparison. Each string has up to 4,096 bytes. */
+  export interface Comparison {
+    /**
+     * Identifies it, as in "/src/+Diff". Its last part must start with `+`. Requires
+     * `shard.propose` and `shard.follow` for the name. The `keymaps` scope `output` with this name
+     * applies in the read-only sides.
+     */
+    name: string;
+    /** The file that the texts belong to, which selects their language. May be empty. */
+    path: string;
+    /** The left side. */
+    before: Side;
+    /** The right side, which has the cursor at first. */
+    after: Side;
+    /**
+     * The line of `after` for the cursor, counted from 1. With 0 the cursor goes to the first
+     * change, or stays if the comparison already shows this path.
+     */
+    line: number;
+    /** The name of the tool's panel whose rows the user steps through from here. May be empty. */
+    panel: string;
+    /** Up to 8 of the tool's commands, which are shown with their keys and can be clicked. */
+    commands: Array<string>;
+  }
+  /** The selection in a comparison. */
+  export interface Place {
+    /** The comparison's `name`. */
+    name: string;
+    /** Its `path`. */
+    path: string;
+    /** Whether the selection is in the side `before`. */
+    isBefore: boolean;
+    /** The first line that it touches, counted from 0. */
+    firstLine: bigint;
+    /** The number of lines that it touches, or 0 if it is only a cursor. */
+    lineCount: bigint;
+  }
+  /** A run of lines, counted from 0. */
+  export interface Lines {
+    /** The first line. */
+    start: bigint;
+    /** The line after the last. */
+    end: bigint;
+  }
+  /** Lines that differ. */
+  export interface Change {
+    /** The lines that were removed. */
+    before: Lines;
+    /** The lines in their place. */
+    after: Lines;
+  }
+  /** Returns the changes that the view shows for two texts of up to 16 MiB each, in order. */
+  export function changes(before: string, after: string): Array<Change>;
+  /**
+   * Opens a comparison in the UI that ran the unfinished command `call`, in place of one with the
+   * same name. With `focus` it takes the keyboard. Later keys wait for it. A tool can have 8, and
+   * 16 calls of `show`, `update` and `close` that have yet to take effect.
+   */
+  export function show(call: CallId, options: Comparison, focus: boolean): void;
+  /** Replaces the sides of an open comparison. Fails with not found (3) if it has been closed. */
+  export function update(options: Comparison): void;
+  /** Closes a comparison, if it is open. No buffer loses unsaved changes. */
+  export function close(name: string): void;
+  /**
+   * Returns where an unfinished command was run, if that was in one of this tool's comparisons
+   * and neither side has been given another text since.
+   */
+  export function placeOf(call: CallId): Place | null;
+  /**
+   * Has one of this tool's command lines run whenever the user moves to another row of its panel,
+   * which need not be open yet. Rows that the user passes quickly can be skipped. An empty command
+   * line stops that.
+   */
+  export function followRows(panel: string, command: string): void;
+}
+
+/**
+ * The earlier versions of files that the daemon keeps. Since 1.3.
+ *
+ * Paths and requests are as in `files`, but the permissions are `history.write` and
+ * `history.read`, with the scopes of `dir.read`. A request finishes with unsupported (7) if history
+ * is switched off, and with refused (10) for a file that gets no versions.
+ */
+declare module "apex:tool/history@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+  /**
+   * Stores the file as it is on disk, and its buffer if that has unsaved changes. Finishes once
+   * they would survive a power loss, or with not found (3) if there is neither. `reason` has up to
+   * 64 bytes, such as "before discard". Requires `history.write`.
+   */
+  export function store(path: string, reason: string): RequestId;
+  /** The same for contents of the file that exist elsewhere, such as in git's index. */
+  export function storeContents(path: string, reason: string, contents: Uint8Array): RequestId;
+  /**
+   * Names the present moment in the project that contains a directory, in up to 64 bytes.
+   * Requires `history.write`.
+   */
+  export function mark(directory: string, name: string): RequestId;
+  /**
+   * Lists a file's versions. The response's `output` is JSON, as from `apex history --json`.
+   * Requires `history.read`.
+   */
+  export function versions(path: string): RequestId;
+  /** Reads one of them into the response's `output`. Requires `history.read`. */
+  export function read(path: string, id: bigint): RequestId;
+}
+
+/** Short texts in the top row. Since 1.3. */
+declare module "apex:tool/status@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  /**
+   * Shows a text while the user works in an absolute directory or below it. Of one tool's segments
+   * only that with the nearest directory is shown, cut to 48 characters. A click runs `command`,
+   * which is empty or one of the tool's command lines. Empty text removes the segment, and so does
+   * the end of the instance. Requires `notify`. A tool can have 64.
+   */
+  export function setSegment(directory: string, text: string, command: string): void;
+}
+
+/** Asks for passwords. Neither questions nor answers are journaled or logged. Since 1.3. */
+declare module "apex:tool/prompts@1.3.0" {
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type OverlayId = import("apex:tool/overlays@1.3.0").OverlayId;
+  /**
+   * Like `overlays.prompt`, but the answer is not displayed, and stays out of macros, registers
+   * and the history of prompts.
+   */
+  export function askSecret(call: CallId, title: string): OverlayId;
+  /**
+   * Lets a program ask the user who ran the unfinished command `call`, through `GIT_ASKPASS` and
+   * `SSH_ASKPASS`, and use that user's ssh agent. Call it right after `process.start`. The tool
+   * sees neither questions nor answers. A question fails if the user cancels it, if a script ran
+   * the command, or once the command has finished. Requires `process.authenticate`.
+   *
+   * The command continues in the background, so keys no longer wait for it. `process.kill` sends
+   * the program SIGTERM first, and its descendants outlive an exit of its own.
+   */
+  export function authenticate(process: bigint, call: CallId): void;
+}
+
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
-declare module "apex:tool/lifecycle@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/lifecycle@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** The events that a tool subscribes to. */
   export interface Interest {
     /**
@@ -1609,9 +1777,9 @@ declare module "apex:tool/lifecycle@1.2.0" {
 }
 
 /** Receives the events of the shards that the tool follows. */
-declare module "apex:tool/follower@1.2.0" {
-  export type Entry = import("apex:tool/types@1.2.0").Entry;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/follower@1.3.0" {
+  export type Entry = import("apex:tool/types@1.3.0").Entry;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   export interface Exports {
     /**
      * Handles a non-empty batch of entries, in session order. Once the call returns, the entries
@@ -1623,12 +1791,12 @@ declare module "apex:tool/follower@1.2.0" {
 }
 
 /** Receives the results of proposals. Every tool that makes proposals exports this interface. */
-declare module "apex:tool/outcomes@1.2.0" {
-  export type ProposalId = import("apex:tool/types@1.2.0").ProposalId;
-  export type Version = import("apex:tool/types@1.2.0").Version;
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/outcomes@1.3.0" {
+  export type ProposalId = import("apex:tool/types@1.3.0").ProposalId;
+  export type Version = import("apex:tool/types@1.3.0").Version;
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** The result of one applied change. */
   export interface Landed {
     /** The buffer that was changed, opened or saved, or 0 if there is none. */
@@ -1653,9 +1821,9 @@ declare module "apex:tool/outcomes@1.2.0" {
 }
 
 /** Provides commands: words that the user executes with the middle mouse button (B2). */
-declare module "apex:tool/commands@1.2.0" {
-  export type Executed = import("apex:tool/types@1.2.0").Executed;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/commands@1.3.0" {
+  export type Executed = import("apex:tool/types@1.3.0").Executed;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** A command that the tool provides. */
   export interface Command {
     /** The word to execute. Start it with a capital letter to distinguish it from program names. */
@@ -1679,9 +1847,9 @@ declare module "apex:tool/commands@1.2.0" {
  * Receives text that the user looks up (B3) or executes (B2). Register for it with `desk.add-rule`
  * or `desk.take-commands`.
  */
-declare module "apex:tool/plumber@1.2.0" {
-  export type Executed = import("apex:tool/types@1.2.0").Executed;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/plumber@1.3.0" {
+  export type Executed = import("apex:tool/types@1.3.0").Executed;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   export interface Exports {
     /**
      * Handles text sent to `port`. Return true if the tool handled it, or false to pass it on to the
@@ -1692,7 +1860,7 @@ declare module "apex:tool/plumber@1.2.0" {
 }
 
 /** Receives the timers set with `timers.set`. */
-declare module "apex:tool/alarms@1.2.0" {
+declare module "apex:tool/alarms@1.3.0" {
   export interface Exports {
     /** Called when the timer with this tag expires. */
     fired(tag: bigint): void;
@@ -1700,7 +1868,7 @@ declare module "apex:tool/alarms@1.2.0" {
 }
 
 /** Receives events from the processes started with `process.start`. */
-declare module "apex:tool/children@1.2.0" {
+declare module "apex:tool/children@1.3.0" {
   export interface Exports {
     /**
      * Called when the process writes output. Channel 1 is standard output; channel 2 is standard
@@ -1722,7 +1890,7 @@ declare module "apex:tool/children@1.2.0" {
  * Transfers a tool's state to a new instance when its file is replaced, its memory is nearly full
  * or it moves elsewhere. A tool that does not export this interface restarts without its state.
  */
-declare module "apex:tool/transfer@1.2.0" {
+declare module "apex:tool/transfer@1.3.0" {
   export interface Exports {
     /**
      * Returns the state to transfer, at most 1 MiB. Called just before `lifecycle.stop`, with the
@@ -1738,10 +1906,10 @@ declare module "apex:tool/transfer@1.2.0" {
 }
 
 /** Receives the results of requests made through `files` and `editor`. Since 1.1. */
-declare module "apex:tool/responses@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
-  export type Span = import("apex:tool/types@1.2.0").Span;
+declare module "apex:tool/responses@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type Span = import("apex:tool/types@1.3.0").Span;
   /** A line that matches a search. */
   export interface LineMatch {
     /** The file, relative to the searched directory. */
@@ -1786,8 +1954,8 @@ declare module "apex:tool/responses@1.2.0" {
 }
 
 /** Edits a buffer before it is saved. Register with `editor.hook-put`. Since 1.1. */
-declare module "apex:tool/save-hook@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
+declare module "apex:tool/save-hook@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
   export interface Exports {
     /**
      * Called before the buffer's current version is written. Edits that the tool proposes become
@@ -1802,10 +1970,10 @@ declare module "apex:tool/save-hook@1.2.0" {
 }
 
 /** Receives the user's input to overlays. Since 1.1. */
-declare module "apex:tool/overlay-events@1.2.0" {
-  export type WindowId = import("apex:tool/types@1.2.0").WindowId;
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Version = import("apex:tool/types@1.2.0").Version;
+declare module "apex:tool/overlay-events@1.3.0" {
+  export type WindowId = import("apex:tool/types@1.3.0").WindowId;
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Version = import("apex:tool/types@1.3.0").Version;
   /** The result of a picker. */
   export interface Choice {
     /** The generation of the items that the user saw. */
@@ -1858,9 +2026,9 @@ declare module "apex:tool/overlay-events@1.2.0" {
 }
 
 /** Answers the calls of other tools. Since 1.2. */
-declare module "apex:tool/service-provider@1.2.0" {
-  export type BufferId = import("apex:tool/types@1.2.0").BufferId;
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/service-provider@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** A call from another tool. */
   export interface ServiceCall {
     /** The name that was passed to `services.provide`. */
@@ -1883,8 +2051,8 @@ declare module "apex:tool/service-provider@1.2.0" {
 }
 
 /** Receives the results of `http.fetch`. Since 1.2. */
-declare module "apex:tool/http-responses@1.2.0" {
-  export type Error = import("apex:tool/types@1.2.0").Error;
+declare module "apex:tool/http-responses@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
   /** A complete response. */
   export interface HttpResponse {
     /** The status code. Redirects are not followed. */
@@ -1901,8 +2069,8 @@ declare module "apex:tool/http-responses@1.2.0" {
 }
 
 /** Colours a piece of code. Since 1.2. */
-declare module "apex:tool/highlighter@1.2.0" {
-  export type Span = import("apex:tool/types@1.2.0").Span;
+declare module "apex:tool/highlighter@1.3.0" {
+  export type Span = import("apex:tool/types@1.3.0").Span;
   /** A part of the text and its style. */
   export interface StyledSpan {
     /** The code points. */
@@ -1918,4 +2086,138 @@ declare module "apex:tool/highlighter@1.2.0" {
      */
     highlight(language: string, text: string, within: Span): Array<StyledSpan>;
   }
+}
+
+// The names that earlier scripts import.
+declare module "apex:tool/types@1.2.0" {
+  export * from "apex:tool/types@1.3.0";
+}
+declare module "apex:tool/session@1.2.0" {
+  export * from "apex:tool/session@1.3.0";
+}
+declare module "apex:tool/positions@1.2.0" {
+  export * from "apex:tool/positions@1.3.0";
+}
+declare module "apex:tool/proposals@1.2.0" {
+  export * from "apex:tool/proposals@1.3.0";
+}
+declare module "apex:tool/desk@1.2.0" {
+  export * from "apex:tool/desk@1.3.0";
+}
+declare module "apex:tool/project@1.2.0" {
+  export * from "apex:tool/project@1.3.0";
+}
+declare module "apex:tool/config@1.2.0" {
+  export * from "apex:tool/config@1.3.0";
+}
+declare module "apex:tool/files@1.2.0" {
+  export * from "apex:tool/files@1.3.0";
+}
+declare module "apex:tool/editor@1.2.0" {
+  export * from "apex:tool/editor@1.3.0";
+}
+declare module "apex:tool/decorations@1.2.0" {
+  export * from "apex:tool/decorations@1.3.0";
+}
+declare module "apex:tool/viewports@1.2.0" {
+  export * from "apex:tool/viewports@1.3.0";
+}
+declare module "apex:tool/overlays@1.2.0" {
+  export * from "apex:tool/overlays@1.3.0";
+}
+declare module "apex:tool/keymaps@1.2.0" {
+  export * from "apex:tool/keymaps@1.3.0";
+}
+declare module "apex:tool/panels@1.2.0" {
+  export * from "apex:tool/panels@1.3.0";
+}
+declare module "apex:tool/storage@1.2.0" {
+  export * from "apex:tool/storage@1.3.0";
+}
+declare module "apex:tool/repository@1.2.0" {
+  export * from "apex:tool/repository@1.3.0";
+}
+declare module "apex:tool/timers@1.2.0" {
+  export * from "apex:tool/timers@1.3.0";
+}
+declare module "apex:tool/process@1.2.0" {
+  export * from "apex:tool/process@1.3.0";
+}
+declare module "apex:tool/programs@1.2.0" {
+  export * from "apex:tool/programs@1.3.0";
+}
+declare module "apex:tool/permissions@1.2.0" {
+  export * from "apex:tool/permissions@1.3.0";
+}
+declare module "apex:tool/terminal@1.2.0" {
+  export * from "apex:tool/terminal@1.3.0";
+}
+declare module "apex:tool/selections@1.2.0" {
+  export * from "apex:tool/selections@1.3.0";
+}
+declare module "apex:tool/services@1.2.0" {
+  export * from "apex:tool/services@1.3.0";
+}
+declare module "apex:tool/directories@1.2.0" {
+  export * from "apex:tool/directories@1.3.0";
+}
+declare module "apex:tool/http@1.2.0" {
+  export * from "apex:tool/http@1.3.0";
+}
+declare module "apex:tool/highlighting@1.2.0" {
+  export * from "apex:tool/highlighting@1.3.0";
+}
+declare module "apex:tool/comparisons@1.2.0" {
+  export * from "apex:tool/comparisons@1.3.0";
+}
+declare module "apex:tool/history@1.2.0" {
+  export * from "apex:tool/history@1.3.0";
+}
+declare module "apex:tool/status@1.2.0" {
+  export * from "apex:tool/status@1.3.0";
+}
+declare module "apex:tool/prompts@1.2.0" {
+  export * from "apex:tool/prompts@1.3.0";
+}
+declare module "apex:tool/lifecycle@1.2.0" {
+  export * from "apex:tool/lifecycle@1.3.0";
+}
+declare module "apex:tool/follower@1.2.0" {
+  export * from "apex:tool/follower@1.3.0";
+}
+declare module "apex:tool/outcomes@1.2.0" {
+  export * from "apex:tool/outcomes@1.3.0";
+}
+declare module "apex:tool/commands@1.2.0" {
+  export * from "apex:tool/commands@1.3.0";
+}
+declare module "apex:tool/plumber@1.2.0" {
+  export * from "apex:tool/plumber@1.3.0";
+}
+declare module "apex:tool/alarms@1.2.0" {
+  export * from "apex:tool/alarms@1.3.0";
+}
+declare module "apex:tool/children@1.2.0" {
+  export * from "apex:tool/children@1.3.0";
+}
+declare module "apex:tool/transfer@1.2.0" {
+  export * from "apex:tool/transfer@1.3.0";
+}
+declare module "apex:tool/responses@1.2.0" {
+  export * from "apex:tool/responses@1.3.0";
+}
+declare module "apex:tool/save-hook@1.2.0" {
+  export * from "apex:tool/save-hook@1.3.0";
+}
+declare module "apex:tool/overlay-events@1.2.0" {
+  export * from "apex:tool/overlay-events@1.3.0";
+}
+declare module "apex:tool/service-provider@1.2.0" {
+  export * from "apex:tool/service-provider@1.3.0";
+}
+declare module "apex:tool/http-responses@1.2.0" {
+  export * from "apex:tool/http-responses@1.3.0";
+}
+declare module "apex:tool/highlighter@1.2.0" {
+  export * from "apex:tool/highlighter@1.3.0";
 }

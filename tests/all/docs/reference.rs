@@ -161,10 +161,10 @@ fn the_command_line_reference_is_current() {
 /// Returns a permission's name, an example scope, and the grant prompt for that example.
 fn permission(name: &str) -> [String; 3] {
     let scope = match name {
-        "notify" => "",
+        "notify" | "process.authenticate" => "",
         "file.open" => "/usr/include/*",
         "process.run" => "gofmt",
-        "dir.read" | "dir.write" => "/srv/notes",
+        "dir.read" | "dir.write" | "history.read" | "history.write" => "/srv/notes",
         "env" => "LANG",
         "net.connect" => "example.org:443",
         "terminal.input" => "term:*",

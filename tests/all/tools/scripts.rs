@@ -1,7 +1,10 @@
 //! One-file tools: their life in the plugin directory, their errors, and the SDK.
 
 mod causes;
+mod comparisons;
 mod docs;
+mod history;
+mod passwords;
 mod safety;
 
 use std::fs;

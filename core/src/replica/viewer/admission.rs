@@ -112,7 +112,9 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         R::Presence(request @ (PresenceRequest::Join(_) | PresenceRequest::Move(_))) => {
             Some(ViewerRequest::Presence(request.clone()))
         }
-        R::ToTool(ToTool::Disconnected | ToTool::Overlay(..) | ToTool::Origin(..))
+        R::ToTool(
+            ToTool::Disconnected | ToTool::Overlay(..) | ToTool::Origin(..) | ToTool::Secret(..),
+        )
         | R::Unknown
         | R::ListTrust
         | R::RequireTrust(_)

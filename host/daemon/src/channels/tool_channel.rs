@@ -13,7 +13,7 @@ use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
 use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::call::{Origin, Step};
-use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::extension::channel::{StatusSegment, ToTool, ToUi};
 use apex_core::protocol::v2::{ServerMessage, adapter};
 use tokio::sync::Notify;
 
@@ -43,6 +43,8 @@ struct Members {
     uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
     tools: BTreeMap<AttachmentId, Arc<Inbox>>,
     decorations: Arc<Exchange>,
+    /// Each tool's latest [`ToUi::Segments`], for the UIs that subscribe later.
+    segments: BTreeMap<AttachmentId, Bytes>,
     /// The buffers whose decorations viewers do not get. They get no other message at all.
     withheld: BTreeSet<BufferId>,
     /// Takes the messages in place of the UIs, in a dry run.
@@ -101,7 +103,7 @@ impl Channel {
             changed: Notify::new(),
         });
         self.unsubscribe(ui);
-        lock(&self.0).uis.insert(ui, Arc::clone(&subscriber));
+        lock(&self.0).add_ui(ui, &subscriber);
         let channel = self.clone();
         tokio::spawn(async move {
             subscriber.forward().await;
@@ -183,6 +185,13 @@ impl Channel {
         }
     }
 
+    /// Replaces a tool's segments in all UIs, until its instance ends.
+    pub fn set_segments(&self, tool: AttachmentId, segments: Vec<StatusSegment>) {
+        let message = ToUi::Segments(tool, segments);
+        lock(&self.0).segments.insert(tool, message.encode().into());
+        self.send_to_ui(None, &message);
+    }
+
     pub fn decorations(&self) -> Arc<Exchange> {
         lock(&self.0).decorations.clone()
     }
@@ -226,6 +235,13 @@ fn encode(message: &ToUi) -> Option<Bytes> {
 }
 
 impl Members {
+    fn add_ui(&mut self, ui: AttachmentId, subscriber: &Arc<Subscriber>) {
+        self.uis.insert(ui, Arc::clone(subscriber));
+        for message in self.segments.values().filter(|_| !ui.is_viewer()) {
+            subscriber.send(message.clone());
+        }
+    }
+
     fn send_to_tools(&self, ui: AttachmentId, message: &ToTool) {
         if *message == ToTool::Disconnected {
             self.decorations.set_viewports(ui, Vec::new());
@@ -366,6 +382,7 @@ impl Port {
 impl Drop for Port {
     fn drop(&mut self) {
         lock(&self.channel.0).tools.remove(&self.tool);
+        lock(&self.channel.0).segments.remove(&self.tool);
         self.channel.send_to_ui(None, &ToUi::ToolStopped(self.tool));
     }
 }

@@ -66,7 +66,7 @@ fn describe_tool(file: &Path, arguments: &Arguments) -> Result<Vec<String>, Stri
 fn reaches_outside(want: &Permission, all: &[Permission]) -> bool {
     match want.cap {
         Cap::Run | Cap::Connect | Cap::Type => true,
-        Cap::ReadDir | Cap::WriteDir => want.scope.starts_with('/'),
+        Cap::ReadDir | Cap::WriteDir | Cap::WriteHistory => want.scope.starts_with('/'),
         Cap::Open => all.iter().any(|other| other.cap == Cap::Put),
         _ => false,
     }

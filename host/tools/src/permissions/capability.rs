@@ -48,9 +48,15 @@ pub enum Cap {
     Bind,
     /// Calls a service of another tool.
     Call,
+    /// Reads the earlier versions of the files in a directory.
+    ReadHistory,
+    /// Adds versions and marks to their history.
+    WriteHistory,
+    /// Lets its programs ask the user for passwords, and use the ssh agent.
+    Authenticate,
 }
 
-const NAMES: [(Cap, &str); 14] = [
+const NAMES: [(Cap, &str); 17] = [
     (Cap::Follow, "shard.follow"),
     (Cap::Propose, "shard.propose"),
     (Cap::Put, "file.put"),
@@ -65,6 +71,9 @@ const NAMES: [(Cap, &str); 14] = [
     (Cap::Type, "terminal.input"),
     (Cap::Bind, "keys.bind"),
     (Cap::Call, "service.call"),
+    (Cap::ReadHistory, "history.read"),
+    (Cap::WriteHistory, "history.write"),
+    (Cap::Authenticate, "process.authenticate"),
 ];
 
 impl Cap {
@@ -115,7 +124,11 @@ impl Cap {
                 is_service(&scope.replace('*', "x")),
                 "a tool and one of its services such as \"syntax.node\", or \"syntax.*\"",
             ),
-            Self::Notify => (scope.is_empty(), "no scope"),
+            Self::ReadHistory | Self::WriteHistory => (
+                scope.starts_with('/') || matches!(scope, OPEN_PROJECT | TRUSTED_PROJECT),
+                "an absolute path, \"open-project\" or \"trusted-project\"",
+            ),
+            Self::Notify | Self::Authenticate => (scope.is_empty(), "no scope"),
         };
         is_valid.then_some(()).ok_or(expected)
     }

@@ -332,12 +332,12 @@ pub(crate) fn check_unreserved(name: &str) -> Result<(), Denial> {
 fn example_want(cap: Cap, subject: &str) -> String {
     let name = cap.name();
     let scope = match cap {
-        Cap::Notify => return format!("{{ cap = {name:?} }}"),
+        Cap::Notify | Cap::Authenticate => return format!("{{ cap = {name:?} }}"),
         Cap::Run => {
             return format!("{{ cap = {name:?}, scope = \"PROGRAM ...\", directory = \"*\" }}");
         }
         Cap::Open => "*",
-        Cap::ReadDir => OPEN_PROJECT,
+        Cap::ReadDir | Cap::ReadHistory | Cap::WriteHistory => OPEN_PROJECT,
         Cap::WriteDir => TRUSTED_PROJECT,
         Cap::Connect | Cap::Call | Cap::Variable => subject,
         _ if subject.starts_with("buffer:+") || matches!(subject, "meta" | "layout") => subject,

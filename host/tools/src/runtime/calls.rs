@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::comparison::Comparison;
 use apex_core::model::entry::Exec;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::call::{Origin, SelectionList};
 use apex_core::text::Span;
 
+use super::bindings::wit::comparisons::Place;
 use super::bindings::{Code, Result, check_limit};
 
 /// Beyond this, the oldest command is forgotten.
@@ -22,8 +24,10 @@ pub(super) struct Call {
     pub(super) window: Option<WindowId>,
     /// `None` if there are too many, or the window has none that a tool may see.
     pub(super) selections: Option<SelectionList>,
+    /// The comparison that it was run in, as that was then.
+    pub(super) place: Option<(Comparison, Place)>,
     /// Whether a UI ran it that takes steps.
-    has_origin: bool,
+    pub(super) has_origin: bool,
     step_count: usize,
 }
 
@@ -35,8 +39,12 @@ impl Calls {
         }
         let window = exec.view.window();
         let logged = || logged_selection(exec, state);
+        let seen = origin
+            .as_ref()
+            .and_then(|it| primary(it.selections.as_ref()?, state));
         let call = Call {
             window,
+            place: window.and_then(|it| place(it, seen, state)),
             has_origin: origin.is_some(),
             selections: origin.map_or_else(logged, |origin| origin.selections),
             step_count: 0,
@@ -56,10 +64,7 @@ impl Calls {
     /// Returns the primary selection that the user saw, if the text is still the same. The logged
     /// one lags while the UI does not lead the buffer, as just after the file has opened.
     pub(super) fn primary(&self, call: u64, state: &State) -> Option<Span> {
-        let list = self.0.get(&call)?.selections.as_ref()?;
-        let buffer = state.buffer(list.buffer)?;
-        let at = list.selections()?.primary().span();
-        (buffer.version() == list.version).then(|| at.clamped(buffer.text().len()))
+        primary(self.0.get(&call)?.selections.as_ref()?, state)
     }
 
     /// Checks that a command can take another step in its UI, and counts that step.
@@ -73,6 +78,33 @@ impl Calls {
         call.step_count += 1;
         Ok(())
     }
+}
+
+fn primary(list: &SelectionList, state: &State) -> Option<Span> {
+    let buffer = state.buffer(list.buffer)?;
+    let at = list.selections()?.primary().span();
+    (buffer.version() == list.version).then(|| at.clamped(buffer.text().len()))
+}
+
+/// Without the selection that the user has `seen`, the logged one counts.
+fn place(window: WindowId, seen: Option<Span>, state: &State) -> Option<(Comparison, Place)> {
+    let comparison = state.comparison_of(window)?;
+    let view = ViewId::Body(window);
+    let buffer = state.buffer(state.buffer_of(view)?)?;
+    let at = seen.or_else(|| Some(buffer.view(view)?.dot))?;
+    let first_line = buffer.text().line_of(at.q0);
+    let line_count = match at.is_empty() {
+        true => 0,
+        false => buffer.text().line_of(at.q1 - 1) + 1 - first_line,
+    };
+    let place = Place {
+        name: comparison.description.name.clone(),
+        path: comparison.description.path.clone(),
+        is_before: window == comparison.windows[0],
+        first_line,
+        line_count,
+    };
+    Some((comparison, place))
 }
 
 /// Returns the one selection that the session has for the body of a command's window.

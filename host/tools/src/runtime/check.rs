@@ -13,7 +13,7 @@ use crate::permissions::capability::Cap;
 use crate::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 26] = [
+const NEEDS: [(&str, &str, &[Cap]); 35] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -44,10 +44,27 @@ const NEEDS: [(&str, &str, &[Cap]); 26] = [
     ("terminal", "read", &[Cap::Follow]),
     ("terminal", "send", &[Cap::Type]),
     ("services", "call", &[Cap::Call]),
+    ("comparisons", "show", &[Cap::Propose]),
+    ("comparisons", "update", &[Cap::Propose]),
+    ("history", "store", &[Cap::WriteHistory]),
+    ("history", "store-contents", &[Cap::WriteHistory]),
+    ("history", "mark", &[Cap::WriteHistory]),
+    ("history", "versions", &[Cap::ReadHistory]),
+    ("history", "read", &[Cap::ReadHistory]),
+    ("status", "set-segment", &[Cap::Notify]),
+    ("prompts", "authenticate", &[Cap::Authenticate]),
 ];
 
 /// The capabilities that have no use besides their functions in [`NEEDS`].
-const FULLY_LISTED: [Cap; 4] = [Cap::Notify, Cap::Run, Cap::Type, Cap::Call];
+const FULLY_LISTED: [Cap; 7] = [
+    Cap::Notify,
+    Cap::Run,
+    Cap::Type,
+    Cap::Call,
+    Cap::ReadHistory,
+    Cap::WriteHistory,
+    Cap::Authenticate,
+];
 
 /// Returns what a component is, and what in its manifest does not fit it, one line each.
 ///

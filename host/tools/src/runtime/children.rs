@@ -9,6 +9,7 @@ use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use apex_daemon::environment::Environment;
 use apex_daemon::lock::lock;
@@ -24,6 +25,8 @@ use crate::permissions::programs::Program;
 
 /// A shell's exit code for a program that could not be started.
 const NOT_STARTED: i32 = 127;
+/// The time between SIGTERM and SIGKILL.
+const CLEAN_UP: Duration = Duration::from_millis(500);
 
 /// A program that the tool may start.
 #[derive(Debug)]
@@ -32,6 +35,9 @@ pub(super) struct Launch {
     pub(super) environment: Environment,
     /// The project that must stay trusted while it runs.
     pub(super) trusted_root: Option<PathBuf>,
+    /// Such a program gets SIGTERM first, on which git removes its lock files. Its descendants
+    /// outlive its exit, as git's cache of credentials must.
+    pub(super) is_authenticated: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -85,9 +91,16 @@ impl Children {
 
     /// Kills a child and its descendants.
     pub(super) fn kill(&self, id: u64) {
-        if let Some(child) = self.get(id) {
-            child.kill();
+        match self.get(id) {
+            Some(child) if child.launch.is_authenticated => child.terminate(),
+            Some(child) => child.kill(),
+            None => {}
         }
+    }
+
+    /// Returns how a child will be started, unless it is running.
+    pub(super) fn launch_mut(&mut self, id: u64) -> Option<&mut Launch> {
+        Some(&mut Arc::get_mut(self.children.get_mut(&id)?)?.launch)
     }
 
     pub(super) fn kill_untrusted(&self, is_trusted: impl Fn(&Path) -> bool) {
@@ -156,6 +169,17 @@ impl Child {
     fn kill(&self) {
         if let Some(group) = *lock(&self.group) {
             group.kill();
+        }
+    }
+
+    /// Takes the group, so that the descendants get their time even if the process exits at once.
+    fn terminate(&self) {
+        if let Some(group) = lock(&self.group).take() {
+            group.terminate();
+            tokio::spawn(async move {
+                tokio::time::sleep(CLEAN_UP).await;
+                group.kill();
+            });
         }
     }
 
@@ -233,7 +257,8 @@ impl Child {
         drop(feeding);
         self.close_input();
         // Its descendants would have no reader, and might never exit.
-        if let Some(group) = lock(&self.group).take() {
+        let group = lock(&self.group).take();
+        if let Some(group) = group.filter(|_| !self.launch.is_authenticated) {
             group.kill();
         }
         for (index, pipe) in pipes.iter().enumerate() {
@@ -312,6 +337,7 @@ mod tests {
             },
             environment: Environment::of_daemon(),
             trusted_root: None,
+            is_authenticated: false,
         };
         let mut children = Children::new();
         children.add(1, launch);

@@ -22,6 +22,7 @@ use apex_wasi::data::Data;
 use tokio::time::Instant;
 use wasmtime_wasi::WasiCtxBuilder;
 
+use super::askpass::Askpass;
 use super::bindings::{Code, Error, Result, check_limit, missing};
 use super::calls::Calls;
 use super::children::Children;
@@ -34,6 +35,7 @@ use super::overlays::Overlays;
 use super::panels::Panels;
 use super::repositories::RepositoryWatches;
 use super::requests::{Pending, REQUEST_COUNT_MAX, Requests, Task};
+use super::segments::Segments;
 use super::services::{Deferred, Directory, Provider};
 use super::storage::Storage;
 use crate::log::{Printed, ToolLog, visible};
@@ -109,6 +111,8 @@ pub struct Guest {
     pub(super) panels: Panels,
     pub(super) repositories: RepositoryWatches,
     pub(super) overlays: Overlays,
+    pub(super) askpass: Askpass,
+    pub(super) segments: Segments,
 }
 
 impl Guest {
@@ -134,6 +138,8 @@ impl Guest {
             panels: Panels::default(),
             repositories: RepositoryWatches::default(),
             overlays: Overlays::default(),
+            askpass: Askpass::default(),
+            segments: Segments::default(),
             identity,
         }
     }
@@ -280,6 +286,7 @@ impl Guest {
         });
         self.overlays.end_command(call);
         self.calls.end(call);
+        self.askpass.end_command(call);
         error
     }
 

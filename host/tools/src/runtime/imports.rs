@@ -3,12 +3,14 @@
 //! An import checks the tool's current permissions and limits, and then either answers from the
 //! state that the call sees or queues an effect.
 
+mod comparisons;
 mod config;
 mod decorations;
 mod desk;
 mod editor;
 mod files;
 mod highlighting;
+mod history;
 mod http;
 mod keymaps;
 mod overlays;
@@ -16,10 +18,12 @@ mod panels;
 mod permissions;
 mod process;
 mod project;
+mod prompts;
 mod repository;
 mod selections;
 mod services;
 mod session;
+mod status;
 mod storage;
 mod terminal;
 

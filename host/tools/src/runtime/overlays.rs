@@ -47,12 +47,12 @@ pub(super) struct Completing {
 }
 
 #[derive(Debug)]
-struct Command {
+pub(super) struct Command {
     call: u64,
-    ui: AttachmentId,
-    features: Features,
+    pub(super) ui: AttachmentId,
+    pub(super) features: Features,
     /// The id by which the UI knows it.
-    request: Option<RequestId>,
+    pub(super) request: Option<RequestId>,
     /// Taken when the command finishes.
     name: Option<String>,
 }
@@ -86,7 +86,16 @@ impl Overlays {
             request,
             name: Some(name.into()),
         });
-        self.commands.truncate(RECENT_COUNT_MAX);
+        if self.commands.len() > RECENT_COUNT_MAX {
+            // A command in the background outlasts the short ones that follow it.
+            let finished = self.commands.iter().rposition(|it| it.name.is_none());
+            self.commands.remove(finished.unwrap_or(RECENT_COUNT_MAX));
+        }
+    }
+
+    pub(super) fn command(&self, call: u64) -> Result<&Command> {
+        let found = self.commands.iter().find(|it| it.call == call);
+        found.ok_or_else(|| Code::NotFound.error("this needs a command that was run in a UI"))
     }
 
     /// Passes a command's error to its UI. Returns false if no UI that understands this ran it.
@@ -121,10 +130,7 @@ impl Overlays {
         directory: Option<String>,
         update: impl FnOnce(u64) -> Update,
     ) -> Result<u64> {
-        let Some(&Command { ui, request, .. }) = self.commands.iter().find(|it| it.call == call)
-        else {
-            return Err(Code::NotFound.error("this needs a command that was run in a UI"));
-        };
+        let &Command { ui, request, .. } = self.command(call)?;
         let id = next_id();
         let dialog = Dialog {
             id,
@@ -188,12 +194,16 @@ impl Overlays {
             }
             channel.send_to_ui(ui, &ToUi::Overlay(tool, update));
         }
+        self.openers.clear();
     }
 
     /// Returns the event for the tool, unless the message is out of date or invalid.
     pub(super) fn receive(&mut self, ui: AttachmentId, message: &ToTool) -> Option<Event> {
         let mut event = match message {
             ToTool::Overlay(_, event) => event.clone(),
+            ToTool::Secret(_, id, answer) => {
+                Event::Submitted(*id, str::from_utf8(answer).ok()?.into())
+            }
             ToTool::Disconnected => {
                 self.commands.retain(|command| command.ui != ui);
                 Event::Cancelled(self.dialogs.get(&ui)?.id)

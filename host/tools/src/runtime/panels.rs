@@ -11,7 +11,7 @@ mod rows;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use apex_core::ids::{BufferId, ProposalId, Version, ViewId};
@@ -295,6 +295,8 @@ impl Panel {
 #[derive(Debug, Default)]
 pub(super) struct Panels {
     pub(super) by_name: BTreeMap<String, Panel>,
+    /// The names for which a command follows the current row.
+    pub(super) followed: BTreeSet<String>,
     /// The panel and the row of recent commands, by call.
     rows: BTreeMap<u64, (String, String)>,
 }

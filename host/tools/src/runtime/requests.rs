@@ -10,6 +10,7 @@ use apex_core::ids::RequestId;
 use apex_core::protocol::request::{Request, ToolRequest};
 use apex_core::protocol::v2::extension::exec::Packet;
 use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::extension::versions::{Contents, FileVersion};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_daemon::channels::reply;
 use apex_daemon::channels::tool_port::ToolPort;
@@ -67,6 +68,25 @@ pub(super) enum Pending {
     /// A lease of this buffer. It is pending until it ends.
     Lease(u64, Lease),
     Hook,
+    History(HistoryAnswer),
+    Comparison(ComparisonChange),
+}
+
+/// A request that opens, updates or closes a comparison. It has no callback.
+#[derive(Debug)]
+pub(super) struct ComparisonChange {
+    pub(super) name: String,
+    pub(super) opens: bool,
+    /// The hashes of the read-only sides.
+    pub(super) texts: [Option<blake3::Hash>; 2],
+}
+
+/// What the history answers a request with.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum HistoryAnswer {
+    Done,
+    List,
+    Text,
 }
 
 #[derive(Debug, Default)]
@@ -79,7 +99,13 @@ impl Pending {
     const fn can_be_simulated(&self) -> bool {
         matches!(
             self,
-            Self::Scan(_) | Self::Load | Self::FileOperation | Self::Command(_) | Self::Setting
+            Self::Scan(_)
+                | Self::Load
+                | Self::FileOperation
+                | Self::Command(_)
+                | Self::Setting
+                | Self::History(_)
+                | Self::Comparison(_)
         )
     }
 
@@ -95,6 +121,8 @@ impl Pending {
             Self::Setting => (64, "setting changes"),
             Self::Lease(..) => (16, "leases"),
             Self::Hook => (1, "save hook"),
+            Self::History(_) => (64, "requests to the history"),
+            Self::Comparison(_) => (16, "changes to comparisons"),
         }
     }
 }
@@ -141,6 +169,13 @@ impl Requests {
         self.pending.values().all(|it| matches!(it, Pending::Hook))
     }
 
+    pub(super) fn comparisons(&self) -> impl Iterator<Item = &ComparisonChange> {
+        self.pending.values().filter_map(|pending| match pending {
+            Pending::Comparison(change) => Some(change),
+            _ => None,
+        })
+    }
+
     pub(super) fn lease(&mut self, buffer: u64) -> Option<&mut Lease> {
         self.pending.values_mut().find_map(|pending| match pending {
             Pending::Lease(of, lease) if *of == buffer => Some(lease),
@@ -182,7 +217,10 @@ impl Requests {
         let id = ToolPort::number(id);
         match self.pending.get_mut(&id)? {
             Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
-            Pending::Setting => {
+            &mut Pending::History(kind) => {
+                return Some(Callback::Finished(id, history_response(kind, answer)));
+            }
+            Pending::Setting | Pending::Comparison(_) => {
                 self.pending.remove(&id);
                 return None;
             }
@@ -240,6 +278,27 @@ fn response(answer: &Answer) -> Result<Response> {
         response.output = report.error.map(convert).map_or(Ok(report.output), Err)?;
     }
     Ok(response)
+}
+
+fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Response> {
+    let answer = answer.map_err(|failure| match failure.code {
+        ErrorCode::BadOp => Code::Unsupported.error(failure.message),
+        _ => convert(failure),
+    })?;
+    let output = match kind {
+        HistoryAnswer::Done => Some(String::new()),
+        HistoryAnswer::List => payload::decode::<Vec<FileVersion>>(&answer)
+            .ok()
+            .and_then(|it| serde_json::to_string(&it).ok()),
+        HistoryAnswer::Text => payload::decode::<Contents>(&answer)
+            .ok()
+            .map(|it| it.text()),
+    };
+    Ok(Response {
+        buffer: 0,
+        output: output.ok_or_else(|| Code::Unsupported.error("a replay has no history"))?,
+        truncated: false,
+    })
 }
 
 fn convert(failure: ErrorMessage) -> Error {

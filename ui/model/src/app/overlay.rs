@@ -3,10 +3,12 @@
 pub(super) mod assist;
 pub(super) mod dialog;
 pub(super) mod fuzzy;
+mod hidden;
 pub(super) mod line;
 pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
+mod secret;
 pub(super) mod stack;
 mod sudo;
 pub(super) mod trust;

@@ -424,6 +424,9 @@ impl Router {
             if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
                 return self.route(ws, Some(kill));
             }
+            if let Some(command) = tools::segments::click_status(ws, &line.status.text, mouse.x) {
+                return self.route(ws, Some(command));
+            }
             if ws.geometry.top_view().is_none() {
                 let intent = file_row::click(ws, mouse);
                 return self.route(ws, intent);

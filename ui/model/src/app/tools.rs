@@ -5,6 +5,7 @@ pub(super) mod gutter;
 pub(super) mod highlighting;
 pub(super) mod questions;
 pub(super) mod rows;
+pub(super) mod segments;
 pub(super) mod viewports;
 
 use apex_config::commands::{self, Effect};

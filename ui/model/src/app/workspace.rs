@@ -16,6 +16,7 @@ use apex_core::model::records::{Record, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::protocol::v2::Hello;
+use apex_core::protocol::v2::extension::channel::StatusSegment;
 use apex_core::replica::anchor::{Anchor, Gravity, Place};
 use apex_core::replica::node::Node;
 use apex_core::replica::node::decorations::Store;
@@ -66,6 +67,8 @@ pub(super) struct Workspace {
     pub(super) placement: History,
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
+    /// Each tool's texts for the top row.
+    pub(super) segments: BTreeMap<AttachmentId, Vec<StatusSegment>>,
     pub(super) outlines: Outlines,
     pub(super) comparisons: Comparisons,
     pub(super) activities: Activities,
@@ -120,6 +123,7 @@ impl Workspace {
             placement: History::default(),
             recent: RecentWindows::default(),
             decorations: Store::default(),
+            segments: BTreeMap::new(),
             outlines: Outlines::default(),
             comparisons: Comparisons::default(),
             activities: Activities::default(),

@@ -1,6 +1,6 @@
 //! Paints the project and the open files in the top row.
 
-use apex_core::ids::WindowId;
+use apex_core::ids::{AttachmentId, WindowId};
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::grid::Grid;
@@ -11,6 +11,8 @@ use crate::theme::{Role, Surface};
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Part {
     Project,
+    /// The text of this tool.
+    Tool(AttachmentId),
     Window {
         window: WindowId,
         is_focused: bool,
@@ -38,7 +40,7 @@ pub(super) fn paint(grid: &mut Grid, mut area: Rect, segments: &[Segment]) -> Re
     grid.fill(area, plain);
     for segment in segments {
         let role = match segment.part {
-            Part::Project => Role::plain(Surface::Status),
+            Part::Project | Part::Tool(_) => Role::plain(Surface::Status),
             Part::Window {
                 is_focused: true, ..
             } => grid.looks.over(Role::default(), "ui.path.file"),

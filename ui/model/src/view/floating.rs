@@ -5,6 +5,7 @@ pub(crate) mod dialog;
 pub(crate) mod keys;
 pub(crate) mod message;
 pub(crate) mod question;
+pub(crate) mod secret;
 
 use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;

@@ -117,4 +117,7 @@ pub enum Step {
     /// Internal: the command has failed. `Finish` follows, because older UIs skip this.
     #[doc(hidden)]
     Fail,
+    /// Internal: the command continues in the background, so later keys need not wait for it.
+    #[doc(hidden)]
+    Background,
 }

@@ -2,11 +2,13 @@
 //!
 //! Variants are encoded by index: add new ones at the end only. A UI skips those it does not know.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
 use super::{call, overlay, payload};
+use crate::bytes::Bytes;
 use crate::ids::{AttachmentId, BufferId, ProposalId, RequestId, Version};
 use crate::model::decoration::{Layer, LayerId, Viewport};
 use crate::protocol::v2::Answer;
@@ -39,6 +41,19 @@ pub enum ToUi {
     /// request in its origin.
     #[doc(hidden)]
     Opens(AttachmentId, RequestId),
+    /// Internal: replaces all of a tool's segments.
+    #[doc(hidden)]
+    Segments(AttachmentId, Vec<StatusSegment>),
+}
+
+/// Internal: a text in the top row. `wit/1.3/status.wit` documents the fields.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatusSegment {
+    /// Ends in a slash.
+    pub directory: String,
+    pub text: String,
+    pub command: String,
 }
 
 /// A message from a UI to tools.
@@ -53,6 +68,9 @@ pub enum ToTool {
     Viewports(Vec<Viewport>),
     /// The origin of a command for this tool, whose entry follows.
     Origin(AttachmentId, call::Origin),
+    /// Internal: answers the [`overlay::SecretQuestion`] with this id. `Debug` does not show it.
+    #[doc(hidden)]
+    Secret(AttachmentId, u64, Bytes),
 }
 
 impl ToUi {
@@ -76,7 +94,7 @@ impl ToTool {
     /// Returns the tool that the message is for, or `None` if it is for all of them.
     #[must_use]
     pub const fn recipient(&self) -> Option<AttachmentId> {
-        if let Self::Overlay(tool, _) | Self::Origin(tool, _) = self {
+        if let Self::Overlay(tool, _) | Self::Origin(tool, _) | Self::Secret(tool, ..) = self {
             Some(*tool)
         } else {
             None

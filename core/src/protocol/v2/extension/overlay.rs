@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use super::highlight::{CodeBlock, Source, StyledSpan};
-use crate::ids::{BufferId, Version, WindowId};
+use crate::ids::{BufferId, RequestId, Version, WindowId};
 use crate::protocol::features::Feature;
 use crate::text::Span;
 use crate::text::edit::Splice;
@@ -68,6 +68,24 @@ pub enum Update {
     },
     /// Answers the [`Event::Highlight`] with this id. Each list is sorted and has no overlaps.
     Highlighted(u64, Vec<Vec<StyledSpan>>),
+    /// Internal: only a UI with [`Feature::Secrets`] decodes it.
+    #[doc(hidden)]
+    Secret(SecretQuestion),
+}
+
+/// Internal: a question whose answer is stored nowhere.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SecretQuestion {
+    /// All questions of one program have the same id, which is closed after the last.
+    pub id: u64,
+    /// The request in the origin of its command.
+    pub command: Option<RequestId>,
+    /// The program that asks, unless the tool itself does.
+    pub program: Option<String>,
+    pub text: String,
+    /// Whether the answer is displayed, as a user name is.
+    pub is_echoed: bool,
 }
 
 /// The reason why a tool could not run a command.

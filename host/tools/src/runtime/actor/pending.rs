@@ -268,9 +268,13 @@ impl PendingRequests {
         self.steps.keymap_requests.insert(self.last_request);
     }
 
-    /// Removes the previous instance's keymaps, and any that a killed daemon has left behind.
+    /// Removes the previous instance's keymaps and commands for rows, and any that a killed daemon
+    /// has left behind.
     pub(super) fn remove_keymaps(&mut self, state: &State) {
-        let owner = |key: &str| records::TOOL_KEYMAP.parameter(key).map(|(tool, _)| tool);
+        let owner = |key: &str| {
+            let keymap = records::TOOL_KEYMAP.parameter(key);
+            Some(keymap.or_else(|| records::FOLLOW_ROWS.parameter(key))?.0)
+        };
         let own = self.settings.extract_if(.., |key| owner(key).is_some());
         let is_gone = |tool| !state.meta().attachments.contains_key(&tool);
         let stored = state.meta().settings.keys();

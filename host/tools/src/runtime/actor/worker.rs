@@ -31,6 +31,7 @@ use crate::packages::keys;
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::editor::Host as _;
 use crate::runtime::bindings::{Entry, Error};
+use crate::runtime::children::ChildEvent;
 use crate::runtime::effects::{Action, CommandResult, Effect};
 use crate::runtime::engine::Meter;
 use crate::runtime::events::{self, ToolEvent};
@@ -40,6 +41,7 @@ use crate::runtime::guest::Guest;
 use crate::runtime::imports::HighlightJob;
 use crate::runtime::instance::Instance;
 use crate::runtime::replica::Batch;
+use crate::runtime::requests::Pending;
 use crate::runtime::subscription::Subscription;
 use crate::runtime::{changes, imports, services};
 use crate::{interface, limits};
@@ -248,6 +250,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         }
         self.flush_overlays();
         let (guest, pending, mut patterns) = (self.instance.guest(), &mut *self.pending, None);
+        guest
+            .segments
+            .flush(&self.config.link.channel, pending.identity.me);
         for (effect, command) in guest.effects.drain(..).zip(commands) {
             pending.command = command;
             if effect.needs_grant() && self.config.tool.permissions.is_revoked() {
@@ -293,6 +298,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             }
         }
         pending.command = served;
+        pending.steps.awaits_comparison = guest.requests.comparisons().next().is_some();
         match patterns.and_then(|new| self.subscription.change(new, &self.feed.state)) {
             Some(reset) => Box::pin(self.apply(vec![reset])).await,
             None => Ok(()),
@@ -469,7 +475,16 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     async fn take_response(&mut self, request: RequestId, answer: Response) -> Result<(), End> {
         let requests = &mut self.instance.guest().requests;
-        match requests.replied(request, answer) {
+        if let Some(Pending::Comparison(change)) = requests.pending.get(&ToolPort::number(request))
+            && change.opens
+            && let Err(error) = &answer
+        {
+            self.pending
+                .warn(format!("cannot show {}: {}", change.name, error.message));
+        }
+        let callback = requests.replied(request, answer);
+        self.pending.steps.awaits_comparison = requests.comparisons().next().is_some();
+        match callback {
             // Otherwise a hook could propose the same fix again while its first is undecided.
             Some(callback @ Callback::BeforePut(_)) => {
                 let queue = requests.callbacks();
@@ -486,6 +501,9 @@ impl<'w, 'a> Worker<'w, 'a> {
     /// Makes a callback, unless the grant was revoked or its request was cancelled.
     async fn callback(&mut self, callback: Callback) -> Result<(), End> {
         let guest = self.instance.guest();
+        if let Callback::Child(id, ChildEvent::Exited(..)) = callback {
+            guest.askpass.end_program(id);
+        }
         let callback = imports::redact(guest, callback);
         if self.config.tool.permissions.is_revoked() || !guest.requests.accept(&callback) {
             return Ok(());

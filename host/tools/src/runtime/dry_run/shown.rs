@@ -4,7 +4,9 @@ use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::protocol::request::{CommandRequest, FileRequest, Request, ToolRequest};
 use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::channel::ToUi;
+use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content};
 use apex_core::protocol::v2::extension::overlay::Update;
+use apex_core::protocol::v2::extension::versions::VersionRequest;
 use apex_daemon::channels::decorations::Change;
 
 /// `buffer` is the name of the change's buffer.
@@ -47,6 +49,12 @@ fn decoration(layer: &Layer, item: &Item) -> String {
 pub(super) fn message(message: &ToUi) -> Vec<String> {
     match message {
         ToUi::Overlay(_, update) => overlay(update),
+        ToUi::Segments(_, all) => {
+            let each = all
+                .iter()
+                .map(|it| format!("  {} {:?} {:?}", it.directory, it.text, it.command));
+            std::iter::once("segments".into()).chain(each).collect()
+        }
         ToUi::Step { step: taken, .. } => Vec::from_iter(step(taken)),
         _ => Vec::new(),
     }
@@ -83,6 +91,7 @@ fn overlay(update: &Update) -> Vec<String> {
             each.collect()
         }
         Update::Status { text, .. } => vec![format!("status {text:?}")],
+        Update::Secret(question) => vec![format!("secret {:?}", question.text)],
         Update::Close(_) => vec!["close overlay".into()],
         Update::CommandBlocked { name, error, .. } => vec![format!("blocked {name} {error:?}")],
         _ => Vec::new(),
@@ -97,6 +106,23 @@ pub(super) fn request(request: &Request) -> Option<String> {
         Request::File(FileRequest::Delete(path)) => format!("delete {path}"),
         Request::File(FileRequest::CreateDirectory(path)) => format!("create {path}/"),
         Request::File(FileRequest::Trash(path)) => format!("trash {path}"),
+        Request::File(FileRequest::Comparison(ComparisonRequest::Show(show))) => {
+            let [before, after] = show.sides.each_ref().map(|side| match side {
+                Content::Text(text) => format!("{text:?}"),
+                _ => "buffer".into(),
+            });
+            format!("compare {} {before} {after}", show.description.name)
+        }
+        Request::File(FileRequest::Comparison(ComparisonRequest::Close(name))) => {
+            format!("close {name}")
+        }
+        Request::Versions(
+            VersionRequest::Store { path, reason }
+            | VersionRequest::StoreContents { path, reason, .. },
+        ) => format!("store {path} {reason:?}"),
+        Request::Versions(VersionRequest::Mark { directory, name }) => {
+            format!("mark {directory} {name:?}")
+        }
         Request::Command(CommandRequest::Run(run)) => format!("execute {:?}", run.text),
         Request::Command(CommandRequest::ToolFinished(_, report)) if !report.output.is_empty() => {
             format!("print {:?}", report.output)

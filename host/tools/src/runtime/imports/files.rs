@@ -154,10 +154,15 @@ impl Host for Guest {
 }
 
 fn readable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
+    permitted(guest, name, Cap::ReadDir)
+}
+
+/// Resolves a path that a capability covers, and that is not version control metadata.
+pub(super) fn permitted(guest: &mut Guest, name: &str, cap: Cap) -> Result<PathBuf> {
     if guest.identity.port.is_simulated() {
-        return recorded::resolve(guest, name, Cap::ReadDir);
+        return recorded::resolve(guest, name, cap);
     }
-    access::readable(guest, name)
+    access::resolve(guest, name, cap).and_then(access::outside_metadata)
 }
 
 fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {

@@ -163,6 +163,7 @@ impl Host for Guest {
 
 /// Returns the event in a UI's message, if the tool may see it.
 pub(crate) fn event(guest: &mut Guest, ui: AttachmentId, message: &ToTool) -> Option<Event> {
+    guest.askpass.receive(ui, message);
     if let ToTool::Overlay(_, Event::Complete(request)) = message
         && check_editable(guest, request.buffer).is_err()
     {
@@ -226,7 +227,7 @@ fn splices(extra: Vec<types::Splice>) -> Result<Vec<Splice>> {
     Ok(extra.into_iter().map(Splice::from).collect())
 }
 
-fn line(text: String) -> String {
+pub(super) fn line(text: String) -> String {
     cut(text, LINE_LEN_MAX)
 }
 

@@ -33,7 +33,7 @@ impl panels::Host for Guest {
         focus: Option<u64>,
     ) -> Result {
         let (name, tool) = (&options.name, Arc::clone(&self.identity.tool));
-        check_access(self, name)?;
+        check_access(self, "panel", name)?;
         check_free(self, name)?;
         let dock = dock(&tool, &options)?;
         if let Some(call) = focus.filter(|call| !self.requests.output_lens.contains_key(call)) {
@@ -53,7 +53,7 @@ impl panels::Host for Guest {
     }
 
     fn update(&mut self, name: String, rows: Vec<Row>, current: Option<String>) -> Result {
-        check_access(self, &name)?;
+        check_access(self, "panel", &name)?;
         self.check_proposal()?;
         let (rows, state) = (Rows::new(rows)?, Arc::clone(&self.state));
         let closed = || Code::NotFound.error(format!("the panel {name} is not open"));
@@ -64,7 +64,7 @@ impl panels::Host for Guest {
     }
 
     fn close(&mut self, name: String) -> Result {
-        check_access(self, &name)?;
+        check_access(self, "panel", &name)?;
         self.check_proposal()?;
         let state = Arc::clone(&self.state);
         if let Some(changes) = open_panel(self, &name).map(|panel| panel.close(&state)) {
@@ -74,7 +74,7 @@ impl panels::Host for Guest {
     }
 
     fn window_of(&mut self, name: String) -> Option<u64> {
-        check_access(self, &name).ok()?;
+        check_access(self, "panel", &name).ok()?;
         let id = self.state.buffer_named(&name)?;
         let is_open = match self.panels.by_name.get(&name) {
             Some(panel) => panel.is_open(&self.state),
@@ -105,7 +105,7 @@ impl panels::Host for Guest {
 pub(in crate::runtime) fn follow(guest: &mut Guest) {
     let names: Vec<_> = guest.panels.by_name.keys().cloned().collect();
     for name in names {
-        let is_allowed = check_access(guest, &name).is_ok();
+        let is_allowed = check_access(guest, "panel", &name).is_ok();
         let panel = guest.panels.by_name.get_mut(&name);
         match panel.filter(|panel| is_allowed && !panel.is_gone(&guest.state)) {
             Some(panel) => {
@@ -156,20 +156,27 @@ fn open_panel<'a>(guest: &'a mut Guest, name: &str) -> Option<&'a mut Panel> {
     panels.get_mut(name).filter(|panel| panel.is_open(state))
 }
 
-fn check_access(guest: &Guest, name: &str) -> Result {
-    check_name("a panel's name", name)?;
+pub(super) fn check_access(guest: &Guest, kind: &str, name: &str) -> Result {
+    check_name(&format!("a {kind}'s name"), name)?;
     guest.check_buffer(Cap::Propose, name)?;
     guest.check_buffer(Cap::Follow, name)
 }
 
-/// Checks that the tool may have a panel with this name.
-fn check_free(guest: &Guest, name: &str) -> Result {
+pub(super) fn check_output_name(kind: &str, name: &str) -> Result {
     let last = name.rsplit('/').next().unwrap_or_default();
     if !last.starts_with('+') || is_errors_name(name) || is_recovered_name(name) {
-        let message = "the last part of a panel's name must start with `+`, and must not be \
-            +Errors or +Recovered";
+        let message = format!(
+            "the last part of a {kind}'s name must start with `+`, and must not be +Errors or \
+             +Recovered"
+        );
         return Err(Code::OutOfRange.error(message));
     }
+    Ok(())
+}
+
+/// Checks that the tool may have a panel with this name.
+fn check_free(guest: &Guest, name: &str) -> Result {
+    check_output_name("panel", name)?;
     let (state, tool) = (&guest.state, &*guest.identity.tool);
     let is_taken = state.buffer_named(name).is_some_and(|id| {
         state.buffer(id).map(Buffer::kind) != Some(BufferKind::Scratch)
@@ -199,7 +206,7 @@ fn dock<'a>(tool: &'a str, options: &'a panels::Panel) -> Result<Dock<'a>> {
     Ok(dock)
 }
 
-fn check_command(line: &str) -> Result {
+pub(super) fn check_command(line: &str) -> Result {
     if line.is_empty() {
         return Ok(());
     }

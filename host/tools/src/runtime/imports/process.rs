@@ -98,6 +98,7 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
         program,
         environment,
         trusted_root: needs_trust.then(check).transpose()?,
+        is_authenticated: false,
     }))
 }
 

@@ -40,7 +40,7 @@ pub(crate) struct Row<T> {
 pub(crate) enum Interest {
     /// Later keys may have to wait for it.
     Awaited,
-    /// Keys go to its dialog, or it has been reported as hung.
+    /// Keys go to its dialog, it runs in the background, or it has been reported as hung.
     Released,
     /// Later input has taken effect, so its steps would act at the wrong place.
     Abandoned,

@@ -77,6 +77,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.jump(ws, false)),
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
             |ui, ws| ui.overlays.trust.reopen(ws)).reserved(),
+        call("answer-question", "Alt-Shift-Z", "answer a program that waits for a password",
+            |ui, _| ui.overlays.secret.open_announced()).in_terminal("Alt-Shift-Z"),
         command("build", "Alt-B", "build the project", "Build"),
         command("next-error", "Alt-.", "go to the next error or location", "NextError"),
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError"),

@@ -99,7 +99,7 @@ impl Dialogs {
         self.open.insert(Dialog { picker, owner })
     }
 
-    fn cancel(&mut self, ws: &mut Workspace) {
+    pub(crate) fn cancel(&mut self, ws: &mut Workspace) {
         if let Some(Owner::Tool { tool, id }) = self.open.take().map(|dialog| dialog.owner) {
             tools::send(ws, tool, Event::Cancelled(id));
         }

@@ -6,6 +6,7 @@ use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
 use super::dialog::Dialogs;
+use super::secret::SecretPrompt;
 use super::sudo::SudoPrompt;
 use super::trust::TrustPrompt;
 use super::{Context, Overlay, Presence, Response};
@@ -28,6 +29,7 @@ pub(crate) struct Overlays {
     pub(crate) dialogs: Dialogs,
     pub(crate) trust: TrustPrompt,
     pub(crate) sudo: SudoPrompt,
+    pub(crate) secret: SecretPrompt,
     pushed: Vec<Box<dyn Overlay>>,
 }
 
@@ -48,6 +50,7 @@ impl Overlays {
             &self.dialogs,
             &self.trust,
             &self.sudo,
+            &self.secret,
         ];
         let pushed = self.pushed.iter().map(|overlay| &**overlay as &dyn Overlay);
         fixed.into_iter().chain(pushed)
@@ -98,6 +101,7 @@ impl Overlays {
             &mut self.dialogs,
             &mut self.trust,
             &mut self.sudo,
+            &mut self.secret,
         ];
         for index in (0..fixed.len() + self.pushed.len()).rev() {
             let pushed = index.checked_sub(fixed.len());

@@ -1,30 +1,27 @@
 //! Has the keyboard during a save through `sudo`, and asks for the password if that needs one.
 //!
-//! 1. It reads input where that enters the UI, so no queue, macro or register sees a password.
-//! 2. It opens with the user's yes and stays open after a refusal, so a password that is typed
-//!    early or again does not land in the file.
-
-use std::fmt;
+//! It opens with the user's yes and stays open after a refusal, so a password that is typed early
+//! or again does not land in the file.
 
 use apex_core::exec::Invocation;
 use apex_core::ids::BufferId;
 use apex_core::protocol::v2::extension::sudo::{PASSWORD_LEN_MAX, SudoSave};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
+use super::hidden::{Ending, HiddenLine};
 use super::{Context, Overlay, Presence, Response};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
-use crate::input::key::Code;
-use crate::input::{Edit, Input};
+use crate::input::Input;
 use crate::view::floating::question::{self, Contents};
 use crate::view::grid::Grid;
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct SudoPrompt {
     /// Set while it is open.
     save: Option<SudoSave>,
     stage: Stage,
-    password: String,
+    password: HiddenLine<PASSWORD_LEN_MAX>,
     /// The result of the last attempt.
     result: String,
 }
@@ -36,12 +33,6 @@ enum Stage {
     Asking,
     /// The save has ended, but the user may be in the middle of a password.
     Ended,
-}
-
-impl fmt::Debug for SudoPrompt {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "SudoPrompt({:?})", self.stage)
-    }
 }
 
 impl SudoPrompt {
@@ -58,22 +49,11 @@ impl SudoPrompt {
 
     /// Takes an input from the front end. Returns the next attempt after Enter.
     pub(crate) fn on_arrival(&mut self, input: &Input) -> Option<Intent> {
-        match input {
-            Input::Edit(Edit::Type(text) | Edit::Insert(text)) => {
-                self.password.extend(text.lines().next());
-            }
-            Input::Key(key) => match key.code {
-                Code::Enter => return self.submit(),
-                Code::Esc => self.close(),
-                Code::Char('c' | 'q') if key.ctrl => self.close(),
-                Code::Char('u') if key.ctrl => self.password.clear(),
-                Code::Backspace => _ = self.password.pop(),
-                _ => self.password.extend(key.text()),
-            },
-            _ => {}
+        match Ending::of(input) {
+            Some(Ending::Entered) => return self.submit(),
+            Some(Ending::Cancelled) => self.close(),
+            None => self.password.edit(input),
         }
-        self.password
-            .truncate(self.password.floor_char_boundary(PASSWORD_LEN_MAX));
         None
     }
 
@@ -82,7 +62,7 @@ impl SudoPrompt {
             self.close();
         }
         let mut save = self.save.clone().filter(|_| self.stage == Stage::Asking)?;
-        save.password = std::mem::take(&mut self.password).into_bytes().into();
+        save.password = self.password.take();
         self.stage = Stage::Saving;
         self.result.clear();
         Some(Intent::Run(Invocation::SudoSave(save)))

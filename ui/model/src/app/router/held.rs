@@ -178,6 +178,10 @@ impl Router {
     /// Presses a new input, holds it, or takes it as a request to stop waiting.
     pub(crate) fn accept(&mut self, ws: &mut Workspace, input: Input) -> Result {
         ws.unseen = None;
+        if self.overlays.secret.is_open() {
+            self.type_secret(ws, &input);
+            return Ok(());
+        }
         if self.overlays.sudo.is_open() {
             let attempt = self.overlays.sudo.on_arrival(&input);
             return self.route(ws, attempt);
@@ -236,9 +240,19 @@ impl Router {
         Ok(())
     }
 
+    fn type_secret(&mut self, ws: &mut Workspace, input: &Input) {
+        self.overlays.dialogs.answered = self.overlays.secret.on_arrival(ws, input);
+    }
+
     /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether
     /// there was one.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> bool {
+        if self.overlays.secret.is_open()
+            && let Some(input) = self.gate.queue.pop_typed()
+        {
+            self.type_secret(ws, &input);
+            return true;
+        }
         let awaited = self.awaited_view.take();
         // The keys for a comparison are meant for the one that replaces it.
         let is_compared = ws.comparisons.side_of(ws.command_view()).is_some();

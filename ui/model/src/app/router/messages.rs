@@ -5,7 +5,7 @@ use apex_core::ids::{AttachmentId, Shard, ViewId};
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::{Event, Update};
+use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 use apex_core::replica::client::ClientEvent;
 
 use super::Router;
@@ -13,6 +13,7 @@ use crate::app::commands::obstacles::{Failure, Remedy};
 use crate::app::failure::fail;
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::intent::Intent;
+use crate::app::input::queue::Step;
 use crate::app::input::task::Task;
 use crate::app::overlay::assist::popup::Popup;
 use crate::app::part::Part as _;
@@ -80,6 +81,7 @@ impl Router {
 
     pub(crate) fn on_disconnected(&mut self, ws: &mut Workspace) {
         self.interrupt_calls(ws, None);
+        self.overlays.secret.withdraw(|_, _| true);
         self.call_engine(ws, Engine::disconnected);
         for save in pending::take_saves(ws) {
             self.call_engine(ws, |engine, env| engine.start(env, save));
@@ -196,12 +198,19 @@ impl Router {
                 self.running.openers.insert(tool, command);
                 return;
             }
+            Received::Message(ToUi::Segments(tool, segments)) => {
+                ws.segments.insert(tool, segments);
+                return;
+            }
             Received::Message(message) => {
                 let calls = self.running.calls.iter_mut();
                 return calls.for_each(|row| row.command.on_channel(&message));
             }
         };
         self.interrupt_calls(ws, stopped);
+        let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
+        ws.segments.retain(|tool, _| !is_gone(*tool));
+        self.overlays.secret.withdraw(|tool, _| is_gone(tool));
         self.overlays.assist.disconnect(stopped);
         self.overlays.dialogs.disconnect(ws, stopped);
     }
@@ -228,6 +237,21 @@ impl Router {
         }
     }
 
+    fn ask_secret(&mut self, ws: &mut Workspace, tool: AttachmentId, question: SecretQuestion) {
+        let dialogs = &mut self.overlays.dialogs;
+        // A program runs in the background, so later input is not meant for it.
+        let is_busy = !self.gate.is_empty() || self.macros.is_playing() || dialogs.is_open();
+        let has_moved_on = self.bindings.is_in_sequence() || question.program.is_some() && is_busy;
+        let is_awaited =
+            !has_moved_on && dialogs.is_invited(tools::name(ws, tool), question.command);
+        if is_awaited && question.program.is_none() {
+            dialogs.cancel(ws);
+            self.running.move_on(true);
+            self.macros.append(ws, Step::Gap);
+        }
+        self.overlays.secret.ask(ws, tool, question, is_awaited);
+    }
+
     fn route_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
         let command = self.running.openers.remove(&tool);
         let name = tools::name(ws, tool);
@@ -243,6 +267,11 @@ impl Router {
             Update::Highlighted(request, ref blocks) => {
                 self.colours.receive(ws, request, blocks);
             }
+            Update::Secret(question) => return self.ask_secret(ws, tool, question),
+            Update::Close(id) => self
+                .overlays
+                .secret
+                .withdraw(|of, it| (of, it) == (tool, id)),
             // This names no request, so it counts only with a daemon that sends no steps.
             Update::CommandFinished(_) if self.running.awaits_tool() => return,
             _ => {}

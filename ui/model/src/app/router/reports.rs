@@ -11,6 +11,7 @@ use apex_core::model::records::UNWRITABLE;
 use super::Router;
 use crate::app::commands::running::Interest;
 use crate::app::events::Opening;
+use crate::app::input::bindings::keys_for;
 use crate::app::input::gate::Wait;
 use crate::app::screen::render::Layers;
 use crate::app::screen::status;
@@ -20,6 +21,7 @@ use crate::app::terminal::attention;
 use crate::app::windows::media::Embed;
 use crate::app::workspace::Workspace;
 use crate::app::{terminal, tools};
+use crate::input::Input;
 use crate::theme::scheme::Scheme;
 use crate::view::floating::message;
 use crate::view::grid::Grid;
@@ -66,7 +68,13 @@ impl Router {
         ws: &Workspace,
         offline: Option<String>,
     ) -> status::StatusLine {
-        let warning = offline.or_else(|| self.recovery.warning());
+        let question = self.overlays.secret.announced(ws).map(|asker| {
+            let action = "answer-question";
+            let keys = keys_for(&self.bindings.in_editor(ws), &Input::action(action));
+            let key = keys.first().map_or(action, String::as_str);
+            format!("{asker} has a question ({key})")
+        });
+        let warning = offline.or_else(|| self.recovery.warning()).or(question);
         let progress = self.commands.engine.progress(ws.now);
         // It offers Esc, which is still taken for a key that was typed ahead.
         let is_early = || self.wait(ws) == Some(Wait::Edit) && !self.gate.is_announced(ws.now);
@@ -99,6 +107,9 @@ impl Router {
             line.status.text = format!("{} [{state}]", line.status.text)
                 .trim_start()
                 .into();
+        }
+        if line.status.text.is_empty() && !ws.segments.is_empty() && !ws.has_panes() {
+            line.status.text = tools::segments::as_status(ws);
         }
         line
     }

@@ -59,7 +59,8 @@ impl Router {
         let target = call.target(ws);
         let before = call.before.clone();
         // After a plain edit at one selection, Undo shows the text that it has restored instead.
-        let keeps_selections = !matches!(step, Step::Finish | Step::Fail) || before.len() > 1;
+        let keeps_selections =
+            !matches!(step, Step::Finish | Step::Fail | Step::Background) || before.len() > 1;
         let mut result = Ok(());
         match (step, target) {
             (Step::Fail, _) => result = Err(Failure::Evident),
@@ -67,6 +68,12 @@ impl Router {
                 .overlays
                 .dialogs
                 .on_finished(ws, call.command.name(), !self.gate.is_empty()),
+            (Step::Background, _) => {
+                row.interest = Interest::Released;
+                self.overlays
+                    .dialogs
+                    .on_finished(ws, call.command.name(), false);
+            }
             (Step::Mode(name), _) => self.bindings.tools.switch(call.tool, name),
             (Step::Action(name), Some((view, group))) => {
                 result = self.run_action(ws, view, group, &name);

@@ -6,6 +6,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::input::intent::Intent;
 use crate::app::terminal::attention;
+use crate::app::tools;
 use crate::app::windows::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
@@ -28,7 +29,14 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
     let compared = comparisons(ws);
     let widths = compared.iter().chain([&project]).map(|it| it.text.width());
     let taken = widths.sum::<usize>() + view::status_width(status);
-    let room = usize::from(ws.geometry.size.width).saturating_sub(taken);
+    let mut room = usize::from(ws.geometry.size.width).saturating_sub(taken);
+    let mut start = vec![project];
+    for (tool, text) in tools::segments::shown(ws) {
+        if let Some(rest) = room.checked_sub(text.width()) {
+            room = rest;
+            start.push(Segment::new(Part::Tool(tool), text));
+        }
+    }
     let catalog = &ws.geometry.panes.catalog;
     let split = catalog
         .tabs
@@ -65,9 +73,7 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
             mark_hidden(&mut row, tab(index).window, index < anchor, mark);
         }
     }
-    row.insert(0, project);
-    row.extend(compared);
-    Some(row)
+    Some([start, row, compared].concat())
 }
 
 /// Returns the buffer whose tab stands for a window. A comparison has a tab of its own.
@@ -220,6 +226,7 @@ pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
             ws.set_focus(ViewId::Body(shown.unwrap_or(window)));
         }
         (Part::Project, MouseKind::Down(_)) => ws.set_focus(ViewId::Top),
+        (Part::Tool(tool), MouseKind::Down(_)) => return tools::segments::click(ws, tool),
         (Part::More, MouseKind::Down(_)) => {
             return Some(Intent::command(ws.command_view(), "Windows"));
         }

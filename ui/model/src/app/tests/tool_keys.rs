@@ -2,6 +2,8 @@
 
 mod comparisons;
 mod results;
+mod secrets;
+mod segments;
 
 use apex_config::keys::{RESERVED, SHORTCUTS, SPECIAL, TOOL_ACTIONS};
 use apex_core::editing::{Selection, Selections};

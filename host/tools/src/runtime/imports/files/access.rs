@@ -1,4 +1,4 @@
-//! Decides which paths a tool's `dir.read` and `dir.write` permissions cover.
+//! Decides which paths a tool's permissions for directories cover.
 
 use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
@@ -10,7 +10,7 @@ use apex_core::model::state::State;
 use apex_daemon::project;
 use apex_daemon::storage::files::{name_of, path_of, paths};
 
-use crate::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
+use crate::permissions::capability::{Cap, OPEN_PROJECT, Permission, TRUSTED_PROJECT};
 use crate::permissions::trust_gate::{self, Need};
 use crate::runtime::bindings::{Code, Result, directory};
 use crate::runtime::changes::has_parent_step;
@@ -56,7 +56,7 @@ pub(super) fn writable(guest: &mut Guest, name: &str) -> Result<PathBuf> {
     outside_metadata(parent.join(last))
 }
 
-fn outside_metadata(path: PathBuf) -> Result<PathBuf> {
+pub(super) fn outside_metadata(path: PathBuf) -> Result<PathBuf> {
     if project::is_vcs_metadata(&path) {
         return Err(Code::NotGranted.error("tools cannot access version control metadata"));
     }
@@ -68,15 +68,21 @@ pub(super) fn enclosing_directory(path: &Path) -> &Path {
     path.ancestors().find(|dir| dir.is_dir()).unwrap_or(path)
 }
 
+/// Returns the permissions that give a capability.
+pub(super) fn granted(guest: &Guest, cap: Cap) -> Vec<Permission> {
+    let mut wants = guest.identity.permissions.granted(cap);
+    if cap == Cap::ReadDir {
+        wants.extend(guest.identity.permissions.granted(Cap::WriteDir));
+    }
+    wants
+}
+
 /// An error repeats `name`, because its canonical `path` would reveal the target of a link.
 fn check(guest: &mut Guest, name: &str, path: &Path, cap: Cap) -> Result {
     if !guest.identity.port.is_live() {
         return Err(Code::Unsupported.error("files are not available in a replay"));
     }
-    let mut wants = guest.identity.permissions.granted(Cap::WriteDir);
-    if cap == Cap::ReadDir {
-        wants.extend(guest.identity.permissions.granted(Cap::ReadDir));
-    }
+    let wants = granted(guest, cap);
     let covers = |scope: &str| match scope {
         OPEN_PROJECT => is_in_open_project(&guest.state, path),
         _ => scope.starts_with('/') && path.starts_with(paths::canonical(scope)),

@@ -28,8 +28,7 @@ pub(super) fn resolve(guest: &Guest, name: &str, cap: Cap) -> Result<PathBuf> {
         return Err(Code::OutOfRange.error("the path must be absolute, without `..`"));
     }
     let path: PathBuf = path_of(name).components().collect();
-    let permissions = &guest.identity.permissions;
-    let wants = [permissions.granted(cap), permissions.granted(Cap::WriteDir)].concat();
+    let wants = super::access::granted(guest, cap);
     let covers = |scope: &str| match scope {
         OPEN_PROJECT | TRUSTED_PROJECT => root_of(&guest.state, &path).is_some(),
         _ => path.starts_with(scope),

@@ -1,0 +1,220 @@
+//! Internal: passes the questions of a tool's program to the user, and the answers back.
+//!
+//! git and ssh run a program with the question as its argument, and read the answer from its
+//! output. That program is a link to `apexd` in a private directory, beside a socket. It sends the
+//! question there, and receives one line, or nothing if there is no answer.
+
+use std::collections::BTreeMap;
+use std::io::{self, Read as _, Write as _};
+use std::net::Shutdown;
+use std::os::unix::fs::symlink;
+use std::os::unix::net::UnixStream;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::{env, fs};
+
+use apex_core::bytes::Bytes;
+use apex_core::ids::{AttachmentId, RequestId};
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
+use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+use apex_daemon::channels::tool_channel::Channel;
+use apex_sys::process::Process;
+use apex_sys::socket::with_short_path;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::UnixListener;
+use tokio::sync::mpsc;
+use tokio::task::JoinHandle;
+use uuid::Uuid;
+
+use super::overlays::next_id;
+
+const PROGRAM: &str = "apex-askpass";
+const SOCKET: &str = "socket";
+const QUESTION_LEN_MAX: u64 = 4096;
+
+/// Acts as the askpass program, if this process was started under its name.
+#[must_use]
+pub fn run_if_invoked() -> Option<ExitCode> {
+    let mut arguments = env::args_os();
+    let link = arguments
+        .next()
+        .map(PathBuf::from)
+        .filter(|it| it.ends_with(PROGRAM))?;
+    let question = arguments.next().unwrap_or_default();
+    let question = question.to_string_lossy();
+    let result = match env::var("SSH_ASKPASS_PROMPT").as_deref() {
+        // A request to touch a security key has no answer.
+        Ok("none") => writeln!(io::stderr(), "{question}"),
+        Ok("confirm") => print_answer(&link, &format!("{question} (yes/no)")),
+        _ => print_answer(&link, &question),
+    };
+    Some(result.map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS))
+}
+
+fn print_answer(link: &Path, question: &str) -> io::Result<()> {
+    let mut stream = with_short_path(&link.with_file_name(SOCKET), UnixStream::connect)?;
+    stream.write_all(question.as_bytes())?;
+    stream.shutdown(Shutdown::Write)?;
+    let mut answer = Vec::new();
+    stream.read_to_end(&mut answer)?;
+    if !answer.ends_with(b"\n") {
+        return Err(io::ErrorKind::UnexpectedEof.into());
+    }
+    io::stdout().write_all(&answer)
+}
+
+/// An instance's programs that may ask, by their ids.
+#[derive(Debug, Default)]
+pub(super) struct Askpass(BTreeMap<u64, Handle>);
+
+/// A program, and the way to the user who ran its command.
+pub(super) struct Asker {
+    pub(super) channel: Channel,
+    pub(super) tool: AttachmentId,
+    /// `None` if a script ran the command.
+    pub(super) ui: Option<AttachmentId>,
+    pub(super) command: Option<RequestId>,
+    pub(super) program: String,
+}
+
+/// Dropping it stops its [`Server`].
+#[derive(Debug)]
+struct Handle {
+    call: u64,
+    overlay: u64,
+    ui: Option<AttachmentId>,
+    answers: mpsc::Sender<Option<Bytes>>,
+    task: JoinHandle<io::Result<()>>,
+}
+
+struct Server {
+    asker: Asker,
+    overlay: u64,
+    directory: PathBuf,
+    answers: mpsc::Receiver<Option<Bytes>>,
+}
+
+impl Askpass {
+    /// Starts to serve a program, and returns the path of its askpass program below `parent`.
+    pub(super) fn start(
+        &mut self,
+        process: u64,
+        call: u64,
+        parent: &Path,
+        asker: Asker,
+    ) -> io::Result<PathBuf> {
+        let (sender, answers) = mpsc::channel(1);
+        let server = Server {
+            asker,
+            overlay: next_id(),
+            directory: parent.join(format!("askpass-{}", Uuid::new_v4().simple())),
+            answers,
+        };
+        apex_sys::private::create_dir(&server.directory)?;
+        let link = server.directory.join(PROGRAM);
+        symlink(Process::from(std::process::id()).executable(), &link)?;
+        let listener = with_short_path(&server.directory.join(SOCKET), UnixListener::bind)?;
+        let handle = Handle {
+            call,
+            overlay: server.overlay,
+            ui: server.asker.ui,
+            answers: sender,
+            task: tokio::spawn(server.run(listener)),
+        };
+        self.0.insert(process, handle);
+        Ok(link)
+    }
+
+    pub(super) fn serves(&self, process: u64) -> bool {
+        self.0.contains_key(&process)
+    }
+
+    pub(super) fn end_program(&mut self, process: u64) {
+        self.0.remove(&process);
+    }
+
+    pub(super) fn end_command(&mut self, call: u64) {
+        self.0.retain(|_, handle| handle.call != call);
+    }
+
+    /// Passes a UI's message on if it answers or cancels a question.
+    pub(super) fn receive(&self, ui: AttachmentId, message: &ToTool) {
+        for handle in self.0.values().filter(|it| it.ui == Some(ui)) {
+            let answer = match message {
+                ToTool::Secret(_, id, answer) if *id == handle.overlay => Some(answer.clone()),
+                ToTool::Overlay(_, Event::Cancelled(id)) if *id == handle.overlay => None,
+                ToTool::Disconnected => None,
+                _ => continue,
+            };
+            // Only the first answer counts.
+            drop(handle.answers.try_send(answer));
+        }
+    }
+}
+
+impl Drop for Handle {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+impl Server {
+    async fn run(mut self, listener: UnixListener) -> io::Result<()> {
+        loop {
+            let (mut stream, _) = listener.accept().await?;
+            let mut question = Vec::new();
+            (&mut stream)
+                .take(QUESTION_LEN_MAX)
+                .read_to_end(&mut question)
+                .await?;
+            match self.ask(String::from_utf8_lossy(&question).trim()).await {
+                Some(answer) => stream.write_all(&[&answer[..], b"\n"].concat()).await?,
+                // ssh would ask again for each of its keys and attempts.
+                None => self.asker.ui = None,
+            }
+        }
+    }
+
+    async fn ask(&mut self, text: &str) -> Option<Bytes> {
+        // The UI may have reconnected since the last question.
+        drop(self.answers.try_recv());
+        let features = self.asker.channel.features(self.asker.ui?)?;
+        if !features.has(Feature::Secrets) {
+            return None;
+        }
+        self.send(Update::Secret(SecretQuestion {
+            id: self.overlay,
+            command: self.asker.command,
+            program: Some(self.asker.program.clone()),
+            text: text.into(),
+            is_echoed: is_echoed(text),
+        }));
+        self.answers.recv().await?
+    }
+
+    fn send(&self, update: Update) {
+        let Asker {
+            channel, tool, ui, ..
+        } = &self.asker;
+        if ui.is_some() {
+            channel.send_to_ui(*ui, &ToUi::Overlay(*tool, update));
+        }
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        drop(fs::remove_dir_all(&self.directory));
+        self.send(Update::Close(self.overlay));
+    }
+}
+
+/// Recognizes the questions whose answers are not secret. git and ssh do not translate them.
+fn is_echoed(question: &str) -> bool {
+    let end = question.trim_end_matches(['?', ':']);
+    question.starts_with("Username for ")
+        || question.starts_with("Please type 'yes'")
+        || end.ends_with("(yes/no)")
+        || end.ends_with("(yes/no/[fingerprint])")
+}

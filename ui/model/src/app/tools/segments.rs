@@ -1,0 +1,59 @@
+//! The texts that tools show in the top row.
+
+use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::extension::channel::StatusSegment;
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::app::input::intent::Intent;
+use crate::app::workspace::Workspace;
+use crate::view::file_row::shortened;
+
+/// Together they take at most one of this many columns.
+const SCREEN_SHARE: usize = 3;
+/// A shorter remainder would say nothing.
+const WIDTH_MIN: usize = 8;
+
+/// Returns the texts for the user's directory that fit, each with its tool.
+pub(crate) fn shown(ws: &Workspace) -> Vec<(AttachmentId, String)> {
+    let mut room = usize::from(ws.geometry.size.width) / SCREEN_SHARE;
+    let mut shown = Vec::new();
+    for &tool in ws.segments.keys() {
+        if let Some(segment) = nearest(ws, tool).filter(|_| room >= WIDTH_MIN) {
+            let text = format!("[{}] ", shortened(&segment.text, room - "[]".len()));
+            room = room.saturating_sub(text.width());
+            shown.push((tool, text));
+        }
+    }
+    shown
+}
+
+/// Returns them as a status, for a layout whose top row is a tag.
+pub(crate) fn as_status(ws: &Workspace) -> String {
+    let text: String = shown(ws).into_iter().map(|(_, text)| text).collect();
+    text.trim_end().into()
+}
+
+/// Returns the command for a click in column `x`, if the status consists of the segments.
+pub(crate) fn click_status(ws: &Workspace, status: &str, x: u16) -> Option<Intent> {
+    let mut start = usize::from(ws.geometry.size.width);
+    let (tool, _) = shown(ws).into_iter().rfind(|(_, text)| {
+        start = start.saturating_sub(text.width());
+        start <= usize::from(x)
+    })?;
+    click(ws, tool).filter(|_| status == as_status(ws))
+}
+
+pub(crate) fn click(ws: &Workspace, tool: AttachmentId) -> Option<Intent> {
+    let line = &nearest(ws, tool)?.command;
+    (!line.is_empty()).then(|| Intent::tool(ws, ws.command_view(), super::name(ws, tool), line))
+}
+
+fn nearest(ws: &Workspace, tool: AttachmentId) -> Option<&StatusSegment> {
+    let segments = ws
+        .segments
+        .get(&tool)
+        .filter(|_| ws.session.is_attached())?;
+    let here = ws.directory(ws.command_view()) + "/";
+    let around = segments.iter().filter(|it| here.starts_with(&it.directory));
+    around.max_by_key(|it| it.directory.len())
+}
