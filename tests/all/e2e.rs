@@ -11,6 +11,7 @@ mod causes;
 mod clipboard;
 mod close;
 mod commands;
+mod compare;
 mod damage;
 mod excerpt;
 mod export;

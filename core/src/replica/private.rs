@@ -29,7 +29,7 @@ pub const PATTERNS_DEFAULT: &str =
 pub const COMMAND_PLACEHOLDER: &str = "private";
 
 const ERRORS: &str = "+Private+Errors";
-const RECOVERED: &str = "+Private+Recovered";
+pub(super) const RECOVERED: &str = "+Private+Recovered";
 /// These follow a file's name in the names of windows about it.
 const DERIVED_SUFFIXES: [&str; 2] = ["+Diff", "+Preview"];
 

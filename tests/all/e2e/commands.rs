@@ -14,7 +14,9 @@ use apex_tests::harness::deadlines::{Deadline, with_real};
 use apex_tests::harness::home::{Ended, text};
 use apex_tests::harness::{Home, Peer, Pty};
 
-use self::changes::{merge, merge_formats, merge_undone, reapply, reapply_private, revert};
+use self::changes::{
+    compare_conflict, merge, merge_formats, merge_undone, reapply, reapply_private, revert,
+};
 use self::comparing::{compare_change, compare_directories, compare_files, compare_with_disk};
 use super::screen;
 
@@ -144,6 +146,7 @@ in_both_modes! {
     compare_files,
     compare_directories,
     compare_change,
+    compare_conflict,
 }
 
 fn edit_and_undo(s: &mut Session) {

@@ -72,7 +72,7 @@ pub(super) async fn run(
 }
 
 /// Returns the session whose terminal or command started this process.
-fn enclosing_session() -> Option<String> {
+pub(super) fn enclosing_session() -> Option<String> {
     // Users also export APEX_SESSION themselves, to choose a session.
     env::var("APEX_SESSION")
         .ok()

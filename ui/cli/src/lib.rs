@@ -92,6 +92,8 @@ mod launch;
 
 mod window;
 
+mod compare;
+
 mod win;
 
 mod term;
@@ -175,6 +177,7 @@ enum Command {
     Cat(cat::Arguments),
     Open(open::Arguments),
     Put(put::Arguments),
+    Compare(compare::Arguments),
     Notify(notify::Arguments),
     Set(set::Arguments),
     Settings(set::list::Arguments),
@@ -230,10 +233,10 @@ pub fn main() -> ExitCode {
 }
 
 /// Parses a command line. Without one of their own commands, `language` and `web` are the names of
-/// files, as in earlier releases.
+/// files, as in earlier releases. So is `compare` unless two paths follow.
 fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
     Arguments::try_parse_from(words).or_else(|error| {
-        let mut names = [language::NAME, web::NAME].into_iter();
+        let mut names = [compare::NAME, language::NAME, web::NAME].into_iter();
         names
             .find_map(|name| parse_as_files(words, name))
             .ok_or(error)
@@ -387,6 +390,7 @@ async fn run_command(
         Command::Cat(arguments) => cat::run(context, &arguments, output).await,
         Command::Open(arguments) => open::run(context, &arguments, output).await,
         Command::Put(arguments) => put::run(context, &arguments).await,
+        Command::Compare(arguments) => Box::pin(compare::run(context, &arguments, output)).await,
         Command::Notify(arguments) => notify::run(context, &arguments).await,
         Command::Settings(arguments) => set::list::run(context, &arguments, output).await,
         Command::Set(arguments) => set::run(context, &arguments).await,
@@ -478,6 +482,8 @@ mod tests {
             (&["--session", "x", "a:12"], &["a:12"]),
             (&["language"], &["language"]),
             (&["web"], &["web"]),
+            (&["compare"], &["compare"]),
+            (&["compare", "a"], &["compare", "a"]),
             (&["web", "a"], &["web", "a"]),
             (&["--private", "language", "a"], &["language", "a"]),
             (&[], &[]),

@@ -39,6 +39,8 @@ pub(super) struct FileOptions {
 pub(super) struct Request {
     pub(super) takeover: Takeover,
     pub(super) places: Vec<Place>,
+    /// Two paths to compare.
+    pub(super) comparison: Option<[String; 2]>,
     pub(super) options: FileOptions,
     /// Inputs to route once the files are open.
     pub(super) inputs: Vec<Input>,
@@ -60,6 +62,7 @@ impl Request {
         Self {
             takeover: Takeover::Transfer,
             places,
+            comparison: None,
             options: FileOptions::default(),
             inputs: Vec::new(),
             has_input: false,
@@ -185,6 +188,7 @@ async fn attach(
     (opening.is_private, opening.waits) = (options.is_private, options.waits);
     (opening.keys, opening.snippets) = (keys, snippets);
     (opening.inputs, opening.name) = (request.inputs, request.name.or_else(user_name));
+    opening.comparison = request.comparison;
     opening.vim_keys = request.vim_keys;
     opening.keys_path = client::keys::path().map(|path| name_of(&path));
     let hello = Hello {

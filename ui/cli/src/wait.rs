@@ -4,7 +4,7 @@ mod refresh;
 
 use std::io::{self, IsTerminal as _};
 
-use apex_core::ids::{BufferId, SERVER, ViewId};
+use apex_core::ids::{BufferId, SERVER, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, SaveCause};
 use apex_core::model::proposal::Change;
@@ -39,12 +39,21 @@ pub(super) async fn run(
     for place in &mut request.places {
         Box::pin(refresh::run(&mut asker, context, place)).await?;
     }
-    let has_terminal = !is_inside && io::stdin().is_terminal() && io::stdout().is_terminal();
-    if has_terminal || !has_leading_ui(&mut asker, context, is_inside).await? {
+    if needs_own_ui(&mut asker, context, is_inside).await? {
         context.first.replace(Some(asker));
         return Box::pin(screen::run(context, request, output)).await;
     }
     Box::pin(in_running_ui(asker, context, &request, is_inside)).await
+}
+
+/// Returns whether a call that waits for the user must start a UI.
+pub(super) async fn needs_own_ui(
+    asker: &mut Asker,
+    context: &Context,
+    is_inside: bool,
+) -> Result<bool, CliError> {
+    let has_terminal = !is_inside && io::stdin().is_terminal() && io::stdout().is_terminal();
+    Ok(has_terminal || !has_leading_ui(asker, context, is_inside).await?)
 }
 
 /// A UI that has died keeps the lead for a while, so the leader counts only while it is connected.
@@ -92,21 +101,7 @@ async fn in_running_ui(
         ));
     }
     let ending = until_closed(&mut following, &buffers, is_inside).await?;
-    let node = following.node();
-    let unfocused = previous
-        .filter(|window| windows::focus_view(node).and_then(ViewId::window) != Some(*window));
-    if let Some(buffer) = unfocused.and_then(|window| node.state().buffer_of(ViewId::Body(window)))
-    {
-        // The edit has succeeded even if that window closes meanwhile.
-        drop(
-            following
-                .propose(vec![Change::Show {
-                    buffer,
-                    address: String::new(),
-                }])
-                .await,
-        );
-    }
+    return_focus(&mut following, previous).await;
     following.leave().await?;
     match ending {
         Ending::Finished => Ok(()),
@@ -115,6 +110,23 @@ async fn in_running_ui(
             ErrorCode::Withdrawn,
             "the last UI exited before the file was saved; start apex and try again",
         ))),
+    }
+}
+
+/// Focuses the window that had the focus before the call.
+pub(super) async fn return_focus(following: &mut Following, previous: Option<WindowId>) {
+    let node = following.node();
+    let unfocused = previous
+        .filter(|window| windows::focus_view(node).and_then(ViewId::window) != Some(*window));
+    if let Some(buffer) = unfocused.and_then(|window| node.state().buffer_of(ViewId::Body(window)))
+    {
+        let address = String::new();
+        // The edit has succeeded even if that window closes meanwhile.
+        drop(
+            following
+                .propose(vec![Change::Show { buffer, address }])
+                .await,
+        );
     }
 }
 
@@ -159,7 +171,7 @@ async fn until_closed(
     Ok(ending)
 }
 
-fn has_ui(node: &Node) -> bool {
+pub(super) fn has_ui(node: &Node) -> bool {
     let mut attachments = node.state().meta().attachments.iter();
     attachments.any(|(id, it)| *id != SERVER && it.kind == AttachmentKind::Ui)
 }

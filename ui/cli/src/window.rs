@@ -1,7 +1,7 @@
 //! `apex window`: what a script does with windows: it reads and writes them, selects, executes and
 //! looks texts up in them, and hears what happens to them.
 
-mod exec;
+pub(crate) mod exec;
 
 use std::collections::BTreeMap;
 use std::io::Read as _;

@@ -111,6 +111,34 @@ impl State {
         (self.is_fixed(id) && self.dock(id).is_some()).then_some(id)
     }
 
+    /// Internal: returns the windows of the comparisons with a name, or of the list with that name
+    /// and then its comparisons.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn windows_of_comparison(&self, name: &str) -> Vec<WindowId> {
+        let list = self
+            .buffer_named(name)
+            .into_iter()
+            .flat_map(|id| self.own_windows_of(id));
+        let named = self
+            .comparisons()
+            .filter(|it| it.description.name == name || it.description.panel == name);
+        list.chain(named.flat_map(|it| it.windows)).collect()
+    }
+
+    /// Internal: returns the buffers that are open only in those windows.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn buffers_of_comparison(&self, name: &str) -> Vec<BufferId> {
+        let windows = self.windows_of_comparison(name);
+        let buffers = windows
+            .iter()
+            .filter_map(|it| self.buffer_of(ViewId::Body(*it)));
+        buffers
+            .filter(|id| self.windows_of(*id).all(|it| windows.contains(&it)))
+            .collect()
+    }
+
     /// Returns the comparison that a new one replaces. Only an update may replace that of another
     /// UI which is still attached.
     pub(crate) fn replaced_comparison(

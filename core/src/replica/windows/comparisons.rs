@@ -16,7 +16,7 @@ use crate::model::state::State;
 use crate::protocol::v2::extension::comparison::{Content, Show};
 use crate::replica::buffers;
 use crate::replica::node::{Node, NodeError};
-use crate::replica::private::is_private_name;
+use crate::replica::private::{RECOVERED, is_private_name};
 use crate::replica::windows::{self, Placement};
 use crate::text::{Span, Text};
 
@@ -37,7 +37,8 @@ pub fn prepare(
         ..
     } = show;
     let state = node.state().clone();
-    let mut is_secret = is_private_name(&state, &description.path);
+    let mut is_secret =
+        is_private_name(&state, &description.path) || description.name.contains(RECOVERED);
     for side in &sides {
         match side {
             Content::Buffer(id) => is_secret |= node.existing(*id)?.is_private(),

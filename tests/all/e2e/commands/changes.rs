@@ -165,6 +165,18 @@ pub(super) fn reapply(s: &mut Session) {
     assert_eq!(s.home.ok(&["cat", "closed file"]), "one\ntwo\n");
 }
 
+pub(super) fn compare_conflict(s: &mut Session) {
+    show_conflict(s, "+Recovered", "a", "mine\n");
+    s.exec("Compare");
+    assert_eq!(
+        super::comparing::enter(s, 0),
+        ["one\nmine\nthree\n", super::TEXT]
+    );
+    s.exec("Reapply");
+    assert_eq!(s.home.ok(&["cat", "a"]), "one\nmine\nthree\n");
+    assert!(s.windows("+Diff").is_empty());
+}
+
 pub(super) fn reapply_private(s: &mut Session) {
     show_conflict(s, "+Private+Recovered", "a", "secret\n");
     s.fails("Reapply", "the text is private");

@@ -56,11 +56,11 @@ impl Exits {
     }
 }
 
-pub(super) fn failure(code: ErrorCode, message: &str) -> CliError {
+pub(crate) fn failure(code: ErrorCode, message: &str) -> CliError {
     CliError::Answer(ErrorMessage::new(code, message))
 }
 
-pub(super) async fn run(
+pub(crate) async fn run(
     following: &mut Following,
     submission: Submission,
     output: &mut Output,

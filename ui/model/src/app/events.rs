@@ -222,6 +222,9 @@ pub struct Opening {
     /// Internal: a path whose project is shown instead of the working directory's.
     #[doc(hidden)]
     pub project_path: Option<String>,
+    /// Internal: two absolute paths to compare.
+    #[doc(hidden)]
+    pub comparison: Option<[String; 2]>,
     /// Buffer names and text from the recovery files of earlier UIs.
     pub typed: Vec<(String, String)>,
     /// An error that occurred before the UI started.

@@ -142,7 +142,7 @@ impl Router {
         let mut router = Self {
             bindings,
             functions: functions.collect(),
-            awaited: opening.waits.then(Awaited::default),
+            awaited: opening.waits.then(|| Awaited::new(&opening)),
             ..Self::default()
         };
         router.overlays.assist.library = Library::new(&opening.snippets);

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::history::ChangeId;
 use crate::ids::BufferId;
 use crate::model::comparison::{Description, Mode, Row};
+use crate::text::name::quote;
 
 /// Stands for a file that one side lacks, as it does for git.
 pub const NO_FILE: &str = "/dev/null";
@@ -69,4 +70,10 @@ pub(crate) fn subject<'a>(before: &'a str, after: &'a str) -> &'a str {
 #[must_use]
 pub fn name_for(before: &str, after: &str) -> String {
     alloc::format!("{}+Compare", subject(before, after).trim_end_matches('/'))
+}
+
+/// Returns the command line that compares two paths.
+#[must_use]
+pub fn command_for(before: &str, after: &str) -> String {
+    alloc::format!("Compare {} {}", quote(before), quote(after))
 }

@@ -4,8 +4,9 @@
 use apex_core::ids::{AttachmentId, BufferId, ViewId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
+use apex_core::protocol::v2::extension::comparison::name_for;
 
-use crate::app::events::Exit;
+use crate::app::events::{Exit, Opening};
 use crate::app::failure::{Result, miss};
 use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::workspace::Workspace;
@@ -23,14 +24,34 @@ pub(crate) struct Awaited {
     /// change when the UI reconnects.
     requested: Option<AttachmentId>,
     listed: Option<AttachmentId>,
+    /// The name of the comparison or the list that this UI was started for.
+    comparison: Option<String>,
+    has_compared: bool,
     is_done: bool,
 }
 
 impl Awaited {
+    pub(crate) fn new(opening: &Opening) -> Self {
+        let paths = opening.comparison.as_ref();
+        Self {
+            comparison: paths.map(|[before, after]| name_for(before, after)),
+            ..Self::default()
+        }
+    }
+
     /// Shows the next file when one is closed, and exits after the last. `error` says why no
     /// file was opened, in case none was.
     pub(crate) fn update(&mut self, ws: &mut Workspace, error: &str) {
         if self.is_done {
+            return;
+        }
+        if let Some(name) = &self.comparison
+            && !ws.state().windows_of_comparison(name).is_empty()
+        {
+            // An unsaved file outlives the comparison, and is then awaited like any other.
+            let buffers = ws.state().buffers_of_comparison(name);
+            ws.awaited.extend(buffers);
+            self.has_compared = true;
             return;
         }
         self.keep_listed(ws);
@@ -71,7 +92,7 @@ impl Awaited {
         if let Some(view) = self.previous.filter(|view| ws.text(*view).is_some()) {
             ws.set_focus(view);
         }
-        let exit = if ws.awaited.is_empty() {
+        let exit = if ws.awaited.is_empty() && !self.has_compared {
             Exit::Fail(error.into())
         } else {
             Exit::Leave(String::new())

@@ -7,6 +7,7 @@ use apex_core::limits::TRANSFER_MS;
 use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::Request;
+use apex_core::protocol::v2::extension::comparison::command_for;
 use apex_core::protocol::v2::extension::shell::ShellRequest;
 use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::node::{Node, NodeError};
@@ -140,6 +141,17 @@ impl Startup {
                 path: file.path,
                 address: file.address,
                 is_private: self.opening.is_private,
+            });
+        }
+        if let Some([before, after]) = self.opening.comparison.take() {
+            self.opened_count += 1;
+            // `Awaited` decides which of its buffers to wait for.
+            self.opening.waits = false;
+            invocations.push(Invocation::Tool {
+                view: ViewId::Top,
+                place: None,
+                tool: String::new(),
+                text: command_for(&before, &after),
             });
         }
         // Keys meant for such a file stay private if it fails to open.

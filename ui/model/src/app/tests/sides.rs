@@ -70,7 +70,7 @@ fn typing_continues_in_its_place_around_a_refused_save() {
 #[test]
 fn closing_a_comparison_keeps_the_unsaved_file_in_its_one_window() {
     let mut world = refused();
-    world.act(0, "key Ctrl-S\nkey Ctrl-W");
+    world.act(0, "key Ctrl-S\nkey Alt-D");
     assert_eq!(world.text_of("/t/f+Diff"), None);
     assert_eq!(world.text_of("/t/f").unwrap(), "mine");
     let state = world.authority.node().state();

@@ -10,6 +10,7 @@ use apex_core::model::entry::{Exec, MetaOp, SaveCause};
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
 use apex_core::protocol::v2::extension::agent::{AgentRequest, Root};
 use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::comparison::ComparisonRequest;
 use apex_core::protocol::v2::extension::feed::FeedRequest;
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::presence::{Position, PresenceRequest};
@@ -113,6 +114,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::ListTrust,
         R::RequireTrust(root()),
         R::SudoSave(sudo, Epoch::default()),
+        R::Comparison(ComparisonRequest::Pair([file(), file()])),
         R::Versions(VersionRequest::List { path: file() }),
         R::Feed(FeedRequest::Received(0)),
         R::SetTrust { action, directory: root(), is_explicit: true },
