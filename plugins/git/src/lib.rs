@@ -6,7 +6,13 @@ mod tasks;
 
 mod program;
 
+mod ask;
+
 mod path;
+
+mod refs;
+
+mod operation;
 
 mod status;
 
@@ -25,6 +31,8 @@ mod attributes;
 mod flags;
 
 mod repository;
+
+mod backup;
 
 mod file;
 
@@ -50,7 +58,9 @@ mod staging;
 
 mod review;
 
-mod commit;
+mod top_row;
+
+mod workflow;
 
 mod history;
 

@@ -7,7 +7,7 @@ use apex_sdk::{Call, Result};
 const MODE: &str = "git";
 
 /// A key, its command and its description, in two columns.
-const KEYS: [(char, &str, &str); 16] = [
+const KEYS: [(char, &str, &str); 24] = [
     ('g', "Status", "status"),
     ('c', "Commit", "commit"),
     ('s', "StageHunk", "stage hunk"),
@@ -24,6 +24,14 @@ const KEYS: [(char, &str, &str); 16] = [
     ('a', "Both", "keep both"),
     ('o', "Ours", "keep ours"),
     ('t', "Theirs", "keep theirs"),
+    ('m', "Git operation", "merge, continue"),
+    ('C', "Git commits", "amend, fixup"),
+    ('w', "Git branches", "branches"),
+    ('z', "Git stashes", "stashes"),
+    ('p', "Git pull", "pull"),
+    ('P', "Git push", "push"),
+    ('f', "Git fetch", "fetch"),
+    ('k', "Git cancel", "cancel transfer"),
 ];
 
 pub fn open(call: &Call) -> Result {

@@ -154,6 +154,13 @@ impl Panel {
         view.paint(current)
     }
 
+    /// Reads the status again, after a change that no watch reports.
+    pub fn invalidate(&self, at: &Repository) {
+        if let Some(mut view) = self.view(at) {
+            view.is_stale = true;
+        }
+    }
+
     pub fn toggle(&self, at: &Repository, section: Section) -> Result {
         let Some(mut view) = self.view(at) else {
             return Ok(());
@@ -314,6 +321,14 @@ fn successor(status: &Status, moved: &Selection) -> Option<Selection> {
 fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
     let note = |id: &str, depth, text: &str| Row::new(id, depth).text(text, "ui.virtual");
     let mut rows = vec![Row::new("branch", 0).text(&status.branch, "keyword")];
+    if let Some(operation) = &status.operation {
+        let title = format!("{} in progress", operation.title());
+        rows.push(Row::new("operation", 0).text(title, "warning"));
+        for (index, line) in operation.details().iter().enumerate() {
+            rows.push(Row::new(format!("operation {index}"), 0).text(line, ""));
+        }
+        rows.push(note("steps", 0, "m continue, abort"));
+    }
     for items in status.items.chunk_by(|a, b| a.section == b.section) {
         let (section, path) = (items[0].section, None);
         let is_expanded = !collapsed.contains(&section);
@@ -321,7 +336,8 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
         let count = format!(" {}", items.len());
         rows.push(heading.text(section.title(), "").text(count, "ui.virtual"));
         if is_expanded {
-            rows.extend(items.iter().take(SECTION_ROW_COUNT_MAX).map(row));
+            let shown = items.iter().take(SECTION_ROW_COUNT_MAX);
+            rows.extend(shown.map(|item| row(item, status.conflict_label(&item.path))));
             if let Some(rest @ 1..) = items.len().checked_sub(SECTION_ROW_COUNT_MAX) {
                 rows.push(note(section.title(), 1, &format!("and {rest} more")));
             }
@@ -338,7 +354,7 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
 }
 
 /// Puts the file's name first, because a panel is narrow.
-fn row(item: &Item) -> Row {
+fn row(item: &Item, label: Option<&str>) -> Row {
     // The marks are those of the file tree. Scripts get git's own letters.
     let (letter, style) = match item.letter {
         'A' => ('A', "diff.plus"),
@@ -358,6 +374,7 @@ fn row(item: &Item) -> Row {
     Row::new(Selection::item(item).id(), 1)
         .text(format!("{letter} "), style)
         .text(name, "")
+        .text(String::from_iter(label.map(|it| format!(" {it}"))), "error")
         .text(String::from_iter(details), "ui.virtual")
 }
 

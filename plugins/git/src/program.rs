@@ -1,14 +1,21 @@
 //! Runs a program to its end. The manifest must allow each command line.
 
-use apex_sdk::{Jobs, Output, Result};
+use apex_sdk::{Child, ChildEvent, Event, Jobs, Output, Result, process};
 
 use crate::tasks;
+
+/// The most that is kept of each output of a [`Process`].
+const OUTPUT_LEN_MAX: usize = 4 << 20;
 
 pub struct Program<'a> {
     argv: Vec<&'a str>,
     directory: &'a str,
     input: &'a [u8],
+    variables: Vec<(String, String)>,
 }
+
+/// A program without a time limit. Dropping it kills the program.
+pub struct Process(Child);
 
 /// Kills a program whose task is cancelled.
 #[derive(Default)]
@@ -20,6 +27,7 @@ impl<'a> Program<'a> {
             argv: vec![name],
             directory,
             input: &[],
+            variables: Vec::new(),
         }
     }
 
@@ -38,6 +46,12 @@ impl<'a> Program<'a> {
 
     pub fn input(self, input: &'a [u8]) -> Self {
         Self { input, ..self }
+    }
+
+    /// Sets environment variables for [`Self::change`].
+    pub fn variables(mut self, variables: &[(String, String)]) -> Self {
+        self.variables.extend_from_slice(variables);
+        self
     }
 
     /// Returns standard output if the program succeeds.
@@ -61,10 +75,55 @@ impl<'a> Program<'a> {
     /// Runs a command that changes the repository. It has no time limit, because a killed git
     /// leaves its lock behind, and a killed hook may not restore the changes that it has stashed.
     pub async fn change(self) -> Result<Output> {
-        let mut running = Running::default();
-        let jobs = &mut running.0;
-        jobs.start_untimed(&self.argv, self.directory, self.input, ())?;
-        running.wait().await
+        Ok(self.start()?.wait(|_| {}).await)
+    }
+
+    pub fn start(self) -> Result<Process> {
+        let argv = Vec::from_iter(self.argv.into_iter().map(String::from));
+        let mut child = Child::from_id(process::start(&argv, self.directory, &self.variables)?);
+        child.write(self.input);
+        child.close_input();
+        Ok(Process(child))
+    }
+}
+
+impl Process {
+    pub fn id(&self) -> u64 {
+        self.0.id()
+    }
+
+    /// Waits for its end, and shows each piece of standard error to `observe`.
+    pub async fn wait(mut self, observe: impl Fn(&[u8])) -> Output {
+        let mut stdout = Vec::new();
+        let mut stderr = Vec::new();
+        let status = loop {
+            let event = tasks::until(|event| match event {
+                Event::Child(id, event) if *id == self.id() => Some(event.clone()),
+                _ => None,
+            });
+            match event.await {
+                ChildEvent::Stdout(bytes) => stdout.extend(bytes),
+                ChildEvent::Stderr(bytes) => {
+                    observe(&bytes);
+                    stderr.extend(bytes);
+                }
+                ChildEvent::Writable => self.0.flush(),
+                ChildEvent::Exited(status) => break status,
+            }
+            stdout.truncate(OUTPUT_LEN_MAX);
+            stderr.truncate(OUTPUT_LEN_MAX);
+        };
+        Output {
+            status,
+            stdout,
+            stderr,
+        }
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        self.0.kill();
     }
 }
 

@@ -2,16 +2,20 @@
 
 use apex_sdk::{Error, Result};
 
-use crate::flags;
+use crate::operation::Operation;
 use crate::path::Path;
 use crate::program::Program;
 use crate::status::{Item, LIST_STATUS, Status};
+use crate::{flags, tasks};
 
 const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
                     --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
 const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
 /// Unlike `restore --staged`, this works before the first commit.
 const RESET: &str = "--literal-pathspecs reset --quiet --pathspec-from-file=- --pathspec-file-nul";
+
+/// The most conflicts that are checked for binary contents.
+const CONFLICT_COUNT_MAX: usize = 200;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Repository {
@@ -36,7 +40,19 @@ impl Repository {
     }
 
     pub async fn status(&self) -> Result<Status> {
-        Ok(Status::parse(&self.git(LIST_STATUS).read().await?))
+        let list = self.git(LIST_STATUS).read();
+        let (list, operation) = tasks::join(list, Operation::read(&self.root)).await;
+        let mut status = Status::parse(&list?);
+        // The files are of use even if these details cannot be read.
+        status.operation = operation.unwrap_or_default();
+        let texts = status.unmerged.iter().filter(|(_, it)| it.label.is_none());
+        let names = texts.filter_map(|(path, _)| path.as_str());
+        let names = Vec::from_iter(names.take(CONFLICT_COUNT_MAX));
+        if !names.is_empty() {
+            let diff = self.diff(Direction::Stage, &names).await;
+            status.label_binary(&diff.unwrap_or_default());
+        }
+        Ok(status)
     }
 
     pub async fn blob(&self, object: &str) -> Result<Vec<u8>> {

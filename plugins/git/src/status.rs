@@ -1,7 +1,9 @@
 //! The output of `git status`. This module does not call apex.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
+use crate::operation::Operation;
 use crate::path::Path;
 
 /// The git command that prints the status. It takes no lock, so it never disturbs another git.
@@ -63,18 +65,49 @@ impl fmt::Display for Item {
     }
 }
 
+/// The mode of a side that has no file.
+pub const NO_FILE: &str = "000000";
+
+/// The details of a conflict.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unmerged {
+    /// The file's mode on our side and on theirs.
+    pub modes: [String; 2],
+    /// The kind of conflict, unless git can mark it in the text.
+    pub label: Option<&'static str>,
+}
+
+impl Unmerged {
+    fn new(letters: &[u8], modes: [String; 2]) -> Self {
+        let label = match letters {
+            b"DD" => Some("deleted by both"),
+            b"DU" => Some("deleted by us"),
+            b"UD" => Some("deleted by them"),
+            b"AU" => Some("added by us"),
+            b"UA" => Some("added by them"),
+            _ if modes.iter().any(|it| it == "160000") => Some("submodule"),
+            _ if modes.iter().any(|it| it == "120000") => Some("link"),
+            _ => None,
+        };
+        Self { modes, label }
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Status {
     /// The branch and its distance from its upstream, in words.
     pub branch: String,
     /// Sorted by section and path.
     pub items: Vec<Item>,
+    pub unmerged: BTreeMap<Path, Unmerged>,
+    pub operation: Option<Operation>,
 }
 
 impl Status {
     /// Parses the output of [`LIST_STATUS`].
     pub fn parse(output: &[u8]) -> Self {
         let (mut headers, mut items) = (Vec::new(), Vec::new());
+        let mut unmerged = BTreeMap::new();
         let mut records = output.split(|byte| *byte == 0);
         while let Some(record) = records.next() {
             let field_count = match record.first() {
@@ -100,7 +133,11 @@ impl Status {
             match record[0] {
                 b'#' => headers.push((field(1), String::from_utf8_lossy(last).into_owned())),
                 b'?' => items.push(item(Section::Untracked, '?', Default::default())),
-                b'u' => items.push(item(Section::Conflicts, 'U', [field(8), field(9)])),
+                b'u' => {
+                    items.push(item(Section::Conflicts, 'U', [field(8), field(9)]));
+                    let details = Unmerged::new(fields[1], [field(4), field(5)]);
+                    unmerged.insert(Path(last.into()), details);
+                }
                 kind => {
                     let origin = (kind == b'2').then(|| records.next()).flatten();
                     let sections = [Section::Staged, Section::Changed].into_iter();
@@ -116,7 +153,26 @@ impl Status {
         Self {
             branch: describe_branch(&headers),
             items,
+            unmerged,
+            operation: None,
         }
+    }
+
+    /// Labels the conflicts that their diff shows to be binary.
+    pub fn label_binary(&mut self, diff: &str) {
+        for file in format!("\n{diff}").split("\ndiff --cc ").skip(1) {
+            let path = Path::parse(file.lines().next().unwrap_or_default());
+            if file.contains("\nBinary files ")
+                && let Some(conflict) = self.unmerged.get_mut(&path)
+            {
+                conflict.label = Some("binary");
+            }
+        }
+    }
+
+    /// Returns the kind of a file's conflict, if it has one without markers.
+    pub fn conflict_label(&self, path: &Path) -> Option<&'static str> {
+        self.unmerged.get(path)?.label
     }
 
     pub fn section(&self, section: Section) -> &[Item] {
@@ -134,9 +190,18 @@ impl Status {
 impl fmt::Display for Status {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.branch)?;
+        if let Some(operation) = &self.operation {
+            writeln!(f, "{} in progress", operation.title())?;
+            writeln!(f, "  {}", operation.details().join("\n  "))?;
+        }
         for items in self.items.chunk_by(|a, b| a.section == b.section) {
             writeln!(f, "{}", items[0].section.title())?;
-            items.iter().try_for_each(|item| writeln!(f, "  {item}"))?;
+            for item in items {
+                match self.conflict_label(&item.path) {
+                    Some(label) => writeln!(f, "  {item} ({label})")?,
+                    None => writeln!(f, "  {item}")?,
+                }
+            }
         }
         Ok(())
     }

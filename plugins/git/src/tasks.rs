@@ -4,12 +4,12 @@
 //! must not keep a `RefCell` borrowed across an `await`.
 
 use std::cell::{Cell, RefCell};
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Event, Landed, Result, timers};
+use apex_sdk::{Event, Landed, RequestEvent, Response, Result, timers};
 
 thread_local! {
     /// The event that is being delivered.
@@ -85,6 +85,36 @@ pub async fn decided(proposal: u64) -> Result<Vec<Landed>> {
     until(|event| match event {
         Event::Decided(id, outcome) if *id == proposal => Some(outcome.clone()),
         _ => None,
+    })
+    .await
+}
+
+/// Waits for the end of a request.
+pub async fn finished(request: u64) -> Result<Response> {
+    until(|event| match event {
+        Event::Request(id, RequestEvent::Finished(it)) if *id == request => Some(it.clone()),
+        _ => None,
+    })
+    .await
+}
+
+/// Runs two tasks at the same time.
+pub async fn join<A, B>(a: impl Future<Output = A>, b: impl Future<Output = B>) -> (A, B) {
+    let mut a = pin!(a);
+    let mut b = pin!(b);
+    let mut results = (Poll::Pending, Poll::Pending);
+    std::future::poll_fn(|context| {
+        if results.0.is_pending() {
+            results.0 = a.as_mut().poll(context);
+        }
+        if results.1.is_pending() {
+            results.1 = b.as_mut().poll(context);
+        }
+        match std::mem::replace(&mut results, (Poll::Pending, Poll::Pending)) {
+            (Poll::Ready(a), Poll::Ready(b)) => return Poll::Ready((a, b)),
+            unfinished => results = unfinished,
+        }
+        Poll::Pending
     })
     .await
 }

@@ -4,13 +4,13 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use apex_sdk::{
-    Call, Error, Event, Progress, Result, Selector, Span, Tool, files, overlays, panels, session,
+    BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Tool, files, overlays,
+    panels, session,
 };
 
-use crate::commit::Commits;
-use crate::conflict::Choice;
+use crate::conflict::{self, Choice};
 use crate::editing::{Edits, Request};
-use crate::file::File;
+use crate::file::{self, File};
 use crate::marks::Marks;
 use crate::panel::{Panel, Selection};
 use crate::path::Path;
@@ -20,6 +20,7 @@ use crate::review::{self, Review};
 use crate::status::Section;
 use crate::tasks::Task;
 use crate::windows::Kind;
+use crate::workflow::{self, Context, MessageWindow, Outcome, Stop, Workflow};
 use crate::{history, menu, staging};
 
 #[derive(Default)]
@@ -35,7 +36,7 @@ struct State {
     selector: RefCell<Selector>,
     edits: Edits,
     panel: Panel,
-    commits: Commits,
+    workflow: Workflow,
 }
 
 impl Tool for Git {
@@ -74,11 +75,12 @@ impl Tool for Git {
                 self.state.panel.resume(repository);
             }
         }
+        self.state.workflow.start();
         overlays::declare_commands(&["Log".into()])
     }
 
     fn command(&mut self, mut call: Call) -> Result<Progress> {
-        if !call.arguments().is_empty() && call.name() != "Commit" {
+        if !call.arguments().is_empty() && !matches!(call.name(), "Commit" | "Git") {
             return Err(Error::failed("this command takes no arguments"));
         }
         call.body_selection = self.state.selector.borrow().current(&call);
@@ -100,8 +102,8 @@ impl Tool for Git {
             task.is_running()
         });
         let marks = state.marks.borrow_mut().handle(&event);
-        let (panel, commits) = (state.panel.handle(&event), state.commits.handle(&event));
-        marks.and(panel).and(commits)
+        state.workflow.handle(&event);
+        marks.and(state.panel.handle(&event))
     }
 
     fn flush(&mut self) -> Result {
@@ -113,9 +115,14 @@ impl Tool for Git {
 impl State {
     async fn run(&self, call: &Call) -> Result {
         let window = call.body().ok().as_ref().and_then(Kind::of);
-        let has_menu = window.is_some() || call.body().is_ok_and(|it| it.is_file());
+        let is_text = |it: BufferInfo| it.is_file() || MessageWindow::of(&it).is_some();
+        let has_menu = window.is_some() || call.body().is_ok_and(is_text);
         match (call.name(), window) {
-            ("Commit", _) => self.commits.command(call, &locate(call)?.0).await,
+            ("Ours", _) => self.resolve(call, Choice::Ours).await,
+            ("Theirs", _) => self.resolve(call, Choice::Theirs).await,
+            ("Both", _) => self.resolve(call, Choice::Both).await,
+            ("Commit", _) => self.run_workflow(call).await,
+            ("Git", _) if !call.arguments().is_empty() => self.run_workflow(call).await,
             ("Git", _) if call.is_interactive() && has_menu => menu::open(call),
             (_, Some((Kind::Status, repository))) => self.run_in_panel(call, repository).await,
             ("Git" | "Status", _) => self.status(call).await,
@@ -135,13 +142,84 @@ impl State {
         }
     }
 
-    async fn run_in_file(&self, call: &Call) -> Result {
-        let request = Request {
+    async fn run_workflow(&self, call: &Call) -> Result {
+        let (at, _) = locate(call)?;
+        let ctx = self.context(call, &at);
+        let outcome = match call.name() {
+            "Commit" => workflow::commit(ctx).await,
+            _ => workflow::run(ctx, call.arguments()).await,
+        };
+        self.conclude(ctx, outcome).await
+    }
+
+    /// Resolves the marked conflict at the cursor, or else a whole file.
+    async fn resolve(&self, call: &Call, choice: Choice) -> Result {
+        let buffer = call.body()?;
+        if let Some((Kind::Status, at)) = Kind::of(&buffer) {
+            let row = Selection::of(call)?;
+            if row.section != Section::Conflicts {
+                return Err(Error::failed("this row is not a conflict; choose another"));
+            }
+            let ctx = self.context(call, &at);
+            let outcome = workflow::take_side(ctx, row.path.as_ref(), choice).await;
+            self.panel.update(&at, at.status().await?, Some(&row))?;
+            return self.conclude(ctx, outcome).await;
+        }
+        if conflict::find(&file::read(&buffer).unwrap_or_default()).is_empty()
+            && let Ok(file) = File::locate(&buffer)
+            && let Ok(status) = file.repository.status().await
+            && status.conflict_label(&file.path).is_some()
+        {
+            let ctx = self.context(call, &file.repository);
+            let outcome = workflow::take_side(ctx, Some(&file.path), choice).await;
+            return self.conclude(ctx, outcome).await;
+        }
+        self.request(call)?.resolve_conflicts(choice).await
+    }
+
+    /// Shows how a command of [`workflow`] has ended.
+    async fn conclude(
+        &self,
+        Context { call, at, shared }: Context<'_>,
+        outcome: Outcome,
+    ) -> Result {
+        self.panel.invalidate(at);
+        shared.top_row.borrow_mut().refresh();
+        let conflicts = "git stopped at conflicts; resolve and stage them";
+        match (outcome, call.is_interactive()) {
+            (Ok(summary), true) => shared.top_row.borrow_mut().report(&summary),
+            (Ok(summary), false) => call.print(&format!("{summary}\n"))?,
+            (Err(Stop::Conflicts), true) => {
+                shared.top_row.borrow_mut().report(conflicts);
+                let status = at.status().await?;
+                let first = status.items.first().map(|item| item.path.clone());
+                self.panel.show(call, at, status, first.as_ref())?;
+            }
+            (Err(Stop::Conflicts), false) => return Err(Error::failed(conflicts)),
+            (Err(Stop::Message(_base)), _) => {}
+            (Err(Stop::Cancelled), true) => {}
+            (Err(Stop::Cancelled), false) => return Err(Error::failed("it was cancelled")),
+            (Err(Stop::Failed(error)), _) => return Err(error),
+        }
+        Ok(())
+    }
+
+    fn context<'a>(&'a self, call: &'a Call, at: &'a Repository) -> Context<'a> {
+        let shared = &self.workflow;
+        Context { call, at, shared }
+    }
+
+    fn request<'a>(&'a self, call: &'a Call) -> Result<Request<'a>> {
+        Ok(Request {
             call,
             buffer: call.body()?,
             marks: &self.marks,
             edits: &self.edits,
-        };
+        })
+    }
+
+    async fn run_in_file(&self, call: &Call) -> Result {
+        let request = self.request(call)?;
         match call.name() {
             "Blame" => request.blame_line().await,
             "BlameFile" => request.toggle_blame().await,
@@ -155,9 +233,6 @@ impl State {
             "StageHunk" => request.move_hunks(Stage).await,
             "UnstageHunk" => request.move_hunks(Unstage).await,
             "NextConflict" => self.jump(call, request.next_conflict()?),
-            "Ours" => request.resolve_conflicts(Choice::Ours).await,
-            "Theirs" => request.resolve_conflicts(Choice::Theirs).await,
-            "Both" => request.resolve_conflicts(Choice::Both).await,
             _ => Err(Error::failed("this is not git's panel; run Status first")),
         }
     }
@@ -232,6 +307,8 @@ fn locate(call: &Call) -> Result<(Repository, Option<Path>)> {
     if let Ok(buffer) = call.body() {
         if let Some((_, repository)) = Kind::of(&buffer) {
             return Ok((repository, None));
+        } else if let Some(window) = MessageWindow::of(&buffer) {
+            return Ok((window.at, None));
         } else if buffer.is_file() {
             return File::locate(&buffer).map(|file| (file.repository, Some(file.path)));
         }

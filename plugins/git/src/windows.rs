@@ -2,7 +2,7 @@
 
 use apex_sdk::keymaps::{self, Binding, Scope};
 use apex_sdk::proposals::Change;
-use apex_sdk::{BufferInfo, Level, Result, log, session, show_output};
+use apex_sdk::{BufferInfo, Level, Result, log, show_output};
 
 use crate::repository::Repository;
 use crate::tasks;
@@ -22,17 +22,14 @@ pub enum Kind {
     Staged,
     /// An earlier commit.
     Show,
-    /// The message of the next commit.
-    Commit,
 }
 
-const SUFFIXES: [(Kind, &str); 6] = [
+const SUFFIXES: [(Kind, &str); 5] = [
     (Kind::Status, "/+Status"),
     (Kind::Diff, "/+Diff"),
     (Kind::Unstaged, "/+Unstaged"),
     (Kind::Staged, "/+Staged"),
     (Kind::Show, "/+Show"),
-    (Kind::Commit, "/+Commit"),
 ];
 
 impl Kind {
@@ -46,12 +43,6 @@ impl Kind {
 
     pub fn name(self, root: &str) -> String {
         format!("{root}{}", SUFFIXES[self as usize].1)
-    }
-
-    /// Returns the window's buffer, if it is open.
-    pub fn buffer(self, root: &str) -> Option<BufferInfo> {
-        let name = self.name(root);
-        session::buffers().into_iter().find(|it| it.name == name)
     }
 
     /// Opens the window with a text, and gives it the keyboard at a position.
@@ -86,6 +77,9 @@ impl Kind {
                 ("d", "Diff"),
                 ("c", "Commit"),
                 ("l", "Log"),
+                ("m", "Git operation"),
+                ("o", "Ours"),
+                ("t", "Theirs"),
                 ("q", "Status"),
             ],
             Self::Unstaged | Self::Staged => &[
@@ -99,7 +93,6 @@ impl Kind {
                 ("c", "Commit"),
                 ("q", "Status"),
             ],
-            Self::Commit => &[("Ctrl-S", "Commit"), ("Ctrl-Enter", "Commit")],
             Self::Diff | Self::Show => &[],
         }
     }

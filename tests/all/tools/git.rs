@@ -5,6 +5,8 @@ mod conversions;
 mod keyboard;
 mod random;
 mod staging;
+mod twin;
+mod workflow;
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

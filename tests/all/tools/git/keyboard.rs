@@ -11,7 +11,7 @@ use crate::e2e::{PUT, TO_END};
 
 /// Runs a command from the list that Alt-Shift-M opens.
 #[track_caller]
-fn menu(editor: &mut Editor, key: &str) {
+pub(super) fn menu(editor: &mut Editor, key: &str) {
     editor.ui.keys("\x1bM");
     editor.ui.wait_for("revert hunk");
     editor.ui.keys(key);

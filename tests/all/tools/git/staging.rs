@@ -10,7 +10,7 @@ use super::{open_trusted, repository};
 
 /// Runs a command that must succeed with the selection at an address, and returns its output.
 #[track_caller]
-fn run(editor: &Editor, address: &str, command: &str) -> String {
+pub(super) fn run(editor: &Editor, address: &str, command: &str) -> String {
     editor.window(&["select", address]);
     let ended = editor.window(&["exec", command]);
     assert_eq!(ended.code, Some(0), "{ended:?}");
@@ -18,7 +18,7 @@ fn run(editor: &Editor, address: &str, command: &str) -> String {
 }
 
 #[track_caller]
-fn refuse(editor: &Editor, address: &str, command: &str, reason: &str) {
+pub(super) fn refuse(editor: &Editor, address: &str, command: &str, reason: &str) {
     let index = || editor.home.git_output(&["ls-files", "--stage"]);
     let before = index();
     editor.window(&["select", address]);
@@ -36,7 +36,7 @@ fn staged(editor: &Editor) -> String {
 }
 
 /// Makes another file the one that commands run in.
-fn open(editor: &mut Editor, name: &str) {
+pub(super) fn open(editor: &mut Editor, name: &str) {
     editor.path = editor.home.files().join(name);
     editor.home.ok(&["open", text(&editor.path)]);
     Peer::follow(&editor.home).wait_buffer(&editor.path, |buffer| buffer.saved().is_some());

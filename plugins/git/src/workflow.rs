@@ -1,0 +1,35 @@
+//! The commands that change commits, branches, stashes and remotes.
+
+mod settings;
+
+mod drafts;
+
+mod context;
+
+mod work_tree;
+
+mod message;
+
+mod branches;
+
+mod rewrite;
+
+mod commit;
+
+mod sides;
+
+mod operations;
+
+mod stashes;
+
+mod transfer;
+
+mod remotes;
+
+mod subcommands;
+
+pub use commit::command as commit;
+pub use context::{Context, Outcome, Stop, Workflow};
+pub use drafts::MessageWindow;
+pub use sides::take_side;
+pub use subcommands::run;

@@ -1,0 +1,95 @@
+//! Picks, switches, creates and deletes branches.
+
+use super::context::{Context, Outcome, Stop, fail};
+use super::work_tree;
+use crate::ask;
+use crate::refs::{Branch, Commit};
+
+/// The most commits that a picker lists.
+const COMMIT_COUNT_MAX: usize = 1000;
+
+pub async fn switch(ctx: Context<'_>, name: &str) -> Outcome {
+    work_tree::check_no_operation(ctx.at).await?;
+    let branches = Branch::list(&ctx.at.root, &[]).await?;
+    let mut branch = match name {
+        "" => Some(pick(ctx, "Switch to", |_| true).await?),
+        name => branches.iter().find(|it| it.name() == name).cloned(),
+    };
+    if let Some(remote) = branch.as_ref().filter(|it| !it.is_local()) {
+        let name = remote.name().split_once('/').unwrap_or_default().1;
+        let is_its_own = |it: &&Branch| it.upstream == remote.full_name && it.name() == name;
+        branch = branches.iter().find(is_its_own).cloned().or(branch);
+    }
+    // By default git overwrites an ignored file that the other branch tracks.
+    let git = ctx.at.git("switch --no-overwrite-ignore");
+    let git = match &branch {
+        Some(it) if !it.is_local() => git.arguments(&["--track", "--", &it.full_name]),
+        Some(it) => git.arguments(&["--", it.name()]),
+        None => git.arguments(&["--", name]),
+    };
+    work_tree::change(ctx, "switching", git).await?;
+    Ok(format!("switched to {}", current(ctx).await?))
+}
+
+/// Creates a branch at the current commit and switches to it, which changes no file.
+pub async fn create(ctx: Context<'_>, name: &str) -> Outcome {
+    work_tree::check_no_operation(ctx.at).await?;
+    let name = match name {
+        "" => ask::text(ctx.call, "New branch", "").await?,
+        name => Some(name.into()),
+    };
+    let name = name.filter(|it| !it.is_empty()).ok_or(Stop::Cancelled)?;
+    let option = format!("--create={name}");
+    let git = ctx.at.git("switch").arguments(&[&option]);
+    ctx.change("switching", git).await?;
+    Ok(format!("switched to the new branch {name}"))
+}
+
+pub async fn delete(ctx: Context<'_>, name: &str) -> Outcome {
+    let root = &ctx.at.root;
+    let name = match name {
+        "" => pick(ctx, "Delete", Branch::is_local).await?.name().into(),
+        name => name.to_owned(),
+    };
+    let full_name = format!("refs/heads/{name}");
+    let tip = Commit::find(root, &full_name).await?;
+    let unmerged = Commit::list(root, &format!("HEAD..{}", tip.hash), 1).await?;
+    if !unmerged.is_empty() {
+        let step = ask::item("Delete it anyway", &tip.to_string());
+        ctx.warn(&format!("{name} is not merged"), step).await?;
+        if Commit::find(root, &full_name).await? != tip {
+            return fail(format!("{name} changed meanwhile; try again"));
+        }
+    }
+    let git = ctx.at.git("branch --delete --force --").arguments(&[&name]);
+    ctx.change("deleting", git).await?;
+    Ok(format!("deleted {name}, which was at {:.7}", tip.hash))
+}
+
+pub async fn current(ctx: Context<'_>) -> Outcome {
+    match Branch::current(&ctx.at.root).await? {
+        Some(name) => Ok(name),
+        None => fail("no branch is checked out; run `Git switch` or `Git branch` first"),
+    }
+}
+
+/// Has the user pick a branch other than the current one.
+pub async fn pick(ctx: Context<'_>, title: &str, keep: fn(&Branch) -> bool) -> Outcome<Branch> {
+    let current = Branch::current(&ctx.at.root).await?;
+    let mut branches = Branch::list(&ctx.at.root, &[]).await?;
+    branches.retain(|it| keep(it) && !(it.is_local() && Some(it.name()) == current.as_deref()));
+    let missing = "there is no other branch; `Git branch` creates one";
+    let item = |it: &Branch| ask::item(it.name(), &it.subject);
+    ctx.pick(title, missing, branches, item).await
+}
+
+/// Returns the commit that an argument names. Without one, the user picks from a range.
+pub async fn commit(ctx: Context<'_>, argument: &str, title: &str, range: &str) -> Outcome<Commit> {
+    if !argument.is_empty() {
+        return Ok(Commit::find(&ctx.at.root, argument).await?);
+    }
+    let commits = Commit::list(&ctx.at.root, range, COMMIT_COUNT_MAX).await?;
+    let missing = "the current branch already has all those commits";
+    let item = |it: &Commit| ask::item(&it.to_string(), &format!("{:.10} {}", it.date, it.author));
+    ctx.pick(title, missing, commits, item).await
+}

@@ -1,0 +1,175 @@
+//! `Commit`, `Git amend` and `Git reword`.
+
+use apex_sdk::proposals::Change;
+use apex_sdk::{BufferInfo, session};
+
+use super::context::{Context, Outcome, Stop, fail};
+use super::drafts::{HASH_LEN, MessageWindow, Purpose};
+use super::message::{self, Start};
+use super::settings::Settings;
+use super::{rewrite, work_tree};
+use crate::operation::{Operation, OperationKind};
+use crate::refs::Commit;
+use crate::tasks;
+
+/// Commits the command's argument, or the message if the command is run in its window. Otherwise it
+/// opens that window.
+pub async fn command(ctx: Context<'_>) -> Outcome {
+    let body = ctx.call.body().ok();
+    let here = body.as_ref().and_then(MessageWindow::of);
+    let new = window(ctx, Purpose::New);
+    match (ctx.call.arguments(), here.zip(body)) {
+        ("", Some((window, buffer))) => commit_window(ctx, &window, &buffer).await,
+        ("", None) => open_new(ctx, &new).await,
+        (message, here) => commit_argument(ctx, &here.map_or(new, |it| it.0), message).await,
+    }
+}
+
+pub async fn amend(ctx: Context<'_>, message: &str) -> Outcome {
+    let last = Commit::find(&ctx.at.root, "HEAD").await?;
+    let window = window(ctx, Purpose::Amend(last.hash[..HASH_LEN].into()));
+    let checks = async {
+        rewrite::check_nothing_is_applied(ctx).await?;
+        rewrite::warn_if_pushed(ctx, &last).await
+    };
+    checks
+        .await
+        .inspect_err(|_| drop(keep(ctx, &window, message)))?;
+    if !message.is_empty() {
+        return commit_argument(ctx, &window, message).await;
+    }
+    open_old(ctx, &window, &last).await?;
+    Err(Stop::Message(last.parents.into_iter().next()))
+}
+
+pub async fn reword(ctx: Context<'_>, revision: &str) -> Outcome {
+    rewrite::check_nothing_is_applied(ctx).await?;
+    let commit = rewrite::target(ctx, revision, "Reword").await?;
+    let window = window(ctx, Purpose::Reword(commit.hash[..HASH_LEN].into()));
+    open_old(ctx, &window, &commit).await?;
+    Ok(format!("rewording {commit}"))
+}
+
+async fn open_new(ctx: Context<'_>, window: &MessageWindow) -> Outcome {
+    let status = ctx.at.status().await?;
+    work_tree::check_resolved(&status)?;
+    original(status.operation.clone())?;
+    let settings = Settings::read(ctx.at).await?;
+    let start = Start::read(ctx.at, &settings, &status).await?;
+    let text = start.with_draft(ctx.at, draft(ctx, window))?;
+    window.show(text, &settings).await?;
+    Err(Stop::Message(None))
+}
+
+async fn open_old(ctx: Context<'_>, window: &MessageWindow, commit: &Commit) -> Outcome<()> {
+    let settings = Settings::read(ctx.at).await?;
+    let text = draft(ctx, window).unwrap_or_else(|| commit.message.clone());
+    Ok(window.show(text, &settings).await?)
+}
+
+/// If the commit fails, the message that the user typed goes to the window.
+async fn commit_argument(ctx: Context<'_>, window: &MessageWindow, message: &str) -> Outcome {
+    let settings = Settings::read(ctx.at).await?;
+    let outcome = commit(ctx, &settings, &window.purpose, &format!("{message}\n")).await;
+    if outcome.is_err()
+        && let Some(text) = keep(ctx, window, message)
+    {
+        window.show(text, &settings).await?;
+    }
+    outcome
+}
+
+/// Adds an argument that the user has typed to the stored draft, and returns that.
+fn keep(ctx: Context<'_>, window: &MessageWindow, message: &str) -> Option<String> {
+    if message.is_empty() || !ctx.call.is_interactive() {
+        return None;
+    }
+    let draft = draft(ctx, window).filter(|draft| draft.trim() != message);
+    let text = draft.map_or(message.into(), |it| format!("{message}\n\n{it}"));
+    window.store(Some(&text));
+    Some(text)
+}
+
+async fn commit_window(ctx: Context<'_>, window: &MessageWindow, buffer: &BufferInfo) -> Outcome {
+    let typed = buffer.text()?;
+    let mut message = typed.clone();
+    window.store(Some(&message));
+    let settings = Settings::read(ctx.at).await?;
+    if window.purpose == Purpose::New {
+        message = message::without_template(ctx.at, &settings, &message).await?;
+    }
+    if settings.cleanup() == Some("scissors") {
+        message = message::before_scissors(&message);
+    }
+    let summary = commit(ctx, &settings, &window.purpose, &message).await?;
+    // Text that was typed while the hooks ran is not in the commit.
+    if draft(ctx, window) == Some(typed) {
+        ctx.shared.drafts.borrow_mut().forget(window);
+        if session::buffer(buffer.id).is_ok() {
+            tasks::propose(&[Change::Close(ctx.call.window)]).await?;
+        }
+    }
+    Ok(summary)
+}
+
+async fn commit(ctx: Context<'_>, settings: &Settings, purpose: &Purpose, text: &str) -> Outcome {
+    if text.trim().is_empty() {
+        return fail("the message is empty");
+    }
+    let cleanup = format!("--cleanup={}", settings.cleanup().unwrap_or("whitespace"));
+    let git = ctx.at.git("commit").arguments(&[&cleanup, "--file=-"]);
+    let git = git.input(text.as_bytes());
+    let output = match purpose {
+        Purpose::New => {
+            let original = original(Operation::read(&ctx.at.root).await?)?;
+            let author = Vec::from_iter(original.iter().flat_map(Commit::authorship));
+            ctx.change("committing", git.variables(&author)).await?
+        }
+        Purpose::Amend(hash) => {
+            if !is_last(ctx, hash).await? {
+                return fail(format!(
+                    "{hash:.7} is not the last commit; `Git reword {hash:.7}` has your message"
+                ));
+            }
+            ctx.change("amending", git.arguments(&["--amend"])).await?
+        }
+        Purpose::Reword(hash) => {
+            if is_last(ctx, hash).await? {
+                let git = git.arguments(&["--amend", "--only", "--allow-empty"]);
+                ctx.change("rewording", git).await?
+            } else {
+                rewrite::reword(ctx, settings, hash, text).await?
+            }
+        }
+    };
+    let summary = output.lines().next().unwrap_or_default();
+    Ok(match ctx.call.is_interactive() {
+        true => format!("committed {summary}"),
+        false => summary.into(),
+    })
+}
+
+/// Returns the commit whose author the next one must keep. Git does that by itself in a
+/// cherry-pick, but not in a rebase.
+fn original(operation: Option<Operation>) -> Outcome<Option<Commit>> {
+    match operation {
+        Some(it) if it.commits_itself => fail("only git can commit this step; run `Git continue`"),
+        Some(it) if it.kind == OperationKind::Rebase => Ok(it.commit),
+        _ => Ok(None),
+    }
+}
+
+async fn is_last(ctx: Context<'_>, hash: &str) -> Outcome<bool> {
+    rewrite::check_nothing_is_applied(ctx).await?;
+    let last = Commit::find(&ctx.at.root, "HEAD").await?;
+    Ok(last.hash.starts_with(hash))
+}
+
+fn window(ctx: Context<'_>, purpose: Purpose) -> MessageWindow {
+    let at = ctx.at.clone();
+    MessageWindow { at, purpose }
+}
+
+fn draft(ctx: Context<'_>, window: &MessageWindow) -> Option<String> {
+    ctx.shared.drafts.borrow().text(window)
+}

@@ -1,0 +1,42 @@
+//! Git's settings for committing, pulling and pushing.
+
+use std::collections::BTreeMap;
+
+use apex_sdk::Result;
+
+use crate::repository::Repository;
+
+/// This leaves out the remotes' URLs, which can contain passwords.
+const LIST: &str = "config -z --get-regexp ^(branch|commit|pull|push)|^remote.+push(default)?$";
+
+pub struct Settings(BTreeMap<String, String>);
+
+impl Settings {
+    pub async fn read(at: &Repository) -> Result<Self> {
+        let output = at.git(LIST).output().await?.stdout;
+        let parse = |entry: &str| {
+            let (key, value) = entry.split_once('\n').unwrap_or((entry, "true"));
+            (key.into(), value.into())
+        };
+        let text = String::from_utf8_lossy(&output);
+        Ok(Self(text.split_terminator('\0').map(parse).collect()))
+    }
+
+    /// The first and last part of `key` are in lower case.
+    pub fn value(&self, key: &str) -> Option<&str> {
+        self.0.get(key).map(String::as_str)
+    }
+
+    pub fn of_branch(&self, branch: &str, key: &str) -> Option<&str> {
+        self.value(&format!("branch.{branch}.{key}"))
+    }
+
+    /// Returns the clean-up mode for messages, if the user has chosen one.
+    pub fn cleanup(&self) -> Option<&str> {
+        self.value("commit.cleanup").filter(|it| *it != "default")
+    }
+}
+
+pub fn is_on(value: &str) -> bool {
+    !["false", "no", "off", "0", ""].contains(&value.to_lowercase().as_str())
+}

@@ -1,0 +1,93 @@
+//! Creates, applies and drops stashes.
+
+use super::context::{Context, Outcome, Stop, fail};
+use super::{rewrite, work_tree};
+use crate::ask;
+
+struct Stash {
+    hash: String,
+    subject: String,
+}
+
+pub async fn push(ctx: Context<'_>, message: &str, with_untracked: bool) -> Outcome {
+    // A stash would make git forget a merge in progress.
+    rewrite::check_nothing_is_applied(ctx).await?;
+    let mut message = message.to_owned();
+    if message.is_empty() && ctx.call.is_interactive() {
+        let answer = ask::text(ctx.call, "Name of the stash (optional)", "").await?;
+        message = answer.ok_or(Stop::Cancelled)?;
+    }
+    let message = format!("--message={message}");
+    let untracked = match with_untracked {
+        true => "--include-untracked",
+        false => "--no-include-untracked",
+    };
+    let git = ctx.at.git("stash push").arguments(&[untracked, &message]);
+    Ok(work_tree::change(ctx, "stashing", git).await?.trim().into())
+}
+
+pub async fn apply(ctx: Context<'_>, number: &str) -> Outcome {
+    restore(ctx, &choose(ctx, number, "Apply").await?).await
+}
+
+/// As in git, a stash that conflicts is kept.
+pub async fn pop(ctx: Context<'_>, number: &str) -> Outcome {
+    let stash = choose(ctx, number, "Apply and drop").await?;
+    let summary = restore(ctx, &stash).await?;
+    remove(ctx, &stash).await?;
+    Ok(summary)
+}
+
+pub async fn discard(ctx: Context<'_>, number: &str) -> Outcome {
+    let stash = choose(ctx, number, "Drop").await?;
+    if ctx.call.is_interactive() {
+        let step = ask::item("Drop it", &stash.subject);
+        ctx.warn("The stash's changes will be lost", step).await?;
+    }
+    remove(ctx, &stash).await?;
+    Ok(format!("dropped the stash {:.7}", stash.hash))
+}
+
+async fn restore(ctx: Context<'_>, stash: &Stash) -> Outcome {
+    let git = ctx.at.git("stash apply").arguments(&[&stash.hash]);
+    work_tree::change(ctx, "applying the stash", git).await?;
+    Ok(format!("applied {}", stash.subject))
+}
+
+/// Looks the stash up again, because its number changes with every new one.
+async fn remove(ctx: Context<'_>, stash: &Stash) -> Outcome {
+    let Some(index) = list(ctx).await?.iter().position(|it| it.hash == stash.hash) else {
+        return fail("the stash was dropped meanwhile");
+    };
+    let name = format!("refs/stash@{{{index}}}");
+    let git = ctx.at.git("stash drop").arguments(&[&name]);
+    ctx.change("dropping the stash", git).await
+}
+
+async fn choose(ctx: Context<'_>, number: &str, title: &str) -> Outcome<Stash> {
+    let stashes = list(ctx).await?;
+    if number.is_empty() && ctx.call.is_interactive() {
+        let item = |it: &Stash| ask::item(&it.subject, "");
+        return ctx.pick(title, "there is no stash", stashes, item).await;
+    }
+    let number = if number.is_empty() { "0" } else { number };
+    let index = number.trim_start_matches("stash@").trim_matches(['{', '}']);
+    match index
+        .parse()
+        .ok()
+        .and_then(|it| stashes.into_iter().nth(it))
+    {
+        Some(stash) => Ok(stash),
+        None => fail(format!("there is no stash {number}; the newest is 0")),
+    }
+}
+
+async fn list(ctx: Context<'_>) -> Outcome<Vec<Stash>> {
+    let output = ctx.at.git("stash list --format=%H%x00%gs").text().await?;
+    let stash = |(hash, subject): (&str, &str)| Stash {
+        hash: hash.into(),
+        subject: subject.into(),
+    };
+    let records = output.lines().filter_map(|line| line.split_once('\0'));
+    Ok(records.map(stash).collect())
+}

@@ -1,0 +1,121 @@
+//! The subcommands of `Git`, and the lists that offer them.
+
+use super::context::{Context, Outcome, fail};
+use super::{branches, commit, operations, remotes, rewrite, stashes, transfer};
+use crate::ask;
+use crate::operation::{Operation, OperationKind};
+use crate::refs::Commit;
+
+/// A subcommand and its description.
+type Entry = (&'static str, &'static str);
+
+const COMMITS: [Entry; 6] = [
+    ("amend", "add the staged changes to the last commit"),
+    ("reword", "change a commit's message"),
+    ("fixup", "commit the staged changes as a fixup"),
+    ("autosquash", "squash fixups into their commits"),
+    ("cherry-pick", "copy a commit to this branch"),
+    ("revert", "undo a commit with a new one"),
+];
+const BRANCHES: [Entry; 3] = [
+    ("switch", "go to another branch"),
+    ("branch", "create a branch and go to it"),
+    ("delete-branch", "delete a local branch"),
+];
+const STARTS: [Entry; 2] = [
+    ("merge", "merge another branch into this one"),
+    ("rebase", "move this branch onto another"),
+];
+const STEPS: [Entry; 3] = [
+    ("continue", "commit the staged changes and go on"),
+    ("abort", "return to the state before it"),
+    ("skip", "leave this commit out"),
+];
+const STASHES: [Entry; 5] = [
+    ("stash push", "put the changes aside"),
+    ("stash all", "the same, with untracked files"),
+    ("stash pop", "apply a stash and drop it"),
+    ("stash apply", "apply a stash and keep it"),
+    ("stash drop", "delete a stash"),
+];
+const REMOTES: [Entry; 5] = [
+    ("fetch", "download from all remotes"),
+    ("pull", "update this branch from its upstream"),
+    ("push", "upload this branch"),
+    ("force-push", "overwrite the remote branch"),
+    ("cancel", "stop a fetch, pull or push"),
+];
+
+/// Runs the text after `Git`.
+pub async fn run(ctx: Context<'_>, line: &str) -> Outcome {
+    let (name, argument) = split(line)?;
+    let (title, entries) = match (name, argument) {
+        ("commits", "") => ("Commits".into(), COMMITS.to_vec()),
+        ("commits", revision) => {
+            let commit = Commit::find(&ctx.at.root, revision).await?;
+            (commit.to_string(), [&COMMITS[1..], &STARTS].concat())
+        }
+        ("branches", "") => ("Branches".into(), [&BRANCHES[..], &STARTS].concat()),
+        ("stashes", "") => ("Stashes".into(), STASHES.to_vec()),
+        ("remotes", "") => ("Remotes".into(), REMOTES.to_vec()),
+        ("operation", "") => match Operation::read(&ctx.at.root).await? {
+            Some(it) if it.kind == OperationKind::Merge => (it.title(), STEPS[..2].to_vec()),
+            Some(it) => (it.title(), STEPS.to_vec()),
+            None => ("Start".into(), [&STARTS, &COMMITS[4..]].concat()),
+        },
+        _ => return dispatch(ctx, line).await,
+    };
+    let item = |(name, description): &Entry| ask::item(name, description);
+    let (name, _) = ctx.pick(&title, "", entries, item).await?;
+    dispatch(ctx, &format!("{name} {argument}")).await
+}
+
+async fn dispatch(ctx: Context<'_>, line: &str) -> Outcome {
+    match split(line)? {
+        ("amend", message) => commit::amend(ctx, message).await,
+        ("reword", revision) => commit::reword(ctx, revision).await,
+        ("fixup", revision) => rewrite::fixup(ctx, revision).await,
+        ("autosquash", revision) => rewrite::autosquash(ctx, revision).await,
+        ("cherry-pick", revision) => operations::cherry_pick(ctx, revision).await,
+        ("revert", revision) => operations::revert(ctx, revision).await,
+        ("merge", revision) => operations::merge(ctx, revision).await,
+        ("rebase", revision) => operations::rebase(ctx, revision).await,
+        ("continue", "") => operations::proceed(ctx).await,
+        ("skip", "") => operations::skip(ctx).await,
+        ("abort", "") => operations::abort(ctx).await,
+        ("switch", name) => branches::switch(ctx, name).await,
+        ("branch", name) => branches::create(ctx, name).await,
+        ("delete-branch", name) => branches::delete(ctx, name).await,
+        ("stash", rest) => match split(rest)? {
+            ("" | "push", message) => stashes::push(ctx, message, false).await,
+            ("all", message) => stashes::push(ctx, message, true).await,
+            ("apply", number) => stashes::apply(ctx, number).await,
+            ("pop", number) => stashes::pop(ctx, number).await,
+            ("drop", number) => stashes::discard(ctx, number).await,
+            _ => unknown(line),
+        },
+        ("fetch", remote) => remotes::fetch(ctx, remote).await,
+        ("pull", method) => remotes::pull(ctx, method).await,
+        ("push", remote) => remotes::push(ctx, remote).await,
+        ("force-push", revision) => remotes::force_push(ctx, revision).await,
+        ("cancel", "") => transfer::cancel(ctx),
+        _ => unknown(line),
+    }
+}
+
+/// Returns the first word and the rest.
+fn split(line: &str) -> Outcome<(&str, &str)> {
+    let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let rest = rest.trim();
+    // A single dash is the previous branch.
+    if rest.starts_with('-') && rest != "-" {
+        return fail("Git takes no options; see `Help git-workflow`");
+    }
+    Ok((name, rest))
+}
+
+fn unknown(line: &str) -> Outcome {
+    fail(format!(
+        "there is no command `Git {line}`; see `Help git-workflow`"
+    ))
+}

@@ -1,0 +1,51 @@
+//! Runs the git commands that use the network, in the background and with progress.
+
+use apex_sdk::{process, prompts};
+
+use super::context::{Context, Outcome, Stop, fail, printed};
+use crate::program::Program;
+
+pub async fn run(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome<()> {
+    let transfers = &ctx.shared.transfers;
+    if transfers.borrow().contains_key(ctx.at) {
+        return fail("a fetch or push is still running; wait for it, or run `Git cancel`");
+    }
+    let process = git.start()?;
+    // This also lets the user's keys go on.
+    prompts::authenticate(process.id(), ctx.call.call)?;
+    transfers
+        .borrow_mut()
+        .insert(ctx.at.clone(), Some(process.id()));
+    let top_row = &ctx.shared.top_row;
+    let show = |text: String| top_row.borrow_mut().set_progress(ctx.at, Some(text));
+    show(activity.into());
+    let hint = Some("Alt-Shift-M k cancels").filter(|_| ctx.call.is_interactive());
+    top_row.borrow_mut().notify(hint);
+    let output = process.wait(|stderr| {
+        if let Some(percent) = last_percentage(&String::from_utf8_lossy(stderr)) {
+            show(format!("{activity} {percent}%"));
+        }
+    });
+    let output = output.await;
+    top_row.borrow_mut().set_progress(ctx.at, None);
+    top_row.borrow_mut().notify(None);
+    match transfers.borrow_mut().remove(ctx.at).flatten() {
+        Some(_) => printed(&output).map(drop),
+        None => Err(Stop::Cancelled),
+    }
+}
+
+pub fn cancel(ctx: Context<'_>) -> Outcome {
+    let mut transfers = ctx.shared.transfers.borrow_mut();
+    let Some(id) = transfers.get_mut(ctx.at).and_then(Option::take) else {
+        return fail("no fetch or push is running");
+    };
+    process::kill(id);
+    Ok("cancelling".into())
+}
+
+/// Finds the number in a line such as "Receiving objects:  45% (9/20)".
+fn last_percentage(output: &str) -> Option<u8> {
+    let (before, _) = output.rsplit_once("% (")?;
+    before.rsplit_once(' ')?.1.parse().ok()
+}

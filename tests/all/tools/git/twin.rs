@@ -1,0 +1,181 @@
+//! Random operations have the same effect in the tool as on git's command line in a twin.
+
+use apex_tests::harness::{Editor, Ended, Home, of_run};
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom as _;
+use rand::{RngExt, SeedableRng};
+
+use super::staging::{open, set_identity};
+use super::workflow::{exec_in, sh, try_sh};
+
+const SETUP: &str = r"
+git init -q; git checkout -qb main; printf '\0' >image; seq 9 | tee a b fixed; git add .
+git commit -qm base; echo >>b; git commit -qam second
+git clone -q --bare . ../remote; git remote add origin ../remote
+for name in one two; do
+    git checkout -qb $name main; sed -i 1s/^/$name/ a; git commit -qam a --author='Al <al@a.org>'
+    echo $name >>image; git commit -qam image --author='Cy <cy@a.org>'
+done
+git push -qu origin --all; git clone -q ../remote ../peer; cd ../peer; git checkout -q two
+echo peer >>b; git commit -qam peer; git push -q";
+/// Equal hashes mean equal messages, authors and contents.
+const STATE: &str = "
+git for-each-ref --format='%(refname) %(objectname) %(upstream)'; git -C ../remote for-each-ref
+git log -3 --format='%H %an %B'; git stash list --format=%H; git ls-files --stage; cksum *
+git --no-optional-locks status -sb; ls .git | grep 'MERGE_HEAD\\|PICK\\|REVERT\\|rebase' || :";
+
+/// The tool's command and git's. Without the first, both twins run the second. `NAME`, `FILE`,
+/// `NUMBER` and `OPERATION` are replaced.
+type Step = (&'static str, &'static str);
+
+const CHANGES: &[Step] = &[
+    ("Stage", "git add FILE"),
+    ("Stage", "git add FILE"),
+    ("Commit #NUMBER é", "git commit -m '#NUMBER é'"),
+    ("Git amend NUMBER", "git commit --amend -m NUMBER"),
+    ("Git fixup HEAD", "git commit --fixup=HEAD"),
+    ("Git stash", "git stash"),
+    ("Git stash all NUMBER", "git stash push -u -m NUMBER"),
+    ("Git switch NAME", "git switch NAME"),
+];
+const CLEAN: &[Step] = &[
+    ("", "sed -i 1s/^/NUMBER/ FILE"),
+    ("", "echo NUMBER >>FILE; git add ."),
+    ("", "echo NUMBER >>FILE; git add ."),
+    (
+        "",
+        "cd ../peer; git fetch; git checkout -B NAME origin/NAME; echo NUMBER >>FILE; \
+         git commit -am NUMBER; git push origin NAME",
+    ),
+    ("Git switch NAME", "git switch NAME"),
+    ("Git branch newNUMBER", "git switch -c newNUMBER"),
+    ("Git revert HEAD", "git revert --no-edit HEAD"),
+    (
+        "Git reword HEAD",
+        "git commit --amend -o --allow-empty -m new",
+    ),
+    ("Git stash pop", "git stash pop"),
+    ("Git stash apply 1", "git stash apply 1"),
+    ("Git fetch", "git fetch --all"),
+    (
+        "Git pull merge",
+        "git rev-parse @{u}; git pull --no-rebase --no-edit",
+    ),
+    ("Git pull rebase", "git rev-parse @{u}; git pull --rebase"),
+    ("Git push", "git push -u origin HEAD"),
+    ("Git force-push @{u}", "git push --force-with-lease"),
+];
+const STARTS: &[Step] = &[
+    ("Git merge NAME", "git merge --no-edit NAME"),
+    ("Git rebase NAME", "git rebase NAME"),
+    ("Git cherry-pick NAME", "git cherry-pick NAME"),
+];
+const CONFLICTS: &[Step] = &[
+    ("", "echo NUMBER >FILE; git add FILE"),
+    ("", "git checkout --theirs FILE; git add FILE"),
+];
+const BINARY_CONFLICTS: &[Step] = &[
+    ("Ours", "git checkout --ours FILE; git add FILE"),
+    ("Theirs", "git checkout --theirs FILE; git add FILE"),
+];
+const STOPPED: &[Step] = &[
+    ("Git continue", "GIT_EDITOR=: git OPERATION --continue"),
+    ("Git continue", "GIT_EDITOR=: git OPERATION --continue"),
+    ("Git skip", "git OPERATION --skip"),
+    ("Git abort", "git OPERATION --abort"),
+];
+
+#[test]
+fn random_operations_agree_with_the_command_line() {
+    let mut conflict_count = 0;
+    for seed in 0..of_run((1, 40)) {
+        let random = &mut StdRng::seed_from_u64(seed);
+        let twin = repository();
+        let home = repository();
+        home.ok(&["trust"]);
+        let path = home.files().join("fixed");
+        let mut editor = Editor::open(home, "git", &path);
+        let mut state = sh(&twin, STATE);
+        for number in 0..50 {
+            let (file, [command, script]) = choose(random, &state, number);
+            println!("seed {seed}: {command} | {script}");
+            let expected = try_sh(&twin, &script);
+            let actual = match command.as_str() {
+                "" => try_sh(&editor.home, &script),
+                command => perform(&mut editor, &file, command),
+            };
+            state = sh(&twin, STATE);
+            assert_eq!(
+                sh(&editor.home, STATE),
+                state,
+                "{}{}",
+                actual.stderr,
+                expected.stderr
+            );
+            conflict_count += state.matches("\nUU ").count();
+        }
+    }
+    assert!(conflict_count > 0);
+}
+
+/// Returns a repository in which time stands still.
+fn repository() -> Home {
+    let home = Home::new();
+    let git = sh(&home, "command -v git");
+    let date = "2020-01-01T00:00:00Z";
+    let dates = format!("GIT_AUTHOR_DATE={date} GIT_COMMITTER_DATE={date}");
+    home.add_program(
+        "git",
+        &format!("#!/bin/sh\nexport {dates}\nexec '{git}' \"$@\"\n"),
+    );
+    set_identity(&home);
+    sh(&home, SETUP);
+    home
+}
+
+/// Returns a file, and a step that makes sense in a [`STATE`].
+fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]) {
+    let file_with = |mark| state.lines().find_map(|line| line.strip_prefix(mark));
+    let conflict = file_with("UU ");
+    let changed = [" M ", "MM ", "M  "].into_iter().find_map(file_with);
+    let operations = [
+        ("rebase-", "rebase"),
+        ("MERGE_HEAD", "merge"),
+        ("CHERRY_PICK_HEAD", "cherry-pick"),
+        ("REVERT_HEAD", "revert"),
+    ];
+    let operation = operations.iter().find(|(file, _)| state.contains(file));
+    let is_resolved_first = operation.is_none() || random.random_bool(0.8);
+    let steps = match conflict.filter(|_| is_resolved_first) {
+        Some("image") => BINARY_CONFLICTS,
+        Some(_) => CONFLICTS,
+        None if operation.is_some() => STOPPED,
+        None if changed.is_some() => CHANGES,
+        None if random.random_bool(0.25) => STARTS,
+        None => CLEAN,
+    };
+    let (command, script) = *steps.choose(random).unwrap();
+    let file = conflict
+        .or(changed)
+        .unwrap_or(["a", "b"].choose(random).unwrap());
+    let mut names = vec!["main", "one", "two"];
+    names.retain(|name| command.is_empty() || !state.contains(&format!("## {name}")));
+    let name = names.choose(random).unwrap();
+    let fill = |text: &str| {
+        let text = text.replace("OPERATION", operation.map_or("", |it| it.1));
+        let text = text.replace("NUMBER", &number.to_string());
+        text.replace("NAME", name).replace("FILE", file)
+    };
+    (file.into(), [command, script].map(fill))
+}
+
+fn perform(editor: &mut Editor, file: &str, command: &str) -> Ended {
+    open(editor, file);
+    editor.window(&["exec", "Get"]);
+    let ended = editor.window(&["exec", command]);
+    if command.starts_with("Git reword") {
+        exec_in(editor, "+Reword", "Edit ,c/new/");
+        exec_in(editor, "+Reword", "Commit");
+    }
+    ended
+}
