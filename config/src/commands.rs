@@ -177,7 +177,7 @@ pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)>
     TOOL_COMMANDS.members(meta).flat_map(move |(tool, record)| {
         // A tool must not make the UI run a built-in command or a program.
         let is_own =
-            move |name: &str| meta.offers(tool, name) && apex_core::exec::find(name).is_none();
+            move |name: &str| meta.offers(tool, name) && !apex_core::exec::is_reserved(name);
         decode(record)
             .into_iter()
             .filter(move |(name, _)| is_own(name))

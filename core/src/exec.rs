@@ -27,11 +27,13 @@ mod output;
 pub mod path;
 mod question;
 mod remote;
+mod restoration;
 mod save;
 pub mod search;
 mod table;
 #[cfg(test)]
 mod tests;
+mod walk;
 
 pub use self::builtins::permissions::{ON_SAVE_TOOLS, TRUST_WINDOW, files_answer};
 pub use self::builtins::settings::is_indented;
@@ -47,8 +49,8 @@ pub use self::job::{Job, JobResult};
 pub use self::kind::{Kind, ToolAccess};
 pub use self::location::pasted::PastedLocation;
 pub use self::table::{
-    Command, Completion, commands, completions, directs_keys, find, help, is_tool_command, kind_of,
-    sets_variables,
+    Command, Completion, commands, completions, directs_keys, find, help, is_reserved,
+    is_tool_command, kind_of, sets_variables,
 };
 
 #[cfg(not(apex_without_compat))]

@@ -38,6 +38,7 @@ mod takeover;
 mod term_cli;
 mod term_input;
 pub(super) mod terminals;
+mod time_travel;
 mod versions;
 mod vim;
 mod watchers;

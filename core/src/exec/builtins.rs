@@ -22,4 +22,5 @@ pub(super) mod settings;
 pub(super) mod shell;
 pub(super) mod show;
 pub(super) mod tools;
+pub(super) mod versions;
 pub(super) mod windows;

@@ -20,7 +20,9 @@ use super::keyboard::Right;
 use super::kind::Kind;
 use super::output::Output;
 use super::question::Question;
+use super::restoration::Restoration;
 use super::save::Save;
+use super::walk::Walk;
 use crate::ids::{
     BufferId, GroupId, Millis, ProcessId, ProposalId, RequestId, Shard, Version, ViewId, WindowId,
 };
@@ -142,6 +144,8 @@ pub(crate) struct Task {
     pub(crate) report: Report,
     pub(crate) applied: Applied,
     pub(crate) reading: Reading,
+    /// The edits that `History` has prepared so far.
+    pub(super) restorations: Vec<Restoration>,
     /// The window that the task created last.
     pub(crate) created: Option<WindowId>,
     /// Whether it may yet change where keys go, by moving the focus or selecting an address.
@@ -179,6 +183,7 @@ pub(crate) struct Runtime {
     /// The saves that wait for a connection.
     pub(super) deferred_saves: Vec<Save>,
     pub(super) question: Option<Question>,
+    pub(super) walks: BTreeMap<BufferId, Walk>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,
     /// The clipboard when there is no UI.

@@ -7,7 +7,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::builtins::open::{self, Target};
-use super::builtins::{edit, files, history, look, shell, show, tools};
+use super::builtins::{edit, files, history, look, shell, show, tools, versions};
 use super::call::Call;
 use super::consent;
 use super::context::Context;
@@ -149,6 +149,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         }),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::SudoSave(save) => cx.spawn(ViewId::Top, |cx| files::sudo::write(cx, save)),
+        Invocation::Forget(path) => cx.spawn(ViewId::Top, |cx| versions::forget(cx, path)),
         Invocation::Discard { views, own } => cx.spawn(ViewId::Top, |cx| {
             history::discard(cx, views, &own);
             Ok(())

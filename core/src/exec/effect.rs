@@ -208,4 +208,7 @@ pub enum Effect {
     /// Internal: the output of the command that `Engine::capture` has run.
     #[doc(hidden)]
     Captured(String),
+    /// Internal: ask whether to erase the history of a path.
+    #[doc(hidden)]
+    OfferForget(String),
 }

@@ -119,4 +119,7 @@ pub enum Invocation {
     /// Internal: start the shell of a project's panel.
     #[doc(hidden)]
     ProjectShell { view: ViewId, root: String },
+    /// Internal: erase the history of a path. Only the answer to a question leads here.
+    #[doc(hidden)]
+    Forget(String),
 }

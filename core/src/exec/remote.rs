@@ -1,6 +1,7 @@
 //! Commands that come from scripts, through the daemon.
 
 use alloc::vec;
+use alloc::vec::Vec;
 
 use super::builtins::look;
 use super::context::Context;
@@ -15,6 +16,7 @@ use crate::model::entry::{AttachmentKind, MetaOp, Op};
 use crate::protocol::v2::extension::Request;
 use crate::protocol::v2::extension::exec::{Mode, Packet, Submission};
 use crate::replica::client::ClientEvent;
+use crate::text::Span;
 
 /// A UI's request to receive the commands of scripts. It lasts as long as the connection.
 #[derive(Clone, Copy, Debug, Default)]
@@ -53,6 +55,12 @@ pub(super) fn submit(cx: &mut Context<'_>, id: u64, submission: Submission) {
         cx.task().right = cx.env.take_right();
         if text.is_empty() && mode == Mode::Execute {
             return await_postponed(cx);
+        }
+        if mode == Mode::BuiltIn {
+            let mut line = Line::new(ViewId::Top, Span::default(), &text);
+            line.may_use_shell = false;
+            line.may_use_tool = false;
+            return cx.with_lead(Vec::new(), |cx| dispatch::run(cx, line));
         }
         let (buffer, _) = cx.env.buffer(view)?;
         let may_select =

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::builtins::{
     build, changes, clipboard, compare, dump, edit, files, history, local, look, next_error, open,
-    permissions, reapply, settings, shell, windows,
+    permissions, reapply, settings, shell, versions, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -238,6 +238,11 @@ const COMMANDS: &[Command] = &[
     .kind(Kind::Focus)
     .taking("[TOPIC]", Completion::None)
     .immediate(),
+    Command::new("History", versions::history)
+        .help("restore earlier versions (also since WHEN, mark, forget)")
+        .risks(&[Risk::AnyText])
+        .kind(Kind::Focus)
+        .taking("[FILE]", Completion::Files),
     Command::new("ID", settings::id)
         .help("print the window and buffer ids, for scripts")
         .for_tools(ToolAccess::Read),
@@ -450,7 +455,14 @@ pub fn sets_variables(line: &str) -> bool {
 #[must_use]
 pub fn is_tool_command(state: &State, line: &str) -> bool {
     let word = line.split_whitespace().next().unwrap_or_default();
-    RESERVED.split(' ').all(|name| name != word) && state.meta().tool_of(word).is_some()
+    !is_reserved(word) && state.meta().tool_of(word).is_some()
+}
+
+/// Internal: returns whether a name always means the built-in command.
+#[doc(hidden)]
+#[must_use]
+pub fn is_reserved(word: &str) -> bool {
+    RESERVED.split(' ').any(|name| name == word)
 }
 
 /// Returns the section of the help that lists the commands.

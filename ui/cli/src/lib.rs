@@ -94,6 +94,8 @@ mod window;
 
 mod compare;
 
+mod history;
+
 mod win;
 
 mod term;
@@ -178,6 +180,7 @@ enum Command {
     Open(open::Arguments),
     Put(put::Arguments),
     Compare(compare::Arguments),
+    History(history::Arguments),
     Notify(notify::Arguments),
     Set(set::Arguments),
     Settings(set::list::Arguments),
@@ -232,11 +235,11 @@ pub fn main() -> ExitCode {
     ExitCode::from(error.exit_code())
 }
 
-/// Parses a command line. Without one of their own commands, `language` and `web` are the names of
-/// files, as in earlier releases. So is `compare` unless two paths follow.
+/// Parses a command line. Without one of their own commands, `history`, `language` and `web` are
+/// the names of files, as in earlier releases. So is `compare` unless two paths follow.
 fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
     Arguments::try_parse_from(words).or_else(|error| {
-        let mut names = [compare::NAME, language::NAME, web::NAME].into_iter();
+        let mut names = [compare::NAME, history::NAME, language::NAME, web::NAME].into_iter();
         names
             .find_map(|name| parse_as_files(words, name))
             .ok_or(error)
@@ -391,6 +394,7 @@ async fn run_command(
         Command::Open(arguments) => open::run(context, &arguments, output).await,
         Command::Put(arguments) => put::run(context, &arguments).await,
         Command::Compare(arguments) => Box::pin(compare::run(context, &arguments, output)).await,
+        Command::History(arguments) => Box::pin(history::run(context, arguments, output)).await,
         Command::Notify(arguments) => notify::run(context, &arguments).await,
         Command::Settings(arguments) => set::list::run(context, &arguments, output).await,
         Command::Set(arguments) => set::run(context, &arguments).await,
@@ -484,6 +488,8 @@ mod tests {
             (&["web"], &["web"]),
             (&["compare"], &["compare"]),
             (&["compare", "a"], &["compare", "a"]),
+            (&["history"], &["history"]),
+            (&["history", "a"], &["history", "a"]),
             (&["web", "a"], &["web", "a"]),
             (&["--private", "language", "a"], &["language", "a"]),
             (&[], &[]),

@@ -125,6 +125,19 @@ pub fn complain(words: &str) {
         .ok();
 }
 
+/// Asks a question, and returns whether the answer is yes. Returns `None` without a terminal.
+pub(crate) fn confirm(question: &str) -> Result<Option<bool>, CliError> {
+    if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
+        return Ok(None);
+    }
+    complain(&format!("{question} [y/N] "));
+    let mut reply = String::new();
+    io::stdin()
+        .read_line(&mut reply)
+        .map_err(CliError::System)?;
+    Ok(Some(matches!(reply.trim(), "y" | "Y" | "yes")))
+}
+
 /// Writes control characters other than newline and tab, and bytes that are not UTF-8, as `\xNN`.
 /// Bidi controls become `\uNNNN`.
 pub(super) fn printable(text: &str) -> String {

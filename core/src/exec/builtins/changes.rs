@@ -5,13 +5,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::comparisons;
 use super::files::disk;
 use super::lists::{self, List};
+use super::{comparisons, versions};
 use crate::exec::call::Call;
 use crate::exec::context::{Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::path::resolve;
 use crate::ids::{BufferId, ViewId};
 use crate::model::buffer::Buffer;
 use crate::model::comparison::{Description, Mode, Row};
@@ -21,11 +22,18 @@ use crate::protocol::v2::extension::history::{ChangeId, HistoryRequest, Reversal
 use crate::protocol::v2::extension::{Request, payload};
 use crate::replica::rewriting::{self, Rewrite};
 use crate::text::Span;
+use crate::text::name::unquote;
 
 pub(super) const LIST: &str = "+Changes";
 
 pub(crate) fn list(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
+    let directory = cx.task().directory.clone();
+    let path = resolve(cx.env.state(), &directory, &unquote(&call.argument));
+    // A plain word is an author, whatever the files are called.
+    if call.argument.contains(['.', '/']) && cx.env.state().buffer_named(&path).is_some() {
+        return versions::changes_of(cx, path);
+    }
     let author = call.argument.clone();
     if cx.task().script.is_none() {
         return open_list(cx, author);

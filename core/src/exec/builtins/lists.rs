@@ -2,10 +2,11 @@
 //! UI can run its commands.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use crate::exec::context::{Context, ThenWith};
+use crate::exec::context::{Context, Then, ThenWith};
+use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
 use crate::ids::{BufferId, Shard, ViewId};
@@ -14,7 +15,7 @@ use crate::model::entry::BufferKind;
 use crate::model::panel::{self, Dock, Expander, Side};
 use crate::model::records::{DOCK, LIST_FOLLOW, LIST_KEYS, LIST_ROWS};
 use crate::replica::buffers;
-use crate::replica::windows::{self, Placement};
+use crate::replica::windows::{self, Placement, sides};
 use crate::text::Span;
 
 /// The command line that shows the comparison of the current row.
@@ -70,6 +71,37 @@ pub(crate) fn open(cx: &mut Context<'_>, list: List, then: impl ThenWith<ViewId>
 pub(crate) fn current(env: &Env<'_>, view: ViewId) -> Option<(String, String)> {
     let list = env.state().list_of(env.window(view).ok()?)?;
     Some((env.name(list).into(), current_id(env, list)?))
+}
+
+/// Returns a list's rows, from the list or from its comparison.
+pub(super) fn rows(env: &Env<'_>, view: ViewId) -> Option<Vec<Row>> {
+    let list = env.state().list_of(env.window(view).ok()?)?;
+    let buffer = env.state().buffer(list)?;
+    let ids = LIST_ROWS.get(buffer)?.split(SEPARATOR);
+    let row = |(id, line): (&str, &str)| Row {
+        id: id.into(),
+        text: line.trim_start().into(),
+    };
+    Some(
+        ids.zip(buffer.text().to_string().lines())
+            .map(row)
+            .collect(),
+    )
+}
+
+/// Closes a list and its comparison, if it is open.
+pub(super) fn close(cx: &mut Context<'_>, name: &str, then: impl Then) -> Result {
+    let state = cx.env.state();
+    let Some(list) = state.buffer_named(name).filter(|id| state.is_fixed(*id)) else {
+        return then(cx);
+    };
+    cx.with_lead([Shard::Buffer(list)].into(), move |cx| {
+        for window in Vec::from_iter(cx.env.state().windows_of(list)) {
+            sides::close_with_dependents(cx.env.node_mut(), window)?;
+        }
+        cx.emit(Effect::Closed);
+        then(cx)
+    })
 }
 
 fn current_id(env: &Env<'_>, list: BufferId) -> Option<String> {

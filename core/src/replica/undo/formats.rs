@@ -83,7 +83,7 @@ pub(super) fn restore_format(
 }
 
 /// Sets a setting, so that undoing `group` restores it if it is undoable.
-pub(in crate::replica) fn set_in_group(
+pub(crate) fn set_in_group(
     node: &mut Node,
     id: BufferId,
     group: GroupId,

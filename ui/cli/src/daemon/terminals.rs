@@ -1,12 +1,10 @@
 //! Terminals that a stopped daemon has left running, or would end.
 
-use std::io::{self, IsTerminal as _};
-
 use apex_client::keep::state_dir;
 
 use crate::ask::{Context, Missing};
 use crate::error::CliError;
-use crate::output::complain;
+use crate::output::{self, complain};
 
 /// Returns whether to start a missing daemon: only it can reach the terminals of a killed one.
 pub(crate) fn start_for_terminals(context: &Context) -> Missing {
@@ -28,15 +26,9 @@ pub(super) fn warn_too_old() -> Result<(), CliError> {
 
 /// On a terminal, asks whether to stop the daemon.
 pub(super) fn confirm() -> Result<(), CliError> {
-    if io::stdin().is_terminal() && io::stderr().is_terminal() {
-        complain("stop anyway? [y/N] ");
-        let mut reply = String::new();
-        io::stdin()
-            .read_line(&mut reply)
-            .map_err(CliError::System)?;
-        if !matches!(reply.trim(), "y" | "Y" | "yes") {
-            return Err(CliError::Usage("the daemon was not stopped".into()));
-        }
+    let answer = output::confirm("stop anyway?")?;
+    if answer == Some(false) {
+        return Err(CliError::Usage("the daemon was not stopped".into()));
     }
     Ok(())
 }

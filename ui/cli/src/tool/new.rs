@@ -11,7 +11,7 @@ use std::{env, fs};
 use super::wit;
 use crate::error::CliError;
 use crate::sources;
-use apex_ui_model::is_built_in;
+use apex_core::exec::is_reserved;
 
 /// Longest name of a tool, in bytes.
 const NAME_LEN_MAX: usize = 64;
@@ -186,7 +186,7 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
         )));
     }
     let command = word_of(name);
-    if is_built_in(&command) {
+    if is_reserved(&command) {
         return Err(CliError::Usage(format!(
             "the tool's command {command} is already built into apex; choose another name"
         )));

@@ -1,6 +1,7 @@
 //! `apex window exec` and `apex window look`.
 
 use std::collections::BTreeMap;
+use std::io::Write;
 
 use apex_core::exec::sets_variables;
 use apex_core::ids::{ExecId, ProcessId, SERVER, Shard, ViewId};
@@ -63,7 +64,7 @@ pub(crate) fn failure(code: ErrorCode, message: &str) -> CliError {
 pub(crate) async fn run(
     following: &mut Following,
     submission: Submission,
-    output: &mut Output,
+    output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let mut exits = Exits::default();
     following.begin_request(Request::RunCommand(submission.clone()))?;
@@ -71,7 +72,8 @@ pub(crate) async fn run(
         match following.take_reply() {
             None => exits.step(following).await?,
             Some(Err(error))
-                if error.code == ErrorCode::Protocol && submission.mode != Mode::Wait =>
+                if error.code == ErrorCode::Protocol
+                    && matches!(submission.mode, Mode::Execute | Mode::Look) =>
             {
                 return run_unobserved(following, submission).await;
             }

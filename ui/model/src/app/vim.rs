@@ -558,6 +558,7 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
             None => return miss("there is no changed line to restore"),
         },
         Verb::Act(Act::History(way)) => return Ok(step(scene, way, count)),
+        Verb::Act(Act::Travel(way)) => return ex::travel(scene, way, &count.to_string()),
         Verb::Act(Act::Repeat) => return repeat(scene, command),
         Verb::Act(Act::Play) => return play(scene, recorder, character?, count),
         Verb::Act(Act::CommandLine) => return prompt(scene, command.count),

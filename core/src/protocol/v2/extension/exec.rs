@@ -19,6 +19,10 @@ pub enum Mode {
     Wait,
     /// Look it up.
     Look,
+    /// Internal: run a built-in command outside any window, even if a tool has its name. It is not
+    /// logged. Needs the feature `versions`.
+    #[doc(hidden)]
+    BuiltIn,
 }
 
 /// A command from a script.

@@ -3,16 +3,20 @@
 //! Paths are absolute, and times are milliseconds since 1970. The field names of the answers are
 //! also their JSON form.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::comparison::Show;
 use crate::bytes::Bytes;
 use crate::text::charset::Charset;
 
 /// The longest reason or name of a mark, in bytes.
 pub const LABEL_LEN_MAX: usize = 64;
+/// The reason of a version that Undo or Redo has led to.
+pub const UNDONE: &str = "undone";
 /// The largest version, in bytes. It fits in one frame.
 pub const CONTENTS_LEN_MAX: u64 = 8_000_000;
 
@@ -44,6 +48,8 @@ pub enum VersionRequest {
     /// Erases the versions of a file, or of all files under a directory, even if history is off.
     /// The payload is their number, a `u64`.
     Forget { path: String },
+    /// Shows a comparison with a version of its file in place of the first side.
+    Compare { id: u64, show: Box<Show> },
 }
 
 /// One version of a file.
@@ -119,6 +125,18 @@ pub struct FileChange {
     pub added: u64,
     pub removed: u64,
     pub deleted: bool,
+}
+
+impl FileChange {
+    /// Returns the word for it in a list.
+    #[must_use]
+    pub const fn status(&self) -> &'static str {
+        match self.before {
+            _ if self.deleted => "deleted",
+            Some(_) => "changed",
+            None => "new",
+        }
+    }
 }
 
 /// A named moment.

@@ -3,13 +3,16 @@
 use std::path::Path;
 
 use apex_core::model::role::Role;
-use apex_core::protocol::v2::extension::versions::VersionRequest;
+use apex_core::protocol::v2::extension::comparison::{Content, Show};
+use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::extension::versions::{Contents, VersionRequest};
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::journal::Journal;
 use crate::channels::reply::{Peer, Reply, Response};
 use crate::mailbox::Mailbox;
+use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::history::{History, Report};
 
@@ -21,6 +24,8 @@ pub(in crate::session) enum Event {
     Answer(Reply, Box<Response>),
     /// The answer waits until the journal has dropped the forgotten text too.
     Forgotten(Reply, Box<Response>),
+    /// The answer has the version for the first side.
+    Compared(Reply, Box<Response>, Box<Show>),
     Report(Report),
 }
 
@@ -64,10 +69,14 @@ impl Versions {
                 "the file history is busy; try again",
             );
         }
-        let event = if is_forget {
-            Event::Forgotten
-        } else {
-            Event::Answer
+        let show = match &request {
+            VersionRequest::Compare { show, .. } => Some(show.clone()),
+            _ => None,
+        };
+        let event = move |reply, answer| match show {
+            Some(show) => Event::Compared(reply, answer, show),
+            None if is_forget => Event::Forgotten(reply, answer),
+            None => Event::Answer(reply, answer),
         };
         let mailbox = self.mailbox.clone();
         let client = reply.clone();
@@ -85,6 +94,10 @@ impl Versions {
             Event::Answer(reply, answer) => {
                 self.request_count -= 1;
                 ctx.answer(&reply, *answer);
+            }
+            Event::Compared(reply, answer, show) => {
+                self.request_count -= 1;
+                compare(ctx, reply, *answer, *show);
             }
             Event::Forgotten(reply, mut answer) => {
                 let rewritten = journal.rewrite();
@@ -112,5 +125,19 @@ impl Versions {
     pub(in crate::session) async fn stop(&self) {
         let history = self.history.clone();
         drop(tokio::task::spawn_blocking(move || history.stop()).await);
+    }
+}
+
+fn compare(ctx: &mut Context, reply: Reply, version: Response, mut show: Show) {
+    match version.and_then(|it| payload::decode::<Contents>(&it)) {
+        Ok(contents) => {
+            show.sides[0] = Content::Text(contents.text());
+            show.is_private = true;
+            comparisons::show(ctx, reply, show);
+        }
+        Err(error) => {
+            comparisons::watch_buffers(ctx, &show);
+            ctx.answer(&reply, Err(error));
+        }
     }
 }

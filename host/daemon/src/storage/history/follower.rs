@@ -8,6 +8,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved};
 use apex_core::model::format::charset_of;
 use apex_core::model::records::BLANK_CONTENT;
+use apex_core::protocol::v2::extension::versions::UNDONE;
 use apex_core::text::Text;
 use apex_core::text::charset::Charset;
 use apex_core::text::lines::BOM;
@@ -266,7 +267,7 @@ impl Follower {
                 }
                 self.version(self.moment(), Kind::Saved, "opened")
             }
-            Status::Stepped => self.unsaved("undone"),
+            Status::Stepped => self.unsaved(UNDONE),
             _ => self.unsaved(reason),
         };
         out.push(Update::Add(version));

@@ -46,6 +46,10 @@ pub(super) fn serve(
                 is_last: true,
             })
         }
+        VersionRequest::Compare { id, show } => {
+            let path = show.description.path;
+            serve(keeper, from, VersionRequest::Read { path, id })
+        }
         VersionRequest::Changes { directory, since } => {
             payload::encode(&project_changes(keeper, &root_of(&directory)?, &since)?)
         }

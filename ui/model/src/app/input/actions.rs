@@ -264,6 +264,15 @@ const TABLE: &[(&str, &[Row])] = &[
         call("close-comparison", "", "close the comparison",
             |ui, ws| comparison::close(ws).and_then(|next| ui.route(ws, next))),
     ]),
+    ("File history", &[
+        call("file-history", "Alt-H H", "list the file's earlier versions",
+            |ui, ws| ui.run_built_in(ws, "History")),
+        call("project-history", "Alt-H Shift-H", "list changed and deleted files",
+            |ui, ws| ui.run_built_in(ws, "History since")),
+        call("mark-history", "Alt-H M", "name this moment", Router::mark_history),
+        call("forget-history", "", "erase the file's earlier versions",
+            |ui, ws| ui.run_built_in(ws, "History forget")),
+    ]),
     ("Sessions and messages", &[
         command("sessions", "Alt-S", "switch to another session", "Sessions")
             .in_terminal("Alt-Shift-S"),

@@ -111,3 +111,13 @@ pub(crate) const fn opening(path: String, address: String) -> Invocation {
         is_private: false,
     }
 }
+
+/// Returns the invocation of a built-in command, even if a tool offers one of the same name.
+pub(crate) fn built_in(view: ViewId, line: &str) -> Invocation {
+    Invocation::Tool {
+        view,
+        place: None,
+        tool: String::new(),
+        text: line.into(),
+    }
+}

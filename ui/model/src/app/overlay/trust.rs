@@ -61,6 +61,8 @@ pub(crate) enum Need {
     Consent(String),
     /// Consent to one save through `sudo`.
     Sudo,
+    /// Consent to erase a path's history.
+    Forget,
 }
 
 /// The root that an answer applies to, and the tool if it applies to only one.
@@ -89,9 +91,20 @@ impl Question {
         }
     }
 
+    pub(crate) fn before_forgetting(path: String) -> Self {
+        Self {
+            subject: one_line(&path).into(),
+            need: Need::Forget,
+            command: Some(Command {
+                name: "History".into(),
+                invocation: Invocation::Forget(path),
+            }),
+        }
+    }
+
     fn topic(&self) -> Topic {
         let tool = match &self.need {
-            Need::Code(_) | Need::Consent(_) | Need::Sudo => None,
+            Need::Code(_) | Need::Consent(_) | Need::Sudo | Need::Forget => None,
             Need::Files { tool, .. } => Some(tool.clone()),
         };
         (self.subject.clone(), tool)
@@ -121,6 +134,11 @@ impl Question {
                 "Save this file as root, with sudo?",
                 "Use sudo?",
                 "is read-only and was not saved".into(),
+            ),
+            Need::Forget => (
+                "Erase this history for good?",
+                "Forget?",
+                "will lose all earlier versions".into(),
             ),
             Need::Consent(danger) => (
                 "Run this text as a command?",
@@ -277,7 +295,7 @@ impl TrustPrompt {
         let Some(question) = self.question.take() else {
             return;
         };
-        if matches!(question.need, Need::Consent(_) | Need::Sudo) {
+        if matches!(question.need, Need::Consent(_) | Need::Sudo | Need::Forget) {
             if action == Action::Trust {
                 self.approved = question.command;
             }
@@ -357,7 +375,7 @@ impl Overlay for TrustPrompt {
         };
         let (title, short_title, detail) = asked.wording();
         let answers: &[_] = match asked.need {
-            Need::Consent(_) | Need::Sudo => &[(YES, "yes"), ("Esc", "no")],
+            Need::Consent(_) | Need::Sudo | Need::Forget => &[(YES, "yes"), ("Esc", "no")],
             Need::Code(_) | Need::Files { .. } => &[(YES, "yes"), (NO, "no"), ("Esc", "later")],
         };
         let contents = Contents {
@@ -373,7 +391,7 @@ impl Overlay for TrustPrompt {
             detail: &detail,
             detail_width_min: match asked.need {
                 Need::Code(_) => 0,
-                Need::Files { .. } | Need::Consent(_) | Need::Sudo => {
+                Need::Files { .. } | Need::Consent(_) | Need::Sudo | Need::Forget => {
                     DETAIL_WIDTH.min(grid.size.width / 2)
                 }
             },

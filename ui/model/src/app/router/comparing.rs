@@ -85,6 +85,8 @@ impl Router {
                 Input::Action(Action(name))
                 | Input::Vim(VimInput(Token::Word(Word::Counted(name)))),
             ) if keys::ROWS.iter().any(|it| it.action == name) => true,
+            // A built-in list's command may close it, and the comparison would then arrive alone.
+            Some(Input::Tool { tool, .. }) if tool.is_empty() => true,
             _ => sides.views.contains(&ws.command_view()),
         }
     }

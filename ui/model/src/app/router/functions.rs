@@ -8,7 +8,7 @@ use super::Router;
 use crate::app::commands;
 use crate::app::commands::{key_help, settings};
 use crate::app::failure::Result;
-use crate::app::input::intent::Intent;
+use crate::app::input::intent::{Intent, built_in};
 use crate::app::overlay::prompt::Prompt;
 use crate::app::windows::{self, panes};
 use crate::app::workspace::Workspace;
@@ -43,6 +43,17 @@ impl Router {
     pub(crate) fn go_to_line(&mut self, ws: &mut Workspace) -> Result {
         self.open_command_line();
         self.press(ws, &Input::typed(':'))
+    }
+
+    pub(crate) fn run_built_in(&mut self, ws: &mut Workspace, line: &str) -> Result {
+        self.run(ws, built_in(ws.command_view(), line))
+    }
+
+    pub(crate) fn mark_history(&mut self, ws: &mut Workspace) -> Result {
+        self.open_command_line();
+        "History mark "
+            .chars()
+            .try_for_each(|c| self.press(ws, &Input::typed(c)))
     }
 
     pub(crate) fn find(&mut self, ws: &mut Workspace) -> Result {

@@ -201,6 +201,9 @@ impl Router {
                 {
                     self.overlays.trust.ask(Question::before_sudo(save));
                 }
+                exec::Effect::OfferForget(path) if self.gate.is_empty() => {
+                    self.overlays.trust.ask(Question::before_forgetting(path));
+                }
                 exec::Effect::SudoEnded(buffer, error) => {
                     self.overlays.sudo.on_ended(buffer, error);
                 }

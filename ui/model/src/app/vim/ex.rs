@@ -26,6 +26,7 @@ use super::scene::{Next, Scene};
 use super::window;
 use crate::app::editor::search::vim::split;
 use crate::app::failure::{Failure, Result, miss};
+use crate::app::input::intent::built_in;
 use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
@@ -111,6 +112,8 @@ const TABLE: &[(&str, Work)] = &[
     ("noh[lsearch]", Other(|scene, _| { scene.search.clear_highlights(); Ok(Next::Nothing) })),
     ("u[ndo]", Other(|_, call| without_argument(call, "Undo"))),
     ("red[o]", Other(|_, call| without_argument(call, "Redo"))),
+    ("ea[rlier]", Other(|scene, call| travel(scene, Way::Back, call.argument))),
+    ("lat[er]", Other(|scene, call| travel(scene, Way::Forward, call.argument))),
     ("se[t] setl[ocal]", Other(options::set)),
     ("reg[isters] di[splay]", Other(options::list_registers)),
     ("marks", Other(options::list_marks)),
@@ -267,10 +270,19 @@ fn split_at_bar<'a>(name: &str, argument: &'a str) -> (&'a str, Option<&'a str>)
     )
 }
 
+/// Runs `:earlier` or `:later`.
+pub(super) fn travel(scene: &Scene<'_>, way: Way, distance: &str) -> Result<Next> {
+    let line = match way {
+        Way::Back => format!("History earlier {distance}"),
+        Way::Forward => format!("History later {distance}"),
+    };
+    play([Step::Run(built_in(scene.view, &line))])
+}
+
 fn without_argument(call: &Call<'_>, name: &str) -> Result<Next> {
     match call.argument {
         "" => play([apex(name)]),
-        _ => Err(format!("{name} takes no argument; there is no undo tree").into()),
+        _ => Err(format!("{name} takes no argument; see :earlier and :later").into()),
     }
 }
 

@@ -164,6 +164,8 @@ pub(crate) enum Act {
     Escape,
     /// Undo, or going forward Redo.
     History(Way),
+    /// Goes to an earlier or a later version of the file.
+    Travel(Way),
     /// Takes back the latest changes within one line.
     RestoreLine,
     Repeat,

@@ -279,6 +279,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         at_cursor("<C-x>", "subtract from it", Operator::Add { way: Back, is_series: false }),
         act(N, "u", "undo", Act::History(Back)),
         act(N, "<C-r>", "redo", Act::History(Forward)),
+        act(N, "g-", "an earlier version", Act::Travel(Back)),
+        act(N, "g+", "a later version", Act::Travel(Forward)),
         act(N, "U", "undo the latest changes in one line", Act::RestoreLine),
         act(N, ".", "repeat the last change", Act::Repeat),
         keys(N, "&", "repeat the last :s on this line", ":&<CR>"),

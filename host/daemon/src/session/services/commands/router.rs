@@ -13,6 +13,7 @@ use apex_core::model::entry::{Exec, MetaOp};
 use apex_core::model::proposal::Change;
 use apex_core::model::role::Role;
 use apex_core::protocol::event::{Event, Topic};
+use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::cause::{Cause, Subject};
 use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
@@ -61,6 +62,17 @@ enum Runner {
     Ui(Reply),
     /// A UI that takes commands from the metalog and reports nothing.
     OlderUi,
+}
+
+impl Runner {
+    fn knows_built_in_mode(&self, ctx: &Context) -> bool {
+        let is_recent = |connection| ctx.authority.features(connection).has(Feature::Versions);
+        match self {
+            Self::Daemon => true,
+            Self::Ui(ui) => ui.connection().is_some_and(is_recent),
+            Self::OlderUi => false,
+        }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -232,7 +244,12 @@ impl Router {
         let (script, submission) = (command.script, command.submission);
         let (state, mode) = (ctx.state(), submission.mode);
         let is_private = state.is_private_view(ViewId::Body(submission.window));
-        let is_for_tool = mode != Mode::Look && is_tool_command(state, &submission.text);
+        if mode == Mode::BuiltIn && !runner.knows_built_in_mode(ctx) {
+            let message = "the leading UI is too old for this; exit it and run `apex` again";
+            return Err(ErrorMessage::new(ErrorCode::BadOp, message));
+        }
+        let is_executed = matches!(mode, Mode::Execute | Mode::Wait);
+        let is_for_tool = is_executed && is_tool_command(state, &submission.text);
         if !is_for_tool && !submission.text.is_empty() && ctx.role_of(&script) == Role::Agent {
             // It would run with the user's rights, which include the file history.
             let message = "an agent can run only the commands of tools";
@@ -269,7 +286,7 @@ impl Router {
                 return Ok(None);
             }
         };
-        if mode != Mode::Look && !is_private && !is_empty && !sets_variables(&submission.text) {
+        if is_executed && !is_private && !is_empty && !sets_variables(&submission.text) {
             // For `apex window events`. Naming the runner as its author keeps UIs from running it.
             let author = ui.as_ref().map_or(SERVER, |ui| ui.attachment);
             log(ctx.authority.node_mut(), author, &submission)?;

@@ -1,0 +1,124 @@
+//! The rows of the history lists.
+//!
+//! A list is named after a file, or after a project's root with its slash. A row's id has the
+//! version, its label and the rest of the path, so any UI can act on it.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::model::comparison::Row;
+use crate::protocol::v2::extension::versions::{
+    FileChange, FileVersion, HistoryMark, ProjectChanges,
+};
+
+/// Ends the name of each list.
+pub(super) const SUFFIX: &str = "+History";
+pub(super) const SELECTED: &str = "[x]";
+const UNSELECTED: &str = "[ ]";
+/// The label of a file that was both created and deleted since the moment.
+pub(super) const TRANSIENT: &str = "last version";
+const TIMES: [(&str, &str); 5] = [
+    ("10m", "10 minutes ago"),
+    ("1h", "an hour ago"),
+    ("today", "midnight"),
+    ("yesterday", "the start of yesterday"),
+    ("7d", "a week ago"),
+];
+
+/// The version that a row stands for.
+pub(super) struct Subject {
+    /// `None` if the file did not exist.
+    pub(super) id: Option<u64>,
+    pub(super) label: String,
+    pub(super) path: String,
+}
+
+impl Subject {
+    pub(super) fn parse(list: &str, row: &str) -> Option<Self> {
+        let mut fields = row.splitn(3, '\t');
+        Some(Self {
+            id: fields.next()?.parse().ok(),
+            label: fields.next()?.into(),
+            path: [list.strip_suffix(SUFFIX)?, fields.next()?].concat(),
+        })
+    }
+}
+
+pub(super) fn of_versions(versions: &[FileVersion]) -> Vec<Row> {
+    aligned(versions, |it| {
+        let note = if it.current { "current" } else { "" };
+        let cells = [
+            it.time.clone(),
+            it.author.clone(),
+            it.reason.clone(),
+            format!("+{} -{}", it.added, it.removed),
+            note.into(),
+        ];
+        (format!("{}\t{}\t", it.id, it.time), cells)
+    })
+}
+
+/// `root` ends in a slash.
+pub(super) fn of_changes(changes: &ProjectChanges, root: &str) -> Vec<Row> {
+    aligned(&changes.files, |it: &FileChange| {
+        let path = it.path.strip_prefix(root).unwrap_or(&it.path);
+        let id = match it.before {
+            Some(id) => format!("{id}\t{}\t{path}", changes.since),
+            None if it.deleted => format!("{}\t{TRANSIENT}\t{path}", it.after),
+            None => format!("\t{}\t{path}", changes.since),
+        };
+        let cells = [
+            format!("{UNSELECTED} {path}"),
+            it.status().into(),
+            format!("+{} -{}", it.added, it.removed),
+            it.authors.join(", "),
+        ];
+        (id, cells)
+    })
+}
+
+/// The id of each row is an argument for `History since`.
+pub(super) fn of_moments(marks: Vec<HistoryMark>) -> Vec<Row> {
+    let marks = marks
+        .into_iter()
+        .map(|it| (it.name, format!("marked {} by {}", it.time, it.author)));
+    let times = TIMES.map(|(time, meaning)| (time.into(), meaning.into()));
+    aligned(marks.chain(times), |(name, detail)| {
+        let cells = [format!("since {name}"), detail];
+        (name, cells)
+    })
+}
+
+pub(super) fn toggle(row: &mut Row) {
+    if let Some(rest) = row.text.strip_prefix(SELECTED) {
+        row.text = [UNSELECTED, rest].concat();
+    } else if let Some(rest) = row.text.strip_prefix(UNSELECTED) {
+        row.text = [SELECTED, rest].concat();
+    }
+}
+
+/// Makes rows in columns from the id and the cells of each item.
+fn aligned<T, const N: usize>(
+    items: impl IntoIterator<Item = T>,
+    describe: impl Fn(T) -> (String, [String; N]),
+) -> Vec<Row> {
+    /// One long path must not push the other rows' cells off the screen.
+    const WIDTH_MAX: usize = 40;
+    let described: Vec<_> = items.into_iter().map(describe).collect();
+    let widths: [usize; N] = core::array::from_fn(|column| {
+        let widths = described
+            .iter()
+            .map(|(_, cells)| cells[column].chars().count());
+        widths.max().unwrap_or(0).min(WIDTH_MAX)
+    });
+    let row = |(id, cells): (String, [String; N])| {
+        let padded = cells
+            .iter()
+            .zip(widths)
+            .map(|(cell, width)| format!("{cell:width$}  "));
+        let text = padded.collect::<String>().trim_end().into();
+        Row { id, text }
+    };
+    described.into_iter().map(row).collect()
+}

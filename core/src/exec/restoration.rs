@@ -1,0 +1,102 @@
+//! The edit that takes a buffer to a stored version, with that version's encoding and line ending.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env::Env;
+use super::error::{Error, Result};
+use crate::ids::{BufferId, Version, ViewId};
+use crate::model::format::{ENCODING, EOL, Eol, EolCounts};
+use crate::protocol::v2::extension::versions::Contents;
+use crate::replica::anchor::Revision;
+use crate::replica::node::Node;
+use crate::replica::rewriting::{self, Rewrite};
+use crate::replica::undo;
+use crate::text::edit::Splice;
+use crate::text::{Span, Text, diff};
+
+pub(crate) struct Restoration {
+    pub(super) view: ViewId,
+    pub(super) buffer: BufferId,
+    base: Version,
+    revision: Revision,
+    /// The text at `base`.
+    text: Text,
+    splices: Vec<Splice>,
+    encoding: Option<String>,
+    /// `None` if the version has no line ending.
+    eol: Option<Eol>,
+}
+
+impl Restoration {
+    /// Starts from a body's present text.
+    pub(super) fn new(env: &Env<'_>, view: ViewId) -> Result<Self> {
+        let (id, buffer) = env.buffer(view)?;
+        Ok(Self {
+            view,
+            buffer: id,
+            base: buffer.version(),
+            revision: env.node().revision(id).logged(),
+            text: buffer.text().clone(),
+            splices: Vec::new(),
+            encoding: buffer.setting(ENCODING).map(String::from),
+            eol: None,
+        })
+    }
+
+    /// Computes the edit.
+    pub(super) fn towards(mut self, contents: Contents) -> Self {
+        let wanted = Text::from(contents.text().as_str());
+        self.splices = diff::splices(&self.text, &wanted);
+        // An empty edit marks the buffer as modified, and lets Undo restore the encoding.
+        if self.splices.is_empty() && self.encoding != contents.encoding {
+            self.splices.push(Splice::new(Span::at(0), ""));
+        }
+        self.encoding = contents.encoding;
+        self.eol = EolCounts::of(&wanted).majority();
+        self
+    }
+
+    pub(super) fn first_change(&self) -> Option<u64> {
+        self.splices.first().map(|splice| splice.at.q0)
+    }
+
+    /// Returns whether a snapshot has replaced the base, or typing is still on its way.
+    fn is_outdated(&self, node: &Node) -> bool {
+        let base = self.revision.with_version(self.base);
+        node.edits_since(base).is_none() || node.has_draft(self.buffer)
+    }
+
+    fn rewrite(&self) -> Rewrite {
+        Rewrite {
+            buffer: self.buffer,
+            base: self.base,
+            splices: self.splices.clone(),
+            dot: None,
+        }
+    }
+}
+
+/// Makes all of the edits in one undo group, or none of them.
+pub(super) fn apply(node: &mut Node, all: &[Restoration]) -> Result {
+    let refuse = |reason: &str| Error::alert(format!("nothing was restored: {reason}"));
+    let edited = || refuse("someone else is editing the same text; try again");
+    if BTreeSet::from_iter(all.iter().map(|it| it.buffer)).len() < all.len() {
+        return Err(refuse("a file was given twice; choose one version of it"));
+    }
+    if all.iter().any(|it| it.is_outdated(node)) {
+        return Err(edited());
+    }
+    let group = node.new_group();
+    let parts = all.iter().map(Restoration::rewrite).collect();
+    rewriting::rewrite(node, parts, group).map_err(|_| edited())?;
+    for it in all.iter().filter(|it| !it.splices.is_empty()) {
+        undo::set_in_group(node, it.buffer, group, ENCODING, it.encoding.as_deref())?;
+        if let Some(eol) = it.eol {
+            undo::set_in_group(node, it.buffer, group, EOL, eol.setting())?;
+        }
+    }
+    Ok(())
+}

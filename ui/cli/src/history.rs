@@ -1,0 +1,353 @@
+//! `apex history`: the stored versions of files, for scripts.
+
+use std::borrow::Cow;
+use std::io::{self, IsTerminal as _};
+use std::path::Path;
+
+use apex_core::ids::WindowId;
+use apex_core::protocol::v2::extension::exec::{Mode, Submission};
+use apex_core::protocol::v2::extension::versions::{
+    Contents, FileVersion, HistoryMark, ProjectChanges, VersionRequest,
+};
+use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::protocol::v2::{Answer, ErrorCode};
+use apex_core::text::name;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+
+use crate::ask::{Asker, Context, Missing};
+use crate::error::CliError;
+use crate::follow::Following;
+use crate::output::{Output, complain, confirm, table};
+use crate::place::name_parser;
+use crate::window::exec;
+
+pub(super) const NAME: &str = "history";
+const WHAT: &str = "the history request";
+
+/// Lists, prints and restores earlier versions of files.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    #[command(subcommand)]
+    action: Action,
+    /// Prints JSON.
+    #[arg(long, global = true)]
+    json: bool,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Action {
+    /// Lists a file's versions, newest first.
+    #[command(alias = "ls")]
+    List {
+        /// The file, which may have been deleted.
+        #[arg(value_parser = name_parser())]
+        file: String,
+    },
+    /// Prints the exact contents of a version.
+    Show {
+        /// The file.
+        #[arg(value_parser = name_parser())]
+        file: String,
+        /// An id from `apex history list`.
+        id: u64,
+    },
+    Restore(Restore),
+    /// Lists the project's files that have changed since a time or a mark.
+    Since {
+        /// The name of a mark, or a time such as 1h, 14:30 or 2026-03-01.
+        when: String,
+        #[command(flatten)]
+        project: Project,
+    },
+    /// Names the present moment in the project. Without a name, lists the marks.
+    Mark {
+        /// Up to 64 bytes. An existing mark of this name moves.
+        #[arg(value_name = "NAME")]
+        label: Option<String>,
+        #[command(flatten)]
+        project: Project,
+    },
+    /// Erases all versions of a file, or of the files under a directory.
+    Forget {
+        /// The file or directory.
+        #[arg(value_parser = name_parser())]
+        path: String,
+        /// Does not ask first. Required without a terminal.
+        #[arg(long, short)]
+        yes: bool,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+struct Project {
+    /// A directory in the project.
+    #[arg(long, short = 'C', value_name = "DIR", default_value = ".", value_parser = name_parser())]
+    directory: String,
+}
+
+/// Restores versions into their buffers, as one edit that Undo takes back.
+#[derive(Debug, clap::Args)]
+struct Restore {
+    /// A file and a version's id. With --since, files and directories (default: the whole project).
+    #[arg(value_name = "FILE [ID]", value_parser = name_parser())]
+    names: Vec<String>,
+    /// Takes back the changes since this time or mark. New files are kept.
+    #[arg(long, value_name = "WHEN")]
+    since: Option<String>,
+    /// Saves the files too. Without it, only deleted files are written.
+    #[arg(long)]
+    save: bool,
+    #[command(flatten)]
+    project: Project,
+}
+
+#[derive(Serialize)]
+struct Restored {
+    path: String,
+    id: u64,
+}
+
+struct History<'a> {
+    following: Following,
+    context: &'a Context,
+    output: &'a mut Output,
+    is_json: bool,
+}
+
+pub(super) async fn run(
+    context: &Context,
+    arguments: Arguments,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut asker = Asker::connect(context, Missing::Start).await?;
+    asker.check_session(context).await?;
+    let mut history = History {
+        following: Following::join(asker, context, NAME).await?,
+        context,
+        output,
+        is_json: arguments.json,
+    };
+    let result = match arguments.action {
+        Action::List { file } => history.list(&file).await,
+        Action::Show { file, id } => history.show(&file, id).await,
+        Action::Restore(restore) => history.restore(&restore).await,
+        Action::Since { when, project } => history.since(&when, &project).await,
+        Action::Mark {
+            label: Some(name),
+            project,
+        } => history.mark(name, &project).await,
+        Action::Mark {
+            label: None,
+            project,
+        } => history.list_marks(&project).await,
+        Action::Forget { path, yes } => history.forget(&path, yes).await,
+    };
+    result.and(history.following.leave().await)
+}
+
+impl History<'_> {
+    async fn list(&mut self, file: &str) -> Result<(), CliError> {
+        let path = self.context.absolute(file)?;
+        let versions: Vec<FileVersion> = self.ask(VersionRequest::List { path }).await?;
+        let rows = versions.iter().cloned().map(|it| {
+            let size = format!("+{} -{}", it.added, it.removed);
+            [it.id.to_string(), it.time, it.author, it.reason, size]
+        });
+        self.print(&versions, rows)
+    }
+
+    async fn show(&mut self, file: &str, id: u64) -> Result<(), CliError> {
+        let path = self.context.absolute(file)?;
+        let contents: Contents = self.ask(VersionRequest::Read { path, id }).await?;
+        if self.is_json {
+            let encoding = contents.encoding.as_deref().unwrap_or("utf-8");
+            self.output
+                .json(&json!({"id": id, "encoding": encoding, "text": contents.text()}))
+        } else if io::stdout().is_terminal() {
+            self.output.text(&contents.text())
+        } else {
+            self.output.bytes(&contents.bytes)
+        }
+    }
+
+    async fn since(&mut self, when: &str, project: &Project) -> Result<(), CliError> {
+        let changes = self.changes(when, project).await?;
+        let rows = changes.files.iter().map(|it| {
+            let size = format!("+{} -{}", it.added, it.removed);
+            [
+                it.status().into(),
+                size,
+                it.authors.join(", "),
+                it.path.clone(),
+            ]
+        });
+        self.print(&changes, rows)
+    }
+
+    async fn changes(&mut self, when: &str, project: &Project) -> Result<ProjectChanges, CliError> {
+        let directory = self.context.absolute(&project.directory)?;
+        let since = when.into();
+        self.ask(VersionRequest::Changes { directory, since }).await
+    }
+
+    async fn restore(&mut self, restore: &Restore) -> Result<(), CliError> {
+        let versions = match &restore.since {
+            Some(when) => self.versions_at(when, restore).await?,
+            None => vec![self.named_version(&restore.names).await?],
+        };
+        if !versions.is_empty() {
+            let mut text = String::from(if restore.save {
+                "History -save"
+            } else {
+                "History restore"
+            });
+            text.extend(
+                versions
+                    .iter()
+                    .map(|it| format!(" {} {}", it.id, one_word(&it.path))),
+            );
+            let submission = Submission {
+                window: WindowId::new(0),
+                text,
+                mode: Mode::BuiltIn,
+            };
+            exec::run(
+                &mut self.following,
+                submission,
+                &mut Output::new(io::sink()),
+            )
+            .await?;
+        }
+        self.print(&versions, versions.iter().map(|it| [it.path.clone()]))
+    }
+
+    /// Checks that the version exists, so that a mistake opens no window.
+    async fn named_version(&mut self, names: &[String]) -> Result<Restored, CliError> {
+        let usage = || CliError::Usage("give a file and a version's id, or use --since".into());
+        let [file, id] = names else {
+            return Err(usage());
+        };
+        let id = id.parse().map_err(|_| usage())?;
+        let path = self.context.absolute(file)?;
+        self.ask::<Contents>(VersionRequest::Read {
+            path: path.clone(),
+            id,
+        })
+        .await?;
+        Ok(Restored { path, id })
+    }
+
+    async fn versions_at(
+        &mut self,
+        when: &str,
+        restore: &Restore,
+    ) -> Result<Vec<Restored>, CliError> {
+        let mut files = self.changes(when, &restore.project).await?.files;
+        let named = self.resolve(&restore.names).await?;
+        let is_under = |path: &str, name: &String| Path::new(path).starts_with(name);
+        if let Some(name) = named
+            .iter()
+            .find(|name| !files.iter().any(|it| is_under(&it.path, name)))
+        {
+            let message = format!("{name} has no changes since {when}; nothing was restored");
+            return Err(exec::failure(ErrorCode::NotFound, &message));
+        }
+        files.retain(|it| named.is_empty() || named.iter().any(|name| is_under(&it.path, name)));
+        let mut versions = Vec::new();
+        for file in files {
+            let path = file.path;
+            match file.before {
+                Some(id) => versions.push(Restored { path, id }),
+                None if !file.deleted => complain(&format!("apex: kept the new file {path}\n")),
+                None if named.contains(&path) => versions.push(Restored {
+                    path,
+                    id: file.after,
+                }),
+                None => {}
+            }
+        }
+        Ok(versions)
+    }
+
+    /// Returns canonical paths, as the daemon's answers have them.
+    async fn resolve(&mut self, names: &[String]) -> Result<Vec<String>, CliError> {
+        let paths = names.iter().map(|it| self.context.absolute(it));
+        let request = Request::ResolvePaths(paths.collect::<Result<_, _>>()?);
+        match self.following.ask_extension(WHAT, request).await? {
+            Answer::Lines(paths) if paths.len() == names.len() => Ok(paths),
+            _ => Err(CliError::Unexpected(WHAT)),
+        }
+    }
+
+    async fn mark(&mut self, name: String, project: &Project) -> Result<(), CliError> {
+        let directory = self.context.absolute(&project.directory)?;
+        let result = json!({"name": name});
+        let request = Request::Versions(VersionRequest::Mark { directory, name });
+        self.following.ask_extension(WHAT, request).await?;
+        self.print::<0>(&result, [])
+    }
+
+    async fn list_marks(&mut self, project: &Project) -> Result<(), CliError> {
+        let directory = self.context.absolute(&project.directory)?;
+        let marks: Vec<HistoryMark> = self.ask(VersionRequest::Marks { directory }).await?;
+        self.print(
+            &marks,
+            marks
+                .iter()
+                .cloned()
+                .map(|it| [it.time, it.author, it.name]),
+        )
+    }
+
+    async fn forget(&mut self, name: &str, is_confirmed: bool) -> Result<(), CliError> {
+        // An unset shell variable must not stand for the working directory.
+        if name.is_empty() {
+            return Err(CliError::Usage(
+                "the path is empty; nothing was forgotten".into(),
+            ));
+        }
+        let path = self.context.absolute(name)?;
+        let is_confirmed =
+            is_confirmed || confirm(&format!("erase all versions of {path}?"))? == Some(true);
+        if !is_confirmed {
+            return Err(CliError::Usage(
+                "nothing was forgotten; confirm with --yes".into(),
+            ));
+        }
+        let count: u64 = self.ask(VersionRequest::Forget { path }).await?;
+        self.print(
+            &json!({"forgotten": count}),
+            [[format!("versions forgotten: {count}")]],
+        )
+    }
+
+    async fn ask<T: DeserializeOwned>(&mut self, request: VersionRequest) -> Result<T, CliError> {
+        let answer = self
+            .following
+            .ask_extension(WHAT, Request::Versions(request))
+            .await?;
+        payload::decode(&answer).map_err(CliError::Answer)
+    }
+
+    fn print<const N: usize>(
+        &mut self,
+        value: &impl Serialize,
+        rows: impl IntoIterator<Item = [String; N]>,
+    ) -> Result<(), CliError> {
+        if self.is_json {
+            return self.output.json(value);
+        }
+        self.output.text(&table(&Vec::from_iter(rows)))
+    }
+}
+
+/// Quotes a path for a command line, whose line endings the engine would convert.
+fn one_word(path: &str) -> Cow<'_, str> {
+    if path.contains('\r') {
+        name::one_line(path)
+    } else {
+        name::quote(path)
+    }
+}
