@@ -3,10 +3,11 @@
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
 
 /// VS Code's keys, which only the standard preset has, and their commands.
-pub const STANDARD_KEYS: [(&str, &str); 4] = [
+pub const STANDARD_KEYS: [(&str, &str); 5] = [
     ("F2", "Rename"),
     ("Ctrl-Shift-E", "Tree"),
     ("Ctrl-Shift-F", "Grep"),
+    ("Ctrl-Shift-H", "GrepReplace"),
     ("Ctrl-Shift-O", "Symbols"),
 ];
 

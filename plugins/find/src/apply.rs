@@ -4,14 +4,42 @@ use std::collections::BTreeMap;
 
 use apex_sdk::positions::{self, LineColumn};
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{
-    BufferId, Call, Error, Event, Progress, RequestEvent, Result, Span, Splice, files, session,
-};
+use apex_sdk::{BufferId, Call, Error, Event, RequestEvent, Result, Span, Splice, files, session};
 
+use crate::lines::{content, with_endings};
 use crate::results::{Edit, HEADER_MARK, label};
 use crate::windows::Windows;
 
-const FILE_COUNT_MAX: usize = 1000;
+pub const FILE_COUNT_MAX: usize = 1000;
+
+/// Where the user has prepared the edits.
+pub enum Source {
+    /// The buffer of a `+Grep` window.
+    Window(BufferId),
+    /// The name of a `+Replace` panel.
+    Review(String),
+}
+
+pub struct Request {
+    pub source: Source,
+    pub root: String,
+    pub edits: Vec<Edit>,
+    /// Why the search may have missed matches.
+    pub omission: Option<String>,
+}
+
+impl Request {
+    pub fn of_window(call: &Call, windows: &mut Windows) -> Result<Self> {
+        let body = call.body()?;
+        let results = windows.results(body.id)?;
+        Ok(Self {
+            source: Source::Window(body.id),
+            root: results.root.clone(),
+            edits: results.edits(&body.text()?)?,
+            omission: results.omission.clone(),
+        })
+    }
+}
 
 enum Stage {
     Loading,
@@ -21,13 +49,14 @@ enum Stage {
 
 pub struct Apply {
     call: Call,
-    /// The buffer of the `+Grep` window.
-    results: BufferId,
+    pub source: Source,
     stage: Stage,
     /// The edits of each file, by request.
     loading: BTreeMap<u64, Vec<Edit>>,
     loaded: BTreeMap<BufferId, Vec<Edit>>,
     proposed: Vec<Edit>,
+    /// The first change in each file.
+    starts: Vec<(BufferId, u64)>,
     /// A line of output for each edit that cannot be applied.
     skipped: Vec<String>,
     /// Why the search may have missed matches.
@@ -35,11 +64,9 @@ pub struct Apply {
 }
 
 impl Apply {
-    pub fn new(call: Call, windows: &mut Windows) -> Result<Self> {
-        let body = call.body()?;
-        let results = windows.results(body.id)?;
+    pub fn new(call: Call, request: Request) -> Result<Self> {
         let mut by_file: BTreeMap<String, Vec<Edit>> = BTreeMap::new();
-        let edits = results.edits(&body.text()?)?.into_iter();
+        let edits = request.edits.into_iter();
         let (partial, edits): (Vec<_>, _) = edits.partition(|edit| edit.line.found.partial);
         let why = Error::failed("the line is too long or is not UTF-8; edit it in its file");
         for edit in edits {
@@ -55,16 +82,17 @@ impl Apply {
         }
         let mut apply = Self {
             call,
-            results: body.id,
+            source: request.source,
             stage: Stage::Loading,
             loading: BTreeMap::new(),
             loaded: BTreeMap::new(),
             proposed: Vec::new(),
+            starts: Vec::new(),
             skipped: partial.iter().map(|edit| report(edit, &why)).collect(),
-            omission: results.omission.clone(),
+            omission: request.omission,
         };
         for (path, edits) in by_file {
-            match files::load(&format!("{}/{path}", results.root)) {
+            match files::load(&format!("{}/{path}", request.root)) {
                 Ok(request) => drop(apply.loading.insert(request, edits)),
                 Err(error) => apply
                     .skipped
@@ -98,22 +126,26 @@ impl Apply {
         }
     }
 
-    pub fn advance(&mut self, windows: &mut Windows) -> Progress {
+    /// Returns the decision once there is one.
+    pub fn advance(&mut self) -> Option<Result> {
         if matches!(self.stage, Stage::Loading) && self.loading.is_empty() {
             self.stage = self
                 .propose()
                 .unwrap_or_else(|error| Stage::Decided(Err(error)));
         }
-        let result = match &self.stage {
-            Stage::Decided(Ok(())) => self.conclude(windows),
-            Stage::Decided(Err(error)) => {
-                Err(Error::failed(format!("Apply failed: {}", error.message)))
-            }
-            _ => return Progress::Pending,
+        match &self.stage {
+            Stage::Decided(result) => Some(result.clone()),
+            _ => None,
+        }
+    }
+
+    pub fn finish(mut self, decision: Result, windows: &mut Windows) {
+        let result = match decision {
+            Ok(()) => self.conclude(windows),
+            Err(error) => Err(Error::failed(format!("Apply failed: {}", error.message))),
         };
         self.loaded.keys().copied().for_each(files::unload);
         self.call.finish(result);
-        Progress::Done
     }
 
     fn propose(&mut self) -> Result<Stage> {
@@ -131,38 +163,53 @@ impl Apply {
                     Err(error) => self.skipped.push(report(&edit, &error)),
                 }
             }
-            if !splices.is_empty() {
+            if let Some(first) = splices.first() {
+                self.starts.push((*buffer, first.at.q0));
                 changes.push(change(*buffer, splices)?);
             }
         }
         if changes.is_empty() {
             return Ok(Stage::Decided(Ok(())));
         }
-        // Editing the header puts the window into the same undo group as the files.
-        let text = format!(
-            "{HEADER_MARK}Changed {} in {}{}. Putall saves, Undo reverts. \
-             Binary, private and ignored files were not searched.\n",
-            count(self.proposed.len(), "line"),
-            count(changes.len(), "file"),
-            self.shortfall().replace('\n', "\\n")
-        );
-        let header = session::lines(self.results, 0, 1)?
-            .pop()
-            .filter(|line| line.starts_with(HEADER_MARK));
-        let at = Span::from(0..header.map_or(0, |line| line.chars().count()));
-        changes.push(change(self.results, vec![Splice { at, text }])?);
-        if self.call.is_interactive() {
-            changes.push(Change::Show((self.results, "#0".into())));
+        if let Source::Window(results) = self.source {
+            // Editing the header puts the window into the same undo group as the files.
+            let text = format!(
+                "{HEADER_MARK}{} Binary, private and ignored files were not searched.\n",
+                self.summary()
+            );
+            let header = session::lines(results, 0, 1)?
+                .pop()
+                .filter(|line| line.starts_with(HEADER_MARK));
+            let at = Span::from(0..header.map_or(0, |line| line.chars().count()));
+            changes.push(change(results, vec![Splice { at, text }])?);
+            if self.call.is_interactive() {
+                changes.push(Change::Show((results, "#0".into())));
+            }
         }
         proposals::propose(&changes).map(Stage::Proposed)
     }
 
+    fn summary(&self) -> String {
+        format!(
+            "Changed {} in {}{}. Putall saves, Undo reverts.",
+            count(self.proposed.len(), "line"),
+            count(self.starts.len(), "file"),
+            self.shortfall().replace('\n', "\\n")
+        )
+    }
+
     fn conclude(&mut self, windows: &mut Windows) -> Result {
         let changed = count(self.proposed.len(), "line");
-        if let Ok(results) = windows.results(self.results) {
-            self.proposed
-                .drain(..)
-                .for_each(|edit| results.record(edit));
+        if let Source::Window(buffer) = self.source {
+            if let Ok(results) = windows.results(buffer) {
+                self.proposed
+                    .drain(..)
+                    .for_each(|edit| results.record(edit));
+            }
+        } else if let Some(&(buffer, start)) = self.starts.first() {
+            // Undo works in a file that has changed.
+            proposals::propose(&[Change::Show((buffer, format!("#{start}")))])?;
+            self.call.print(&format!("{}\n", self.summary()))?;
         }
         let shortfall = self.shortfall();
         if shortfall.is_empty() {
@@ -191,9 +238,8 @@ fn splice(buffer: BufferId, edit: &Edit) -> Result<Option<Splice>> {
     let line = edit.line.found.line;
     let changed = || Error::failed("the line has changed or moved since the search");
     let current = session::lines(buffer, line, 1)?.pop().ok_or_else(changed)?;
-    let without_bom = current.strip_prefix('\u{feff}').filter(|_| line == 0);
-    let text = without_bom.unwrap_or(&current).trim_end_matches('\n');
-    let text = text.strip_suffix('\r').unwrap_or(text);
+    let at = content(&current, line);
+    let text = &current[at.clone()];
     // This comes first: a line with the wanted text may be another one that has moved here.
     if !edit.line.has_had(text) {
         return Err(changed());
@@ -201,16 +247,19 @@ fn splice(buffer: BufferId, edit: &Edit) -> Result<Option<Splice>> {
     if text == edit.text {
         return Ok(None);
     }
-    let column = without_bom.is_some().into();
+    let column = current[..at.start].chars().count() as u64;
     let q0 = positions::from_line_column(buffer, LineColumn { line, column }, 0)?;
     let at = Span {
         q0,
         q1: q0 + text.chars().count() as u64,
     };
-    Ok(Some(Splice {
-        at,
-        text: edit.text.clone(),
-    }))
+    let previous = if current.ends_with('\n') {
+        String::new()
+    } else {
+        session::lines(buffer, line.saturating_sub(1), 1)?.concat()
+    };
+    let text = with_endings(&edit.text, &current, &previous);
+    Ok(Some(Splice { at, text }))
 }
 
 fn change(buffer: BufferId, splices: Vec<Splice>) -> Result<Change> {
@@ -226,6 +275,6 @@ fn report(edit: &Edit, error: &Error) -> String {
     format!("{} skipped: {}\n", label(&edit.line.found), error.message)
 }
 
-fn count(number: usize, noun: &str) -> String {
+pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

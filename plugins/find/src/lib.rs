@@ -1,7 +1,10 @@
 //! Finds files and text in a project, and applies edits to the matching lines.
 
 mod apply;
+mod lines;
 mod listing;
+mod pattern;
+mod replace;
 mod results;
 mod roots;
 mod search;
@@ -15,6 +18,7 @@ struct Find {
     listings: listing::Listings,
     searches: search::Searches,
     windows: windows::Windows,
+    replacements: replace::Replacements,
     apply: Option<apply::Apply>,
 }
 
@@ -26,11 +30,16 @@ impl Tool for Find {
             "GrepEdit",
             "open the lines that match a pattern for editing",
         ),
-        ("Apply", "apply the edits in a +Grep window to the files"),
+        ("GrepReplace", "replace in the project"),
+        ("LeaveOut", "leave a change out, or include it again"),
+        (
+            "Apply",
+            "apply the edits in a +Grep or +Replace window to the files",
+        ),
     ];
 
     fn start(&mut self) -> Result {
-        overlays::declare_commands(&["Files".into(), "Grep".into()])
+        overlays::declare_commands(&["Files", "Grep", "GrepReplace"].map(String::from))
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
@@ -38,9 +47,13 @@ impl Tool for Find {
             "Files" => self.listings.start(self.roots.of(&call)?, call),
             "Apply" if self.apply.is_some() => Err(Error::failed("another Apply is still running")),
             "Apply" => {
-                self.apply = Some(apply::Apply::new(call, &mut self.windows)?);
+                let request = self.replacements.request(&call);
+                let request =
+                    request.unwrap_or_else(|| apply::Request::of_window(&call, &mut self.windows));
+                self.apply = Some(apply::Apply::new(call, request?)?);
                 Ok(Progress::Pending)
             }
+            "GrepReplace" | "LeaveOut" => self.replacements.command(call, &mut self.roots),
             _ => self.searches.start(self.roots.of(&call)?, call),
         }
     }
@@ -49,6 +62,7 @@ impl Tool for Find {
         if let Some(apply) = &mut self.apply {
             apply.handle(&event);
         }
+        self.replacements.handle(&event);
         match event {
             Event::Request(id, event) if self.listings.owns(id) => {
                 self.listings.receive(id, event, &mut self.roots)
@@ -68,8 +82,15 @@ impl Tool for Find {
     }
 
     fn flush(&mut self) -> Result {
-        self.apply
-            .take_if(|apply| apply.advance(&mut self.windows) == Progress::Done);
+        let Some(mut result) = self.apply.as_mut().and_then(apply::Apply::advance) else {
+            return Ok(());
+        };
+        if let Some(apply) = self.apply.take() {
+            if let apply::Source::Review(name) = &apply.source {
+                result = result.and_then(|()| self.replacements.close(name));
+            }
+            apply.finish(result, &mut self.windows);
+        }
         Ok(())
     }
 }

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_sdk::{Error, LineMatch, Result};
+use apex_sdk::{Error, Layer, LineMatch, Result, Span};
+
+use crate::pattern::Pattern;
 
 /// Starts the first line of the window.
 pub const HEADER_MARK: &str = "# ";
@@ -68,16 +70,45 @@ impl Results {
         )
     }
 
+    /// Returns the label that starts a row, and its line.
+    fn line_in(&self, row: &str) -> Option<(&String, &Line)> {
+        // Both the path and the text can contain colons.
+        row.match_indices(':')
+            .find_map(|(at, _)| self.lines.get_key_value(&row[..=at]))
+    }
+
+    /// Returns the styles of the labels and the matches in the window's first text.
+    pub fn marks(&self, text: &str, pattern: &Pattern) -> Layer {
+        let mut spans = Vec::new();
+        let mut start = 0;
+        for row in text.split_inclusive('\n') {
+            if let Some((label, line)) = self
+                .line_in(row)
+                .filter(|_| spans.len() < Layer::ITEM_COUNT_MAX)
+            {
+                let end = start + label.chars().count();
+                let position = |byte| end + 1 + line.found.text[..byte].chars().count();
+                let matches = pattern
+                    .matches(&line.found.text)
+                    .filter(|at| !at.is_empty());
+                spans.push((start..end, "comment"));
+                spans.extend(matches.map(|at| (position(at.start)..position(at.end), "match")));
+            }
+            start += row.chars().count();
+        }
+        let mut layer = Layer::default();
+        for (at, style) in spans.into_iter().take(Layer::ITEM_COUNT_MAX) {
+            layer.style(Span::from(at), style);
+        }
+        layer
+    }
+
     /// Returns the lines that the user has edited at any time, and those that are shown only in
     /// part, since their match may be out of sight. Removed rows are ignored.
     pub fn edits(&self, text: &str) -> Result<Vec<Edit>> {
         let (mut edits, mut seen) = (Vec::new(), BTreeSet::new());
         for (index, row) in text.split('\n').enumerate() {
-            // Both the path and the text can contain colons.
-            let known = row
-                .match_indices(':')
-                .find_map(|(at, _)| self.lines.get_key_value(&row[..=at]));
-            let problem = match known {
+            let problem = match self.line_in(row) {
                 Some((label, line)) if seen.insert(label) => {
                     let rest = &row[label.len()..];
                     let text = rest.strip_prefix(' ').unwrap_or(rest);

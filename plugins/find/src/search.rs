@@ -10,11 +10,10 @@ use apex_sdk::{
 };
 
 use crate::listing::{check_complete, finish_picker};
+use crate::pattern::{MATCH_COUNT_MAX, Pattern};
 use crate::results::{Results, label};
 use crate::roots::Roots;
 use crate::windows::Windows;
-
-const MATCH_COUNT_MAX: u32 = 10_000;
 
 enum Target {
     Picker { id: u64, generation: u64 },
@@ -206,7 +205,8 @@ impl Search {
             Target::Window(_) => {
                 let notice = self.notice.as_deref();
                 let (results, text) = Results::new(&self.root, matches, notice, omission);
-                windows.open(results, text)?;
+                let marks = results.marks(&text, &Pattern::new(&self.query.pattern)?);
+                windows.open(results, text, marks)?;
             }
         }
         completeness

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_sdk::proposals::{self, Change};
-use apex_sdk::{BufferId, BufferInfo, Error, Landed, Result, session, show_output};
+use apex_sdk::{BufferId, BufferInfo, Error, Landed, Layer, Result, editor, session, show_output};
 
 use crate::results::Results;
 
@@ -12,13 +12,13 @@ const TEXT_LEN_MAX: usize = 2 << 20;
 #[derive(Default)]
 pub struct Windows {
     /// By proposal.
-    opening: BTreeMap<u64, Results>,
+    opening: BTreeMap<u64, (Results, Layer)>,
     shown: BTreeMap<BufferId, Results>,
 }
 
 impl Windows {
     /// Shows results, in another window if the usual one has edits that were not applied.
-    pub fn open(&mut self, results: Results, text: String) -> Result {
+    pub fn open(&mut self, results: Results, text: String, marks: Layer) -> Result {
         let root = &results.root;
         if text.len() > TEXT_LEN_MAX {
             return Err(Error::failed(
@@ -27,15 +27,13 @@ impl Windows {
         }
         self.shown.retain(|id, _| session::buffer(*id).is_ok());
         let buffers = session::buffers();
-        let (mut name, mut number) = (format!("{root}/+Grep"), 1);
-        while buffers
-            .iter()
-            .any(|buffer| buffer.name == name && !self.is_reusable(buffer))
-        {
-            number += 1;
-            name = format!("{root}/+Grep{number}");
-        }
-        self.opening.insert(show_output(&name, text)?, results);
+        let name = unused_name(&format!("{root}/+Grep"), |name| {
+            buffers
+                .iter()
+                .any(|it| it.name == name && !self.is_reusable(it))
+        });
+        self.opening
+            .insert(show_output(&name, text)?, (results, marks));
         Ok(())
     }
 
@@ -46,13 +44,20 @@ impl Windows {
     }
 
     pub fn decided(&mut self, proposal: u64, outcome: Result<Vec<Landed>>) -> Result {
-        let Some(results) = self.opening.remove(&proposal) else {
+        let Some((results, marks)) = self.opening.remove(&proposal) else {
             return Ok(());
         };
-        let Landed { buffer, window, .. } = outcome?[0];
+        let Landed {
+            buffer,
+            window,
+            version,
+            ..
+        } = outcome?[0];
         self.shown.insert(buffer, results);
+        editor::set_buffer_setting(buffer, "tool.find.labelled-lines", Some("on"))?;
         let tag = Change::TagSegment((window, "apply".into(), "Apply".into()));
-        proposals::propose(&[tag, Change::Show((buffer, "1+#0".into()))]).map(drop)
+        proposals::propose(&[tag, Change::Show((buffer, "1+#0".into()))])?;
+        marks.show(buffer, version, "matches")
     }
 
     pub fn results(&mut self, buffer: BufferId) -> Result<&mut Results> {
@@ -62,4 +67,11 @@ impl Windows {
             )
         })
     }
+}
+
+/// Returns a name, with the lowest number after it that makes it unused.
+pub fn unused_name(first: &str, is_used: impl Fn(&str) -> bool) -> String {
+    let numbered = (2..).map(|number| format!("{first}{number}"));
+    let mut names = std::iter::once(first.into()).chain(numbered);
+    names.find(|name| !is_used(name)).unwrap_or_default()
 }

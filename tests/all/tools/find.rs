@@ -2,6 +2,7 @@
 
 mod project;
 mod random;
+mod replace;
 
 use std::fs;
 

@@ -1,0 +1,94 @@
+//! Replacing in the project, with `GrepReplace` and in `+Grep`.
+
+use std::path::PathBuf;
+
+use apex_tests::harness::{Editor, Home, Peer};
+
+use crate::tools::workspace::Workspace;
+
+fn wait_texts(home: &Home, paths: &[PathBuf], texts: &[&str]) {
+    let mut peer = Peer::follow(home);
+    for (path, text) in paths.iter().zip(texts) {
+        peer.wait(|peer| (peer.buffer(path)?.1.text().to_string() == *text).then_some(()));
+    }
+}
+
+#[test]
+fn the_chosen_changes_are_one_undo_step_however_fast_the_keys_come() {
+    let long = "word ".repeat(300);
+    let old = [
+        "cart(1) cart(2)\n",
+        "\u{feff}cart(é)\r\ncart(4)",
+        &format!("{long}cart(5)\n"),
+    ];
+    let new = [
+        "cart(1) 2\n;\n",
+        "\u{feff}é\r\n;\r\n4\r\n;",
+        &format!("{long}5\n;\n"),
+    ];
+    let home = Home::new();
+    let paths = [0, 1, 2].map(|it| home.file(&format!("cart{it}"), old[it].as_bytes()));
+    let mut editor = Editor::open(home, "find", &paths[0]);
+    for _ in 0..2 {
+        editor
+            .ui
+            .keys("\x1bpreplace in the project\rcart\\((.)\\)\r\\1\\n;\r a");
+        wait_texts(&editor.home, &paths, &new);
+        editor.ui.keys("\x1a");
+        wait_texts(&editor.home, &paths, &old);
+        editor.take_over_slowly();
+    }
+}
+
+#[test]
+fn the_comparison_follows_the_row_and_a_changed_line_is_skipped() {
+    let home = Home::new();
+    let paths = [
+        home.file("a", b"first old\n"),
+        home.file("b", b"second old\n"),
+    ];
+    let mut editor = Editor::open(home, "find", &paths[0]);
+    editor.command("GrepReplace old");
+    editor.ui.keys("\\1\r");
+    editor.ui.wait_for("no such group");
+    editor.ui.keys("new\r");
+    editor.ui.wait_for("first new");
+    editor.ui.keys("\x1b[B");
+    editor.ui.wait_for("second new");
+    editor.home.file("b", b"changed old\n");
+    editor.ui.keys("a");
+    editor.ui.wait_for("b:1: skipped");
+    wait_texts(&editor.home, &paths, &["first new\n"]);
+}
+
+#[test]
+fn replacing_by_keyboard_leaves_the_labels_alone() {
+    for (preset, keys) in [
+        ("standard", "\x12cart\rorder\ra"),
+        ("vim", ":%s/cart/order/\r"),
+    ] {
+        let home = Home::new();
+        let paths = [home.file("cart.py", b"cart = 1\n")];
+        let mut editor = Editor::open(home, "find", &paths[0]);
+        editor.home.ok(&["set", "keys", preset]);
+        editor.command("GrepEdit cart");
+        editor.ui.wait_for("Del Apply");
+        editor.ui.keys(keys);
+        editor.ui.wait_for("cart.py:1: order = 1");
+        editor.command("Apply");
+        wait_texts(&editor.home, &paths, &["order = 1\n"]);
+    }
+}
+
+#[test]
+fn edit_changes_no_label_but_can_repeat_one_or_delete_its_row() {
+    let mut ws = Workspace::new("find", false);
+    ws.write("cart:a", "cart 1\ncart 2\ncart 3\n");
+    ws.ok("GrepEdit cart");
+    ws.switch("+Grep");
+    ws.ok("Edit ,s/cart|1/x/g");
+    ws.ok("Edit ,s/:2: x/:2: y/");
+    ws.ok("Edit ,x/.*3\\n/d");
+    ws.ok("Apply");
+    assert_eq!(ws.text("cart:a"), "x x\ny 2\ncart 3\n");
+}
