@@ -185,6 +185,19 @@ pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)>
     })
 }
 
+/// Returns the granted tool that declares a command line's command, if no tool offers it now.
+#[must_use]
+pub fn absent_tool<'a>(meta: &'a Meta, line: &str) -> Option<&'a str> {
+    let name = line.split_whitespace().next()?;
+    // A declaration must not disable a program or a built-in command.
+    let is_free = name.starts_with(char::is_uppercase)
+        && apex_core::exec::find(name).is_none()
+        && meta.tool_of(name).is_none();
+    let mut tools = TOOL_COMMANDS.members(meta).filter(|_| is_free);
+    let (tool, _) = tools.find(|(_, record)| decode(record).contains_key(name))?;
+    Some(tool)
+}
+
 /// Returns the bundled tool that declares a command.
 #[must_use]
 pub fn bundled_tool(name: &str) -> Option<&'static str> {

@@ -157,3 +157,21 @@ fn an_invalid_pattern_is_searched_literally_with_a_notice() {
     ws.switch("+Grep");
     assert!(ws.text("+Grep").contains(NOTICE));
 }
+
+#[test]
+fn a_declared_command_that_is_not_offered_yet_does_not_reach_the_shell() {
+    let ws = Workspace::with_tool(false, "Apply", |home| {
+        home.install("find");
+        let path = home.plugins().join("find.toml");
+        let manifest = fs::read_to_string(&path).unwrap();
+        fs::remove_file(&path).unwrap();
+        fs::write(
+            path,
+            manifest.replace("[commands]", "[commands]\nLate = {}\ntrue = {}"),
+        )
+        .unwrap();
+        home.ok(&["tool", "grant", "find"]);
+    });
+    assert!(ws.fails("Late").contains("not run: find is not ready"));
+    ws.ok("true");
+}

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use apex_config::commands::absent_tool;
 use apex_core::exec::{is_tool_command, sets_variables};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
 use apex_core::limits;
@@ -254,6 +255,12 @@ impl Router {
             // It would run with the user's rights, which include the file history.
             let message = "an agent can run only the commands of tools";
             return Err(ErrorMessage::new(ErrorCode::Denied, message));
+        }
+        if mode != Mode::Look
+            && let Some(tool) = absent_tool(state.meta(), &submission.text)
+        {
+            let message = format!("not run: {tool} is not ready; see `apex tools`, and try again");
+            return Err(ErrorMessage::new(ErrorCode::Retry, message));
         }
         if is_for_tool && is_private {
             let message = "tools cannot access a private buffer";
