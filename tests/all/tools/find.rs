@@ -164,7 +164,7 @@ fn a_declared_command_that_is_not_offered_yet_does_not_reach_the_shell() {
         home.install("find");
         let path = home.plugins().join("find.toml");
         let manifest = fs::read_to_string(&path).unwrap();
-        fs::remove_file(&path).unwrap();
+
         fs::write(
             path,
             manifest.replace("[commands]", "[commands]\nLate = {}\ntrue = {}"),

@@ -29,14 +29,16 @@ fn the_chosen_changes_are_one_undo_step_however_fast_the_keys_come() {
     let home = Home::new();
     let paths = [0, 1, 2].map(|it| home.file(&format!("cart{it}"), old[it].as_bytes()));
     let mut editor = Editor::open(home, "find", &paths[0]);
-    for _ in 0..2 {
+    for is_slow in [false, true] {
+        if is_slow {
+            editor.take_over_slowly();
+        }
         editor
             .ui
             .keys("\x1bpreplace in the project\rcart\\((.)\\)\r\\1\\n;\r a");
         wait_texts(&editor.home, &paths, &new);
         editor.ui.keys("\x1a");
         wait_texts(&editor.home, &paths, &old);
-        editor.take_over_slowly();
     }
 }
 
