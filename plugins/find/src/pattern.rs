@@ -90,6 +90,12 @@ impl Pattern {
 }
 
 impl Template {
+    pub fn has_dollar_group(&self) -> bool {
+        self.0
+            .windows(2)
+            .any(|it| matches!(it, [Piece::Char('$'), Piece::Char('0'..='9')]))
+    }
+
     fn expand(&self, groups: &Captures<'_>) -> String {
         let mut text = String::new();
         for piece in &self.0 {

@@ -13,6 +13,8 @@ pub struct Plan {
     lines: Vec<LineMatch>,
     /// In the same order.
     pub changes: Vec<Change>,
+    /// Whether the replacement seems to name a group as other editors do.
+    pub has_dollar_group: bool,
 }
 
 /// The replacement of one match.
@@ -52,7 +54,11 @@ impl Plan {
                 }
             }
         }
-        Ok(Self { lines, changes })
+        Ok(Self {
+            lines,
+            changes,
+            has_dollar_group: template.has_dollar_group(),
+        })
     }
 
     pub fn line_of(&self, change: usize) -> &LineMatch {

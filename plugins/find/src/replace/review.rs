@@ -147,7 +147,7 @@ impl Review {
             name: self.comparison_name(),
             path,
             line: place.map_or(0, |(_, lines)| lines.start as u32 + 1),
-            before: side("now", old),
+            before: side(&self.plan.line_of(change).path, old),
             after: side("after replacing", preview.text),
             panel: self.name.clone(),
             commands: vec!["LeaveOut".into(), "Apply".into()],
@@ -174,6 +174,11 @@ impl Review {
         let mut rows = vec![first.text("  Space leave out  a apply  q cancel", "comment")];
         let warning = |why| Row::new("omission", 0).text(format!("Incomplete: {why}"), "warning");
         rows.extend(self.omission.as_ref().map(warning));
+        if self.plan.has_dollar_group {
+            rows.push(
+                Row::new("dollar", 0).text(r"$1 is inserted literally; \1 is a group", "warning"),
+            );
+        }
         for file in self.plan.files() {
             let row = self.row(format!("{FILE_ROW}{}", file.start), 0, file.clone());
             rows.push(row.text(&self.plan.line_of(file.start).path, "keyword"));

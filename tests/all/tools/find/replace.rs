@@ -46,7 +46,7 @@ fn the_chosen_changes_are_one_undo_step_however_fast_the_keys_come() {
 fn the_comparison_follows_the_row_and_a_changed_line_is_skipped() {
     let home = Home::new();
     let paths = [
-        home.file("a", b"first old\n"),
+        home.file("a", b"first old old\n"),
         home.file("b", b"second old\n"),
     ];
     let mut editor = Editor::open(home, "find", &paths[0]);
@@ -55,12 +55,12 @@ fn the_comparison_follows_the_row_and_a_changed_line_is_skipped() {
     editor.ui.wait_for("no such group");
     editor.ui.keys("new\r");
     editor.ui.wait_for("first new");
-    editor.ui.keys("\x1b[B");
+    editor.ui.keys("\x1b.");
     editor.ui.wait_for("second new");
     editor.home.file("b", b"changed old\n");
     editor.ui.keys("a");
     editor.ui.wait_for("b:1: skipped");
-    wait_texts(&editor.home, &paths, &["first new\n"]);
+    wait_texts(&editor.home, &paths, &["first new new\n"]);
 }
 
 #[test]
@@ -93,4 +93,35 @@ fn edit_changes_no_label_but_can_repeat_one_or_delete_its_row() {
     ws.ok("Edit ,x/.*3\\n/d");
     ws.ok("Apply");
     assert_eq!(ws.text("cart:a"), "x x\ny 2\ncart 3\n");
+}
+
+#[test]
+fn anchors_plain_text_and_odd_line_breaks_are_replaced_in_place() {
+    let home = Home::new();
+    let start = home.file("start", b"");
+    let mut editor = Editor::open(home, "find", &start);
+    for (name, old, pattern, replacement, new) in [
+        ("a", "k1\r\nk2", r"k(\d)$", r"\10", "10\r\n20"),
+        (
+            "b",
+            "\r\u{2028}\x0c\nD:\\x\n",
+            r"D:\",
+            r"G:\",
+            "\r\u{2028}\x0c\nG:\\x\n",
+        ),
+        ("c", "🙂 * -public\n", "* -public", "", "🙂 \n"),
+        ("d", "zz z\n", "z", "zz", "zzzz zz\n"),
+    ] {
+        let paths = [editor.home.file(name, old.as_bytes())];
+        editor.command(&format!("GrepReplace {pattern}"));
+        editor.ui.keys(&format!("{replacement}\ra"));
+        wait_texts(&editor.home, &paths, &[new]);
+    }
+    editor.command("GrepReplace (z+)");
+    editor.ui.keys("$1\r");
+    editor.ui.wait_for("$1 is inserted literally");
+    editor.ui.keys("q");
+    editor.command(r"GrepReplace z\n");
+    editor.ui.keys("\r");
+    editor.ui.wait_for("invalid pattern");
 }

@@ -258,14 +258,23 @@ fn step(ws: &mut Workspace, view: ViewId, motion: Motion) -> Option<()> {
     Some(())
 }
 
-/// Goes to the next or previous row that has no expander, if there is one.
+/// Goes to the next or previous row that has no expander, if there is one. The rows that are
+/// indented below such a row are details of it.
 pub(crate) fn step_to_leaf(ws: &mut Workspace, view: ViewId, is_forward: bool) -> Option<()> {
     let (text, row) = current(ws, view)?;
     let is_leaf = |row: &u64| panel::outline(text, *row).0 == Expander::Leaf;
+    let owner = |row: u64| {
+        let above = (0..row).rfind(|other| panel::is_deeper(text, row, *other));
+        above.filter(is_leaf).unwrap_or(row)
+    };
+    let row = owner(row);
     let next = if is_forward {
-        (row + 1..panel::row_count(text)).find(is_leaf)
+        let is_detail = |other: &u64| is_leaf(&row) && panel::is_deeper(text, *other, row);
+        (row + 1..panel::row_count(text))
+            .skip_while(is_detail)
+            .find(is_leaf)
     } else {
-        (0..row).rfind(is_leaf)
+        (0..row).rfind(is_leaf).map(owner)
     };
     go_to(ws, view, next?, Reveal::Cursor);
     Some(())
