@@ -185,12 +185,12 @@ fn anchors(unit: Unit, texts: Pair<'_>, context: Option<&str>) -> Vec<Point> {
     let mut old = unique_tokens(unit, texts.old, count.div_ceil(SAMPLE));
     let new = unique_tokens(unit, texts.new, count.div_ceil(SAMPLE));
     for token in unit.split(context.unwrap_or_default()) {
-        old.remove(token);
+        old.remove(&hashed(token));
     }
     let in_both = old.into_iter().filter_map(|(token, offset)| {
         Some(Point {
-            old: offset?,
-            new: (*new.get(token)?)?,
+            old: offset,
+            new: *new.get(&token)?,
         })
     });
     let mut points: Vec<Point> = in_both.collect();
@@ -198,21 +198,27 @@ fn anchors(unit: Unit, texts: Pair<'_>, context: Option<&str>) -> Vec<Point> {
     longest_ascending(&points)
 }
 
-/// Maps one in `stride` tokens to its offset, or to none if it is repeated. A token's content
-/// decides whether it is taken, so both texts take the same ones.
-fn unique_tokens(unit: Unit, text: &str, stride: usize) -> BTreeMap<&str, Option<usize>> {
-    let mut tokens = BTreeMap::new();
+/// Maps one in `stride` tokens to its offset, unless it is repeated. A token's content decides
+/// whether it is taken, so both texts take the same ones.
+fn unique_tokens(unit: Unit, text: &str, stride: usize) -> BTreeMap<(u32, &str), usize> {
+    let mut tokens = Vec::new();
     let mut offset = 0;
-    for token in unit.split(text) {
-        if (crc32fast::hash(token.as_bytes()) as usize).is_multiple_of(stride) {
-            let entry = tokens.entry(token);
-            entry
-                .and_modify(|known| *known = None)
-                .or_insert(Some(offset));
+    for (hash, token) in unit.split(text).map(hashed) {
+        if (hash as usize).is_multiple_of(stride) {
+            tokens.push(((hash, token), offset));
         }
         offset += token.len();
     }
-    tokens
+    tokens.sort_unstable_by_key(|(token, _)| *token);
+    let runs = tokens.chunk_by(|a, b| a.0 == b.0);
+    runs.filter(|run| run.len() == 1)
+        .map(|run| run[0])
+        .collect()
+}
+
+/// Puts a token's hash before it, so that ordering tokens seldom reads their text.
+fn hashed(token: &str) -> (u32, &str) {
+    (crc32fast::hash(token.as_bytes()), token)
 }
 
 /// Returns a longest subsequence in which the offsets in the new text ascend.
