@@ -224,6 +224,12 @@ fn the_diff_bench_gets_patches_that_git_accepts() {
 }
 
 #[test]
+fn the_compare_bench_finds_every_change() {
+    let table = apex_tests::bench::compare::run(1, 3000).unwrap();
+    assert!(table.to_string().contains("150"));
+}
+
+#[test]
 fn the_reload_bench_gets_the_text_of_the_file() {
     let table = apex_tests::bench::reload::run(1, 200_000).unwrap();
     assert!(table.to_string().contains("200000"));

@@ -64,6 +64,8 @@ pub mod find;
 
 pub mod diff;
 
+pub mod compare;
+
 pub mod tree;
 
 pub mod idle;
@@ -82,7 +84,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 30] = [
+pub const NAMES: [&str; 31] = [
     "edit",
     "scale",
     "snapshot",
@@ -108,6 +110,7 @@ pub const NAMES: [&str; 30] = [
     "link",
     "find",
     "diff",
+    "compare",
     "tree",
     "idle",
     "memory",
@@ -173,6 +176,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "link" => link::run(5, 100_000_000)?,
         "find" => find::run(9, 100_000, 100_000_000)?,
         "diff" => diff::run(5, 10_000)?,
+        "compare" => compare::run(5, 100_000)?,
         "tree" => tree::run(21, 100_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,
