@@ -164,7 +164,7 @@ impl App {
         }
         self.router.time_waits(&self.ws);
         self.ws.follow_decorations();
-        self.router.link.update(&mut self.ws);
+        self.router.link_sides(&mut self.ws);
     }
 
     /// Sends the first messages of a connection.

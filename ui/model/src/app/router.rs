@@ -118,7 +118,7 @@ pub(super) struct Router {
     recovery: Recovery,
     pub(super) panel: Panel,
     pub(super) rows: Rows,
-    pub(super) link: Link,
+    link: Link,
     bars: Bars,
     colours: Colours,
     follow: Follow,

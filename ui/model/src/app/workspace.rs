@@ -263,7 +263,7 @@ impl Workspace {
         self.decorations.advance(node);
         self.peers.advance(node);
         self.outlines.follow(node);
-        self.comparisons.follow_edits(node);
+        self.comparisons.follow_edits(&self.session);
         // This side's cursor only follows the other's.
         let passive = self
             .comparisons
@@ -607,13 +607,14 @@ impl Workspace {
         let focus = self.focused_window();
         let mut next = self.comparisons.update(node, focus);
         if next.is_none() && focus.is_some_and(|it| state.window(it).is_none()) {
-            let previous = self
-                .recent
-                .find(|it| state.window(it).is_some() && !self.is_elsewhere(it));
+            let previous = self.recent.find(|it| {
+                let is_ordinary = state.window(it).is_some() && !state.is_side(it);
+                is_ordinary && !self.is_elsewhere(it) || self.comparisons.has(it)
+            });
             next = previous.filter(|it| was_inside || state.is_side(*it));
             self.comparisons.update(node, next);
         }
-        self.comparisons.follow_edits(node);
+        self.comparisons.follow_edits(&self.session);
         if let Some(window) = next {
             self.set_focus(ViewId::Body(window));
         }

@@ -45,13 +45,18 @@ pub(crate) const fn count(lines: &Range<u64>) -> u64 {
 impl Differences {
     pub(crate) fn new(texts: [Text; 2]) -> Self {
         let all = texts.each_ref().map(|text| 0..text.line_count());
-        let mut new = Self {
+        let mut new = Self::unknown(texts);
+        new.changes = new.compare(&all);
+        new
+    }
+
+    /// Holds texts that are not worth comparing yet. It has no changes, and must not be edited.
+    pub(crate) const fn unknown(texts: [Text; 2]) -> Self {
+        Self {
             texts,
             changes: Vec::new(),
             longest: 0,
-        };
-        new.changes = new.compare(&all);
-        new
+        }
     }
 
     /// Replaces a side by a text that differs from it only in the span `edited` of the old one.

@@ -155,7 +155,7 @@ impl<'a> TextView<'a> {
         }
     }
 
-    /// Paints adjacent rows of an inline comparison's other side, given the place and start of each.
+    /// Paints adjacent rows of an inline comparison's other side, given each one's `y` and start.
     fn paint_other_side(&self, grid: &mut Grid, rows: &[(u16, u64)]) -> Option<Painted> {
         let compared = self.flow.decor.compared?;
         let side = other(compared.side);

@@ -265,7 +265,7 @@ fn summary(sides: Sides<'_>) -> String {
         .differences
         .change_at(sides.side, sides.line(sides.side));
     match (current, sides.differences.changes.len()) {
-        _ if sides.is_loading() => "loading".into(),
+        _ if sides.open.is_loading => "loading".into(),
         (_, 0) => NO_DIFFERENCES.into(),
         (Some(index), count) => format!("change {} of {count}", index + 1),
         (None, 1) => "1 change".into(),

@@ -122,7 +122,7 @@ impl Asked {
     }
 }
 
-/// Returns the lines that start between the same multiples of [`PIECE_COUNT`] as that of a position.
+/// Returns the lines that start between the same multiples of [`PIECE_COUNT`] as that of `q`.
 fn piece_at(text: &Text, q: u64) -> Span {
     let start = text.line_start(text.line_of(q)) / PIECE_COUNT * PIECE_COUNT;
     let next_line = |q: u64| {

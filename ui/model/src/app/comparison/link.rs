@@ -45,7 +45,7 @@ impl Part for Link {
 impl Link {
     /// Places the cursor and the folds in new texts.
     fn start(&mut self, ws: &mut Workspace) -> Option<()> {
-        let sides = Sides::of(ws).filter(|it| !it.is_loading() && it.is_visible(it.side))?;
+        let sides = Sides::of(ws).filter(|it| !it.open.is_loading && it.is_visible(it.side))?;
         let Sides {
             differences,
             views,
@@ -74,7 +74,9 @@ impl Link {
             differences.folds(side, Some(line))
         };
 
-        ws.comparisons.shown_mut()?.start = None;
+        let open = ws.comparisons.shown_mut()?;
+        open.start = None;
+        open.has_moved = false;
         *self = Self::default();
         if moves {
             ws.set_dot(views[side], cursor);

@@ -1,8 +1,6 @@
 //! Reads the shown comparison together with its windows.
 
-use apex_core::exec::is_being_read;
 use apex_core::ids::{BufferId, ViewId};
-use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
 use crate::app::failure::{Result, miss};
@@ -40,20 +38,9 @@ impl<'a> Sides<'a> {
         ws.follow_decorations();
         match Self::of(ws) {
             None => miss("no comparison is shown; run Compare to open one"),
-            Some(sides) if sides.is_loading() => miss("the texts are still loading; try again"),
+            Some(sides) if sides.open.is_loading => miss("the texts are still loading; try again"),
             Some(sides) => Ok(sides),
         }
-    }
-
-    pub(crate) fn is_loading(self) -> bool {
-        let state = self.ws.state();
-        self.buffers.into_iter().any(|id| {
-            let is_file = state
-                .buffer(id)
-                .is_some_and(|it| it.kind() == BufferKind::File);
-            let is_read = is_file && is_being_read(&self.ws.session.client, id);
-            state.awaits_text(id) || is_read && !self.ws.session.is_offline()
-        })
     }
 
     pub(crate) fn is_fixed(self, side: usize) -> bool {

@@ -15,6 +15,11 @@ use crate::input::vim::word::{Token, VimInput, Word};
 use crate::input::{Action, Input, Mouse};
 
 impl Router {
+    /// Aligns the sides of a comparison after each event, because typing is painted unsettled.
+    pub(crate) fn link_sides(&mut self, ws: &mut Workspace) {
+        self.link.update(ws);
+    }
+
     pub(crate) fn step_to_change(&mut self, ws: &mut Workspace, is_forward: bool) -> Result {
         self.link.enters_at_end = actions::step(ws, is_forward)? && !is_forward;
         Ok(())
@@ -74,9 +79,8 @@ impl Router {
         let Some(sides) = Sides::of(ws) else {
             return false;
         };
-        let is_behind = self.rows.moved.is_some()
-            || self.running.is_following()
-            || sides.open.start.is_some() && sides.is_loading();
+        let is_behind =
+            self.rows.moved.is_some() || self.running.is_following() || sides.open.is_loading;
         if !is_behind || ws.session.is_offline() || self.overlays.has_keyboard() {
             return false;
         }

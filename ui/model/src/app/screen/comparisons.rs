@@ -1,14 +1,17 @@
 //! The session's comparisons as this UI sees them: which one is shown, and how its texts differ.
 
+use apex_core::exec::is_being_read;
 use apex_core::ids::{BufferId, SERVER, Seq, Shard, ViewId, WindowId};
 use apex_core::model::comparison::{Comparison, Mode};
 use apex_core::model::decoration::Layer;
+use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::node::Node;
 use apex_core::text::Span;
 
 use crate::app::editor::moved_lines::edit_since;
+use crate::app::sync::session::Session;
 use crate::app::windows::geometry::catalog::is_document;
 use crate::layout::differences::{AFTER, Differences, SIDES};
 use crate::layout::pair::Pair;
@@ -46,6 +49,8 @@ pub(crate) struct Open {
     pub(crate) start: Option<Start>,
     /// Whether changes have moved since the folds were checked.
     pub(crate) has_moved: bool,
+    /// Whether a text is incomplete, and so the differences are unknown.
+    pub(crate) is_loading: bool,
 
     compared: Option<([Revision; 2], Differences)>,
 }
@@ -60,6 +65,12 @@ pub(crate) enum Start {
 impl Comparisons {
     pub(crate) fn all(&self) -> &[Open] {
         &self.all
+    }
+
+    pub(crate) fn has(&self, window: WindowId) -> bool {
+        self.all
+            .iter()
+            .any(|it| it.record.windows.contains(&window))
     }
 
     pub(crate) fn shown(&self) -> Option<&Open> {
@@ -85,9 +96,9 @@ impl Comparisons {
         let is_unknown = focus.is_some_and(|it| state.is_side(it)) && !was_inside;
         if self.layout != layout || is_unknown || !self.all.iter().all(is_current) {
             self.layout = layout;
-            self.load(node, focus);
+            self.load(node, focus, was_inside);
         }
-        let is_replaced = was_inside && focus.is_some_and(|it| !state.is_side(it));
+        let is_replaced = was_inside && focus.is_some_and(|it| !self.has(it));
         let successor = self.shown().map(Open::window).filter(|_| is_replaced);
         if let Some(window) = successor.or(focus).filter(|_| !self.all.is_empty()) {
             self.follow_focus(state, window);
@@ -95,23 +106,29 @@ impl Comparisons {
         successor
     }
 
-    fn load(&mut self, node: &Node, focus: Option<WindowId>) {
+    fn load(&mut self, node: &Node, focus: Option<WindowId>, was_inside: bool) {
         let state = node.state();
         let document = focus.filter(|it| is_document(state, *it));
         let was_shown = self.shown().map(|it| it.record.windows);
         let mut old = std::mem::take(&mut self.all);
         self.shown = None;
-        for record in state.comparisons() {
+        let mut records: Vec<_> = state.comparisons().collect();
+        // A new one of this UI's takes the place of another UI's that the user has visited.
+        records.sort_by_key(|it| it.ui != node.attachment());
+        for record in records {
             let is_own = record.ui == node.attachment();
+            let is_new = old.iter().all(|it| it.record != record);
             let is_same = |it: &mut Open| {
                 it.record.description.name == record.description.name
-                    && (it.record.ui == record.ui || is_own)
+                    && (it.record.ui == record.ui || is_own && is_new)
             };
-            let known = old.extract_if(.., is_same).next();
-            if known.is_none() && !is_own && !focus.is_some_and(|it| record.windows.contains(&it)) {
+            let known = old
+                .extract_if(.., is_same)
+                .max_by_key(|it| Some(it.record.windows) == was_shown);
+            let is_entered = !was_inside && focus.is_some_and(|it| record.windows.contains(&it));
+            if known.is_none() && !is_own && !is_entered {
                 continue;
             }
-            let is_new = known.as_ref().is_none_or(|it| it.record != record);
             // The user may have left a list before the comparison of its row has arrived.
             let is_late = document.is_some() && !record.description.panel.is_empty();
             if is_new && is_own && record.mode == Mode::Show && !is_late {
@@ -151,8 +168,8 @@ impl Comparisons {
     }
 
     /// Brings the differences of the shown comparison up to date.
-    pub(crate) fn follow_edits(&mut self, node: &Node) {
-        let has_changed = self.shown_mut().and_then(|it| it.follow_edits(node));
+    pub(crate) fn follow_edits(&mut self, session: &Session) {
+        let has_changed = self.shown_mut().and_then(|it| it.follow_edits(session));
         self.revision += u64::from(has_changed == Some(true));
     }
 
@@ -206,6 +223,7 @@ impl Open {
                 side: AFTER,
                 start: Some(start),
                 has_moved: false,
+                is_loading: false,
                 compared: None,
             };
         };
@@ -258,11 +276,23 @@ impl Open {
     }
 
     /// Returns whether a text has changed.
-    fn follow_edits(&mut self, node: &Node) -> Option<bool> {
+    fn follow_edits(&mut self, session: &Session) -> Option<bool> {
+        let node = session.node();
+        let buffers = self.buffers(node.state())?;
+        let is_loading = buffers.into_iter().any(|id| {
+            let is_file = node
+                .shown(id)
+                .is_some_and(|it| it.kind() == BufferKind::File);
+            // A lease that moves later looks the same as a file that is being read.
+            let is_read = is_file && self.start.is_some() && is_being_read(&session.client, id);
+            is_read || node.state().awaits_text(id)
+        });
+        if std::mem::replace(&mut self.is_loading, is_loading) || is_loading {
+            self.compared = None;
+        }
         if self.differences(node).is_some() {
             return Some(false);
         }
-        let buffers = self.buffers(node.state())?;
         let [before, after] = buffers.map(|id| node.shown(id).map(|it| it.text().clone()));
         let texts = [before?, after?];
         let old = self
@@ -285,7 +315,11 @@ impl Open {
             Some(differences)
         });
         self.has_moved |= edited.is_none();
-        let differences = edited.unwrap_or_else(|| Differences::new(texts));
+        let differences = match edited {
+            Some(edited) => edited,
+            None if is_loading => Differences::unknown(texts),
+            None => Differences::new(texts),
+        };
         self.compared = Some((buffers.map(|id| node.revision(id)), differences));
         Some(true)
     }

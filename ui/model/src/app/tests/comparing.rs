@@ -292,3 +292,51 @@ fn taking_on_a_slow_link_keeps_what_another_ui_types() {
     assert_eq!(world.text_of("/t/f").unwrap(), "ab\ntop\n-\n1\n-\n2\n");
     world.check_hashes();
 }
+
+#[test]
+fn taking_waits_for_the_whole_of_a_file_that_is_being_read() {
+    let mut world = World::new(120, 24);
+    let live = world.live("/t/f", "line 1\n");
+    world.is_slow = true;
+    world.disk.insert("/t/old".into(), numbered(9));
+    world.uis[0].app.open("/t/", "old");
+    world.run();
+    let old = world
+        .authority
+        .node()
+        .state()
+        .buffer_named("/t/old")
+        .unwrap();
+    world.compare(showing([Content::Buffer(old), live]));
+    world.keys("Alt-T");
+    world.expect_text("loading");
+    world.read_on();
+    assert_eq!(world.text_of("/t/f"), Some(numbered(9)));
+}
+
+#[test]
+fn a_comparison_of_its_own_replaces_one_that_a_ui_has_visited() {
+    let (mut world, _) = compared(80, "a\n", "b\n");
+    world.join_sharing(80, 24);
+    world.uis.swap(0, 1);
+    company::take_turn(&mut world, 0, "key Right");
+    world.expect_text("- 1 a\n+ 1 b");
+    world.compare(Show {
+        mode: Mode::Show,
+        ..showing(["c\n", "d\n"].map(|it| Content::Text(it.into())))
+    });
+    world.expect_text("- 1 c\n+ 1 d");
+    world.keys("Alt-D");
+    assert!(world.uis[0].app.ws.comparisons.all().is_empty());
+    assert!(Sides::of(&world.uis[1].app.ws).is_some());
+}
+
+#[test]
+fn a_comparison_survives_any_size() {
+    let (mut world, _) = with_two_changes(120);
+    for (width, height) in [(0, 0), (1, 9), (3, 2), (5, 4), (12, 5), (200, 3), (120, 24)] {
+        world.event(0, Event::Resize(Size { width, height }));
+        world.keys("Alt-O Alt-C PageDown Alt-O Alt-C Ctrl-Home Alt-J");
+    }
+    world.expect_text("change 1 of 2");
+}
