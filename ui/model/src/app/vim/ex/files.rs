@@ -258,6 +258,9 @@ pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         true => shown.panes().len() > 1 || window.is_some_and(|it| !shown.panes().contains(&it)),
         false => ws.state().windows().count() > 1,
     };
+    if buffer(scene).is_some_and(|(id, _)| ws.state().is_fixed(id)) {
+        return play([apex("Del")]);
+    }
     if is_panel(ws, scene.view) {
         return play([Step::Input(Input::Edit(Edit::Escape))]);
     }
