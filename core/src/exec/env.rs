@@ -29,6 +29,7 @@ pub(super) enum Driver<'a> {
 
 /// The state that a driver lends to the engine for one call.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Env<'a> {
     pub(super) driver: Driver<'a>,
     pub(super) now: Millis,
@@ -49,6 +50,9 @@ pub struct Env<'a> {
     /// Internal: whether text from a file's body needs the user's consent if it could do harm.
     #[doc(hidden)]
     pub asks_first: bool,
+    /// Internal: whether the focused view has several selections. Set while a reply is awaited.
+    #[doc(hidden)]
+    pub has_several_cursors: bool,
     /// Internal: without it, every command may take the keyboard.
     #[doc(hidden)]
     pub causes: Option<&'a mut Causes>,
@@ -85,6 +89,7 @@ impl<'a> Env<'a> {
             has_extensions: true,
             last_column_width: u16::MAX,
             asks_first: false,
+            has_several_cursors: false,
             causes: None,
             elsewhere: None,
         }

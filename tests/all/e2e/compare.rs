@@ -136,4 +136,6 @@ fn the_largest_text_reaches_the_ui() {
     home.wait_window_id("a+Diff");
     fs::write(&path, text + "x").unwrap();
     assert!(home.run(&compare).stderr.contains("larger than 16 MiB"));
+    let refusal = home.run(&["window", "-w", &window, "exec", "Put"]).stderr;
+    assert!(refusal.ends_with("Put! overwrites it\n"), "{refusal}");
 }

@@ -116,7 +116,8 @@ async fn in_running_ui(
     let submission = Submission {
         window: window.ok_or_else(none)?,
         text: command_for(old, new),
-        mode: Mode::Execute,
+        // An older UI takes it for a program, which must fail instead of being typed.
+        mode: Mode::Wait,
     };
     exec::run(following, submission, output).await?;
     if !is_inside || io::stderr().is_terminal() {

@@ -46,5 +46,7 @@ fn is_for_reading(state: &State, window: WindowId) -> bool {
         .filter(|it| it.kind() == BufferKind::Scratch);
     let name = scratch.and_then(|it| it.name().rsplit('/').next());
     let is_users = |name: &str| USERS_TEXTS.iter().any(|it| name.starts_with(it));
-    state.dock(id).is_some() || name.is_some_and(|it| it.starts_with('+') && !is_users(it))
+    state.dock(id).is_some()
+        || state.is_fixed(id)
+        || name.is_some_and(|it| it.starts_with('+') && !is_users(it))
 }

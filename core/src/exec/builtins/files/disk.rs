@@ -5,13 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::exec::builtins::comparisons;
-use crate::exec::context::Context;
+use crate::exec::context::{Context, Purpose};
 use crate::exec::env::Env;
 use crate::exec::error::Result;
 use crate::ids::{BufferId, ViewId};
 use crate::model::comparison::{Description, Mode};
 use crate::model::entry::SaveCause;
-use crate::protocol::v2::extension::comparison::{Content, Show};
+use crate::protocol::v2::extension::Request;
+use crate::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 
 pub(crate) fn comparison(env: &Env<'_>, buffer: BufferId) -> Show {
     let path = env.name(buffer);
@@ -28,8 +29,8 @@ pub(crate) fn comparison(env: &Env<'_>, buffer: BufferId) -> Show {
     }
 }
 
-/// Shows why a save was refused. It takes the keyboard only from the same file, and keeps the
-/// cursor, so that further typing lands where it would have.
+/// Shows why a save was refused. It takes the keyboard only from a single cursor in that file,
+/// which it keeps, so that further typing lands where it would have.
 pub(super) fn show_conflict(cx: &mut Context<'_>, buffer: BufferId, cause: SaveCause) -> Result {
     if !comparisons::is_available(&cx.env) || cx.env.name(buffer).is_empty() {
         return Ok(());
@@ -40,13 +41,17 @@ pub(super) fn show_conflict(cx: &mut Context<'_>, buffer: BufferId, cause: SaveC
     if let Some(view) = cx.env.focus
         && cx.env.state().buffer_of(view) == Some(buffer)
         && cause != SaveCause::Tool
+        && !cx.env.has_several_cursors
         && cx.is_awaited()
     {
         let line = cx.env.buffer(view)?.1.text().line_of(cx.env.dot(view).q0);
         show.description.line = u32::try_from(line + 1).unwrap_or(0);
         show.mode = Mode::Focus;
     }
-    comparisons::show(cx, show)
+    cx.task().moves_focus = show.mode == Mode::Focus;
+    let request = Request::Comparison(ComparisonRequest::Show(show.into()));
+    // An error, as for a file that is too large, would replace the message that nothing was saved.
+    cx.ask_extension(Purpose::Query, request, |_, _| Ok(()))
 }
 
 /// Closes the comparison, which a save or a reload has outdated. Returns to the file's own window

@@ -82,3 +82,14 @@ fn closing_a_comparison_keeps_the_unsaved_file_in_its_one_window() {
     );
     world.check_hashes();
 }
+
+#[test]
+fn a_refused_save_keeps_several_cursors() {
+    let mut world = World::new(80, 40);
+    world.open("/t/f", "|a\nb");
+    world.uis[0].app.use_workers();
+    world.disk.insert("/t/f".into(), "other".into());
+    world.act(0, "key Ctrl-Alt-Down\ntype 1\nkey Ctrl-S\ntype 2");
+    assert_eq!(world.text_of("/t/f+Diff").unwrap(), "other");
+    assert_eq!(world.text_of("/t/f").unwrap(), "12a\n12b");
+}

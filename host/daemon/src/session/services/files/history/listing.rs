@@ -39,7 +39,8 @@ pub(in crate::session) fn rows(
     for mut change in recent(state, authors, filter, now) {
         change.steps.dedup_by_key(|(buffer, _)| *buffer);
         for (buffer, step) in &change.steps {
-            let name = apex_core::text::name::list(&[name_of(state, *buffer)]);
+            let path = name_of(state, *buffer);
+            let name = path.strip_prefix(state.user_directory()).unwrap_or(path);
             let line = step.after.line_of(step.undo[0].at.q0) + 1;
             rows.push(Row {
                 id: format!("{} {buffer}", change.id),
