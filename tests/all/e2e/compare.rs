@@ -104,6 +104,16 @@ fn each_ui_has_its_own_comparison_and_a_restart_leaves_only_the_file() {
     wait_count(&mut peer, 2);
     first.keys(CLOSE);
     wait_count(&mut peer, 1);
+    let abandoned = peer.state().comparisons().next().unwrap();
+    second.kill();
+    run(&mut first, "Compare");
+    peer.wait(|peer| {
+        peer.state()
+            .window(abandoned.windows[1])
+            .is_none()
+            .then_some(())
+    });
+    wait_count(&mut peer, 1);
     home.ok(&["daemon", "restart"]);
     let mut peer = Peer::follow(&home);
     peer.wait(|peer| (peer.state().windows().count() == 1).then_some(()));

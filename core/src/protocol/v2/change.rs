@@ -187,7 +187,7 @@ impl Change {
         Comparing::decode(layer.strip_prefix(COMPARE_PREFIX)?)
     }
 
-    /// Internal: returns a change that closes a UI's comparison, or else all with that name.
+    /// Internal: returns a change that closes a UI's comparison, or for `SERVER` all of a name.
     #[doc(hidden)]
     #[must_use]
     pub fn end_comparison(top: BufferId, ui: AttachmentId, name: &str) -> Self {

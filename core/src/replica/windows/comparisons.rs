@@ -260,14 +260,14 @@ fn hand_over(
     Ok(())
 }
 
-/// Closes a UI's comparison with a name, or else every one with that name.
+/// Closes a UI's comparison with a name, or for `SERVER` every one with that name.
 pub(in crate::replica) fn close(
     node: &mut Node,
     name: &str,
     ui: AttachmentId,
 ) -> Result<(), NodeError> {
-    if !sides::end(node, |it| it.description.name == name && it.ui == ui)? {
-        sides::end(node, |it| it.description.name == name)?;
-    }
+    sides::end(node, |it| {
+        it.description.name == name && (ui == SERVER || it.ui == ui)
+    })?;
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! Opens and closes comparisons for any service, in the UI that caused the request.
 
 use apex_core::ids::{AttachmentId, BufferId, SERVER, Shard, ViewId};
+use apex_core::model::comparison::Mode;
 use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::comparison::{Content, Show};
@@ -38,15 +39,37 @@ pub(super) fn show(ctx: &mut Context, reply: Reply, show: Show) {
         change,
         Then::Compare(reply, comparing.buffers.into()),
     );
+    // This comes second, or it could delete a buffer that both comparisons show.
+    if comparing.mode != Mode::Update {
+        close_abandoned(ctx, &comparing.description.name);
+    }
 }
 
 pub(super) fn close(ctx: &mut Context, reply: Reply, name: &str) {
-    let change = Change::end_comparison(top(ctx), asking_ui(ctx, &reply), name);
+    let ui = asking_ui(ctx, &reply);
+    let has_own = ctx
+        .state()
+        .comparisons()
+        .any(|it| it.ui == ui && it.description.name == name);
+    let change = Change::end_comparison(top(ctx), if has_own { ui } else { SERVER }, name);
     ctx.propose_for(
         ctx.cause_of(&reply),
         change,
         Then::Compare(reply, Vec::new()),
     );
+}
+
+/// Closes the comparisons with a name whose UI is still attached but has no connection, as after
+/// it was killed. The leader cannot tell those from the ones that are in use.
+fn close_abandoned(ctx: &mut Context, name: &str) {
+    let state = ctx.state().clone();
+    for old in state.comparisons().filter(|it| it.description.name == name) {
+        let is_attached = old.ui != SERVER && state.meta().attachments.contains_key(&old.ui);
+        if is_attached && ctx.authority.connection_of(old.ui).is_none() {
+            let change = Change::end_comparison(top(ctx), old.ui, name);
+            ctx.propose_then(vec![change], Then::Log("closing a comparison"));
+        }
+    }
 }
 
 /// Has a request's buffers unloaded once they have no window, also if the request fails.
