@@ -3,7 +3,7 @@
 pub(super) mod assist;
 pub(super) mod dialog;
 pub(super) mod fuzzy;
-mod hidden;
+pub(super) mod hidden;
 pub(super) mod line;
 pub(super) mod next_keys;
 mod popup;

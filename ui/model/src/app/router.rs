@@ -10,6 +10,7 @@ mod parts;
 mod playing;
 mod reports;
 mod running;
+mod secrets;
 mod steps;
 mod vim;
 mod vim_line;

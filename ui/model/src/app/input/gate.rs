@@ -156,12 +156,16 @@ impl Gate {
             }
             _ => {}
         }
+        self.hold(ws, input);
+        Verdict::Held
+    }
+
+    pub(crate) fn hold(&mut self, ws: &mut Workspace, input: Input) {
         if self.len() < INPUT_COUNT_MAX {
             self.queue.push_typed(input);
         } else {
             ws.error(&"too many keys are waiting; press Esc to cancel them");
         }
-        Verdict::Held
     }
 
     /// Returns the next held input that can take effect.

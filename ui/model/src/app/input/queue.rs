@@ -43,6 +43,8 @@ pub(crate) enum Paste {
     Key(Input),
     Chord(Intent),
     Command(Box<exec::Effect>),
+    /// Into the prompt for a password, or nowhere if that has closed.
+    Secret,
 }
 
 impl Queue {

@@ -1,6 +1,6 @@
 //! A line of input that may be a password.
 //!
-//! Its owner reads input where that enters the UI, so no queue, macro or register sees it.
+//! Its owner reads input where that enters the UI, so no macro or register sees it.
 
 use std::fmt;
 
@@ -13,13 +13,13 @@ use crate::input::{Edit, Input};
 pub(super) struct HiddenLine<const LEN_MAX: usize>(String);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ending {
+pub(crate) enum Ending {
     Entered,
     Cancelled,
 }
 
 impl Ending {
-    pub(super) const fn of(input: &Input) -> Option<Self> {
+    pub(crate) const fn of(input: &Input) -> Option<Self> {
         let Input::Key(key) = input else { return None };
         match key.code {
             Code::Enter => Some(Self::Entered),

@@ -179,7 +179,7 @@ impl Router {
     pub(crate) fn accept(&mut self, ws: &mut Workspace, input: Input) -> Result {
         ws.unseen = None;
         if self.overlays.secret.is_open() {
-            self.type_secret(ws, &input);
+            self.accept_secret(ws, input);
             return Ok(());
         }
         if self.overlays.sudo.is_open() {
@@ -240,14 +240,11 @@ impl Router {
         Ok(())
     }
 
-    fn type_secret(&mut self, ws: &mut Workspace, input: &Input) {
-        self.overlays.dialogs.answered = self.overlays.secret.on_arrival(ws, input);
-    }
-
     /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether
     /// there was one.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> bool {
         if self.overlays.secret.is_open()
+            && !self.clipboard.is_awaited()
             && let Some(input) = self.gate.queue.pop_typed()
         {
             self.type_secret(ws, &input);
@@ -320,6 +317,10 @@ impl Router {
             let result = match paste {
                 Paste::Key(input) => self.press(ws, &input),
                 Paste::Chord(intent) => self.route(ws, Some(intent)),
+                Paste::Secret => {
+                    self.paste_secret(ws);
+                    continue;
+                }
                 Paste::Command(effect) => {
                     self.route_effects(ws, vec![*effect]);
                     continue;

@@ -5,7 +5,7 @@ use apex_core::ids::{AttachmentId, Shard, ViewId};
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+use apex_core::protocol::v2::extension::overlay::{Event, Update};
 use apex_core::replica::client::ClientEvent;
 
 use super::Router;
@@ -13,7 +13,6 @@ use crate::app::commands::obstacles::{Failure, Remedy};
 use crate::app::failure::fail;
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::intent::Intent;
-use crate::app::input::queue::Step;
 use crate::app::input::task::Task;
 use crate::app::overlay::assist::popup::Popup;
 use crate::app::part::Part as _;
@@ -235,21 +234,6 @@ impl Router {
                 }
             }
         }
-    }
-
-    fn ask_secret(&mut self, ws: &mut Workspace, tool: AttachmentId, question: SecretQuestion) {
-        let dialogs = &mut self.overlays.dialogs;
-        // A program runs in the background, so later input is not meant for it.
-        let is_busy = !self.gate.is_empty() || self.macros.is_playing() || dialogs.is_open();
-        let has_moved_on = self.bindings.is_in_sequence() || question.program.is_some() && is_busy;
-        let is_awaited =
-            !has_moved_on && dialogs.is_invited(tools::name(ws, tool), question.command);
-        if is_awaited && question.program.is_none() {
-            dialogs.cancel(ws);
-            self.running.move_on(true);
-            self.macros.append(ws, Step::Gap);
-        }
-        self.overlays.secret.ask(ws, tool, question, is_awaited);
     }
 
     fn route_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {

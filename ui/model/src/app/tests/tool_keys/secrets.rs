@@ -110,9 +110,21 @@ fn a_question_is_painted_on_the_smallest_screens() {
     let mut rig = in_background();
     ask(&mut rig, Some("ssh"), "漢字 \x1b[2J\nsecond line");
     for (width, height) in [(1, 1), (3, 9), (4, 3), (5, 4), (30, 2), (30, 9)] {
-        rig.world
-            .update(0, Event::Resize(crate::layout::Size { width, height }));
+        rig.world.update(0, Event::Resize(Size { width, height }));
         assert!(!shows(&rig, "\x1b"));
     }
     assert!(shows(&rig, "second line"));
+}
+
+#[test]
+fn a_token_from_the_clipboard_reaches_only_the_prompt() {
+    for (last, expected) in [("Enter", &["token!"][..]), ("Esc", &[])] {
+        let mut rig = in_background();
+        rig.world.event(0, Event::ClipboardProgram(true));
+        ask(&mut rig, Some("git"), "Password:");
+        rig.keys(&format!("Ctrl-V ! {last}"));
+        rig.world.event(0, Event::Clipboard("token\n".into()));
+        assert_eq!(answers(&rig), expected);
+        assert_eq!(rig.shown(), "|");
+    }
 }

@@ -3,7 +3,6 @@
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 
 use super::*;
-use crate::input::{Button, Mouse, MouseKind};
 
 fn top_row(rig: &mut Rig) -> String {
     let screen = rig.world.uis[0].app.frame().to_text();

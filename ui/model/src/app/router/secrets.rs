@@ -1,0 +1,62 @@
+//! Routes questions for passwords, and the input that answers them.
+
+use apex_core::exec::Kind;
+use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::extension::overlay::SecretQuestion;
+
+use super::Router;
+use crate::app::input::queue::{Paste, Step};
+use crate::app::overlay::hidden::Ending;
+use crate::app::tools;
+use crate::app::workspace::Workspace;
+use crate::input::{Edit, Input};
+
+impl Router {
+    pub(super) fn ask_secret(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        question: SecretQuestion,
+    ) {
+        let dialogs = &mut self.overlays.dialogs;
+        // A program runs in the background, so later input is not meant for it.
+        let is_busy = !self.gate.is_empty() || self.macros.is_playing() || dialogs.is_open();
+        let has_moved_on = self.bindings.is_in_sequence() || question.program.is_some() && is_busy;
+        let is_awaited =
+            !has_moved_on && dialogs.is_invited(tools::name(ws, tool), question.command);
+        if is_awaited && question.program.is_none() {
+            dialogs.cancel(ws);
+            self.running.move_on(true);
+            self.macros.append(ws, Step::Gap);
+        }
+        self.overlays.secret.ask(ws, tool, question, is_awaited);
+    }
+
+    /// Takes a new input while the prompt is open. It is queued only behind a paste.
+    pub(super) fn accept_secret(&mut self, ws: &mut Workspace, input: Input) {
+        if self.clipboard.is_awaited() {
+            if Ending::of(&input) != Some(Ending::Cancelled) {
+                return self.gate.hold(ws, input);
+            }
+            self.clipboard.cancel();
+            self.gate.queue.drop_typed();
+        }
+        self.type_secret(ws, &input);
+    }
+
+    pub(super) fn type_secret(&mut self, ws: &mut Workspace, input: &Input) {
+        let bound = self.bindings.keymap.resolve(input.clone());
+        if bound.is_none_or(|it| it.kind() != Kind::Paste) {
+            self.overlays.dialogs.answered = self.overlays.secret.on_arrival(ws, input);
+        } else if self.clipboard.is_stale(ws) {
+            self.await_clipboard(ws, Paste::Secret);
+        } else {
+            self.paste_secret(ws);
+        }
+    }
+
+    pub(super) fn paste_secret(&mut self, ws: &mut Workspace) {
+        let text = Input::Edit(Edit::Insert(self.clipboard.text().into()));
+        self.overlays.secret.on_arrival(ws, &text);
+    }
+}
