@@ -17,9 +17,12 @@ use crate::app::failure::{Result, miss};
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
+use crate::input::key::Key;
 use crate::view::floating::secret::{self, Contents};
 use crate::view::grid::Grid;
 
+/// Opens an announced question. It is read before the keymap, so it works in every mode and window.
+const OPEN: &str = "Alt-Shift-Z";
 /// Access tokens can be far longer than passwords.
 const ANSWER_LEN_MAX: usize = 8192;
 
@@ -53,9 +56,14 @@ impl SecretPrompt {
         self.open.is_some()
     }
 
-    /// Returns the name of the first tool or program that waits for the user's attention.
-    pub(crate) fn announced<'a>(&'a self, ws: &'a Workspace) -> Option<&'a str> {
-        Some(self.announced.front()?.asker(ws))
+    pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
+        let asker = self.announced.front()?.asker(ws);
+        Some(format!("{asker} has a question ({OPEN})"))
+    }
+
+    pub(crate) fn is_opened_by(&self, input: &Input) -> bool {
+        !self.announced.is_empty()
+            && matches!(input, Input::Key(key) if Key::parse(OPEN) == Ok(key.canonical()))
     }
 
     pub(crate) fn open_announced(&mut self) -> Result {

@@ -186,6 +186,9 @@ impl Router {
             let attempt = self.overlays.sudo.on_arrival(&input);
             return self.route(ws, attempt);
         }
+        if self.gate.is_empty() && self.overlays.secret.is_opened_by(&input) {
+            return self.overlays.secret.open_announced();
+        }
         // Esc and a letter must not answer the question, whatever the mode is by their turn.
         let may_be_two = matches!(input, Input::Key(key) if key.may_follow_escape)
             && ws.has_vim_keys()

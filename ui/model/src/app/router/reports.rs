@@ -11,7 +11,6 @@ use apex_core::model::records::UNWRITABLE;
 use super::Router;
 use crate::app::commands::running::Interest;
 use crate::app::events::Opening;
-use crate::app::input::bindings::keys_for;
 use crate::app::input::gate::Wait;
 use crate::app::screen::render::Layers;
 use crate::app::screen::status;
@@ -21,7 +20,6 @@ use crate::app::terminal::attention;
 use crate::app::windows::media::Embed;
 use crate::app::workspace::Workspace;
 use crate::app::{terminal, tools};
-use crate::input::Input;
 use crate::theme::scheme::Scheme;
 use crate::view::floating::message;
 use crate::view::grid::Grid;
@@ -68,12 +66,7 @@ impl Router {
         ws: &Workspace,
         offline: Option<String>,
     ) -> status::StatusLine {
-        let question = self.overlays.secret.announced(ws).map(|asker| {
-            let action = "answer-question";
-            let keys = keys_for(&self.bindings.in_editor(ws), &Input::action(action));
-            let key = keys.first().map_or(action, String::as_str);
-            format!("{asker} has a question ({key})")
-        });
+        let question = self.overlays.secret.announcement(ws);
         let warning = offline.or_else(|| self.recovery.warning()).or(question);
         let progress = self.commands.engine.progress(ws.now);
         // It offers Esc, which is still taken for a key that was typed ahead.
