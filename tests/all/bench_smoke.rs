@@ -230,6 +230,12 @@ fn the_compare_bench_finds_every_change() {
 }
 
 #[test]
+fn the_status_bench_sees_each_change_in_the_panel() {
+    let table = apex_tests::bench::status::run(1, 200).unwrap();
+    assert!(table.to_string().contains("git add"));
+}
+
+#[test]
 fn the_reload_bench_gets_the_text_of_the_file() {
     let table = apex_tests::bench::reload::run(1, 200_000).unwrap();
     assert!(table.to_string().contains("200000"));

@@ -66,6 +66,8 @@ pub mod diff;
 
 pub mod compare;
 
+pub mod status;
+
 pub mod tree;
 
 pub mod idle;
@@ -84,7 +86,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 31] = [
+pub const NAMES: [&str; 32] = [
     "edit",
     "scale",
     "snapshot",
@@ -111,6 +113,7 @@ pub const NAMES: [&str; 31] = [
     "find",
     "diff",
     "compare",
+    "status",
     "tree",
     "idle",
     "memory",
@@ -177,6 +180,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "find" => find::run(9, 100_000, 100_000_000)?,
         "diff" => diff::run(5, 10_000)?,
         "compare" => compare::run(5, 100_000)?,
+        "status" => status::run(9, 100_000)?,
         "tree" => tree::run(21, 100_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,

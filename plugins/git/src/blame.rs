@@ -6,18 +6,45 @@ use std::rc::Rc;
 use apex_sdk::overlays::{self, Popup};
 use apex_sdk::{BufferInfo, Call, Error, Result, positions};
 
-use crate::alignment::content;
-use crate::comparison::Comparison;
 use crate::file::{self, File};
-use crate::hunks::hunks;
 use crate::index::Baseline;
+use crate::path::Path;
+use crate::text::alignment::content;
+use crate::text::comparison::Comparison;
+use crate::text::hunks::hunks;
 
 const DESCRIBE: &str = "log -1 --no-show-signature --encoding=UTF-8 --format=%h%x20%aN%x20%as%n%B";
 const DESCRIBE_ALL: &str = "log --no-walk --stdin --no-show-signature --encoding=UTF-8 \
                             --format=%H%x20%as%x20%<(12,trunc)%aN";
 const UNCOMMITTED: &str = "Not committed yet";
+const KEYS: &str = "\n\nIn Git's menu, h opens this commit, and H the line before it";
 /// The cells of a hash, a date and an author.
 pub const LABEL_WIDTH: usize = 7 + 1 + 10 + 1 + 12;
+
+/// The commit that last changed a line.
+pub struct Origin {
+    pub commit: String,
+    /// The file and the zero-based line in that commit.
+    pub path: Path,
+    pub line: usize,
+    /// The commit before it and the file's name there, unless the file was new.
+    pub previous: Option<(String, Path)>,
+}
+
+impl Origin {
+    /// Parses the output of `git blame --porcelain` for one line, unless that is not committed.
+    pub fn parse(output: &str) -> Option<Self> {
+        let mut words = output.split(' ');
+        let field = |name| output.lines().find_map(|line| line.strip_prefix(name));
+        let previous = field("previous ").and_then(|it| it.split_once(' '));
+        Some(Self {
+            commit: words.next().filter(|it| is_commit(it))?.into(),
+            line: words.next()?.parse::<usize>().ok()?.checked_sub(1)?,
+            path: Path::parse(field("filename ")?),
+            previous: previous.map(|(commit, path)| (commit.into(), Path::parse(path))),
+        })
+    }
+}
 
 /// The lines of a saved file, each with a label that describes its commit.
 #[derive(Default)]
@@ -73,8 +100,8 @@ impl Annotations {
 /// `Blame`: describes the commit of the cursor's line.
 pub async fn describe_line(call: &Call, buffer: &BufferInfo, baseline: &Baseline) -> Result {
     let file = &baseline.staged.entry.file;
-    let text = match commit_of_line(call, buffer, baseline).await? {
-        Some(commit) => {
+    let mut text = match commit_of_line(call, buffer, baseline).await? {
+        Some(Origin { commit, .. }) => {
             file.git(DESCRIBE)
                 .arguments(&[&commit, "--"])
                 .text()
@@ -84,6 +111,9 @@ pub async fn describe_line(call: &Call, buffer: &BufferInfo, baseline: &Baseline
     };
     if !call.is_interactive() {
         return call.print(&format!("{text}\n"));
+    }
+    if text != UNCOMMITTED {
+        text += KEYS;
     }
     let popup = Popup {
         window: call.window,
@@ -96,11 +126,15 @@ pub async fn describe_line(call: &Call, buffer: &BufferInfo, baseline: &Baseline
     overlays::show_popup(&popup).map(drop)
 }
 
-async fn commit_of_line(
+pub fn uncommitted() -> Error {
+    Error::failed("this line is not committed yet; Diff shows what it replaces")
+}
+
+pub async fn commit_of_line(
     call: &Call,
     buffer: &BufferInfo,
     base: &Baseline,
-) -> Result<Option<String>> {
+) -> Result<Option<Origin>> {
     if buffer.lines == 0 {
         return Err(Error::failed("the file is empty"));
     }
@@ -128,9 +162,7 @@ async fn commit_of_line(
     }
     let options = format!("blame --porcelain -L {0},{0} --contents - --", line + 1);
     let blame = file.git(&options).arguments(&[&file.name]).input(contents);
-    let output = blame.text().await?;
-    let commit = output.split(' ').next().filter(|it| is_commit(it));
-    Ok(commit.map(String::from))
+    Ok(Origin::parse(&blame.text().await?))
 }
 
 /// Returns the commit and the text of each line in the output of `git blame --porcelain`.

@@ -5,17 +5,18 @@ use std::collections::BTreeSet;
 
 use apex_sdk::proposals::{Change, Edit};
 use apex_sdk::{
-    BufferId, BufferInfo, Call, Error, ErrorKind, Result, Span, Splice, session, show_output,
+    BufferId, BufferInfo, Call, Error, ErrorKind, Result, Span, Splice, comparisons, session,
 };
 
-use crate::blame::{self, Annotations};
-use crate::comparison::{Comparison, Texts, UNMAPPED};
+use crate::blame::{self, Annotations, Origin};
 use crate::conflict::{self, Choice};
+use crate::diff::subject::Subject;
+use crate::diff::view::{Focus, View};
 use crate::file::{self, File};
 use crate::index::{self, Baseline};
 use crate::marks::Marks;
 use crate::repository::{Direction, index_changed};
-use crate::windows::Kind;
+use crate::text::comparison::{Comparison, Extent, Texts, UNMAPPED};
 use crate::{filter, leftovers, staged, staging, tasks};
 
 /// The buffers that have an undecided edit of this tool.
@@ -31,7 +32,7 @@ pub struct Request<'a> {
 }
 
 impl Request<'_> {
-    pub async fn diff(mut self) -> Result {
+    pub async fn diff(mut self, view: &View) -> Result {
         let baseline = self.fetch().await?;
         self.buffer = session::buffer(self.buffer.id)?;
         let file = &baseline.staged.entry.file;
@@ -39,11 +40,11 @@ impl Request<'_> {
         if !self.call.is_interactive() {
             return self.call.print(&diff);
         }
-        let text = match diff.is_empty() {
-            true => unchanged(file).message + "\n",
-            false => diff,
-        };
-        show_output(&Kind::Diff.name(&file.root), text).map(drop)
+        if diff.is_empty() {
+            return Err(unchanged(file));
+        }
+        let subject = Subject::Buffer(self.buffer.id, file.path.clone());
+        view.show(self.call, subject, Focus::Take(0)).await
     }
 
     pub async fn toggle_inline_diff(&self) -> Result {
@@ -59,6 +60,14 @@ impl Request<'_> {
         let baseline = self.fetch().await?;
         self.check_unchanged(&baseline)?;
         blame::describe_line(self.call, &self.buffer, &baseline).await
+    }
+
+    /// Returns the commit of the cursor's line.
+    pub async fn origin(&self) -> Result<Origin> {
+        let baseline = self.fetch().await?;
+        self.check_unchanged(&baseline)?;
+        let origin = blame::commit_of_line(self.call, &self.buffer, &baseline).await?;
+        origin.ok_or_else(blame::uncommitted)
     }
 
     pub async fn toggle_blame(&self) -> Result {
@@ -92,8 +101,12 @@ impl Request<'_> {
 
     pub async fn revert_hunks(&self) -> Result {
         let baseline = self.fetch().await?;
-        let (staged, selection) = (&baseline.staged, self.call.body_selection);
-        let revert = self.compare(&baseline, |it| it.revert(selection).map_err(Error::failed))?;
+        let staged = &baseline.staged;
+        let selection = self.selection(&baseline)?;
+        let revert = self.compare(&baseline, |it| {
+            it.revert(selection, it.extent(selection))
+                .map_err(Error::failed)
+        })?;
         if staged.entry.attributes.filter.is_some() {
             baseline.check_filter(&self.buffer, "reverted")?;
             let is_exact = if staged.is_opaque {
@@ -122,7 +135,7 @@ impl Request<'_> {
         self.check_not_outdated()?;
         baseline.staged.check_hunks_can_move()?;
         match to {
-            Direction::Stage => self.stage(&baseline, self.call.body_selection).await?,
+            Direction::Stage => self.stage(&baseline, self.selection(&baseline)?).await?,
             Direction::Unstage => self.unstage(&baseline).await?,
         }
         self.update_marks().await
@@ -181,7 +194,9 @@ impl Request<'_> {
         let (entry, to) = (&baseline.staged.entry, Direction::Unstage);
         let (at, path) = (&entry.file.repository, &entry.file.path);
         let selection = self.call.body_selection;
-        let selection = self.compare(baseline, |it| Ok(it.staged_selection(selection)))?;
+        let (selection, extent) = self.compare(baseline, |it| {
+            Ok((it.staged_selection(selection), it.extent(selection)))
+        })?;
         let nothing = || Error::failed("there is no staged change here; Status lists them");
         let selection = selection.ok_or_else(nothing)?;
         let status = at.status().await?;
@@ -189,16 +204,31 @@ impl Request<'_> {
         let [committed, staged] = &item.objects;
         if *staged != entry.object {
             return Err(index_changed());
-        } else if !matches!(item.letter, 'M' | 'R') {
-            // A new file is one hunk.
-            return at.move_files(to, std::slice::from_ref(item)).await;
         }
-        let committed = at.blob(committed).await?;
+        let items = std::slice::from_ref(item);
+        let committed = match item.letter {
+            'M' | 'R' => at.blob(committed).await?,
+            'A' if extent == Extent::Lines => Vec::new(),
+            // A new file is one hunk.
+            _ => return at.move_files(to, items).await,
+        };
         let [old, new] = [&committed, &baseline.staged.blob].map(|it| staged::as_text(it));
         let texts = Texts::plain(old?, new?);
-        let revert = Comparison::new(&texts).revert(selection);
+        let revert = Comparison::new(&texts).revert(selection, extent);
         let text = revert.map_err(|_| nothing())?.cleaned;
+        if item.letter == 'A' && text.is_empty() {
+            return at.move_files(to, items).await;
+        }
         at.replace(path, staged, text.as_bytes()).await
+    }
+
+    /// A comparison puts the cursor below deleted lines, where a file's window has no mark.
+    fn selection(&self, baseline: &Baseline) -> Result<Span> {
+        let selection = self.call.body_selection;
+        match comparisons::place_of(self.call.call) {
+            Some(_) => self.compare(baseline, |it| Ok(it.onto_deletion(selection))),
+            None => Ok(selection),
+        }
     }
 
     /// Returns the baseline of the marks that the user sees. A script sees none.
@@ -218,7 +248,7 @@ impl Request<'_> {
     }
 
     async fn update_marks(&self) -> Result {
-        let baseline = self.fetch().await;
+        let baseline = index::fetch_for_marks(self.buffer.id, None).await;
         self.marks.borrow_mut().adopt(self.buffer.id, baseline);
         Ok(())
     }

@@ -11,10 +11,9 @@ const CHAR_COUNT_MAX: u64 = 2_000_000;
 /// A file, with symbolic links resolved.
 #[derive(Clone, PartialEq, Eq)]
 pub struct File {
-    directory: String,
+    pub directory: String,
     pub name: String,
-    /// The project root, and the path from there.
-    pub root: String,
+    /// The path from the project root.
     pub relative: String,
     /// The work tree, and the path from there.
     pub repository: Repository,
@@ -48,14 +47,13 @@ impl File {
             ))
         };
         let (directory, name) = path.rsplit_once('/').ok_or_else(no_file)?;
-        let (root, relative) = below("project.root").ok_or_else(no_file)?;
+        let (_, relative) = below("project.root").ok_or_else(no_file)?;
         // Starting git would ask the user for trust, with nothing to gain.
         let (work_tree, tracked) = below("project.git")
             .ok_or_else(|| Error::failed("this file is not in a git repository"))?;
         Ok(Self {
             directory: format!("{directory}/"),
             name: name.into(),
-            root,
             relative: relative.into(),
             repository: Repository { root: work_tree },
             path: tracked.into(),

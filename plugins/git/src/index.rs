@@ -5,10 +5,14 @@ use std::rc::Rc;
 use apex_sdk::{BufferId, BufferInfo, Error, ErrorKind, ExitStatus, Result, session};
 
 use crate::attributes::{Attributes, LIST_ATTRIBUTES, LIST_SETTINGS};
-use crate::comparison::Texts;
 use crate::file::{self, File};
 use crate::filter::{self, Filtered};
-use crate::staged::{Entry, Staged};
+use crate::program::Program;
+use crate::repository;
+use crate::staged::{self, Entry, Staged};
+use crate::text::comparison::Texts;
+use crate::text::hunks::Ranges;
+use crate::text::lines::Lines;
 
 /// The result of a fetch.
 #[derive(Clone)]
@@ -16,9 +20,19 @@ pub struct Baseline {
     pub staged: Rc<Staged>,
     /// A version of the buffer, and the filter's output for it.
     pub filtered: Option<(u64, Rc<Filtered>)>,
+    /// The changes from the last commit to the staged version, as of [`fetch_for_marks`].
+    pub staged_hunks: Rc<[Ranges]>,
 }
 
 impl Baseline {
+    fn new(staged: Staged) -> Self {
+        Self {
+            staged: Rc::new(staged),
+            filtered: None,
+            staged_hunks: Rc::default(),
+        }
+    }
+
     /// Returns whether the buffer can be compared without running the filter again.
     pub fn is_current(&self, buffer: &BufferInfo) -> bool {
         // Git LFS keeps a copy of every text that it is given, so it is not given unsaved ones.
@@ -53,7 +67,9 @@ impl Baseline {
 impl PartialEq for Baseline {
     fn eq(&self, other: &Self) -> bool {
         let version = |baseline: &Self| baseline.filtered.as_ref().map(|(version, _)| *version);
-        Rc::ptr_eq(&self.staged, &other.staged) && version(self) == version(other)
+        Rc::ptr_eq(&self.staged, &other.staged)
+            && version(self) == version(other)
+            && self.staged_hunks == other.staged_hunks
     }
 }
 
@@ -61,13 +77,77 @@ impl PartialEq for Baseline {
 /// file is [`ErrorKind::NotFound`].
 pub async fn fetch(id: BufferId, known: Option<Baseline>) -> Result<Baseline> {
     let entry = entry(File::of(&session::buffer(id)?)?).await?;
-    let mut baseline = match known.filter(|known| known.staged.entry == entry) {
+    let baseline = match known.filter(|known| known.staged.entry == entry) {
         Some(known) => known,
-        None => Baseline {
-            staged: Rc::new(read(entry).await?),
-            filtered: None,
-        },
+        None => Baseline::new(read(entry).await?),
     };
+    filter_buffer(id, baseline).await
+}
+
+/// Like [`fetch`], and finds the staged hunks. A file that is not in the last commit has none.
+pub async fn fetch_for_marks(id: BufferId, known: Option<Baseline>) -> Result<Baseline> {
+    let mut baseline = fetch(id, known).await?;
+    let Staged {
+        entry,
+        blob,
+        is_opaque,
+        ..
+    } = &*baseline.staged;
+    let name = format!("HEAD:./{}", entry.file.name);
+    let committed = entry
+        .file
+        .git("cat-file blob")
+        .arguments(&[&name])
+        .read()
+        .await;
+    baseline.staged_hunks = Rc::default();
+    if let Ok(committed) = committed
+        && committed != *blob
+        && !is_opaque
+        && let [Ok(old), Ok(new)] = [&committed, blob].map(|it| staged::as_text(it))
+    {
+        baseline.staged_hunks = Lines::new(old, new).hunks.into();
+    }
+    Ok(baseline)
+}
+
+/// Fetches the baseline that a buffer would have if a blob were its staged version.
+pub async fn fetch_object(id: BufferId, object: &str) -> Result<Baseline> {
+    let file = File::of(&session::buffer(id)?)?;
+    let at = &file.repository;
+    let path = repository::argument(&file.path)?;
+    let blob = at.blob(object).await?;
+    let option = format!("--path={path}");
+    let checked_out = at
+        .git("cat-file --filters")
+        .arguments(&[&option, object])
+        .read()
+        .await?;
+    let entry = Entry {
+        object: object.into(),
+        is_regular: true,
+        is_conflicted: false,
+        attributes: attributes(&at.root, path).await?,
+        file,
+    };
+    filter_buffer(id, Baseline::new(Staged::new(entry, blob, checked_out))).await
+}
+
+pub async fn attributes(directory: &str, name: &str) -> Result<Attributes> {
+    let list = Program::git(LIST_ATTRIBUTES, directory).arguments(&[name]);
+    let attributes = list.text().await?;
+    let settings = match Program::git(LIST_SETTINGS, directory).output().await? {
+        // None of the settings is set.
+        output if output.status == ExitStatus::Code(1) => Vec::new(),
+        output => output.success()?,
+    };
+    Ok(Attributes::parse(
+        &attributes,
+        &String::from_utf8_lossy(&settings),
+    ))
+}
+
+async fn filter_buffer(id: BufferId, mut baseline: Baseline) -> Result<Baseline> {
     let buffer = session::buffer(id)?;
     if !baseline.is_current(&buffer) {
         let text = file::read(&buffer)?;
@@ -84,17 +164,11 @@ async fn entry(file: File) -> Result<Entry> {
     let versions = list.arguments(&name).text().await?;
     let own = versions.split('\0').find_map(own_version);
     let [mode, object, stage] = own.ok_or_else(|| untracked(&file))?;
-    let attributes = file.git(LIST_ATTRIBUTES).arguments(&name).text().await?;
-    let settings = match file.git(LIST_SETTINGS).output().await? {
-        // None of the settings is set.
-        output if output.status == ExitStatus::Code(1) => Vec::new(),
-        output => output.success()?,
-    };
     Ok(Entry {
         object: object.into(),
         is_regular: mode.starts_with("100"),
         is_conflicted: stage != "0",
-        attributes: Attributes::parse(&attributes, &String::from_utf8_lossy(&settings)),
+        attributes: attributes(&file.directory, &file.name).await?,
         file,
     })
 }

@@ -10,7 +10,8 @@ use crate::conflict::{MARKER_LEN_MIN, Marker};
 use crate::path::Path;
 use crate::repository::{Direction, Repository};
 use crate::status::{Item, Section};
-use crate::{patch, tasks};
+use crate::tasks;
+use crate::text::patch::{self, is_binary};
 
 /// The most files that are read in one call of the tool, whose time is limited.
 const FILE_COUNT_MAX: usize = 50;
@@ -93,11 +94,6 @@ async fn marker_len(at: &Repository, name: &str) -> Result<usize> {
         .nth(1)
         .and_then(|it| it.parse().ok())
         .unwrap_or(MARKER_LEN_MIN))
-}
-
-/// Git shows no lines of a file with the attribute `-diff`, although it merges them.
-fn is_binary(diff: &str) -> bool {
-    diff.contains("\nBinary files ")
 }
 
 fn is_labelled_marker(line: &str) -> bool {

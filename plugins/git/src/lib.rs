@@ -16,15 +16,9 @@ mod operation;
 
 mod status;
 
-mod patch;
-
 mod conflict;
 
-mod hunks;
-
-mod alignment;
-
-mod comparison;
+mod text;
 
 mod attributes;
 
@@ -46,7 +40,11 @@ mod blame;
 
 mod paint;
 
+mod keys;
+
 mod windows;
+
+mod watcher;
 
 mod marks;
 
@@ -56,13 +54,15 @@ mod leftovers;
 
 mod staging;
 
+mod diff;
+
 mod review;
+
+mod browser;
 
 mod top_row;
 
 mod workflow;
-
-mod history;
 
 mod editing;
 

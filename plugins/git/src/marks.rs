@@ -1,4 +1,4 @@
-//! Keeps the decorations of visible files and diffs up to date.
+//! Keeps the decorations of visible files up to date.
 //!
 //! A file's staged version is fetched when the file is shown or saved, and when apex reports a
 //! change to its repository. A clean filter is a program, so it does not run at every pause in
@@ -13,11 +13,11 @@ use apex_sdk::{
 };
 
 use crate::blame::Annotations;
-use crate::comparison::Comparison;
 use crate::file::{self, File};
 use crate::index::{self, Baseline};
 use crate::tasks::Task;
-use crate::windows::Kind;
+use crate::text::comparison::Comparison;
+
 use crate::{conflict, paint};
 
 const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
@@ -219,7 +219,10 @@ impl Shown {
         if repository::watch(id).is_err_and(|error| error.kind() == ErrorKind::Limit) {
             self.fetch_within(RETRY_DELAY_MS);
         }
-        if let Some(result) = self.fetching.start(index::fetch(id, self.baseline.clone())) {
+        if let Some(result) = self
+            .fetching
+            .start(index::fetch_for_marks(id, self.baseline.clone()))
+        {
             self.receive(result);
         }
         if extras.blame.is_some()
@@ -263,15 +266,14 @@ impl Shown {
     /// Returns the contents of [`LAYERS`], unless the buffer is too large to have any.
     fn layers(&self, buffer: &BufferInfo, extras: &Extras) -> Option<[Layer; LAYERS.len()]> {
         let [mut signs, mut inline, mut conflicts, mut blame] = Default::default();
-        if let Some((Kind::Diff | Kind::Unstaged | Kind::Staged | Kind::Show, _)) = Kind::of(buffer)
-        {
-            signs = paint::diff_colours(&file::read(buffer).ok()?);
-        } else if buffer.is_file() {
+        if buffer.is_file() {
             let text = file::read(buffer).ok()?;
             conflicts = paint::conflicts(&conflict::find(&text));
-            if let Some(Ok(texts)) = self.baseline.as_ref().map(|it| it.texts(buffer, &text)) {
+            if let Some(baseline) = &self.baseline
+                && let Ok(texts) = baseline.texts(buffer, &text)
+            {
                 let comparison = Comparison::new(&texts);
-                signs = paint::signs(&comparison);
+                signs = paint::signs(&comparison, &baseline.staged_hunks);
                 if extras.has_inline_diff {
                     inline = paint::inline_diff(&comparison);
                 }

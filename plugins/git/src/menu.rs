@@ -6,8 +6,8 @@ use apex_sdk::{Call, Result};
 
 const MODE: &str = "git";
 
-/// A key, its command and its description, in two columns.
-const KEYS: [(char, &str, &str); 24] = [
+/// A key, its command and its description, in four columns.
+const KEYS: [(char, &str, &str); 30] = [
     ('g', "Status", "status"),
     ('c', "Commit", "commit"),
     ('s', "StageHunk", "stage hunk"),
@@ -15,11 +15,17 @@ const KEYS: [(char, &str, &str); 24] = [
     ('u', "UnstageHunk", "unstage hunk"),
     ('U', "Unstage", "unstage file"),
     ('d', "InlineDiff", "diff in place"),
-    ('D', "Diff", "diff as a patch"),
+    ('D', "Diff", "compare"),
     ('b', "BlameFile", "blame file"),
     ('B', "Blame", "blame line"),
     ('l', "Log", "log"),
     ('r', "RevertHunk", "revert hunk"),
+    ('h', "Git show", "line's commit"),
+    ('H', "Git before", "earlier line"),
+    ('v', "Git review", "review"),
+    ('V', "Git seen", "mark as seen"),
+    ('q', "Git back", "back to list"),
+    ('x', "Git discard", "discard file"),
     ('n', "NextConflict", "next conflict"),
     ('a', "Both", "keep both"),
     ('o', "Ours", "keep ours"),
@@ -46,7 +52,7 @@ pub fn open(call: &Call) -> Result {
     keymaps::enter_mode(call.call, MODE)?;
     let cells = KEYS.map(|(key, _, description)| format!("{key}  {description:16}"));
     let rows = cells
-        .chunks(2)
+        .chunks(4)
         .map(|row| row.concat().trim_end().to_owned());
     let popup = Popup {
         window: call.window,

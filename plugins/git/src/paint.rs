@@ -1,13 +1,15 @@
-//! Builds the decorations of files and of the tool's windows. This module does not call apex.
+//! Builds the decorations of files. This module does not call apex.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::{Layer, Span};
 
-use crate::alignment::content;
 use crate::blame::LABEL_WIDTH;
-use crate::comparison::Comparison;
 use crate::conflict::Conflict;
+use crate::text::alignment::content;
+use crate::text::comparison::Comparison;
+use crate::text::hunks::Ranges;
 
 /// The most text of one virtual line, and of all those in a layer, in bytes.
 const LINE_LEN_MAX: usize = 1024;
@@ -15,11 +17,11 @@ const TEXT_LEN_MAX: usize = 512 << 10;
 /// The most items that one conflict needs.
 const CONFLICT_ITEM_COUNT: usize = 8;
 
-pub fn signs(comparison: &Comparison) -> Layer {
+pub fn signs(comparison: &Comparison, staged: &[Ranges]) -> Layer {
     let mut layer = Layer::default();
     let hunks = comparison.hunks.iter();
     let marks = hunks.flat_map(|hunk| comparison.marked(hunk).map(move |at| (hunk, at)));
-    for (hunk, mut at) in marks.take(Layer::ITEM_COUNT_MAX) {
+    for (hunk, mut at) in marks.clone().take(Layer::ITEM_COUNT_MAX) {
         let (style, sign) = match (hunk.old.is_empty(), hunk.new.is_empty()) {
             (true, _) => ("diff.plus", '+'),
             (_, true) if hunk.new.start == 0 => ("diff.minus", '‾'),
@@ -29,6 +31,23 @@ pub fn signs(comparison: &Comparison) -> Layer {
         // The line feed is included so that an empty last line is marked too.
         at.q1 += 1;
         layer.sign(at, style, sign);
+    }
+    // An unstaged deletion has its mark on a line that may be staged.
+    let taken = BTreeSet::from_iter(marks.clone().map(|(_, at)| at.q0));
+    let room = Layer::ITEM_COUNT_MAX.saturating_sub(marks.count());
+    let marks = staged.iter().flat_map(|hunk| {
+        let style = match (hunk.old.is_empty(), hunk.new.is_empty()) {
+            (true, _) => "diff.plus",
+            (_, true) => "diff.minus",
+            _ => "diff.delta",
+        };
+        comparison
+            .staged_marks(hunk)
+            .into_iter()
+            .map(move |at| (at, style))
+    });
+    for (at, style) in marks.filter(|(at, _)| !taken.contains(&at.q0)).take(room) {
+        layer.sign(at, style, '┃');
     }
     layer
 }
@@ -87,20 +106,6 @@ pub fn blame(text: &str, labels: &[Rc<str>]) -> Layer {
             false => label.to_string(),
         };
         layer.label(at, "ui.virtual", shown + " │ ");
-    }
-    layer
-}
-
-pub fn diff_colours(diff: &str) -> Layer {
-    let mut layer = Layer::default();
-    for (at, line) in lines(diff).take(Layer::ITEM_COUNT_MAX) {
-        let style = match line.as_bytes()[0] {
-            b'+' => "diff.plus",
-            b'-' => "diff.minus",
-            b'@' => "diff.delta",
-            _ => continue,
-        };
-        layer.style(at, style);
     }
     layer
 }

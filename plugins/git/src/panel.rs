@@ -5,24 +5,21 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::panels::{self, Row};
-use apex_sdk::{
-    BufferId, Call, Error, Event, RequestEvent, Result, files, positions, repository, session,
-    viewports,
-};
+use apex_sdk::{Call, Error, Event, Result, positions, session};
 
+use crate::keys;
 use crate::path::Path;
 use crate::repository::Repository;
 use crate::status::{Item, Section, Status};
-use crate::tasks::{self, Task};
+use crate::tasks::Task;
+use crate::watcher::Watcher;
 use crate::windows::Kind;
 
 /// The most repositories that keep their panel. A tool can have only a few.
 const VIEW_COUNT_MAX: usize = 6;
 const SECTION_ROW_COUNT_MAX: usize = 1000;
-/// The pause after each run of git, which limits the cost of a build that keeps writing files.
-const PAUSE_MS: u64 = 250;
-/// The pause if apex cannot report changes, so that git has to be asked again and again.
-const POLL_MS: u64 = 2000;
+/// With more rows than this above them, the keys may be off the screen.
+const SHORT_ROW_COUNT_MAX: usize = 12;
 
 /// The files that a row stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +45,17 @@ impl Selection {
         }
     }
 
-    fn item(item: &Item) -> Self {
+    /// Returns the row's first file. If it has left its section, returns the next one there, or else
+    /// its new row.
+    pub fn successor<'a>(&self, status: &'a Status) -> Option<&'a Item> {
+        let rest = status.section(self.section);
+        let path = self.path.as_ref();
+        let next = rest.iter().find(|item| Some(&item.path) >= path);
+        let same = || status.items.iter().find(|item| Some(&item.path) == path);
+        next.or(rest.last()).or_else(same).or(status.items.first())
+    }
+
+    pub fn item(item: &Item) -> Self {
         Self {
             section: item.section,
             path: Some(item.path.clone()),
@@ -78,35 +85,24 @@ struct View {
     /// None until git has answered this instance.
     status: Option<Result<Status>>,
     collapsed: BTreeSet<Section>,
-    /// None while no UI shows the panel.
-    watch: Option<Watch>,
-    is_stale: bool,
+    watcher: Watcher,
     reading: Task<Result<Status>>,
-    pause: Task<Result>,
-}
-
-struct Watch {
-    buffer: BufferId,
-    /// The request that reports changes to the work tree, unless it has failed.
-    request: Option<u64>,
 }
 
 impl Panel {
     /// Continues with the panel of an earlier instance.
     pub fn resume(&self, repository: Repository) {
-        let mut view = View::new(repository);
-        view.update_watch();
-        self.0.borrow_mut().push(view);
+        self.0.borrow_mut().push(View::new(repository));
     }
 
-    /// Opens the panel with the keyboard on a file, or else on the first one.
+    /// Opens the panel with the keyboard on a file, or else on the first one. Returns that row.
     pub fn show(
         &self,
         call: &Call,
         at: &Repository,
         status: Status,
         path: Option<&Path>,
-    ) -> Result {
+    ) -> Result<Option<Selection>> {
         let mut views = self.0.borrow_mut();
         let known = views.extract_if(.., |view| view.repository == *at).next();
         if views.len() >= VIEW_COUNT_MAX {
@@ -117,23 +113,22 @@ impl Panel {
         }
         let mut view = known.unwrap_or_else(|| View::new(at.clone()));
         let mut items = status.items.iter();
-        let first = items.clone().next().filter(|_| view.watch.is_none());
+        let first = items
+            .clone()
+            .next()
+            .filter(|_| !Kind::Status.is_open(&at.root));
         let current = items.rfind(|item| Some(&item.path) == path).or(first);
         let current = current.map(Selection::item);
         let current = current.or_else(|| view.next_current(&status));
-        let current = current.as_ref().map(Selection::id);
+        let id = current.as_ref().map(Selection::id);
+        let current = current
+            .or_else(|| view.current())
+            .filter(|it| !it.items(&status).is_empty());
         view.set_status(Ok(status));
-        Kind::Status.bind_keys(&at.root);
-        let options = panels::Panel {
-            name: view.name(),
-            side: 0,
-            size: 0,
-            activate: "GitOpen".into(),
-            toggle: String::new(),
-        };
         let rows = view.rows();
         views.push(view);
-        panels::show(&options, &rows, current.as_deref(), Some(call.call))
+        Kind::Status.show_panel(&at.root, &rows, id.as_deref(), Some(call))?;
+        Ok(current)
     }
 
     /// Returns the items that the user sees for a selection, if they are known.
@@ -157,7 +152,7 @@ impl Panel {
     /// Reads the status again, after a change that no watch reports.
     pub fn invalidate(&self, at: &Repository) {
         if let Some(mut view) = self.view(at) {
-            view.is_stale = true;
+            view.watcher.is_stale = true;
         }
     }
 
@@ -171,11 +166,16 @@ impl Panel {
         view.paint(None)
     }
 
-    pub fn handle(&self, event: &Rc<Event>) -> Result {
+    /// Takes any event, and calls `follow` with each status that has been read.
+    pub fn handle(
+        &self,
+        event: &Rc<Event>,
+        follow: impl Fn(&Repository, &Status) -> Result,
+    ) -> Result {
         self.0
             .borrow_mut()
             .iter_mut()
-            .try_for_each(|view| view.handle(event))
+            .try_for_each(|view| view.handle(event, &follow))
     }
 
     pub fn flush(&self) -> Result {
@@ -191,13 +191,12 @@ impl Panel {
 impl View {
     fn new(repository: Repository) -> Self {
         Self {
+            watcher: Watcher::new(Kind::Status.name(&repository.root), Some(&repository.root)),
             repository,
             status: None,
             collapsed: BTreeSet::new(),
-            watch: None,
-            is_stale: true,
+
             reading: Task::default(),
-            pause: Task::default(),
         }
     }
 
@@ -205,53 +204,25 @@ impl View {
         Kind::Status.name(&self.repository.root)
     }
 
-    fn handle(&mut self, event: &Rc<Event>) -> Result {
-        self.pause.handle(event);
-        let request = self.watch.as_mut().map(|watch| &mut watch.request);
-        match (&**event, request) {
-            (Event::Viewports | Event::Reset(_) | Event::Closed(_), _) => self.update_watch(),
-            (Event::Request(id, event), Some(request)) if *request == Some(*id) => {
-                request.take_if(|_| matches!(event, RequestEvent::Finished(_)));
-                self.is_stale = true;
-            }
-            // The watch leaves out ignored files, even if they are tracked.
-            (Event::Repository(_) | Event::Trust | Event::Saved(_), _) => self.is_stale = true,
-            _ => {}
-        }
-        let status = self.reading.handle(event);
-        status.map_or(Ok(()), |status| self.receive(status))
-    }
-
-    fn update_watch(&mut self) {
-        let window = panels::window_of(&self.name());
-        let mut visible = viewports::visible().into_iter();
-        match visible.find(|it| Some(it.window) == window) {
-            None => self.watch = None,
-            Some(it)
-                if self
-                    .watch
-                    .as_ref()
-                    .is_some_and(|old| old.buffer == it.buffer) => {}
-            Some(it) => {
-                self.watch = Some(Watch {
-                    buffer: it.buffer,
-                    request: files::watch(&self.repository.root).ok(),
-                });
-                self.is_stale = true;
-            }
-        }
+    fn handle(
+        &mut self,
+        event: &Rc<Event>,
+        follow: impl Fn(&Repository, &Status) -> Result,
+    ) -> Result {
+        self.watcher.handle(event);
+        let Some(status) = self.reading.handle(event) else {
+            return Ok(());
+        };
+        let followed = status
+            .as_ref()
+            .map_or(Ok(()), |it| follow(&self.repository, it));
+        self.receive(status).and(followed)
     }
 
     fn refresh(&mut self) -> Result {
-        let is_due = self.is_stale && !self.reading.is_running() && !self.pause.is_running();
-        let Some(watch) = self.watch.as_ref().filter(|_| is_due) else {
+        if self.reading.is_running() || !self.watcher.take_turn() {
             return Ok(());
-        };
-        // The watch comes first, so that no change is missed.
-        let is_watched = repository::watch(watch.buffer).is_ok() && watch.request.is_some();
-        self.is_stale = !is_watched;
-        let delay_ms = if is_watched { PAUSE_MS } else { POLL_MS };
-        self.pause.start(tasks::sleep(delay_ms));
+        }
         let repository = self.repository.clone();
         let status = self.reading.start(async move { repository.status().await });
         status.map_or(Ok(()), |status| self.receive(status))
@@ -269,15 +240,26 @@ impl View {
     /// Returns the row to move to if the current one is not in a new status. Left to itself, the
     /// cursor could end up on a heading, where the next key would act on a whole section.
     fn next_current(&self, status: &Status) -> Option<Selection> {
-        let cursor = session::selection_of(panels::window_of(&self.name())?, 0).ok()?;
-        let place = positions::to_line_column(self.watch.as_ref()?.buffer, cursor.at.q0, 0).ok()?;
-        let current = Selection::parse(&self.rows().get(place.line as usize)?.id)?;
+        let Some(current) = self.current() else {
+            let was_clean = matches!(&self.status, Some(Ok(old)) if old.items.is_empty());
+            return status
+                .items
+                .first()
+                .filter(|_| was_clean)
+                .map(Selection::item);
+        };
         successor(status, &current).filter(|_| current.items(status).is_empty())
+    }
+
+    fn current(&self) -> Option<Selection> {
+        let cursor = session::selection_of(panels::window_of(&self.name())?, 0).ok()?;
+        let place = positions::to_line_column(self.watcher.buffer()?, cursor.at.q0, 0).ok()?;
+        Selection::parse(&self.rows().get(place.line as usize)?.id)
     }
 
     fn set_status(&mut self, status: Result<Status>) {
         // The running git may have read an older index.
-        self.is_stale |= std::mem::take(&mut self.reading).is_running();
+        self.watcher.is_stale |= std::mem::take(&mut self.reading).is_running();
         self.status = Some(status);
     }
 
@@ -301,21 +283,8 @@ impl View {
     }
 }
 
-impl Drop for Watch {
-    fn drop(&mut self) {
-        repository::unwatch(self.buffer);
-        if let Some(request) = self.request {
-            files::cancel(request);
-        }
-    }
-}
-
 fn successor(status: &Status, moved: &Selection) -> Option<Selection> {
-    let (rest, path) = (status.section(moved.section), moved.path.as_ref());
-    let next = rest.iter().find(|item| Some(&item.path) >= path);
-    let same = || status.items.iter().find(|item| Some(&item.path) == path);
-    let item = next.or(rest.last()).or_else(same).or(status.items.first());
-    item.map(Selection::item)
+    moved.successor(status).map(Selection::item)
 }
 
 fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
@@ -345,34 +314,48 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
     }
     if status.items.is_empty() {
         rows.push(note("clean", 0, "No changes"));
-    } else {
-        rows.push(note("space", 0, ""));
-        rows.push(note("keys", 0, "s stage  u unstage"));
-        rows.push(note("more keys", 0, "d diff   c commit"));
     }
+    if rows.len() > SHORT_ROW_COUNT_MAX {
+        rows.insert(1, note("more keys", 0, "End shows the keys"));
+    }
+    rows.push(note("space", 0, ""));
+    if !status.section(Section::Conflicts).is_empty() {
+        rows.push(note("sides", 0, "o ours      t theirs"));
+    }
+    rows.extend(keys::rows(keys::STATUS, 2));
     rows
 }
 
-/// Puts the file's name first, because a panel is narrow.
 fn row(item: &Item, label: Option<&str>) -> Row {
+    let row = Row::new(Selection::item(item).id(), 1);
+    file_row(row, item.letter, &item.path, item.origin.as_ref(), label)
+}
+
+/// Puts the file's name first, because a panel is narrow.
+pub fn file_row(
+    row: Row,
+    letter: char,
+    path: &Path,
+    origin: Option<&Path>,
+    label: Option<&str>,
+) -> Row {
     // The marks are those of the file tree. Scripts get git's own letters.
-    let (letter, style) = match item.letter {
+    let (letter, style) = match letter {
         'A' => ('A', "diff.plus"),
         '?' => ('U', "diff.plus"),
         'D' => ('D', "diff.minus"),
         'U' => ('!', "error"),
         other => (other, "diff.delta"),
     };
-    let path = item.path.to_string();
+    let path = path.to_string();
     let parts = path.rsplit_once('/').filter(|(_, name)| !name.is_empty());
     let (directory, name) = parts.unwrap_or(("", &path));
-    let origin = item.origin.iter().map(|origin| format!("← {origin}"));
+    let origin = origin.iter().map(|origin| format!("← {origin}"));
     let details = std::iter::once(directory.to_owned()).chain(origin);
     let details = details
         .filter(|it| !it.is_empty())
         .map(|it| format!(" {it}"));
-    Row::new(Selection::item(item).id(), 1)
-        .text(format!("{letter} "), style)
+    row.text(format!("{letter} "), style)
         .text(name, "")
         .text(String::from_iter(label.map(|it| format!(" {it}"))), "error")
         .text(String::from_iter(details), "ui.virtual")

@@ -1,15 +1,16 @@
 //! Reads and changes the index of one work tree.
 
-use apex_sdk::{Error, Result};
+use apex_sdk::{Error, ExitStatus, Result};
 
 use crate::operation::Operation;
 use crate::path::Path;
 use crate::program::Program;
-use crate::status::{Item, LIST_STATUS, Status};
+use crate::status::{Item, LIST_STATUS, Section, Status};
 use crate::{flags, tasks};
 
 const DIFF: &str = "--literal-pathspecs diff --no-color --no-ext-diff --no-textconv --abbrev=12 \
                     --find-renames --submodule=short --src-prefix=a/ --dst-prefix=b/";
+const ALL_UNTRACKED: &str = "--untracked-files=all";
 const ADD: &str = "--literal-pathspecs add --pathspec-from-file=- --pathspec-file-nul";
 /// Unlike `restore --staged`, this works before the first commit.
 const RESET: &str = "--literal-pathspecs reset --quiet --pathspec-from-file=- --pathspec-file-nul";
@@ -40,7 +41,7 @@ impl Repository {
     }
 
     pub async fn status(&self) -> Result<Status> {
-        let list = self.git(LIST_STATUS).read();
+        let list = self.list_status();
         let (list, operation) = tasks::join(list, Operation::read(&self.root)).await;
         let mut status = Status::parse(&list?);
         // The files are of use even if these details cannot be read.
@@ -55,18 +56,47 @@ impl Repository {
         Ok(status)
     }
 
+    /// Returns the untracked files at or below a path, whatever `status.showUntrackedFiles` says.
+    pub async fn untracked(&self, path: &Path) -> Result<Vec<Item>> {
+        let pattern = format!(":(literal){}", argument(path)?);
+        let list = self
+            .git(LIST_STATUS)
+            .arguments(&[ALL_UNTRACKED, "--", &pattern]);
+        Ok(Status::parse(&list.read().await?)
+            .section(Section::Untracked)
+            .to_vec())
+    }
+
+    /// Lists every untracked file, unless the user has configured git otherwise.
+    async fn list_status(&self) -> Result<Vec<u8>> {
+        let mut list = self.git(LIST_STATUS);
+        if self
+            .git("config --get status.showUntrackedFiles")
+            .read()
+            .await
+            .is_err()
+        {
+            list = list.arguments(&[ALL_UNTRACKED]);
+        }
+        list.read().await
+    }
+
     pub async fn blob(&self, object: &str) -> Result<Vec<u8>> {
         self.git("cat-file blob").arguments(&[object]).read().await
     }
 
     /// Returns the changes of some files that can move in a direction.
     pub async fn diff(&self, direction: Direction, paths: &[&str]) -> Result<String> {
+        Ok(String::from_utf8_lossy(&self.raw_diff(direction, paths).await?).into())
+    }
+
+    pub async fn raw_diff(&self, direction: Direction, paths: &[&str]) -> Result<Vec<u8>> {
         let options: &[&str] = match direction {
             Direction::Stage => &["--"],
             Direction::Unstage => &["--cached", "--"],
         };
         let diff = self.git(DIFF).arguments(options).arguments(paths);
-        Ok(String::from_utf8_lossy(&diff.read().await?).into())
+        diff.read().await
     }
 
     /// Stages files as they are on disk, or unstages them.
@@ -79,12 +109,31 @@ impl Repository {
         }
         match direction {
             // The status never lists a file with a flag as changed.
-            Direction::Stage => change(self.git(ADD).input(&paths)).await,
+            Direction::Stage => self.add(items, &paths).await,
             Direction::Unstage => {
                 let names: Vec<_> = items.iter().filter_map(|it| it.path.as_str()).collect();
                 flags::keep(&self.root, &names, change(self.git(RESET).input(&paths))).await
             }
         }
+    }
+
+    async fn add(&self, items: &[Item], paths: &[u8]) -> Result {
+        let output = self.git(ADD).input(paths).change().await?;
+        // Git stages a tracked file in an ignored directory, and then complains of the directory.
+        if output.status == ExitStatus::Code(1) {
+            let status = self.status().await?;
+            let is_staged = |it: &Item| match it.section {
+                Section::Untracked => status
+                    .section(Section::Staged)
+                    .iter()
+                    .any(|new| new.path.0.starts_with(&it.path.0)),
+                section => status.find(section, &it.path).is_none(),
+            };
+            if items.iter().all(is_staged) {
+                return Ok(());
+            }
+        }
+        output.success().map(drop).map_err(refused)
     }
 
     /// Replaces a file's staged bytes, unless the index no longer has the object `old` for it.
@@ -114,8 +163,14 @@ pub fn index_changed() -> Error {
     Error::failed("the index changed meanwhile; check the changes and try again")
 }
 
-async fn change(git: Program<'_>) -> Result {
-    let output = git.change().await?;
-    let describe = |error: Error| Error::failed(format!("git refused: {}", error.message));
-    output.success().map(drop).map_err(describe)
+pub fn file_changed() -> Error {
+    Error::failed("the file changed meanwhile; check the changes and try again")
+}
+
+pub async fn change(git: Program<'_>) -> Result {
+    git.change().await?.success().map(drop).map_err(refused)
+}
+
+fn refused(error: Error) -> Error {
+    Error::failed(format!("git refused: {}", error.message))
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use apex_sdk::{Error, Result};
 
 use crate::attributes::Attributes;
-use crate::comparison::Texts;
 use crate::file::File;
+use crate::text::comparison::Texts;
 
 const BOM: char = '\u{feff}';
 

@@ -1,35 +1,28 @@
 //! Stages, unstages and opens whole files, as the status lists them.
 
 use apex_sdk::proposals::Change;
-use apex_sdk::{Call, Error, Result, files, session};
+use apex_sdk::{Error, Result, files, session};
 
-use crate::panel::{Panel, Selection};
 use crate::path::Path;
-use crate::repository::{Direction, Repository, index_changed};
+use crate::repository::{Direction, Repository};
 use crate::status::{Item, Section, Status};
 use crate::{conflict, leftovers, tasks};
 
-/// Stages or unstages the files of the panel's current row.
-pub async fn move_row(call: &Call, panel: &Panel, at: &Repository, to: Direction) -> Result {
-    let selection = Selection::of(call)?;
-    if !sources(to).contains(&selection.section) {
-        return Err(wrong_direction(to));
-    }
-    let shown = panel.shown(at, &selection);
-    let status = at.status().await?;
-    let items = selection.items(&status);
-    if items.is_empty() || shown.is_some_and(|shown| shown != items) {
-        panel.update(at, status, None)?;
-        return Err(index_changed());
-    }
-    move_items(at, to, items).await?;
-    panel.update(at, at.status().await?, Some(&selection))
-}
-
 /// Stages or unstages one file.
 pub async fn move_file(at: &Repository, to: Direction, path: &Path) -> Result {
-    let status = at.status().await?;
-    move_items(at, to, std::slice::from_ref(find(&status, to, path)?)).await
+    move_items(at, to, &[item_of(at, to, path).await?]).await
+}
+
+/// Like [`find`] in the current status, also for an untracked file that this does not list.
+pub async fn item_of(at: &Repository, to: Direction, path: &Path) -> Result<Item> {
+    let found = find(&at.status().await?, to, path).cloned();
+    if found.is_err()
+        && to == Direction::Stage
+        && let Some(item) = at.untracked(path).await.unwrap_or_default().pop()
+    {
+        return Ok(item);
+    }
+    found
 }
 
 /// Returns a file's change that can be moved in a direction.
@@ -56,6 +49,7 @@ pub async fn open(at: &Repository, item: &Item) -> Result {
 
 /// Unstages files, or stages them unless one has an unresolved conflict.
 pub async fn move_items(at: &Repository, to: Direction, items: &[Item]) -> Result {
+    // Staging makes git forget a conflict, so the file on disk must be the user's resolution.
     for item in items.iter().filter(|it| it.section == Section::Conflicts) {
         check_saved(at, &item.path)?;
     }
@@ -72,8 +66,8 @@ fn sources(direction: Direction) -> &'static [Section] {
     }
 }
 
-/// Staging makes git forget a conflict, so the file on disk must be the user's resolution.
-fn check_saved(at: &Repository, path: &Path) -> Result {
+/// Fails if a file's buffer has unsaved changes.
+pub fn check_saved(at: &Repository, path: &Path) -> Result {
     let Ok(name) = at.absolute(path) else {
         return Ok(());
     };
@@ -87,11 +81,12 @@ fn check_saved(at: &Repository, path: &Path) -> Result {
     Ok(())
 }
 
-pub fn wrong_direction(direction: Direction) -> Error {
-    Error::failed(match direction {
-        Direction::Stage => "this change is already staged",
-        Direction::Unstage => "this change is not staged",
-    })
+pub fn check_direction(direction: Direction, from: Section) -> Result {
+    match direction {
+        _ if sources(direction).contains(&from) => Ok(()),
+        Direction::Stage => Err(Error::failed("this change is already staged")),
+        Direction::Unstage => Err(Error::failed("this change is not staged")),
+    }
 }
 
 pub fn unsaved_changes(path: &Path) -> Error {

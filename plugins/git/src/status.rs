@@ -7,8 +7,7 @@ use crate::operation::Operation;
 use crate::path::Path;
 
 /// The git command that prints the status. It takes no lock, so it never disturbs another git.
-pub const LIST_STATUS: &str =
-    "--no-optional-locks status --porcelain=v2 -z --branch --renames --untracked-files=all";
+pub const LIST_STATUS: &str = "--no-optional-locks status --porcelain=v2 -z --branch --renames";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Section {
@@ -48,6 +47,8 @@ pub struct Item {
     /// The file's objects in the last commit and in the index. For a conflict, they are our side
     /// and theirs.
     pub objects: [String; 2],
+    /// The modes of those, and of the file on disk.
+    pub modes: [String; 3],
 }
 
 impl Item {
@@ -123,12 +124,18 @@ impl Status {
                 continue;
             };
             let field = |index: usize| String::from_utf8_lossy(fields[index]).into_owned();
+            let modes = match record[0] {
+                b'#' | b'?' => Default::default(),
+                b'u' => [4, 5, 6].map(field),
+                _ => [3, 4, 5].map(field),
+            };
             let item = |section, letter, objects| Item {
                 section,
                 path: Path(last.into()),
                 letter,
                 origin: None,
                 objects,
+                modes: modes.clone(),
             };
             match record[0] {
                 b'#' => headers.push((field(1), String::from_utf8_lossy(last).into_owned())),

@@ -4,24 +4,25 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use apex_sdk::{
-    BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Tool, files, overlays,
-    panels, session,
+    BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Tool, files, panels, session,
 };
 
+use crate::browser::{self, Browser};
 use crate::conflict::{self, Choice};
+use crate::diff::discard;
 use crate::editing::{Edits, Request};
 use crate::file::{self, File};
 use crate::marks::Marks;
-use crate::panel::{Panel, Selection};
+use crate::panel::Selection;
 use crate::path::Path;
 use crate::repository::Direction::{Stage, Unstage};
-use crate::repository::{Repository, index_changed};
-use crate::review::{self, Review};
+use crate::repository::Repository;
+
 use crate::status::Section;
 use crate::tasks::Task;
 use crate::windows::Kind;
 use crate::workflow::{self, Context, MessageWindow, Outcome, Stop, Workflow};
-use crate::{history, menu, staging};
+use crate::{menu, staging};
 
 #[derive(Default)]
 pub struct Git {
@@ -35,7 +36,7 @@ struct State {
     marks: RefCell<Marks>,
     selector: RefCell<Selector>,
     edits: Edits,
-    panel: Panel,
+    browser: Browser,
     workflow: Workflow,
 }
 
@@ -70,13 +71,16 @@ impl Tool for Git {
     fn start(&mut self) -> Result {
         self.state.marks.borrow_mut().update_visible();
         for (kind, repository) in session::buffers().iter().filter_map(Kind::of) {
-            kind.bind_keys(&repository.root);
             if kind == Kind::Status {
-                self.state.panel.resume(repository);
+                kind.bind_panel(&repository.root)?;
+                self.state.browser.panel.resume(repository);
+            } else if kind.is_open(&repository.root) {
+                // Only the earlier instance knew what these rows stand for.
+                panels::close(&kind.name(&repository.root))?;
             }
         }
         self.state.workflow.start();
-        overlays::declare_commands(&["Log".into()])
+        Ok(())
     }
 
     fn command(&mut self, mut call: Call) -> Result<Progress> {
@@ -103,50 +107,88 @@ impl Tool for Git {
         });
         let marks = state.marks.borrow_mut().handle(&event);
         state.workflow.handle(&event);
-        marks.and(state.panel.handle(&event))
+        let result = marks.and(state.browser.handle(&event));
+        if let Event::Closed(_) = *event {
+            state.browser.close_staged(has_message)?;
+        }
+        result
     }
 
     fn flush(&mut self) -> Result {
         let marks = self.state.marks.borrow_mut().flush();
-        marks.and(self.state.panel.flush())
+        marks.and(self.state.browser.flush())
     }
 }
 
 impl State {
     async fn run(&self, call: &Call) -> Result {
-        let window = call.body().ok().as_ref().and_then(Kind::of);
+        let window = browser::window_of(call);
         let is_text = |it: BufferInfo| it.is_file() || MessageWindow::of(&it).is_some();
         let has_menu = window.is_some() || call.body().is_ok_and(is_text);
-        match (call.name(), window) {
+        match (call.name(), window.map(|it| it.0)) {
             ("Ours", _) => self.resolve(call, Choice::Ours).await,
             ("Theirs", _) => self.resolve(call, Choice::Theirs).await,
             ("Both", _) => self.resolve(call, Choice::Both).await,
             ("Commit", _) => self.run_workflow(call).await,
-            ("Git", _) if !call.arguments().is_empty() => self.run_workflow(call).await,
+            ("Git", _) if !call.arguments().is_empty() => self.run_subcommand(call).await,
             ("Git", _) if call.is_interactive() && has_menu => menu::open(call),
-            (_, Some((Kind::Status, repository))) => self.run_in_panel(call, repository).await,
-            ("Git" | "Status", _) => self.status(call).await,
-            ("Log", _) => {
-                let (repository, path) = locate(call)?;
-                history::log(call, &repository, path.as_ref()).await
+            ("Status", Some(Kind::Status)) if call.is_interactive() => {
+                self.route(call, "back").await
             }
-            (_, Some((kind @ (Kind::Unstaged | Kind::Staged), repository))) => {
-                let direction = if kind == Kind::Staged { Unstage } else { Stage };
-                let review = Review {
-                    repository,
-                    direction,
-                };
-                self.run_in_review(call, review).await
+            ("Git" | "Status", _) => {
+                let (at, path) = locate(call)?;
+                self.browser.visit(call, &at).status(path.as_ref()).await
             }
-            _ => self.run_in_file(call).await,
+            ("Log", window) => {
+                let (at, path) = locate(call)?;
+                let visit = self.browser.visit(call, &at);
+                let path = path.or_else(|| visit.file_in(window?));
+                visit.log(path).await
+            }
+            (name, _) => self.route(call, name).await,
+        }
+    }
+
+    async fn run_subcommand(&self, call: &Call) -> Result {
+        let (at, _) = locate(call)?;
+        let visit = self.browser.visit(call, &at);
+        let line = call.arguments();
+        match line.split_once(' ').unwrap_or((line, "")) {
+            ("row" | "back" | "seen" | "show" | "before", "") => self.route(call, line).await,
+            ("discard", "") => {
+                self.route(call, line).await?;
+                workflow::reload(&at).await;
+                Ok(())
+            }
+            ("review", range) => visit.review(range.trim()).await,
+            ("show", revision) => visit.show_commit(revision.trim(), None).await,
+            _ => self.run_workflow(call).await,
+        }
+    }
+
+    /// Runs a command whose meaning depends on its window. `Git` is left out of `name`.
+    async fn route(&self, call: &Call, name: &str) -> Result {
+        let is_for_file = call.body().is_ok_and(|it| it.is_file())
+            && !matches!(name, "back" | "seen" | "GitOpen");
+        let Some((window, at)) = browser::window_of(call).filter(|_| !is_for_file) else {
+            return self.run_in_file(call, name).await;
+        };
+        let visit = self.browser.visit(call, &at);
+        match (window, name) {
+            (Kind::Diff, "NextHunk") => self.jump(call, visit.neighbour(true)?),
+            (Kind::Diff, "PrevHunk") => self.jump(call, visit.neighbour(false)?),
+            _ => visit.run(window, name).await,
         }
     }
 
     async fn run_workflow(&self, call: &Call) -> Result {
         let (at, _) = locate(call)?;
         let ctx = self.context(call, &at);
-        let outcome = match call.name() {
-            "Commit" => workflow::commit(ctx).await,
+        let outcome = match (call.name(), self.browser.logs.row(call, &at)) {
+            (_, Some(row)) if call.text == "Git commits" => {
+                workflow::run(ctx, &format!("commits {}", row.hash)).await
+            }
+            ("Commit", _) => workflow::commit(ctx).await,
             _ => workflow::run(ctx, call.arguments()).await,
         };
         self.conclude(ctx, outcome).await
@@ -162,7 +204,9 @@ impl State {
             }
             let ctx = self.context(call, &at);
             let outcome = workflow::take_side(ctx, row.path.as_ref(), choice).await;
-            self.panel.update(&at, at.status().await?, Some(&row))?;
+            self.browser
+                .panel
+                .update(&at, at.status().await?, Some(&row))?;
             return self.conclude(ctx, outcome).await;
         }
         if conflict::find(&file::read(&buffer).unwrap_or_default()).is_empty()
@@ -183,7 +227,7 @@ impl State {
         Context { call, at, shared }: Context<'_>,
         outcome: Outcome,
     ) -> Result {
-        self.panel.invalidate(at);
+        self.browser.panel.invalidate(at);
         shared.top_row.borrow_mut().refresh();
         let conflicts = "git stopped at conflicts; resolve and stage them";
         match (outcome, call.is_interactive()) {
@@ -191,12 +235,10 @@ impl State {
             (Ok(summary), false) => call.print(&format!("{summary}\n"))?,
             (Err(Stop::Conflicts), true) => {
                 shared.top_row.borrow_mut().report(conflicts);
-                let status = at.status().await?;
-                let first = status.items.first().map(|item| item.path.clone());
-                self.panel.show(call, at, status, first.as_ref())?;
+                self.browser.visit(call, at).first_conflict().await?;
             }
             (Err(Stop::Conflicts), false) => return Err(Error::failed(conflicts)),
-            (Err(Stop::Message(_base)), _) => {}
+            (Err(Stop::Message(base)), _) => self.browser.visit(call, at).show_staged(base).await?,
             (Err(Stop::Cancelled), true) => {}
             (Err(Stop::Cancelled), false) => return Err(Error::failed("it was cancelled")),
             (Err(Stop::Failed(error)), _) => return Err(error),
@@ -218,12 +260,28 @@ impl State {
         })
     }
 
-    async fn run_in_file(&self, call: &Call) -> Result {
+    async fn run_in_file(&self, call: &Call, name: &str) -> Result {
         let request = self.request(call)?;
-        match call.name() {
+        match name {
             "Blame" => request.blame_line().await,
             "BlameFile" => request.toggle_blame().await,
-            "Diff" => request.diff().await,
+            "Diff" => {
+                let at = File::locate(&request.buffer)?.repository;
+                request.diff(&self.browser.visit(call, &at).view).await
+            }
+            "show" | "before" => {
+                let at = File::locate(&request.buffer)?.repository;
+                let origin = request.origin().await?;
+                self.browser
+                    .visit(call, &at)
+                    .show_origin(origin, name == "before")
+                    .await
+            }
+            "discard" => {
+                let file = File::locate(&request.buffer)?;
+                let item = staging::item_of(&file.repository, Stage, &file.path).await?;
+                discard::whole_files(call, &file.repository, &[item]).await
+            }
             "InlineDiff" => request.toggle_inline_diff().await,
             "NextHunk" => self.jump(call, request.neighbour(true).await?),
             "PrevHunk" => self.jump(call, request.neighbour(false).await?),
@@ -235,66 +293,6 @@ impl State {
             "NextConflict" => self.jump(call, request.next_conflict()?),
             _ => Err(Error::failed("this is not git's panel; run Status first")),
         }
-    }
-
-    async fn run_in_panel(&self, call: &Call, at: Repository) -> Result {
-        match call.name() {
-            "Status" if call.is_interactive() => panels::close(&Kind::Status.name(&at.root)),
-            "Git" | "Status" => self.status(call).await,
-            "Stage" => staging::move_row(call, &self.panel, &at, Stage).await,
-            "Unstage" => staging::move_row(call, &self.panel, &at, Unstage).await,
-            "Diff" | "GitOpen" => self.open_row(call, at).await,
-            "Log" => {
-                let path = Selection::of(call).ok().and_then(|it| it.path);
-                history::log(call, &at, path.as_ref()).await
-            }
-            _ => Err(needs_file()),
-        }
-    }
-
-    async fn run_in_review(&self, call: &Call, review: Review) -> Result {
-        match call.name() {
-            "GitOpen" => review.open(call).await,
-            "NextHunk" => self.jump(call, review::neighbour(call, true)?),
-            "PrevHunk" => self.jump(call, review::neighbour(call, false)?),
-            "Stage" => review.move_file(call, Stage).await,
-            "Unstage" => review.move_file(call, Unstage).await,
-            "StageHunk" => review.move_hunk(call, Stage).await,
-            "UnstageHunk" => review.move_hunk(call, Unstage).await,
-            _ => Err(needs_file()),
-        }
-    }
-
-    async fn status(&self, call: &Call) -> Result {
-        let (repository, path) = locate(call)?;
-        let status = repository.status().await?;
-        if !call.is_interactive() {
-            return call.print(&status.to_string());
-        }
-        self.panel.show(call, &repository, status, path.as_ref())
-    }
-
-    /// Opens a row's file or its diff. A deleted file has only a diff, and some have none.
-    async fn open_row(&self, call: &Call, repository: Repository) -> Result {
-        let (selection, wants_diff) = (Selection::of(call)?, call.name() == "Diff");
-        if selection.path.is_none() && !wants_diff {
-            return self.panel.toggle(&repository, selection.section);
-        }
-        let items = match self.panel.shown(&repository, &selection) {
-            Some(items) => items,
-            None => selection.items(&repository.status().await?).to_vec(),
-        };
-        let first = items.first().ok_or_else(index_changed)?;
-        let direction = match selection.section {
-            Section::Staged if wants_diff || first.letter == 'D' => Unstage,
-            Section::Changed if wants_diff || first.letter == 'D' => Stage,
-            _ => return staging::open(&repository, first).await,
-        };
-        let review = Review {
-            repository,
-            direction,
-        };
-        review.show(call, &items, 0).await
     }
 
     fn jump(&self, call: &Call, to: Span) -> Result {
@@ -321,6 +319,9 @@ fn locate(call: &Call) -> Result<(Repository, Option<Path>)> {
     Ok((Repository { root }, None))
 }
 
-fn needs_file() -> Error {
-    Error::failed("this command works in a file's window")
+fn has_message(at: &Repository) -> bool {
+    session::buffers()
+        .iter()
+        .filter_map(MessageWindow::of)
+        .any(|it| it.at == *at)
 }

@@ -130,7 +130,7 @@ impl TopRow {
 fn repository_of(id: BufferId) -> Option<Repository> {
     let buffer = session::buffer(id).ok()?;
     match Kind::of(&buffer) {
-        Some((Kind::Status, repository)) => Some(repository),
+        Some((_, repository)) => Some(repository),
         _ if buffer.is_file() => {
             let root = files::root(&buffer.directory).ok()?;
             (files::kind(&format!("{root}/.git")).ok()? != 0).then_some(Repository { root })

@@ -33,3 +33,4 @@ pub use context::{Context, Outcome, Stop, Workflow};
 pub use drafts::MessageWindow;
 pub use sides::take_side;
 pub use subcommands::run;
+pub use work_tree::reload;

@@ -3,7 +3,9 @@
 mod changes;
 mod conversions;
 mod keyboard;
+mod lines;
 mod random;
+mod review;
 mod staging;
 mod twin;
 mod workflow;
@@ -82,8 +84,9 @@ fn marks_hunks_and_blame_survive_every_disruption() {
     });
     editor.ui.keys(PUT);
     editor.command("Diff");
-    editor.ui.wait_for("-gone");
+    editor.ui.wait_for("gone");
     editor.home.git(&["add", "."]);
+    editor.ui.wait_gone("gone");
     wait_sign(&editor, "beta", None);
 }
 

@@ -18,6 +18,15 @@ pub(super) fn menu(editor: &mut Editor, key: &str) {
     editor.ui.wait_gone("revert hunk");
 }
 
+/// Closes the panel, without which the comparison does not follow its file.
+fn freeze_diff(editor: &Editor) {
+    editor.ui.wait_for("change 1 of 1");
+    let panel = editor.home.window_id("+Status");
+    editor.home.ok(&["window", "-w", &panel, "exec", "Del"]);
+    editor.ui.wait_gone("Changed 1");
+    editor.ui.catch_up(&editor.home);
+}
+
 /// Waits until `git status --short` prints a text.
 #[track_caller]
 fn wait_status(editor: &Editor, expected: &str) {
@@ -114,20 +123,20 @@ fn a_diff_of_an_older_index_stages_nothing() {
     menu(&mut editor, "g");
     editor.ui.wait_for("Changed 1");
     editor.ui.keys("d");
-    editor.ui.wait_for("-old");
+    freeze_diff(&editor);
     editor.home.file("a.txt", b"same\nold\nmore\n");
     editor.home.git(&["add", "."]);
     editor.home.file("a.txt", b"same\nnewer\nmore\n");
     editor.ui.keys("s");
     editor.ui.wait_for("the index changed meanwhile");
-    editor.ui.wait_for("+newer");
+    editor.ui.wait_for("newer");
     assert_eq!(
         editor.home.git_output(&["show", ":a.txt"]),
         "same\nold\nmore\n"
     );
     editor.ui.keys("s");
     wait_status(&editor, "M  a.txt\n");
-    editor.ui.keys("qu");
+    editor.ui.keys("u");
     wait_status(&editor, " M a.txt\n");
 }
 
@@ -137,11 +146,11 @@ fn the_menu_works_in_the_panel_and_a_diff_of_an_older_file_stages_nothing() {
     menu(&mut editor, "g");
     editor.ui.wait_for("Changed 1");
     menu(&mut editor, "D");
-    editor.ui.wait_for("-old");
+    freeze_diff(&editor);
     editor.home.file("a.txt", b"new\nunseen\n");
     editor.ui.keys("S");
     editor.ui.wait_for("the file changed meanwhile");
-    editor.ui.wait_for("+unseen");
+    editor.ui.wait_for("unseen");
     wait_status(&editor, " M a.txt\n");
     menu(&mut editor, "S");
     wait_status(&editor, "M  a.txt\n");

@@ -34,6 +34,8 @@ const CHANGES: &[Step] = &[
     ("Commit #NUMBER é", "git commit -m '#NUMBER é'"),
     ("Git amend NUMBER", "git commit --amend -m NUMBER"),
     ("Git fixup HEAD", "git commit --fixup=HEAD"),
+    ("Unstage", "git reset -q FILE"),
+    ("Git discard", "git restore FILE"),
     ("Git stash", "git stash"),
     ("Git stash all NUMBER", "git stash push -u -m NUMBER"),
     ("Git switch NAME", "git switch NAME"),
@@ -70,6 +72,19 @@ const STARTS: &[Step] = &[
     ("Git rebase NAME", "git rebase NAME"),
     ("Git cherry-pick NAME", "git cherry-pick NAME"),
 ];
+/// These act on the second of three new lines. Both twins first run the part before `&&`.
+const LINES: &[Step] = &[
+    (
+        "StageHunk",
+        "INSERT && cp FILE ../all; sed -i '1d;3d' FILE; git add FILE; cp ../all FILE",
+    ),
+    (
+        "UnstageHunk",
+        "INSERT; git add FILE && cp FILE ../all; sed -i 2d FILE; git add FILE; cp ../all FILE",
+    ),
+    ("RevertHunk", "INSERT && sed -i 2d FILE"),
+    ("Git discard", "INSERT && git restore FILE"),
+];
 const CONFLICTS: &[Step] = &[
     ("", "echo NUMBER >FILE; git add FILE"),
     ("", "git checkout --theirs FILE; git add FILE"),
@@ -100,6 +115,9 @@ fn random_operations_agree_with_the_command_line() {
             let (file, [command, script]) = choose(random, &state, number);
             println!("seed {seed}: {command} | {script}");
             let expected = try_sh(&twin, &script);
+            if let Some((preparation, _)) = script.split_once("&&") {
+                sh(&editor.home, preparation);
+            }
             let actual = match command.as_str() {
                 "" => try_sh(&editor.home, &script),
                 command => perform(&mut editor, &file, command),
@@ -152,6 +170,7 @@ fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]
         None if operation.is_some() => STOPPED,
         None if changed.is_some() => CHANGES,
         None if random.random_bool(0.25) => STARTS,
+        None if random.random_bool(0.25) => LINES,
         None => CLEAN,
     };
     let (command, script) = *steps.choose(random).unwrap();
@@ -163,6 +182,7 @@ fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]
     let name = names.choose(random).unwrap();
     let fill = |text: &str| {
         let text = text.replace("OPERATION", operation.map_or("", |it| it.1));
+        let text = text.replace("INSERT", r"sed -i '1ixNUMBER\nyNUMBER\nzNUMBER' FILE");
         let text = text.replace("NUMBER", &number.to_string());
         text.replace("NAME", name).replace("FILE", file)
     };
@@ -172,7 +192,13 @@ fn choose(random: &mut StdRng, state: &str, number: u32) -> (String, [String; 2]
 fn perform(editor: &mut Editor, file: &str, command: &str) -> Ended {
     open(editor, file);
     editor.window(&["exec", "Get"]);
+    if command.ends_with("Hunk") {
+        editor.window(&["select", "2"]);
+    }
     let ended = editor.window(&["exec", command]);
+    if command == "RevertHunk" {
+        editor.window(&["exec", "Put"]);
+    }
     if command.starts_with("Git reword") {
         exec_in(editor, "+Reword", "Edit ,c/new/");
         exec_in(editor, "+Reword", "Commit");

@@ -40,7 +40,7 @@ pub(super) fn exec_in(editor: &Editor, name: &str, command: &str) -> Ended {
     editor.home.run(&["window", "-w", &id, "exec", command])
 }
 
-fn start(scripts: &[&str]) -> Editor {
+pub(super) fn start(scripts: &[&str]) -> Editor {
     let home = Home::new();
     set_identity(&home);
     sh(&home, &format!("{BASE}\n{}", scripts.join("\n")));
@@ -50,7 +50,7 @@ fn start(scripts: &[&str]) -> Editor {
 }
 
 #[track_caller]
-fn wait_output(editor: &Editor, script: &str, expected: &str) {
+pub(super) fn wait_output(editor: &Editor, script: &str, expected: &str) {
     let patience = Patience::new();
     while try_sh(&editor.home, script).text().trim_end() != expected {
         patience.check(|| format!("{script} is not {expected}\n{}", editor.ui.text()));
@@ -58,7 +58,7 @@ fn wait_output(editor: &Editor, script: &str, expected: &str) {
 }
 
 #[track_caller]
-fn answer(editor: &mut Editor, question: &str, keys: &str) {
+pub(super) fn answer(editor: &mut Editor, question: &str, keys: &str) {
     editor.ui.wait_for(question);
     editor.ui.keys(keys);
 }

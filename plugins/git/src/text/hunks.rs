@@ -29,6 +29,13 @@ pub struct Ranges {
 }
 
 impl Ranges {
+    pub fn reversed(self) -> Self {
+        Self {
+            old: self.new,
+            new: self.old,
+        }
+    }
+
     fn line_count(&self) -> usize {
         self.old.len() + self.new.len()
     }

@@ -8,8 +8,9 @@ use std::ops::Range;
 use apex_sdk::{Span, Splice};
 use gix_imara_diff::Diff;
 
-use crate::alignment::{Source, align, content};
-use crate::hunks::{Ranges, hunks};
+use crate::text::alignment::{Source, align, content};
+use crate::text::hunks::{Ranges, hunks};
+use crate::text::lines::{self, split};
 
 const CONTEXT_LINE_COUNT: usize = 3;
 
@@ -44,7 +45,15 @@ impl<'a> Texts<'a> {
     }
 }
 
+/// How much of the hunks that it touches a selection stands for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Extent {
+    Hunks,
+    Lines,
+}
+
 /// Lines of the staged text, and the lines of the cleaned text that replace them.
+#[derive(Clone)]
 pub struct Hunk {
     pub old: Range<usize>,
     pub new: Range<usize>,
@@ -158,35 +167,75 @@ impl<'a> Comparison<'a> {
         found.map(|mark| mark.q0)
     }
 
-    /// Returns the staged text with the hunks whose marks a selection touches.
+    /// Returns the marks of the changes from an earlier version to the staged text, without the
+    /// lines that have changed again since.
+    pub fn staged_marks(&self, staged: &Ranges) -> Vec<Span> {
+        let end = staged.new.end.max(1);
+        let lines = staged.new.start.min(end - 1)..end;
+        let unchanged = lines.filter_map(|line| {
+            let above = &self.hunks[..self.hunks.partition_point(|it| it.old.start <= line)];
+            let line = match above.last() {
+                Some(hunk) => hunk.new.end + line.checked_sub(hunk.old.end)?,
+                None => line,
+            };
+            Some(self.span(&self.sources.get(line)?.lines()))
+        });
+        unchanged.collect()
+    }
+
+    /// Moves a cursor that is just below deleted lines to their mark, which is above them.
+    pub fn onto_deletion(&self, selection: Span) -> Span {
+        let line = self.line_at(selection.q0);
+        let deletion = self.hunks.iter().find(|it| it.runs[0] == (line..line));
+        let mark = deletion
+            .and_then(|it| self.marked(it).next())
+            .filter(|_| selection.is_empty());
+        mark.map_or(selection, |Span { q0, .. }| Span { q0, q1: q0 })
+    }
+
+    /// A part of one line, such as a match of a search, counts as a cursor.
+    pub fn extent(&self, selection: Span) -> Extent {
+        let first = self.line_at(selection.q0);
+        let len = self
+            .lines
+            .get(first)
+            .map_or(0, |it| it.trim().chars().count());
+        if selection.range().len() >= len.max(1) || self.line_at(last_position(selection)) > first {
+            return Extent::Lines;
+        }
+        Extent::Hunks
+    }
+
+    /// Returns the staged text with the changes whose marks a selection touches.
     pub fn stage(&self, selection: Span) -> Result<String, &'static str> {
-        let edit = |hunk: &Hunk| (hunk.old.clone(), self.new[hunk.new.clone()].concat());
-        let edits: Vec<_> = self.touched(selection)?.into_iter().map(edit).collect();
-        Ok(replace_lines(&self.old, &edits))
+        let touched = self.touched(selection, self.extent(selection))?;
+        let edit = |hunk: Hunk| lines::edit(&self.old, hunk.old, &self.new, hunk.new);
+        Ok(lines::replace(
+            &self.old,
+            &Vec::from_iter(touched.into_iter().map(edit)),
+        ))
     }
 
     /// Returns the part of the staged text that the selected lines come from, unless they are new.
     pub fn staged_selection(&self, selection: Span) -> Option<Span> {
-        let last_line = self.lines.len().saturating_sub(1);
-        let line = |q| (self.starts[1..].partition_point(|end| *end as u64 <= q)).min(last_line);
-        let (first, last) = (line(selection.q0), line(last_position(selection)));
-        let start = self.sources.partition_point(|it| it.lines().end <= first);
-        let end = self.sources.partition_point(|it| it.lines().start <= last);
-        // Hunks that the selection touches count in full.
+        let Range { start, end } = self.cleaned_lines(selection);
         let before = self.hunks.iter().rfind(|hunk| hunk.new.start <= start);
         let start = before.map_or(start, |hunk| match start.checked_sub(hunk.new.end) {
             Some(distance) => hunk.old.end + distance,
-            None => hunk.old.start,
+            None => self.part(hunk, selection, self.extent(selection)).old.start,
         });
         let before = self.hunks.iter().rfind(|hunk| hunk.new.start < end);
-        let end = before.map_or(end, |it| it.old.end + end.saturating_sub(it.new.end));
+        let end = before.map_or(end, |hunk| match end.checked_sub(hunk.new.end) {
+            Some(distance) => hunk.old.end + distance,
+            None => self.part(hunk, selection, self.extent(selection)).old.end,
+        });
         let position = |line: usize| self.old[..line].iter().map(|it| it.chars().count()).sum();
         (start < end || self.old.is_empty()).then(|| (position(start)..position(end)).into())
     }
 
     /// Restores the hunks whose marks a selection touches, or says why that is impossible.
-    pub fn revert(&self, selection: Span) -> Result<Revert, &'static str> {
-        let touched = self.touched(selection)?;
+    pub fn revert(&self, selection: Span, extent: Extent) -> Result<Revert, &'static str> {
+        let touched = self.touched(selection, extent)?;
         let mut sources = touched.iter().flat_map(|it| &self.sources[it.new.clone()]);
         if sources.any(|source| matches!(source, Source::Within(_))) {
             return Err(UNMAPPED);
@@ -199,12 +248,13 @@ impl<'a> Comparison<'a> {
         };
         let (mut edits, mut cleaned_edits) = (Vec::new(), Vec::new());
         for hunk in touched {
-            let mut restored = self.with_endings(hunk.old.clone().map(working_form), &hunk.runs[0]);
+            let restored = self.with_endings(hunk.old.clone().map(working_form), &hunk.runs[0]);
+            let mut restored = lines::separated(&self.lines, &hunk.runs[0], restored);
             let runs = hunk.runs.iter().cloned();
             edits.extend(runs.map(|run| (run, std::mem::take(&mut restored))));
-            cleaned_edits.push((hunk.new.clone(), self.old[hunk.old.clone()].concat()));
+            cleaned_edits.push(lines::edit(&self.new, hunk.new, &self.old, hunk.old));
         }
-        let text = replace_lines(&self.lines, &edits);
+        let text = lines::replace(&self.lines, &edits);
         if text == self.texts.buffer {
             return Err("only git's conversions change these lines; run `git add --renormalize`");
         }
@@ -215,11 +265,11 @@ impl<'a> Comparison<'a> {
         Ok(Revert {
             splices: splices.collect(),
             text,
-            cleaned: replace_lines(&self.new, &cleaned_edits),
+            cleaned: lines::replace(&self.new, &cleaned_edits),
         })
     }
 
-    fn touched(&self, selection: Span) -> Result<Vec<&Hunk>, &'static str> {
+    fn touched(&self, selection: Span, extent: Extent) -> Result<Vec<Hunk>, &'static str> {
         let is_touched =
             |mark: Span| mark.q0 <= last_position(selection) && selection.q0 <= mark.q1;
         let mut touched: Vec<&Hunk> = self.hunks.iter().collect();
@@ -227,7 +277,40 @@ impl<'a> Comparison<'a> {
         if touched.is_empty() {
             return Err("there is no change here; move to a marked line");
         }
-        Ok(touched)
+        Ok(touched
+            .iter()
+            .map(|hunk| self.part(hunk, selection, extent))
+            .collect())
+    }
+
+    fn part(&self, hunk: &Hunk, selection: Span, extent: Extent) -> Hunk {
+        if extent == Extent::Hunks {
+            return hunk.clone();
+        }
+        let whole = Ranges {
+            old: hunk.old.clone(),
+            new: hunk.new.clone(),
+        };
+        let Ranges { old, new } =
+            lines::narrow(&self.old, &self.new, &whole, &self.cleaned_lines(selection));
+        Hunk {
+            old,
+            runs: runs(&self.sources, new.clone()),
+            new,
+        }
+    }
+
+    /// Returns the lines of the cleaned text that come from the selected ones.
+    fn cleaned_lines(&self, selection: Span) -> Range<usize> {
+        let first = self.line_at(selection.q0);
+        let last = self.line_at(last_position(selection));
+        let start = self.sources.partition_point(|it| it.lines().end <= first);
+        start..self.sources.partition_point(|it| it.lines().start <= last)
+    }
+
+    fn line_at(&self, position: u64) -> usize {
+        let line = self.starts[1..].partition_point(|end| *end as u64 <= position);
+        line.min(self.lines.len().saturating_sub(1))
     }
 
     /// Joins the lines that replace a run. If git does not store line endings, each takes that of
@@ -280,10 +363,6 @@ fn last_position(selection: Span) -> u64 {
     selection.q1 - u64::from(!selection.is_empty())
 }
 
-fn split(text: &str) -> Vec<&str> {
-    text.split_inclusive('\n').collect()
-}
-
 /// Returns [`Hunk::runs`] for lines of the cleaned text.
 fn runs(sources: &[Source], new: Range<usize>) -> Vec<Range<usize>> {
     let mut runs: Vec<Range<usize>> = Vec::new();
@@ -298,16 +377,6 @@ fn runs(sources: &[Source], new: Range<usize>) -> Vec<Range<usize>> {
         runs.push(end..end);
     }
     runs
-}
-
-/// Replaces ascending ranges of lines.
-fn replace_lines(lines: &[&str], edits: &[(Range<usize>, String)]) -> String {
-    let (mut text, mut next) = (String::new(), 0);
-    for (range, new) in edits {
-        text.extend([&lines[next..range.start].concat(), new].map(String::as_str));
-        next = range.end;
-    }
-    text + &lines[next..].concat()
 }
 
 fn header_range(lines: Range<usize>) -> String {
@@ -354,7 +423,12 @@ mod tests {
             let mut text: Vec<char> = new.chars().collect();
             for splice in marks
                 .iter()
-                .flat_map(|&q0| comparison.revert(Span { q0, q1: q0 }).unwrap().splices)
+                .flat_map(|&q0| {
+                    comparison
+                        .revert(Span { q0, q1: q0 }, Extent::Hunks)
+                        .unwrap()
+                        .splices
+                })
                 .rev()
             {
                 text.splice(splice.at.range(), splice.text.chars());
@@ -408,7 +482,7 @@ mod tests {
             [0, 5, 6].map(|at| comparison.neighbour(at, false).unwrap()),
             [4, 0, 4]
         );
-        assert!(comparison.revert((2..4).into()).is_err());
+        assert!(comparison.revert((2..4).into(), Extent::Hunks).is_err());
     }
 
     #[test]
@@ -437,8 +511,8 @@ mod tests {
         let comparison = Comparison::new(&texts);
         let marks: Vec<_> = comparison.marked(&comparison.hunks[0]).collect();
         assert_eq!(marks, [(4..6).into(), (9..10).into()]);
-        assert!(comparison.revert((7..7).into()).is_err());
-        let revert = comparison.revert((9..9).into()).unwrap();
+        assert!(comparison.revert((7..7).into(), Extent::Hunks).is_err());
+        let revert = comparison.revert((9..9).into(), Extent::Hunks).unwrap();
         assert_eq!(revert.text, "x\na\nb\r\nx\nx");
         assert_eq!(revert.cleaned, texts.staged);
     }

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use crate::hunks::hunks;
+use crate::text::hunks::hunks;
 
 /// Where a stored line is in the working form.
 #[derive(Clone, Debug, PartialEq, Eq)]

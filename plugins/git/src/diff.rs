@@ -1,0 +1,13 @@
+//! One file's change in the comparison view.
+
+pub mod change;
+
+pub mod sides;
+
+pub mod subject;
+
+pub mod view;
+
+pub mod discard;
+
+pub mod commands;

@@ -1,0 +1,160 @@
+//! Discards changes on disk. The files are stored in apex's history before the user is asked, so
+//! that the question can say whether they can be brought back.
+
+use apex_sdk::{Call, Error, Result, files};
+
+use crate::diff::change::Change;
+
+use crate::repository::{self, Direction, Repository, file_changed};
+use crate::status::{Item, Section};
+use crate::text::patch;
+use crate::{ask, backup, index, staging};
+
+const APPLY: &str = "apply --whitespace=nowarn --no-ignore-whitespace";
+const OVERWRITE: &str = "checkout-index --force --index -z --stdin";
+/// Without `--force`, git keeps whatever has taken the place of the file or of its directory.
+const RECREATE: &str = "checkout-index --index -z --stdin";
+const DELETE: &str = "--literal-pathspecs clean --force --quiet --";
+const REASON: &str = "before discard";
+/// A result of [`files::kind`].
+const DIRECTORY: u32 = 2;
+/// The most paths in one command line.
+const PATH_COUNT_MAX: usize = 100;
+
+/// Gives files their staged versions again, and deletes those that have none.
+pub async fn whole_files(call: &Call, at: &Repository, rows: &[Item]) -> Result {
+    let mut items = Vec::new();
+    for row in rows {
+        if row.path.0.ends_with(b"/") {
+            items.extend(at.untracked(&row.path).await?);
+        } else {
+            items.push(row.clone());
+        }
+    }
+    let is_new = |item: &&Item| matches!(item.letter, '?' | 'A');
+    let (new, old): (Vec<_>, Vec<_>) = items.iter().partition(is_new);
+    let question = match (&old[..], &new[..]) {
+        ([], []) => return Err(file_changed()),
+        ([], _) => format!("Delete {}?", describe(&new)),
+        (_, []) => format!("Discard the changes to {}?", describe(&old)),
+        _ => format!(
+            "Discard the changes to {}, and delete {}?",
+            describe(&old),
+            describe(&new)
+        ),
+    };
+    if !confirm(call, at, &items, &question).await? {
+        return Ok(());
+    }
+    let (deleted, changed): (Vec<_>, Vec<_>) = old.into_iter().partition(|it| it.letter == 'D');
+    for (command, items) in [(RECREATE, deleted), (OVERWRITE, changed)] {
+        let paths = Vec::from_iter(items.iter().flat_map(|it| [&it.path.0[..], b"\0"])).concat();
+        if !paths.is_empty() {
+            repository::change(at.git(command).input(&paths)).await?;
+        }
+    }
+    // These were added with `--intent-to-add`.
+    let announced = Vec::from_iter(items.iter().filter(|it| it.letter == 'A').cloned());
+    if !announced.is_empty() {
+        at.move_files(Direction::Unstage, &announced).await?;
+    }
+    let names = Vec::from_iter(new.iter().filter_map(|it| it.path.as_str()));
+    for names in names.chunks(PATH_COUNT_MAX) {
+        repository::change(at.git(DELETE).arguments(names)).await?;
+    }
+    Ok(())
+}
+
+/// Changes a file from `old` to `new`, both in the form that git stores.
+pub async fn lines(call: &Call, at: &Repository, item: &Item, old: &[u8], new: &[u8]) -> Result {
+    let path = &item.path;
+    // Git would write the file without the lines that the filter drops.
+    if index::attributes(&at.root, repository::argument(path)?)
+        .await?
+        .filter
+        .is_some()
+    {
+        return Err(Error::failed(format!(
+            "{path} has a filter that may hide text from git; open it and use RevertHunk"
+        )));
+    }
+    let question = format!("Discard this change to {path}?");
+    if confirm(call, at, std::slice::from_ref(item), &question).await? {
+        // Git writes the whole file, which should keep the line endings that it has on disk.
+        let has_crlf = files::read(&at.absolute(path)?)?.contains("\r\n");
+        let conversion = match (has_crlf, old.contains(&b'\r')) {
+            (true, true) => "false",
+            (true, false) => "true",
+            (false, _) => "input",
+        };
+        let options = format!("-c core.autocrlf={conversion} {APPLY}");
+        repository::change(at.git(&options).input(&patch::replacement(path, old, new))).await?;
+    }
+    Ok(())
+}
+
+/// Returns whether the user agrees, and fails if a file has changed by then.
+async fn confirm(call: &Call, at: &Repository, items: &[Item], question: &str) -> Result<bool> {
+    let inspect_all = || Result::<Vec<_>>::from_iter(items.iter().map(|it| inspect(at, it)));
+    let before = inspect_all()?;
+    let paths = Vec::from_iter(items.iter().map(|it| &it.path));
+    let stored = backup::files(at, &paths, REASON).await;
+    let is_agreed = match &stored {
+        Ok(()) => ask::confirm(call, question, "Discard, and keep the text in History").await?,
+        Err(error) if call.is_interactive() => {
+            let warning = format!("No copy can be kept. {question}");
+            ask::warn(
+                call,
+                &warning,
+                ask::item("Discard for good", &error.message),
+            )
+            .await?
+        }
+        Err(Error { message, .. }) => {
+            return Err(Error::failed(format!(
+                "nothing was discarded, because {message}; use git itself"
+            )));
+        }
+    };
+    if !is_agreed {
+        return Ok(false);
+    }
+    let status = at.status().await?;
+    // A program can change a file and keep its time.
+    if stored.is_ok() {
+        backup::files(at, &paths, REASON).await?;
+    }
+    let mut tracked = items.iter().filter(|it| it.section == Section::Changed);
+    if tracked.any(|it| status.find(it.section, &it.path) != Some(it)) || inspect_all()? != before {
+        return Err(file_changed());
+    }
+    Ok(true)
+}
+
+/// Fails unless a file can be discarded. Returns when it was last written.
+fn inspect(at: &Repository, item: &Item) -> Result<Option<u64>> {
+    let path = &item.path;
+    let obstacle = match item.section {
+        Section::Staged => "is staged; unstage it first",
+        Section::Conflicts => "has a conflict; resolve it with Ours or Theirs",
+        _ if item.origin.is_some() => "was renamed; use `git restore`",
+        _ if path.0.ends_with(b"/") || Change::of(item).after.is_submodule() => {
+            "is a repository of its own; discard its changes there"
+        }
+        _ if files::kind(&at.absolute(path)?) == Ok(DIRECTORY) && item.letter == 'D' => {
+            "is now a directory; move that away first"
+        }
+        _ => {
+            staging::check_saved(at, path)?;
+            return Ok(files::modified(&at.absolute(path)?).ok());
+        }
+    };
+    Err(Error::failed(format!("{path} {obstacle}")))
+}
+
+fn describe(items: &[&Item]) -> String {
+    match items {
+        [only] => only.path.to_string(),
+        _ => format!("{} files", items.len()),
+    }
+}

@@ -1,0 +1,220 @@
+//! What a comparison shows, with its texts, labels and commands.
+
+use apex_sdk::comparisons::{Comparison, Content, Side};
+use apex_sdk::{BufferId, Result, files};
+
+use crate::diff::change::Change;
+use crate::diff::sides::{self, Form, Sides};
+use crate::panel::Selection;
+use crate::path::Path;
+use crate::repository::Repository;
+use crate::status::{Item, Section, Status};
+use crate::windows::Kind;
+use crate::{index, staged, tasks};
+
+#[derive(Clone, PartialEq, Eq)]
+pub enum Subject {
+    /// A row of the status panel, or none if nothing has changed.
+    Row(Option<Item>),
+    /// The unstaged changes of a buffer.
+    Buffer(BufferId, Path),
+    /// A file of the review panel.
+    Reviewed {
+        change: Change,
+        labels: [String; 2],
+        /// Whether the file on disk is the new version, so that its buffer can be shown.
+        is_on_disk: bool,
+        /// Whether it is shown beside a commit message.
+        is_staged: bool,
+    },
+    /// A text of the review panel, such as a commit's message.
+    Note(String),
+}
+
+pub struct Shown {
+    pub subject: Subject,
+    pub sides: Sides,
+    pub loaded: Option<Loaded>,
+}
+
+/// Holds a buffer that needs no window.
+pub struct Loaded(BufferId);
+
+impl Shown {
+    /// Reads a subject's texts. If that fails, the reason takes their place.
+    pub async fn load(at: Repository, subject: Subject) -> Self {
+        let mut loaded = None;
+        let sides = match &subject {
+            Subject::Row(None) => Ok(Sides::note("No changes")),
+            Subject::Row(Some(item)) => Sides::of_item(&at, item).await,
+            Subject::Note(text) => Ok(Sides::note(text)),
+            Subject::Buffer(id, _) => {
+                let baseline = index::fetch(*id, None).await;
+                baseline.and_then(|it| Sides::of_buffer(*id, &it))
+            }
+            Subject::Reviewed {
+                change, is_on_disk, ..
+            } => {
+                if *is_on_disk
+                    && change.after.is_regular()
+                    && let Ok((buffer, sides)) = Loaded::compare(&at, change).await
+                {
+                    loaded = Some(buffer);
+                    Ok(sides)
+                } else {
+                    Sides::of_change(&at, change).await
+                }
+            }
+        };
+        let sides = sides.unwrap_or_else(|it| Sides::note(&format!("Not shown: {}", it.message)));
+        Self {
+            subject,
+            sides,
+            loaded,
+        }
+    }
+
+    pub fn options(&self, at: &Repository, name: &str, line: usize) -> Comparison {
+        let [before, mut after] = self.subject.labels();
+        if let Some(path) = self.subject.path() {
+            let path = path.to_string();
+            after += &format!(": {}", path.rsplit('/').next().unwrap_or_default());
+        }
+        let content = match self.sides.form {
+            Form::Buffer(id) => Content::Buffer(id),
+            _ => Content::Text(self.sides.after.clone()),
+        };
+        // Only a comparison without a panel leaves the focused document on the screen.
+        let is_staged = matches!(
+            self.subject,
+            Subject::Reviewed {
+                is_staged: true,
+                ..
+            }
+        );
+        let panel = self.subject.panel().filter(|_| !is_staged);
+        let commands = self
+            .subject
+            .commands()
+            .iter()
+            .chain(&["Git back", "GitOpen"]);
+        Comparison {
+            name: name.into(),
+            path: self
+                .subject
+                .path()
+                .map_or(String::new(), |it| format!("{}/{it}", at.root)),
+            before: Side {
+                label: before,
+                content: Content::Text(self.sides.before.clone()),
+            },
+            after: Side {
+                label: after,
+                content,
+            },
+            line: line as u32,
+            panel: panel.map_or(String::new(), |it| it.name(&at.root)),
+            commands: commands.map(|it| (*it).into()).collect(),
+        }
+    }
+}
+
+impl Subject {
+    pub fn path(&self) -> Option<&Path> {
+        match self {
+            Self::Row(item) => item.as_ref().map(|it| &it.path),
+            Self::Buffer(_, path) => Some(path),
+            Self::Reviewed { change, .. } => Some(&change.path),
+            Self::Note(_) => None,
+        }
+    }
+
+    /// Returns what has become of a row of the status panel, if this is one.
+    pub fn row_in(&self, status: &Status) -> Option<Self> {
+        let next = match self {
+            Self::Row(Some(item)) => Selection::item(item).successor(status),
+            Self::Row(None) => status.items.first(),
+            _ => return None,
+        };
+        Some(Self::Row(next.cloned()))
+    }
+
+    pub fn panel(&self) -> Option<Kind> {
+        match self {
+            Self::Row(_) => Some(Kind::Status),
+            Self::Buffer(..) => None,
+            Self::Reviewed { .. } | Self::Note(_) => Some(Kind::Review),
+        }
+    }
+
+    fn commands(&self) -> &'static [&'static str] {
+        match self {
+            Self::Row(None) => &[],
+            Self::Row(Some(item)) => match item.section {
+                Section::Conflicts => &[],
+                Section::Staged => &["UnstageHunk", "Unstage", "Commit"],
+                Section::Changed | Section::Untracked => {
+                    &["StageHunk", "Git discard", "Stage", "Commit"]
+                }
+            },
+            Self::Buffer(..) => &["Git"],
+            Self::Reviewed {
+                is_staged: true, ..
+            } => &["Git seen"],
+            Self::Reviewed { .. } => &["Git seen", "Git show", "Git before"],
+            Self::Note(_) => &["Git seen"],
+        }
+    }
+
+    fn labels(&self) -> [String; 2] {
+        match self {
+            Self::Row(None) | Self::Note(_) => ["", "message"].map(String::from),
+            Self::Buffer(..) => ["staged", "buffer"].map(String::from),
+            Self::Reviewed { change, labels, .. } => with_modes(labels.clone(), change),
+            Self::Row(Some(item)) => {
+                let labels = match item.section {
+                    Section::Conflicts => ["ours", "theirs"],
+                    Section::Staged => ["HEAD", "staged"],
+                    Section::Changed | Section::Untracked => ["staged", "on disk"],
+                };
+                with_modes(labels.map(String::from), &Change::of(item))
+            }
+        }
+    }
+}
+
+impl Loaded {
+    async fn compare(at: &Repository, change: &Change) -> Result<(Self, Sides)> {
+        sides::check_public(at, change)?;
+        let name = at.absolute(&change.path)?;
+        staged::as_text(files::read(&name)?.as_bytes())?;
+        let loaded = Self(tasks::finished(files::load(&name)?).await?.buffer);
+        let sides = match &change.before.object {
+            Some(old) => Sides::of_buffer(loaded.0, &index::fetch_object(loaded.0, old).await?)?,
+            None => Sides {
+                form: Form::Buffer(loaded.0),
+                ..Sides::default()
+            },
+        };
+        Ok((loaded, sides))
+    }
+}
+
+impl Drop for Loaded {
+    fn drop(&mut self) {
+        files::unload(self.0);
+    }
+}
+
+/// Adds the differences that the texts do not show.
+fn with_modes([mut before, mut after]: [String; 2], change: &Change) -> [String; 2] {
+    if change.before.is_missing() {
+        before += ", no file";
+    } else if change.after.is_missing() {
+        after += ", deleted";
+    } else if change.before.mode != change.after.mode {
+        before += &format!(", mode {}", change.before.mode);
+        after += &format!(", mode {}", change.after.mode);
+    }
+    [before, after]
+}

@@ -1,0 +1,11 @@
+//! Differences between texts. These modules do not call apex.
+
+pub mod patch;
+
+pub mod hunks;
+
+pub mod alignment;
+
+pub mod lines;
+
+pub mod comparison;
