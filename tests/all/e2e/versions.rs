@@ -6,11 +6,13 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::Path;
 
+use apex_core::ids::Shard;
+use apex_core::model::entry::AttachmentKind;
 use apex_core::model::role::Role;
-use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::exec::{Mode, Submission};
 use apex_core::protocol::v2::extension::versions::{ProjectChanges, VersionRequest};
 use apex_core::protocol::v2::extension::{Request, payload};
+use apex_core::protocol::v2::{ErrorCode, Takeover};
 use apex_core::text::Span;
 use apex_tests::harness::history::{History, store_path};
 use apex_tests::harness::home::Daemon;
@@ -89,6 +91,23 @@ fn quitting_vim_without_saving_keeps_the_text() {
     ui.keys("Ax\x1b[27u:q!\r");
     ui.end();
     assert_eq!(history.texts("a"), ["one\n", "onex\n", "one\n"]);
+}
+
+#[test]
+fn text_that_is_discarded_offline_is_kept_after_reconnecting() {
+    let (home, _daemon, mut history) = start(b"one");
+    let path = home.files().join("a");
+    let mut ui = Peer::join(&home, AttachmentKind::Ui, Takeover::Steal);
+    let (buffer, view) = super::open(&mut ui, text(&path));
+    ui.wait(|ui| (ui.unkept_count() == 0).then_some(()));
+    ui.client().lose_connection();
+    let node = ui.client().node_mut().unwrap();
+    let group = node.new_group();
+    node.type_text(view, "x", group).unwrap();
+    node.delete_shard(Shard::Buffer(buffer)).unwrap();
+    ui.rejoin(&home);
+    ui.wait(|ui| ui.leader(Shard::Buffer(buffer)).is_none().then_some(()));
+    assert_eq!(history.texts("a"), ["one", "xone", "one"]);
 }
 
 #[test]
@@ -233,7 +252,9 @@ fn a_private_buffer_loses_its_versions_and_gets_none_after_closing() {
     let (home, _daemon, mut history) = start(SECRET.as_bytes());
     let path = home.files().join("a");
     history.list("a");
-    exec(&home, "a", &["Private", "Del"]);
+    let mut ui = screen(&home, &path);
+    ui.keys("\x1b[19~Private\r\x1b[19~Del\r");
+    Peer::follow(&home).wait(|peer| peer.buffer(&path).is_none().then_some(()));
     assert_eq!(store(&mut history, &path), Err(ErrorCode::Denied));
     assert!(!contains(&store_path(&home), SECRET));
     home.file("a", b"public");

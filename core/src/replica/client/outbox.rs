@@ -11,6 +11,7 @@ use crate::canary::{self, Canary};
 use crate::ids::{ProposalId, Seq, Shard};
 use crate::limits;
 use crate::log::SharedRecord;
+use crate::model::buffer::private::is_marker;
 use crate::model::entry::{BufferOp, Op, Origin};
 use crate::model::mru::MruMap;
 use crate::protocol::v2::{AckMark, ClientMessage, Mark};
@@ -68,16 +69,18 @@ impl Outbox {
         }
     }
 
-    /// Returns the user's unsent edits of a buffer that it has deleted, for the file history.
+    /// Returns the unsent entries of a deleted buffer if the file history needs them: they edit
+    /// it, or make it private.
     pub(super) fn last_edits(&self, node: &Node, shard: Shard) -> Option<ClientMessage> {
-        let sent = self.last_sent(shard)?;
+        let sent = self.last_sent(shard).unwrap_or_default();
+        let lease = node.state.meta().lease(shard)?;
         let mut entries = Vec::new();
         let mut len = 0;
-        let mut has_edit = false;
+        let mut is_needed = false;
         for record in node
             .log
             .ended_records(shard)
-            .filter(|it| it.entry.seq > sent)
+            .filter(|it| it.entry.seq > sent && it.entry.epoch == lease.epoch)
         {
             let entry = &record.entry;
             len += record.bytes.len();
@@ -88,10 +91,14 @@ impl Outbox {
             {
                 break;
             }
-            has_edit |= matches!(entry.op, Op::Buffer(BufferOp::Edit { group: Some(_), .. }));
+            is_needed |= match &entry.op {
+                Op::Buffer(BufferOp::Edit { group, .. }) => group.is_some(),
+                Op::Buffer(op) => is_marker(op),
+                _ => false,
+            };
             entries.push(record.bytes.clone());
         }
-        has_edit.then(|| ClientMessage::Append(Vec::from([(shard, entries)])))
+        is_needed.then(|| ClientMessage::Append(Vec::from([(shard, entries)])))
     }
 
     /// Records an acknowledgement, and drops the entries that can no longer be lost.
@@ -189,6 +196,9 @@ impl Outbox {
         let mut different = Vec::new();
         for mark in marks {
             if !has_mark(node, mark) {
+                if node.log.has_ended_behind(mark) {
+                    self.sent.insert(mark.shard, mark.seq);
+                }
                 different.push(mark.shard);
                 continue;
             }
