@@ -759,7 +759,7 @@ impl Session {
         }
         self.processes.kill_all();
         self.journal.flush(ctx);
-        self.versions.stop().await;
+        self.versions.stop(stop.is_deleted).await;
         let rescued = if stop.is_deleted {
             self.journal.delete(ctx).await;
             None

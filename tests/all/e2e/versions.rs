@@ -15,7 +15,7 @@ use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::protocol::v2::{ErrorCode, Takeover};
 use apex_core::text::Span;
 use apex_tests::harness::history::{History, store_path};
-use apex_tests::harness::home::Daemon;
+use apex_tests::harness::home::{Daemon, Patience};
 use apex_tests::harness::{Editor, Home, Peer, Pty};
 
 use super::private::{SECRET, contains};
@@ -142,9 +142,12 @@ fn versions_follow_the_tree_and_outlive_their_files() {
     Peer::follow(&editor.home).wait_buffer(&moved, |it| !it.is_modified());
     assert_eq!(history.texts("lib/a"), ["one", "xone"]);
     assert_eq!(history.list("src/a"), []);
-    editor.ui.wait_for("closed");
+    editor.ui.wait_for("lib •");
     editor.ui.keys("\x1b[Hjdy\r");
-    editor.ui.wait_gone("closed");
+    let patience = Patience::new();
+    while moved.exists() {
+        patience.check(|| editor.ui.text());
+    }
     assert_eq!(history.texts("lib/closed"), ["never opened"; 2]);
     assert!(history.list("lib/a")[0].deleted);
 }

@@ -3,11 +3,12 @@
 use std::fs;
 
 use apex_tests::harness::disk::Disk;
+use apex_tests::harness::history::History;
 use apex_tests::harness::home::{Daemon, Patience, tag_of, text};
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Home, Peer, Pty, skip};
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 
-use crate::e2e::{TO_END, wait_end};
+use crate::e2e::{PUT, TO_END, screen, wait_end};
 
 /// A user whose sessions are on a disk of their own. Where this user may not mount one, the daemon
 /// may not write long files.
@@ -157,7 +158,7 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let narrow = Narrow::new();
     let Some(disk) = &narrow.disk else {
         // What keeps a daemon from writing long files does so on every disk.
-        return apex_tests::harness::skip("needs permission to mount a tmpfs");
+        return skip("needs permission to mount a tmpfs");
     };
     let home = &narrow.home;
     let path = home.file("a.txt", b"");
@@ -187,4 +188,29 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let _daemon = home.daemon();
     let mut peer = Peer::follow(home);
     peer.wait(|peer| (told_count(peer, text(&dir)) == 1).then_some(()));
+}
+
+#[test]
+fn on_a_full_disk_saving_goes_on_and_its_version_is_stored_once_there_is_room() {
+    let narrow = Narrow::new();
+    let Some(disk) = &narrow.disk else {
+        return skip("needs to mount a disk");
+    };
+    let home = &narrow.home;
+    let _daemon = home.daemon();
+    let path = home.file("a.txt", b"one");
+    let mut pty = screen(home, &path);
+    let mut peer = Peer::follow(home);
+    let mut history = History::connect(home);
+    peer.wait_buffer(&path, |it| it.saved().is_some());
+    assert_eq!(history.texts("a.txt"), ["one"]);
+    disk.fill();
+    pty.keys(&format!("x{PUT}"));
+    peer.wait(|peer| (told_count(peer, "cannot store versions") > 0).then_some(()));
+    peer.wait_buffer(&path, |it| !it.is_modified());
+    assert_eq!(fs::read(&path).unwrap(), b"xone");
+    assert_eq!(history.texts("a.txt"), ["one"]);
+    disk.free();
+    assert_eq!(history.texts("a.txt"), ["one", "xone"]);
+    peer.wait(|peer| (told_count(peer, "cannot store versions") == 0).then_some(()));
 }

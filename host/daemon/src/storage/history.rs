@@ -97,7 +97,7 @@ impl History {
     /// Stores a file, or the files in a directory, that will be destroyed. Blocks.
     pub(crate) fn preserve(&self, path: &Path, reason: &'static str) {
         let path = path.to_owned();
-        self.wait_for(move |keeper| keeper.preserve(&path, reason));
+        self.wait_for(WAIT_MAX, move |keeper| keeper.preserve(&path, reason));
     }
 
     /// Records a new file.
@@ -115,7 +115,7 @@ impl History {
     /// Records that a file or directory was renamed. Blocks, because the journal does not know.
     pub(crate) fn moved(&self, from: &Path, to: &Path) {
         let update = version::Update::Move(from.to_owned(), to.to_owned());
-        self.wait_for(move |keeper| keeper.update(update));
+        self.wait_for(WAIT_MAX, move |keeper| keeper.update(update));
     }
 
     /// Serves a request that the session has admitted. Returns false if the thread has stopped.
@@ -130,22 +130,24 @@ impl History {
 
     /// Blocks until the versions in all entries so far are stored.
     pub(crate) fn sync(&self) {
-        self.wait_for(|_| {});
+        self.wait_for(WAIT_MAX, |_| {});
     }
 
     /// Stores the latest edits, and ends the thread. Blocks.
-    pub(crate) fn stop(&self) {
-        self.wait_for(Keeper::stop);
+    pub(crate) fn stop(&self, is_deleted: bool) {
+        // A thread that outlived a deleted session would create its store again.
+        let limit = if is_deleted { Duration::MAX } else { WAIT_MAX };
+        self.wait_for(limit, Keeper::stop);
     }
 
-    fn wait_for(&self, job: impl FnOnce(&mut Keeper) + Send + 'static) {
+    fn wait_for(&self, limit: Duration, job: impl FnOnce(&mut Keeper) + Send + 'static) {
         let (done, finished) = mpsc::channel::<()>();
         self.post(move |keeper| {
             job(keeper);
             keeper.store.commit().ok();
             drop(done);
         });
-        if finished.recv_timeout(WAIT_MAX) == Err(RecvTimeoutError::Timeout) {
+        if finished.recv_timeout(limit) == Err(RecvTimeoutError::Timeout) {
             tracing::warn!("continuing without waiting for the file history");
         }
     }

@@ -122,9 +122,9 @@ impl Versions {
         }
     }
 
-    pub(in crate::session) async fn stop(&self) {
+    pub(in crate::session) async fn stop(&self, is_deleted: bool) {
         let history = self.history.clone();
-        drop(tokio::task::spawn_blocking(move || history.stop()).await);
+        drop(tokio::task::spawn_blocking(move || history.stop(is_deleted)).await);
     }
 }
 

@@ -211,7 +211,7 @@ impl Store {
     }
 
     fn describe(&self, error: &StoreError) -> ErrorMessage {
-        let message = format!("{}: {error}", self.dir.join(NAME).display());
+        let message = format!("{error} ({})", self.dir.join(NAME).display());
         ErrorMessage::new(ErrorCode::System, message)
     }
 
@@ -223,7 +223,7 @@ impl Store {
         let failure = self
             .failure
             .iter()
-            .map(|it| format!("cannot store versions in {it}"));
+            .map(|it| format!("cannot store versions: {it}"));
         let problems: Vec<String> = damaged.chain(failure).collect();
         if self.reported.as_ref() != Some(&problems) {
             self.reported = Some(problems.clone());
