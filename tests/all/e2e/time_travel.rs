@@ -202,6 +202,16 @@ fn vim_walks_to_undone_text_and_past_a_restart_on_a_slow_link() {
 }
 
 #[test]
+fn each_change_is_a_step_if_only_the_ui_has_vim_keys() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"abcd\n");
+    let mut ui = Pty::apex(&home, &["--keys", "vim", text(&path)]);
+    ui.keys("xxxg-g-:wq\r");
+    assert_eq!(ui.end().0, 0);
+    assert_eq!(fs::read(path).unwrap(), b"bcd\n");
+}
+
+#[test]
 fn only_the_user_sees_a_version_and_forgetting_asks_first() {
     let home = Home::new();
     let path = file_with(&home, "a.txt", &["hunter2\n", "public\n"]);

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use apex_config::settings::{KEYS, VIM_KEYS};
-use apex_core::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard};
+use apex_core::ids::{AttachmentId, BufferId, Place, SERVER, Seq, Shard, ViewId};
 use apex_core::journal::Item;
 use apex_core::log::{Record, SharedRecord};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{
     ApplyLimits, AttachmentKind, BufferKind, BufferOp, Entry, MetaOp, Op,
 };
-use apex_core::model::records::PRIVATE;
+use apex_core::model::records::{PRIVATE, VIM_MEMORY};
 use apex_core::model::role::Role;
 use apex_core::model::state::State;
 
@@ -101,6 +101,9 @@ impl Recorder {
         let meta = state.meta();
         self.limits = meta.limits;
         self.has_vim_keys = meta.settings.get(KEYS).is_some_and(|it| it == VIM_KEYS);
+        // A UI can have vim keys without the setting.
+        let top = state.buffer_of(ViewId::Top).and_then(|id| state.buffer(id));
+        self.has_vim_keys |= top.is_some_and(|it| VIM_MEMORY.members(it).next().is_some());
         for (id, it) in &meta.attachments {
             self.authors.insert(*id, describe_author(it.kind, &it.name));
         }
@@ -160,6 +163,11 @@ impl Recorder {
                     follower: Some(Follower::new(Buffer::new(BufferKind::File, name.clone()))),
                     ..OpenFile::default()
                 });
+            }
+            (Op::Buffer(BufferOp::Setting { key, .. }), _)
+                if VIM_MEMORY.parameter(key).is_some() =>
+            {
+                self.has_vim_keys = true;
             }
             (Op::Buffer(op), Shard::Buffer(id)) => {
                 let entry = &record.entry;

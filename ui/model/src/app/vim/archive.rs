@@ -84,6 +84,9 @@ impl Archive {
         if self.known.is_none() && ws.has_vim_keys() {
             self.known = load(ws, memory, commands, search);
         }
+        if ws.has_vim_keys() && !ws.session.is_offline() {
+            announce(ws);
+        }
         memory.registers.follow_privacy(ws.state());
         let histories = || {
             [
@@ -130,6 +133,21 @@ impl Part for Archive {
 
     fn deadline(&self, _now: Millis) -> Option<Millis> {
         self.due
+    }
+}
+
+/// Stores a first item. It tells the daemon to keep a version of each change, as `g-` needs.
+fn announce(ws: &mut Workspace) {
+    let top = ws
+        .buffer(ViewId::Top)
+        .filter(|_| ws.leads_text(ViewId::Top));
+    if top.is_some_and(|it| VIM_MEMORY.members(it).next().is_none()) {
+        let item = Item::Commands(Vec::new());
+        let value = serde_json::to_string(&item).ok();
+        ws.store(
+            ViewId::Top,
+            VIM_MEMORY.at(&item.key()).replace(value.as_deref()),
+        );
     }
 }
 
