@@ -160,6 +160,23 @@ fn a_script_gets_back_the_exact_bytes_of_a_deleted_directory() {
 }
 
 #[test]
+fn a_file_alone_is_listed_unless_another_is_named_history() {
+    let home = Home::new();
+    file_with(&home, "a.txt", &["one\n"]);
+    assert!(home.ok(&["history", "a.txt"]).contains("opened"));
+    assert_eq!(home.run(&["history", "--json"]).code, Some(2));
+    home.file("history", b"a chronicle\n");
+    for words in [
+        ["history", "--json", "a.txt"],
+        ["history", "a.txt", "--json"],
+    ] {
+        assert_eq!(home.json(&words)[0]["reason"], "opened");
+    }
+    let _ui = Pty::apex(&home, &["history", "a.txt"]);
+    home.wait_window_id("/history");
+}
+
+#[test]
 fn undo_takes_back_the_encoding_of_a_restored_version() {
     let home = Home::new();
     let path = file_with(&home, "a.txt", &["é\n"]);

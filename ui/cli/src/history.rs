@@ -30,10 +30,20 @@ const WHAT: &str = "the history request";
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     #[command(subcommand)]
-    action: Action,
+    action: Option<Action>,
+    /// Short for `list FILE`.
+    #[arg(value_parser = name_parser())]
+    file: Option<String>,
     /// Prints JSON.
     #[arg(long, global = true)]
     json: bool,
+}
+
+impl Arguments {
+    /// Returns whether the word `history` is meant as a file to open.
+    pub(super) fn names_a_file(&self) -> bool {
+        self.action.is_none() && !self.json && (self.file.is_none() || Path::new(NAME).exists())
+    }
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -121,6 +131,14 @@ pub(super) async fn run(
     arguments: Arguments,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    let action = match (arguments.action, arguments.file) {
+        (Some(action), None) => action,
+        (None, Some(file)) => Action::List { file },
+        _ => {
+            let message = "give either a file or a command, such as `apex history since today`";
+            return Err(CliError::Usage(message.into()));
+        }
+    };
     let mut asker = Asker::connect(context, Missing::Start).await?;
     asker.check_session(context).await?;
     let mut history = History {
@@ -129,7 +147,7 @@ pub(super) async fn run(
         output,
         is_json: arguments.json,
     };
-    let result = match arguments.action {
+    let result = match action {
         Action::List { file } => history.list(&file).await,
         Action::Show { file, id } => history.show(&file, id).await,
         Action::Restore(restore) => history.restore(&restore).await,

@@ -235,10 +235,18 @@ pub fn main() -> ExitCode {
     ExitCode::from(error.exit_code())
 }
 
-/// Parses a command line. Without one of their own commands, `history`, `language` and `web` are
-/// the names of files, as in earlier releases. So is `compare` unless two paths follow.
+/// Parses a command line. Without one of their own commands, `language` and `web` are the names of
+/// files, as in earlier releases. So is `compare` unless two paths follow, and `history` alone.
 fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
-    Arguments::try_parse_from(words).or_else(|error| {
+    let parsed = Arguments::try_parse_from(words);
+    if let Ok(arguments) = &parsed
+        && let Some(Command::History(history)) = &arguments.command
+        && history.names_a_file()
+        && let Some(files) = parse_as_files(words, history::NAME)
+    {
+        return Ok(files);
+    }
+    parsed.or_else(|error| {
         let mut names = [compare::NAME, history::NAME, language::NAME, web::NAME].into_iter();
         names
             .find_map(|name| parse_as_files(words, name))
@@ -489,7 +497,7 @@ mod tests {
             (&["compare"], &["compare"]),
             (&["compare", "a"], &["compare", "a"]),
             (&["history"], &["history"]),
-            (&["history", "a"], &["history", "a"]),
+            (&["history", "a", "b"], &["history", "a", "b"]),
             (&["web", "a"], &["web", "a"]),
             (&["--private", "language", "a"], &["language", "a"]),
             (&[], &[]),
