@@ -50,6 +50,16 @@ pub async fn reword(ctx: Context<'_>, revision: &str) -> Outcome {
     Ok(format!("rewording {commit}"))
 }
 
+/// Fails if the user is writing a message, which git would leave out of its own commit.
+pub fn check_no_message(ctx: Context<'_>) -> Outcome<()> {
+    if let Some(buffer) = window(ctx, Purpose::New).buffer()
+        && message::is_edited(ctx.at, &buffer.text()?)
+    {
+        return fail("+Commit has a message of yours; commit it or close that window first");
+    }
+    Ok(())
+}
+
 async fn open_new(ctx: Context<'_>, window: &MessageWindow) -> Outcome {
     let status = ctx.at.status().await?;
     work_tree::check_resolved(&status)?;

@@ -48,10 +48,9 @@ impl Start {
 
     /// Returns the window's text. A draft that the user has edited is always part of it.
     pub fn with_draft(self, at: &Repository, draft: Option<String>) -> Outcome {
-        let old = [PREPARED, TEMPLATE].map(|key| drafts::load(at, key));
-        let is_edited = !old.contains(&draft);
-        let text = match (draft.filter(|_| is_edited), &self.prepared) {
-            (Some(draft), Some(new)) if self.prepared != old[0] => format!("{new}\n\n{draft}"),
+        let is_new = self.prepared != drafts::load(at, PREPARED);
+        let text = match (draft.filter(|it| is_edited(at, it)), &self.prepared) {
+            (Some(draft), Some(new)) if is_new => format!("{new}\n\n{draft}"),
             (Some(draft), _) => draft,
             (None, None) if !self.has_changes => return nothing_staged(),
             (None, prepared) => {
@@ -62,6 +61,12 @@ impl Start {
         drafts::store(at, PREPARED, self.prepared.as_deref());
         Ok(text)
     }
+}
+
+/// Returns whether the user has written any of a new message.
+pub fn is_edited(at: &Repository, draft: &str) -> bool {
+    let starts = [PREPARED, TEMPLATE].map(|key| drafts::load(at, key));
+    !draft.trim().is_empty() && starts.iter().flatten().all(|it| it != draft)
 }
 
 pub fn nothing_staged() -> Outcome {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use apex_sdk::Result;
 
 use super::context::{Context, Outcome, fail};
-use super::{branches, rewrite, work_tree};
+use super::{branches, commit, rewrite, work_tree};
 use crate::backup;
 use crate::operation::{Operation, OperationKind};
 use crate::path::Path;
@@ -53,6 +53,7 @@ pub async fn revert(ctx: Context<'_>, argument: &str) -> Outcome {
 pub async fn proceed(ctx: Context<'_>) -> Outcome {
     let operation = in_progress(ctx).await?;
     work_tree::check_resolved(&ctx.at.status().await?)?;
+    commit::check_no_message(ctx)?;
     step(ctx, &operation, "--continue").await
 }
 

@@ -154,10 +154,12 @@ fn a_commit_in_a_rebase_keeps_its_author_date_and_message() {
         refuse(&editor, "0", command, "rebase is in progress");
     }
     run(&editor, "0", "Commit");
+    exec_in(&editor, "+Commit", "Edit $a/ not/");
+    refuse(&editor, "0", "Git continue", "a message of yours");
     exec_in(&editor, "+Commit", "Commit");
     assert_eq!(run(&editor, "0", "Git continue"), "finished the rebase\n");
     let last = sh(&editor.home, "git log -1 --format='%an %at %B' topic");
-    assert_eq!(last, "Al 1234567890 work\n\n#1 why");
+    assert_eq!(last, "Al 1234567890 work\n\n#1 why not");
 }
 
 /// Returns the texts of a file's versions in the history.
