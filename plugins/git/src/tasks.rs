@@ -14,7 +14,7 @@ use apex_sdk::{Event, Landed, RequestEvent, Response, Result, timers};
 thread_local! {
     /// The event that is being delivered.
     static EVENT: RefCell<Option<Rc<Event>>> = const { RefCell::new(None) };
-    /// The last tag of [`sleep`]. Lower tags are free for other timers.
+    /// The last tag of [`timer`]. Lower tags are free for other timers.
     static TIMER: Cell<u64> = const { Cell::new(1 << 32) };
 }
 
@@ -68,11 +68,17 @@ pub async fn until<T>(mut find: impl FnMut(&Event) -> Option<T>) -> T {
     .await
 }
 
-pub async fn sleep(delay_ms: u64) -> Result {
+/// Starts a timer, and returns the event of its end.
+pub fn timer(delay_ms: u64) -> Result<Event> {
     let tag = TIMER.get() + 1;
     TIMER.set(tag);
     timers::set(delay_ms, tag)?;
-    until(|event| (*event == Event::Timer(tag)).then_some(Ok(()))).await
+    Ok(Event::Timer(tag))
+}
+
+pub async fn sleep(delay_ms: u64) -> Result {
+    let end = timer(delay_ms)?;
+    until(|event| (*event == end).then_some(Ok(()))).await
 }
 
 /// Proposes changes and waits for the decision.

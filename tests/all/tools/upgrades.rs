@@ -73,6 +73,38 @@ fn a_new_optional_permission_leaves_the_granted_ones_in_force() {
 }
 
 #[test]
+fn the_first_grant_that_let_git_commit_still_does_but_does_not_let_it_fetch() {
+    let home = Home::new();
+    let (_daemon, bundled) = install(&home, &["git"]);
+    home.precompile(&built("git", "wasm"));
+    let path = home.file("a.txt", b"");
+    home.commit_files();
+    home.file("b.txt", b"");
+    home.git(&["add", "b.txt"]);
+    home.git(&["config", "user.name", "Bea"]);
+    home.git(&["config", "user.email", "bea@example.org"]);
+    home.git(&["remote", "add", "origin", "."]);
+    let history = include_str!("../../../host/tools/src/packages/bundled/permissions.txt");
+    let old = history.split("\n\n").find(|it| it.contains("git commit "));
+    let old = format!("version = '0.1.0'\nsummary = ''\n{}", old.unwrap());
+    let wants = || home.ok(&["tool", "wants", "git"]);
+    fs::write(bundled.join("git.toml"), old).unwrap();
+    home.ok(&["new", "main"]);
+    home.wait_tool("git", |_| !wants().contains("git fetch"));
+    home.ok(&["tool", "grant", "git"]);
+    fs::write(bundled.join("git.toml"), built("git", "toml")).unwrap();
+    home.wait_tool("git", |_| wants().contains("git fetch"));
+    home.ok(&["open", text(&path)]);
+    home.ok(&["trust", text(&home.files())]);
+    home.ok(&["tool", "reload", "git"]);
+    let window = home.window_id("a.txt");
+    let run = |command: &str| home.run(&["window", "-w", &window, "exec", command]);
+    home.wait_tool("git", |_| run("Commit Add b").text().contains("] Add b"));
+    assert_eq!(run("Git fetch").code, Some(1));
+    assert_eq!(home.git_output(&["branch", "--remotes"]), "");
+}
+
+#[test]
 fn answers_carry_over_only_to_the_installed_tools_and_only_if_they_ask_for_no_more() {
     let home = Home::new();
     let (_daemon, bundled) = install(&home, &["fmt", "tidy", "watch"]);

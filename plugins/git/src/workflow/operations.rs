@@ -54,6 +54,7 @@ pub async fn proceed(ctx: Context<'_>) -> Outcome {
     let operation = in_progress(ctx).await?;
     work_tree::check_resolved(&ctx.at.status().await?)?;
     commit::check_no_message(ctx)?;
+    work_tree::save(ctx, None).await?;
     step(ctx, &operation, "--continue").await
 }
 
@@ -104,7 +105,7 @@ async fn step(ctx: Context<'_>, operation: &Operation, option: &str) -> Outcome 
         ));
     }
     let git = ctx.at.git("-c core.editor=:").arguments(&[name, option]);
-    work_tree::change(ctx, &format!("{name} {option}"), git).await?;
+    work_tree::change_saved(ctx, &format!("{name} {option}"), git).await?;
     Ok(match Operation::read(&ctx.at.root).await? {
         Some(next) => format!("paused at {}", next.title()),
         None => format!("finished the {name}"),
@@ -113,10 +114,13 @@ async fn step(ctx: Context<'_>, operation: &Operation, option: &str) -> Outcome 
 
 async fn prepare_discard(ctx: Context<'_>, operation: &Operation, reason: &str) -> Outcome<()> {
     work_tree::save(ctx, None).await?;
-    let status = ctx.at.status().await?;
-    let staged = store_staged(ctx.at, &status, reason).await;
-    let files = store_files(ctx.at, &status, operation, reason).await;
-    work_tree::check_backup(ctx, files.and(staged)).await
+    let store = async || {
+        let status = ctx.at.status().await?;
+        let staged = store_staged(ctx.at, &status, reason).await;
+        let files = store_files(ctx.at, &status, operation, reason).await;
+        files.and(staged)
+    };
+    work_tree::back_up(ctx, store).await
 }
 
 /// Stores the changed files, and the untracked ones that are in the way of an aborted rebase.

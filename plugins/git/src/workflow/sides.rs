@@ -1,5 +1,7 @@
 //! Resolves a conflict by taking one side's whole file, or its deletion.
 
+use apex_sdk::Result;
+
 use super::context::{Context, Outcome, fail};
 use super::work_tree;
 use crate::backup;
@@ -31,12 +33,8 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
         ctx.confirm(&question, "Replace").await?;
     }
     work_tree::save(ctx, Some(&paths)).await?;
-    for item in &items {
-        let stored = backup::files(ctx.at, &[&item.path], &format!("before taking {name}")).await;
-        if stored.is_err() && !is_a_side(ctx, item).await {
-            work_tree::check_backup(ctx, stored).await?;
-        }
-    }
+    let reason = format!("before taking {name}");
+    work_tree::back_up(ctx, async || store(ctx, &items, &reason).await).await?;
     if ctx.at.status().await?.section(Section::Conflicts) != conflicts {
         return Err(index_changed().into());
     }
@@ -46,6 +44,17 @@ pub async fn take_side(ctx: Context<'_>, path: Option<&Path>, choice: Choice) ->
     }
     work_tree::reload(ctx.at).await;
     Ok(format!("took {name} for {files}"))
+}
+
+async fn store(ctx: Context<'_>, items: &[&Item], reason: &str) -> Result {
+    let mut result = Ok(());
+    for item in items {
+        let stored = backup::files(ctx.at, &[&item.path], reason).await;
+        if stored.is_err() && !is_a_side(ctx, item).await {
+            result = result.and(stored);
+        }
+    }
+    result
 }
 
 /// Returns whether the file on disk is one of the two versions that git has.

@@ -1,7 +1,9 @@
 //! Keeps the buffers in step with the files that git changes.
 
-use apex_sdk::proposals::Change;
-use apex_sdk::{BufferInfo, Result, session};
+use std::collections::BTreeSet;
+
+use apex_sdk::proposals::{self, Change};
+use apex_sdk::{BufferInfo, Error, Event, Result, editor, files, session};
 
 use super::context::{Context, Outcome, Stop, fail};
 use crate::file::File;
@@ -12,9 +14,17 @@ use crate::repository::Repository;
 use crate::status::{Section, Status};
 use crate::{ask, tasks};
 
+/// How long keys wait for a reload. One that fails has no event, and apex reports it.
+const RELOAD_MS: u64 = 3000;
+
 /// Runs a git command that changes files. Buffers are saved before it, and reloaded after it.
 pub async fn change(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome {
     save(ctx, None).await?;
+    change_saved(ctx, activity, git).await
+}
+
+/// Like [`change`] without saving, so that text which was typed after a backup stays in its buffer.
+pub async fn change_saved(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome {
     let before = ctx.at.status().await?;
     let outcome = ctx.change(activity, git).await;
     reload(ctx.at).await;
@@ -44,7 +54,7 @@ pub async fn save(ctx: Context<'_>, only: Option<&[&Path]>) -> Outcome<()> {
     }
     ctx.confirm(&problem, "Save and go on").await?;
     for (buffer, path) in unsaved() {
-        if let Err(error) = tasks::propose(&[Change::Put((buffer.id, buffer.version))]).await {
+        if let Err(error) = put(&buffer).await {
             return fail(format!("cannot save {path}: {}", error.message));
         }
     }
@@ -53,25 +63,37 @@ pub async fn save(ctx: Context<'_>, only: Option<&[&Path]>) -> Outcome<()> {
 
 /// Reloads the changed files now, so that the user's next key finds their new text.
 pub async fn reload(at: &Repository) {
+    let mut waiting = BTreeSet::new();
     for (buffer, _) in buffers(at, false) {
-        if buffer
-            .settings()
-            .is_ok_and(|it| it.contains_key("outdated"))
-        {
-            let reload = [Change::GetIfClean((buffer.id, buffer.version))];
-            // The file may be gone, or another tool may have been faster.
-            tasks::propose(&reload).await.ok();
+        if is_outdated(&buffer) && files::kind(&buffer.name) == Ok(1) {
+            let reload = proposals::propose(&[Change::GetIfClean((buffer.id, buffer.version))]);
+            waiting.extend(reload.map(|_| buffer.id));
         }
     }
+    if waiting.is_empty() {
+        return;
+    }
+    let Ok(timeout) = tasks::timer(RELOAD_MS) else {
+        return;
+    };
+    let reloaded = tasks::until(|event| {
+        if let Event::Saved(saved) = event {
+            waiting.remove(&saved.buffer);
+        }
+        (waiting.is_empty() || *event == timeout).then_some(())
+    });
+    reloaded.await;
 }
 
-/// Asks before text is discarded that the history has not taken.
-pub async fn check_backup(ctx: Context<'_>, stored: Result) -> Outcome<()> {
-    let Err(error) = stored else {
-        return Ok(());
-    };
-    let step = ask::item("Discard it anyway", "cannot be undone");
-    ctx.warn(&error.message, step).await
+/// Makes a backup, and asks whether to go on if the history does not take all of it.
+pub async fn back_up(ctx: Context<'_>, store: impl AsyncFn() -> Result) -> Outcome<()> {
+    if let Err(error) = store().await {
+        let step = ask::item("Discard it anyway", "cannot be undone");
+        ctx.warn(&error.message, step).await?;
+        // The other files may have changed during the question.
+        store().await.ok();
+    }
+    Ok(())
 }
 
 pub async fn check_no_operation(at: &Repository) -> Outcome<()> {
@@ -90,6 +112,27 @@ pub fn check_resolved(status: &Status) -> Outcome<()> {
     };
     let path = &item.path;
     fail(format!("{path} has a conflict; resolve and stage it first"))
+}
+
+/// Saves a buffer and waits for the write, which a proposal would only start.
+async fn put(buffer: &BufferInfo) -> Result {
+    if is_outdated(buffer) {
+        return Err(Error::failed("it changed on disk; run Get or Merge first"));
+    }
+    let window = session::windows()
+        .into_iter()
+        .find(|it| it.body == buffer.id);
+    let window = window.ok_or_else(|| Error::failed("it has no window; open it first"))?;
+    tasks::finished(editor::execute(window.id, "Put")?).await?;
+    if session::buffer(buffer.id)?.is_modified() {
+        return Err(Error::failed("it was edited meanwhile; try again"));
+    }
+    Ok(())
+}
+
+fn is_outdated(buffer: &BufferInfo) -> bool {
+    let settings = buffer.settings().unwrap_or_default();
+    settings.contains_key("outdated")
 }
 
 fn buffers(at: &Repository, is_modified: bool) -> Vec<(BufferInfo, Path)> {

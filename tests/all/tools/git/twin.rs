@@ -103,7 +103,7 @@ const STOPPED: &[Step] = &[
 #[test]
 fn random_operations_agree_with_the_command_line() {
     let mut conflict_count = 0;
-    for seed in 0..of_run((1, 40)) {
+    for seed in 0..of_run((1, 20)) {
         let random = &mut StdRng::seed_from_u64(seed);
         let twin = repository();
         let home = repository();

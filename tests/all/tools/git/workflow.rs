@@ -257,6 +257,18 @@ fn names_are_neither_options_nor_tags_and_no_text_is_overwritten() {
 }
 
 #[test]
+fn git_does_not_run_after_a_failed_save() {
+    let mut editor = start(&[]);
+    run(&editor, "0", "Edit 0a/typed /");
+    editor.home.file("a", b"from outside");
+    editor.command("Git stash push first");
+    answer(&mut editor, "a has unsaved changes", "\r");
+    editor.ui.wait_for("cannot save a");
+    assert_eq!(sh(&editor.home, "git stash list; cat a"), "from outside");
+    assert_eq!(editor.window(&["read"]).text(), "typed base\n");
+}
+
+#[test]
 fn a_rebase_is_pushed_with_a_lease_on_the_commit_that_was_shown() {
     let mut editor = start(&[DIVERGE, REMOTE]);
     editor.take_over_slowly();
