@@ -601,9 +601,7 @@ impl Workspace {
             return;
         };
         let state = node.state();
-        let was_inside = self
-            .focused_body()
-            .is_some_and(|it| self.comparisons.side_of(it).is_some());
+        let was_shown = self.comparisons.shown().is_some();
         let focus = self.focused_window();
         let mut next = self.comparisons.update(node, focus);
         if next.is_none() && focus.is_some_and(|it| state.window(it).is_none()) {
@@ -611,7 +609,7 @@ impl Workspace {
                 let is_ordinary = state.window(it).is_some() && !state.is_side(it);
                 is_ordinary && !self.is_elsewhere(it) || self.comparisons.has(it)
             });
-            next = previous.filter(|it| was_inside || state.is_side(*it));
+            next = previous.filter(|it| was_shown || state.is_side(*it));
             self.comparisons.update(node, next);
         }
         self.comparisons.follow_edits(&self.session);

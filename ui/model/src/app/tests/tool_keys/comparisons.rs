@@ -126,3 +126,16 @@ fn only_bundled_tools_colour_history_and_none_a_private_file() {
         }
     }
 }
+
+#[test]
+fn in_acme_the_focus_returns_to_the_file_when_a_list_closes_with_its_comparison() {
+    let mut rig = Rig::with_list();
+    rig.world.use_acme_preset();
+    let ws = &mut rig.world.uis[0].app.ws;
+    let side = ws.comparisons.shown().unwrap().window();
+    for window in [ws.focused_window().unwrap(), side] {
+        apex_core::replica::windows::close_window(ws.node_mut(), window).unwrap();
+    }
+    rig.world.event(0, Event::Due);
+    assert_eq!(rig.keys("x"), "x|");
+}
