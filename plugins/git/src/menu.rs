@@ -30,7 +30,7 @@ const KEYS: [(char, &str, &str); 30] = [
     ('a', "Both", "keep both"),
     ('o', "Ours", "keep ours"),
     ('t', "Theirs", "keep theirs"),
-    ('m', "Git operation", "merge, continue"),
+    ('m', "Git operation", "merge, rebase"),
     ('C', "Git commits", "amend, fixup"),
     ('w', "Git branches", "branches"),
     ('z', "Git stashes", "stashes"),

@@ -305,8 +305,13 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
         let count = format!(" {}", items.len());
         rows.push(heading.text(section.title(), "").text(count, "ui.virtual"));
         if is_expanded {
-            let shown = items.iter().take(SECTION_ROW_COUNT_MAX);
-            rows.extend(shown.map(|item| row(item, status.conflict_label(&item.path))));
+            for item in items.iter().take(SECTION_ROW_COUNT_MAX) {
+                rows.push(row(item));
+                // Beside the name, a narrow panel would cut off which side has deleted the file.
+                if let Some(label) = status.conflict_label(&item.path) {
+                    rows.push(note(&format!("label {}", item.path), 2, label));
+                }
+            }
             if let Some(rest @ 1..) = items.len().checked_sub(SECTION_ROW_COUNT_MAX) {
                 rows.push(note(section.title(), 1, &format!("and {rest} more")));
             }
@@ -326,19 +331,13 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
     rows
 }
 
-fn row(item: &Item, label: Option<&str>) -> Row {
+fn row(item: &Item) -> Row {
     let row = Row::new(Selection::item(item).id(), 1);
-    file_row(row, item.letter, &item.path, item.origin.as_ref(), label)
+    file_row(row, item.letter, &item.path, item.origin.as_ref())
 }
 
 /// Puts the file's name first, because a panel is narrow.
-pub fn file_row(
-    row: Row,
-    letter: char,
-    path: &Path,
-    origin: Option<&Path>,
-    label: Option<&str>,
-) -> Row {
+pub fn file_row(row: Row, letter: char, path: &Path, origin: Option<&Path>) -> Row {
     // The marks are those of the file tree. Scripts get git's own letters.
     let (letter, style) = match letter {
         'A' => ('A', "diff.plus"),
@@ -357,7 +356,6 @@ pub fn file_row(
         .map(|it| format!(" {it}"));
     row.text(format!("{letter} "), style)
         .text(name, "")
-        .text(String::from_iter(label.map(|it| format!(" {it}"))), "error")
         .text(String::from_iter(details), "ui.virtual")
 }
 

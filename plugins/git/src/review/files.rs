@@ -213,7 +213,7 @@ impl Review {
         {
             let mark = if unseen.contains(path) { "  " } else { "✓ " };
             let row = Row::new(row_id(path), 0).text(mark, "diff.plus");
-            rows.push(panel::file_row(row, *letter, path, origin.as_ref(), None));
+            rows.push(panel::file_row(row, *letter, path, origin.as_ref()));
         }
         if count > ROW_COUNT_MAX {
             rows.push(note("rest", format!("and {} more", count - ROW_COUNT_MAX)));
