@@ -85,14 +85,15 @@ fn a_register_is_removed_when_its_file_becomes_private() {
     let (mut world, view) = with_file("/t/f", "|secret\n");
     world.vim(0, "ma\"ayy");
     world.pass(2000);
-    assert!(!stored(&world).is_empty());
+    assert!(stored(&world)["vim.1.register.a"].contains("secret"));
     world.uis[0]
         .app
         .ws
         .store(view, apex_core::model::records::PRIVATE.set("yes"));
     world.vim(0, "l");
     world.pass(2000);
-    assert_eq!(stored(&world), BTreeMap::new());
+    let empty_history = ("vim.1.commands".into(), r#"{"commands":[]}"#.into());
+    assert_eq!(stored(&world), BTreeMap::from([empty_history]));
 }
 
 #[test]
