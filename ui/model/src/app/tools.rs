@@ -185,7 +185,7 @@ impl ToolCommand {
 
     /// Returns whether later keys are meant for the place that the command goes to.
     pub(super) fn jumps(&self, ws: &Workspace) -> bool {
-        self.effect(ws).is_some_and(|it| it != Effect::Menu)
+        self.effect(ws).is_some() && !self.is_bare(ws, Effect::Menu)
     }
 
     fn effect(&self, ws: &Workspace) -> Option<Effect> {

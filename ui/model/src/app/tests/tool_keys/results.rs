@@ -117,6 +117,16 @@ fn keys_for_a_hung_tools_jump_or_mode_are_refused() {
 }
 
 #[test]
+fn keys_for_a_hung_subcommand_of_a_menu_are_refused() {
+    let mut rig = Rig::with_command("Git");
+    rig.set(TOOL_KEYS.at("t").set(vec![("F12", "Git amend")]));
+    rig.keys("F12 i x");
+    rig.world.pass(5000);
+    assert_eq!(rig.keys("y"), "|");
+    assert!(rig.world.text_of("/t/+Recovered").unwrap().contains("ix"));
+}
+
+#[test]
 fn a_stalled_link_is_no_hung_tool() {
     let mut rig = Rig::new("|");
     rig.keys("F12 x");
