@@ -45,8 +45,8 @@ impl Selection {
         }
     }
 
-    /// Returns the row's first file. If it has left its section, returns the next one there, or else
-    /// its new row.
+    /// Returns the row's first file. If it has left its section, returns the next one there, or
+    /// else its new row.
     pub fn successor<'a>(&self, status: &'a Status) -> Option<&'a Item> {
         let rest = status.section(self.section);
         let path = self.path.as_ref();

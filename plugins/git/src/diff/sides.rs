@@ -59,6 +59,9 @@ impl Sides {
     }
 
     pub async fn of_change(at: &Repository, change: &Change) -> Result<Self> {
+        if change.path.0.ends_with(b"/") {
+            return Ok(Self::note("Untracked directory"));
+        }
         check_public(at, change)?;
         let before = read(at, &change.before, &change.path).await?;
         let after = read(at, &change.after, &change.path).await?;

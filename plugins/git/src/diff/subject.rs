@@ -98,12 +98,14 @@ impl Shown {
             .commands()
             .iter()
             .chain(&["Git back", "GitOpen"]);
+        // A note has no language, and a private file's path would hide it from this tool.
+        let path = self
+            .subject
+            .path()
+            .filter(|_| self.sides.form != Form::Note);
         Comparison {
             name: name.into(),
-            path: self
-                .subject
-                .path()
-                .map_or(String::new(), |it| format!("{}/{it}", at.root)),
+            path: path.map_or(String::new(), |it| format!("{}/{it}", at.root)),
             before: Side {
                 label: before,
                 content: Content::Text(self.sides.before.clone()),

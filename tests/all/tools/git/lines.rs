@@ -134,6 +134,7 @@ fn discarding_asks_and_keeps_the_text_in_the_history() {
     editor.ui.wait_for("the file changed meanwhile");
     editor.ui.keys("\x1b[Ax");
     answer(&mut editor, "2 files, and delete i?", "\r");
+    editor.ui.wait_for("Untracked directory");
     editor.ui.wait_gone("Changed");
     editor.ui.keys("x");
     answer(&mut editor, "Delete d/*?", "\r");

@@ -123,6 +123,8 @@ fn a_hunk_is_staged_as_git_converts_it_even_before_the_first_commit() {
     run(&editor, "2", "StageHunk");
     assert_eq!(staged(&editor), "zero\none\ntwo\n");
     run(&editor, "2", "UnstageHunk");
+    assert_eq!(staged(&editor), "one\ntwo\n");
+    run(&editor, "3-#0", "UnstageHunk");
     assert_eq!(editor.home.git_output(&["ls-files"]), "");
     refuse(&editor, "0", "Stage", "save it first");
 }
