@@ -150,7 +150,11 @@ impl Authority {
         if !self.can_lead(ui) || !self.is_personal(part.proposal()) {
             return false;
         }
-        let shards: BTreeSet<Shard> = part.shards(&self.node).collect();
+        let mut shards: BTreeSet<Shard> = part.shards(&self.node).collect();
+        // Panels and comparisons travel as changes to a tag, but only the lead can move the focus.
+        if part.proposal().changes.iter().any(Change::takes_focus) {
+            shards.insert(Shard::Layout);
+        }
         let log = self.node.log();
         let can_move = |shard: &Shard| {
             log.lease(*shard).is_some_and(|it| self.shares(it.holder))
