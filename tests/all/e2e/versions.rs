@@ -84,6 +84,21 @@ fn text_is_kept_before_anything_discards_it() {
 }
 
 #[test]
+fn text_that_is_undone_beside_another_typist_is_kept() {
+    let (home, _daemon, mut history) = start(b"one two");
+    let path = home.files().join("a");
+    let mut first = screen(&home, &path);
+    let mut second = screen(&home, &path);
+    first.keys("A");
+    second.wait_for("Aone");
+    second.keys(&format!("{TO_END}B"));
+    first.wait_for("twoB");
+    first.keys(&format!("{UNDO}C"));
+    second.wait_for("Cone twoB");
+    assert!(history.texts("a").contains(&"Aone twoB".into()));
+}
+
+#[test]
 fn quitting_vim_without_saving_keeps_the_text() {
     let (home, _daemon, mut history) = start(b"one\n");
     let mut ui = Pty::apex(&home, &["--keys", "vim", "a"]);

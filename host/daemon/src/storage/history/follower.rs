@@ -7,7 +7,7 @@ use apex_core::ids::Version;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{ApplyLimits, BufferOp, Entry, SaveCause, Saved};
 use apex_core::model::format::charset_of;
-use apex_core::model::records::BLANK_CONTENT;
+use apex_core::model::records::{BLANK_CONTENT, UNDOES};
 use apex_core::protocol::v2::extension::versions::UNDONE;
 use apex_core::text::Text;
 use apex_core::text::charset::Charset;
@@ -128,6 +128,11 @@ impl Follower {
             }
             BufferOp::Saved(saved) if at.is_recovery => self.recover_save(saved, out),
             BufferOp::Setting { key, .. } if key == BLANK_CONTENT.key() => self.keep_displaced(out),
+            // Beside another author, an Undo is an ordinary edit that this record follows.
+            BufferOp::Setting {
+                key,
+                value: Some(_),
+            } if UNDOES.parameter(key).is_some() => self.keep_displaced(out),
             _ => {}
         }
         true
