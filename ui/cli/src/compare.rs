@@ -7,9 +7,8 @@ use std::os::unix::fs::FileTypeExt as _;
 
 use apex_client::path::{name_of, path_of};
 use apex_core::exec::path::join;
-use apex_core::ids::ViewId;
+use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::comparison::{
     ComparisonRequest, Pairing, command_for, name_for,
 };
@@ -106,18 +105,10 @@ async fn in_running_ui(
     let name = name_for(old, new);
     let before = following.node().state().clone();
     let previous = windows::focus_view(following.node()).and_then(ViewId::window);
-    let window = previous.or_else(|| before.windows().next().map(|(id, _)| id));
-    let none = || {
-        exec::failure(
-            ErrorCode::NotFound,
-            "the session has no window; open a file first",
-        )
-    };
     let submission = Submission {
-        window: window.ok_or_else(none)?,
+        window: WindowId::new(0),
         text: command_for(old, new),
-        // An older UI takes it for a program, which must fail instead of being typed.
-        mode: Mode::Wait,
+        mode: Mode::BuiltIn,
     };
     exec::run(following, submission, output).await?;
     if !is_inside || io::stderr().is_terminal() {
