@@ -20,10 +20,15 @@ pub(super) fn menu(editor: &mut Editor, key: &str) {
 
 /// Closes the panel, without which the comparison does not follow its file.
 fn freeze_diff(editor: &Editor) {
-    editor.ui.wait_for("change 1 of 1");
+    // The top row says this once the comparison has the keyboard.
+    editor.ui.wait_for("[read-only]");
     let panel = editor.home.window_id("+Status");
     editor.home.ok(&["window", "-w", &panel, "exec", "Del"]);
     editor.ui.wait_gone("Changed 1");
+    // These run more of git than a refresh that had already begun.
+    for command in ["Status", "Diff"] {
+        editor.window(&["exec", command]);
+    }
     editor.ui.catch_up(&editor.home);
 }
 
