@@ -178,3 +178,16 @@ fn discarding_spares_what_the_history_has_not_taken() {
     refuse(&editor, "0", "Git discard", "unsaved changes");
     assert_eq!(sh(&editor.home, "cat a b/c"), "mine\ninner");
 }
+
+#[test]
+fn a_new_ui_shows_the_comparison_that_an_earlier_one_left_open() {
+    let mut editor = start(&["echo beta >b"]);
+    for _ in 0..3 {
+        menu(&mut editor, "g");
+        editor.ui.wait_for("beta");
+        editor.ui.keys("\x11");
+        editor.ui.end();
+        editor.ui = Pty::apex(&editor.home, &["a"]);
+        editor.ui.wait_for("base");
+    }
+}

@@ -24,6 +24,8 @@ const WRAPPED_COUNT_MAX: u64 = 1 << 15;
 #[derive(Debug, Default)]
 pub(crate) struct Comparisons {
     all: Vec<Open>,
+    /// Those of other UIs. One that this UI takes over can keep its windows.
+    foreign: Vec<Comparison>,
     /// An index into `all`.
     shown: Option<usize>,
     /// The document that had the focus when the comparison was shown without it.
@@ -92,9 +94,11 @@ impl Comparisons {
         let state = node.state();
         let was_inside = self.shown().is_some_and(|it| it.side_of(focus).is_some());
         let layout = state.applied(Shard::Layout);
-        let is_current = |it: &Open| state.comparison_of(it.window()).as_ref() == Some(&it.record);
+        let mut records = self.all.iter().map(|it| &it.record).chain(&self.foreign);
+        let is_current =
+            records.all(|it| state.comparison_of(it.windows[AFTER]).as_ref() == Some(it));
         let is_unknown = focus.is_some_and(|it| state.is_side(it)) && !was_inside;
-        if self.layout != layout || is_unknown || !self.all.iter().all(is_current) {
+        if self.layout != layout || is_unknown || !is_current {
             self.layout = layout;
             self.load(node, focus, was_inside);
         }
@@ -112,6 +116,7 @@ impl Comparisons {
         let was_shown = self.shown().map(|it| it.record.windows);
         let mut old = std::mem::take(&mut self.all);
         self.shown = None;
+        self.foreign.clear();
         let mut records: Vec<_> = state.comparisons().collect();
         // A new one of this UI's takes the place of another UI's that the user has visited.
         records.sort_by_key(|it| it.ui != node.attachment());
@@ -127,6 +132,7 @@ impl Comparisons {
                 .max_by_key(|it| Some(it.record.windows) == was_shown);
             let is_entered = !was_inside && focus.is_some_and(|it| record.windows.contains(&it));
             if known.is_none() && !is_own && !is_entered {
+                self.foreign.push(record);
                 continue;
             }
             // The user may have left a list before the comparison of its row has arrived.
