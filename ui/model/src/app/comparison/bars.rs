@@ -151,6 +151,8 @@ fn buttons(ws: &Workspace, sides: Sides<'_>, bindings: &Bindings) -> Vec<Button>
         Needs::Editable => editable > 0,
         Needs::BothEditable => editable > 1,
     });
+    // Elsewhere, such as in a commit message, these keys have their usual meanings.
+    let has_keys = sides.views.contains(&ws.command_view()) || sides.list() == ws.focus;
     let own = rows.map(|row| {
         let input = Input::action(row.action);
         let default = || match ws.has_vim_keys() {
@@ -160,8 +162,8 @@ fn buttons(ws: &Workspace, sides: Sides<'_>, bindings: &Bindings) -> Vec<Button>
         let key = keys_for(&general, &input)
             .into_iter()
             .next()
-            .unwrap_or_else(default);
-        Button::new(Some(key), row.label, input)
+            .or_else(|| has_keys.then(default));
+        Button::new(key, row.label, input)
     });
     owners.chain(own).collect()
 }

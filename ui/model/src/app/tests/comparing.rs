@@ -237,6 +237,7 @@ fn a_comparison_without_the_focus_leaves_the_document_in_view() {
     });
     world.act(0, "type subject");
     world.expect_text("1 subject");
+    world.expect_text("next previous other side");
     world.expect_text("- 1 a\n+ 1 b");
 }
 
