@@ -202,7 +202,7 @@ impl Review {
         rows.extend(keys::rows(keys::REVIEW, 2));
         rows.push(note("count", format!("{seen_count} of {count} seen")));
         if self.listing.message.is_some() {
-            rows.push(Row::new(MESSAGE, 0).text("  Commit message", ""));
+            rows.push(Row::new(MESSAGE, 0).text("Commit message", ""));
         }
         for Change {
             path,
@@ -211,7 +211,8 @@ impl Review {
             ..
         } in self.listed()
         {
-            let mark = if unseen.contains(path) { "  " } else { "✓ " };
+            // With spaces, the key for the next file would skip this row as a detail.
+            let mark = if unseen.contains(path) { "· " } else { "✓ " };
             let row = Row::new(row_id(path), 0).text(mark, "diff.plus");
             rows.push(panel::file_row(row, *letter, path, origin.as_ref()));
         }

@@ -108,3 +108,11 @@ fn a_private_file_is_never_compared() {
         editor.ui.wait_gone("key is private");
     }
 }
+
+#[test]
+fn keys_step_through_the_files_of_a_review_and_type_in_each() {
+    let mut editor = start(&[BRANCH]);
+    editor.command("Git review main...");
+    editor.ui.keys(&format!("\r\x1b.1{PUT}\x1b,2{PUT}"));
+    wait_output(&editor, "cat a b", "base\n2alpha\n1beta");
+}
