@@ -191,8 +191,9 @@ fn the_attach_bench_comes_leads_and_comes_back() {
 fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, keys, vim, typists, selections, highlight, \
-                 colours, lsp, terminals, tools, entries, beside, languages, journal, followers, \
-                 attach, open, reload, link, find, diff, tree, idle, memory, scripts, recovery";
+                 colours, lsp, terminals, tools, entries, beside, languages, journal, history, \
+                 followers, attach, open, reload, link, find, diff, compare, status, tree, idle, \
+                 memory, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
