@@ -144,7 +144,8 @@ scenario("an upload over unsaved changes loses neither version", async (user) =>
   await user.waitForFile("notes", "theirs\n");
   await tab.waitFor("Merge");
   await tab.press("Control+s");
-  await tab.waitFor("-theirs");
+  await tab.waitFor("change 1 of 1");
+  assert.match(await tab.text(), /- +1 theirs/);
   assert.match(await tab.text(), /unsaved mine/);
   assert.equal(user.read("notes"), "theirs\n");
 });
