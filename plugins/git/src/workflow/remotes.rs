@@ -144,16 +144,19 @@ async fn integrate(
             "the branch that {branch} follows was not fetched; it may be gone"
         ));
     };
-    if head.is_some() && !has_more(ctx, &fetched, "HEAD").await? {
+    let is_behind = head.is_none() || has_more(ctx, &fetched, "HEAD").await?;
+    let is_ahead = head.is_some() && has_more(ctx, "HEAD", &fetched).await?;
+    // Even without new commits, a rebase flattens merges and drops what the upstream has dropped.
+    let must_rebase = is_ahead && rebase.is_some_and(settings::is_on);
+    if !is_behind && !must_rebase {
         return Ok(format!("{branch} is up to date"));
     }
-    let has_diverged = head.is_some() && has_more(ctx, "HEAD", &fetched).await?;
-    if has_diverged && rebase.or(forward).is_none() {
+    if is_ahead && rebase.or(forward).is_none() {
         rebase = Some(ask_method(ctx, branch).await?);
     }
     let command = match (rebase.filter(|it| settings::is_on(it)), forward) {
         (_, Some("only")) => "merge --no-edit --ff-only FETCH_HEAD",
-        (Some(_), _) if !has_diverged => "merge --no-edit --ff-only FETCH_HEAD",
+        (Some(_), _) if !is_ahead => "merge --no-edit --ff-only FETCH_HEAD",
         (Some("merges" | "m"), _) => "rebase --fork-point --rebase-merges",
         (Some(_), _) => "rebase --fork-point",
         (None, Some(it)) if settings::is_on(it) => "merge --no-edit --ff FETCH_HEAD",

@@ -321,6 +321,18 @@ fn a_fetch_asks_for_a_passphrase_lets_the_user_type_and_is_cancelled() {
 }
 
 #[test]
+fn a_pull_that_rebases_flattens_merges_even_without_new_commits() {
+    let editor = start(&[
+        REMOTE,
+        "git switch -c side; echo >b; git add b; git commit -m mine
+        git switch main; git merge --no-ff -m merge side",
+    ]);
+    assert_eq!(run(&editor, "0", "Git pull merge"), "main is up to date\n");
+    run(&editor, "0", "Git pull rebase");
+    assert_eq!(sh(&editor.home, "git log --format=%s"), "mine\nbase");
+}
+
+#[test]
 fn a_pull_follows_the_settings_and_a_remote_branch_can_be_checked_out() {
     let editor = start(&[
         REMOTE,
