@@ -1,4 +1,5 @@
 mod dialect;
+mod excerpts;
 mod fallback;
 mod folding;
 mod services;

@@ -10,10 +10,10 @@ use tree_sitter::{
     QueryCursorOptions, QueryCursorState, QueryMatch, StreamingIterator as _, Tree,
 };
 
-use crate::dialect;
 use crate::languages::Language;
 use crate::nesting::Nesting;
 use crate::trees::Trees;
+use crate::{dialect, excerpt};
 
 /// Progress reports in one step, which then takes a few milliseconds. Steps are counted instead of
 /// timed because a pause can change how the parser recovers from an error.
@@ -46,6 +46,8 @@ pub struct Document {
     changed: Option<Range<usize>>,
     /// Whether every edit since the last parse has only lengthened a word that is not a keyword.
     has_only_longer_words: bool,
+    /// The same text, of which only the visible parts are parsed.
+    excerpt: Option<Box<Self>>,
 }
 
 /// A tree with the text that it was parsed from.
@@ -59,12 +61,18 @@ pub struct Parsed<'a> {
 
 impl Document {
     pub fn new(language: &'static Language, mirror: Mirror) -> Self {
-        let mut nesting = Nesting::default();
+        let mut document = Self::without_nesting(language, mirror);
         if language.limits_nesting() {
-            nesting.scan(mirror.text(), 0..=mirror.text().len_lines());
+            let text = document.mirror.text();
+            document.nesting.scan(text, 0..=text.len_lines());
         }
+        document
+    }
+
+    fn without_nesting(language: &'static Language, mirror: Mirror) -> Self {
         Self {
-            nesting,
+            nesting: Nesting::default(),
+            excerpt: None,
             language,
             mirror,
             parser: language.parser(),
@@ -112,11 +120,39 @@ impl Document {
             let lines = text.char_to_line(first.at.range().start)..=text.char_to_line(end);
             self.nesting.scan(text, lines);
         }
-        Ok(())
+        self.excerpt.as_mut().map_or(Ok(()), |it| it.edit(edit))
+    }
+
+    /// Parses just enough to colour these ranges, in a time that does not depend on the length of
+    /// the text. Returns `None` before the first full parse, or if too little can be left out.
+    pub fn excerpt(&mut self, views: &[Range<usize>]) -> Option<&mut Self> {
+        let text = self.mirror.text();
+        let byte = |at: usize| text.char_to_byte(at.min(text.len_chars()));
+        let views = Vec::from_iter(views.iter().map(|view| byte(view.start)..byte(view.end)));
+        let old = self.excerpt.take();
+        let old = old.and_then(|old| Some((old.tree.as_ref()?.included_ranges(), old)));
+        let (parts, mut excerpt) = match old {
+            Some((parts, old)) if excerpt::is_usable(&parts, &views) => (parts, old),
+            _ => (
+                excerpt::parts(self.tree.as_ref()?, text, &views),
+                Box::new(Self::without_nesting(self.language, self.mirror.clone())),
+            ),
+        };
+        if !excerpt::is_usable(&parts, &views) {
+            return None;
+        }
+        excerpt.parser.set_included_ranges(&parts).ok()?;
+        while !excerpt.step() {}
+        Some(self.excerpt.insert(excerpt))
+    }
+
+    pub fn has_excerpt(&self) -> bool {
+        self.excerpt.is_some()
     }
 
     /// Requests a full parse if its result could differ from the tree. Returns whether it did.
     pub fn request_exact_tree(&mut self) -> bool {
+        self.excerpt = None;
         self.has_only_longer_words &= self.state != State::Edited;
         let is_approximate = self.state == State::Approximate;
         if is_approximate {
@@ -169,7 +205,8 @@ impl Document {
     /// Returns whether there are edits to parse, which probably change no colours. apex gives a new
     /// letter the colour of its word.
     pub fn can_wait_for_pause(&self) -> bool {
-        self.state == State::Edited && self.has_only_longer_words
+        let last_parsed = self.excerpt.as_deref().unwrap_or(self);
+        last_parsed.state == State::Edited && last_parsed.has_only_longer_words
     }
 
     /// Returns whether [`Self::step`] has nothing to do.

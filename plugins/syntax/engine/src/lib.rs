@@ -9,6 +9,8 @@ mod draft;
 
 pub mod languages;
 
+mod excerpt;
+
 mod nesting;
 
 mod trees;

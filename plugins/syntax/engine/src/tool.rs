@@ -41,11 +41,9 @@ const FOLD_TIMER: u64 = 2;
 /// Finding folds visits the whole tree, so the pause grows by a millisecond for this much text.
 const FOLD_COUNT_PER_MS: u64 = 1000;
 const FOLD_PAUSE_MS: u64 = 400;
-const REST_TIMER: u64 = 3;
-/// Even an incremental parse takes longer in a longer text. From this length on, the tool rests
-/// after one, for a millisecond per so many code points, and then takes the new edits together.
-const LONG_COUNT_MIN: u64 = 500_000;
-const REST_COUNT_PER_MS: u64 = 4000;
+/// Even an incremental parse takes longer in a longer text. From this length on, only an excerpt
+/// is parsed until the next pause.
+const LONG_COUNT_MIN: u64 = 200_000;
 
 type Ranges = Vec<Range<usize>>;
 type Colour = fn(Parsed, &Range<usize>) -> Vec<highlight::Run>;
@@ -77,7 +75,6 @@ pub struct Syntax<G> {
     painted: BTreeMap<BufferId, Painted>,
     folds: BTreeMap<BufferId, Folds>,
     expansion: Expansion,
-    is_resting: bool,
 }
 
 impl<G: Grammars> Tool for Syntax<G> {
@@ -166,12 +163,15 @@ impl<G: Grammars> Tool for Syntax<G> {
             Event::Timer(PAUSE_TIMER) => {
                 for (buffer, painted) in &mut self.painted {
                     let document = self.buffers.get(*buffer);
+                    if document.as_ref().is_some_and(|it| it.has_excerpt()) {
+                        // The incremental parse comes first, and may find errors.
+                        timers::set(PAUSE_MS, PAUSE_TIMER)?;
+                    }
                     if document.is_some_and(Document::request_exact_tree) || painted.is_partial {
                         painted.ranges.clear();
                     }
                 }
             }
-            Event::Timer(REST_TIMER) => self.is_resting = false,
             Event::Timer(FOLD_TIMER) => {
                 for folds in self.folds.values_mut().filter(|folds| folds.is_edited) {
                     folds.version = None;
@@ -224,6 +224,7 @@ impl<G: Grammars> Syntax<G> {
         }
         let is_long = buffer.length >= LONG_COUNT_MIN;
         let old = self.painted.get(&id);
+        let is_new = old.is_none();
         let is_edited = old.is_some_and(|old| old.version != buffer.version);
         let is_covered = old.is_some_and(|old| old.covers(views, 0));
         if is_edited {
@@ -232,11 +233,13 @@ impl<G: Grammars> Syntax<G> {
             timers::set(PAUSE_MS + extra_ms, PAUSE_TIMER)?;
         }
         let can_wait = (self.buffers.get(id)).is_some_and(|it| it.can_wait_for_pause());
-        if is_edited && is_covered && (can_wait || is_long && self.is_resting) {
+        if is_edited && is_covered && can_wait {
             return Ok(());
         }
+        if is_long && let Some(result) = self.paint_excerpt(&buffer, views) {
+            return result;
+        }
         // The first colours do not wait for a slice of parsing.
-        let is_new = old.is_none();
         let slice = if is_new { Duration::ZERO } else { SLICE };
         let is_done = self.buffers.parse(&buffer, slice).map(|(_, done)| done);
         let (Ok(is_done), Some(document)) = (is_done, self.buffers.get(id)) else {
@@ -259,10 +262,6 @@ impl<G: Grammars> Syntax<G> {
                 true => Ok(()),
             };
         }
-        if is_edited && is_long {
-            self.is_resting = true;
-            timers::set(buffer.length / REST_COUNT_PER_MS, REST_TIMER)?;
-        }
         let changed = document.take_changed_lines();
         match document.parsed() {
             Some(parsed) if is_edited => painted.paint_changes(parsed, &buffer, views, changed),
@@ -271,6 +270,23 @@ impl<G: Grammars> Syntax<G> {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Paints from an excerpt, between an edit and the next pause. Returns `None` if the whole text
+    /// must be parsed instead.
+    fn paint_excerpt(&mut self, buffer: &BufferInfo, views: &Ranges) -> Option<Result> {
+        let painted = self.painted.get_mut(&buffer.id)?;
+        let document = self.buffers.get(buffer.id)?;
+        let is_edited = painted.version != buffer.version;
+        if document.mirror().version() != buffer.version || !is_edited && !document.has_excerpt() {
+            return None;
+        }
+        if !is_edited && painted.covers(views, 0) {
+            return Some(Ok(()));
+        }
+        let excerpt = document.excerpt(&widen(views, EDIT_MARGIN))?;
+        let changed = excerpt.take_changed_lines();
+        Some(painted.paint_changes(excerpt.parsed()?, buffer, views, changed))
     }
 
     fn update_folds(&mut self, id: BufferId) -> Result {
