@@ -50,10 +50,6 @@ export function contains(area: Area, { x, y }: Point): boolean {
   return x >= area.x && x < area.x + area.width && y >= area.y && y < area.y + area.height;
 }
 
-export function isAscii([text]: Run): boolean {
-  return text.charCodeAt(0) < 0x80 && text.charCodeAt(text.length - 1) < 0x80;
-}
-
 export function textOf(runs: Run[]): string {
   return runs.map(([text]) => text).join("");
 }
@@ -63,10 +59,13 @@ export function slice(runs: Run[], x: number, width: number): Run[] {
   const part: Run[] = [];
   let start = 0;
   for (const run of runs) {
-    const [text, cells, style] = run;
-    const [from, to] = [Math.max(x - start, 0), Math.min(x + width - start, cells)];
-    if (from < to && isAscii(run)) part.push([text.slice(from, to), to - from, style]);
-    else if (from === 0 && to > 0) part.push(run);
+    const [text, cells, style, isSeries] = run;
+    const step = isSeries ? cells / text.length : cells;
+    const from = Math.ceil(Math.max(x - start, 0) / step);
+    const to = Math.ceil(Math.min(x + width - start, cells) / step);
+    if (from < to) {
+      part.push(isSeries ? [text.slice(from, to), (to - from) * step, style, true] : run);
+    }
     start += cells;
   }
   return part;

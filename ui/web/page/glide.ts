@@ -1,29 +1,26 @@
-// Animates scrolling. The model moves by whole rows; a copy of the body covers it and slides there.
+// Animates scrolling. The model moves by whole rows; the screen's rows then slide to their new
+// place, behind a cover that shows whatever surrounds the body.
 
 import { type Point, slice, textOf } from "./cells";
-import { create, element, px } from "./dom";
+import { element, px } from "./dom";
 import type { Area, Region, Run } from "./messages";
 import { RowList } from "./rows";
 import type { Screen } from "./screen";
 
-/** The time in which the remaining distance shrinks to a third. */
-const DECAY_MS = 45;
+const SLIDE = { duration: 100, easing: "ease-out" };
 /** How long after a turn of the wheel a frame may be its result. */
 const EXPECTED_MS = 250;
 
 export class Glide {
-  private readonly cover = element("glide");
-  private readonly strip = this.cover.appendChild(create("div"));
-  private readonly copy = new RowList(this.strip);
+  private readonly surround = new RowList(element("surround"));
+  private readonly departing = new RowList(element("departed"));
   private readonly isUnwanted = matchMedia("(prefers-reduced-motion: reduce)");
   private target: { region: Region; direction: number; until: number } | undefined;
   /** The body's rows in the last frame. */
   private rows: Run[][] = [];
   /** The rows that have left the body, but are still sliding out. */
   private departed: Run[][] = [];
-  /** How far the copy is below its final place, in pixels. */
-  private offset = 0;
-  private animation: number | undefined;
+  private slide: { animation: Animation; distance: number } | undefined;
 
   constructor(private readonly screen: Screen) {
     screen.onPaint(this.onPaint);
@@ -43,16 +40,16 @@ export class Glide {
   }
 
   private readonly stop = () => {
-    if (this.animation !== undefined) cancelAnimationFrame(this.animation);
-    this.target = this.animation = undefined;
-    this.hide();
+    this.target = undefined;
+    this.finish();
   };
 
-  private hide(): void {
-    this.cover.hidden = true;
+  private readonly finish = () => {
+    this.slide?.animation.cancel();
+    this.slide = undefined;
     this.departed = [];
-    this.offset = 0;
-  }
+    this.screen.element.classList.toggle("gliding", false);
+  };
 
   private readonly onPaint = () => {
     if (!this.target) return;
@@ -66,43 +63,62 @@ export class Glide {
       return;
     }
     this.rows = after;
-    this.departed =
-      direction > 0
-        ? [...this.departed, ...before.slice(0, count)].slice(-area.height)
-        : [...before.slice(before.length - count), ...this.departed].slice(0, area.height);
-    const distance = Math.abs(this.offset) + count * this.screen.cell.height;
-    this.offset = direction * Math.min(distance, this.departed.length * this.screen.cell.height);
-    if (this.offset !== 0) this.show(area, direction);
+    if (count > 0) {
+      const { height } = this.screen.cell;
+      const distance = Math.min(this.remaining() + count * height, area.height * height);
+      const visibleCount = Math.ceil(distance / height);
+      this.departed =
+        direction > 0
+          ? [...this.departed, ...before.slice(0, count)].slice(-visibleCount)
+          : [...before.slice(-count), ...this.departed].slice(0, visibleCount);
+      this.showDeparted(area, direction);
+      this.animate(distance, direction);
+    }
+    if (this.slide) this.showSurround(area);
   };
 
-  private show(area: Area, direction: number): void {
-    const { width, height } = this.screen.cell;
-    const { style } = this.cover;
-    [style.left, style.top] = [px(area.x * width), px(area.y * height)];
-    [style.width, style.height] = [px(area.width * width), px(area.height * height)];
-    const visibleCount = Math.ceil(Math.abs(this.offset) / height);
-    const above = direction > 0 ? this.departed.slice(-visibleCount) : [];
-    const below = direction > 0 ? [] : this.departed.slice(0, visibleCount);
-    this.copy.show([...above, ...this.rows, ...below], this.screen.cell);
-    this.strip.style.marginTop = px(-above.length * height);
-    this.cover.hidden = false;
-    this.place();
-    if (this.animation === undefined) this.animate(performance.now());
+  /** Returns how far the rows still have to slide, in pixels. */
+  private remaining(): number {
+    const progress = this.slide?.animation.effect?.getComputedTiming().progress ?? 1;
+    return (this.slide?.distance ?? 0) * (1 - progress);
   }
 
-  private animate(since: number): void {
-    this.animation = requestAnimationFrame((now) => {
-      this.offset *= Math.exp(-Math.max(now - since, 0) / DECAY_MS);
-      this.place();
-      this.animation = undefined;
-      if (Math.abs(this.offset) < 0.5) this.hide();
-      else this.animate(now);
+  /** The compositor runs it, in steps of a device pixel so that the text stays sharp. */
+  private animate(distance: number, direction: number): void {
+    const steps = Math.round(distance * devicePixelRatio);
+    const start = {
+      translate: `0 ${px((direction * steps) / devicePixelRatio)}`,
+      easing: `steps(${String(steps)})`,
+    };
+    this.slide?.animation.cancel();
+    const animation = element("sheet").animate([start, { translate: "0 0" }], SLIDE);
+    animation.onfinish = () => {
+      if (this.slide?.animation === animation) this.finish();
+    };
+    this.slide = { animation, distance };
+    this.screen.element.classList.toggle("gliding", true);
+  }
+
+  private showDeparted(area: Area, direction: number): void {
+    const { cell, painter } = this.screen;
+    const y = direction > 0 ? area.y - this.departed.length : area.y + area.height;
+    const place = `${px(y * cell.height)} 0 auto ${px(area.x * cell.width)}`;
+    element("departed").style.inset = place;
+    this.departing.show(this.departed, painter);
+  }
+
+  private showSurround({ x, y, width, height }: Area): void {
+    const { cell, contents, painter } = this.screen;
+    const blank: Run = [" ".repeat(width), width, 0, true];
+    const rows = contents.rows.map((runs, index) => {
+      if (index < y || index >= y + height) return runs;
+      return [...slice(runs, 0, x), blank, ...slice(runs, x + width, Infinity)];
     });
-  }
-
-  private place(): void {
-    const offset = Math.round(this.offset * devicePixelRatio) / devicePixelRatio;
-    this.strip.style.translate = `0 ${px(offset)}`;
+    this.surround.show(rows, painter);
+    const [across, down] = [width * cell.width, height * cell.height];
+    const whole = ["M 0 0 H", innerWidth, "V", innerHeight, "H 0 Z"];
+    const hole = ["M", x * cell.width, y * cell.height, "v", down, "h", across, "v", -down, "Z"];
+    element("surround").style.clipPath = `path("${[...whole, ...hole].join(" ")}")`;
   }
 }
 

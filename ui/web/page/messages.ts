@@ -106,8 +106,8 @@ export interface Style {
   isSelected: boolean;
 }
 
-/** Either ASCII or a single character. */
-export type Run = [text: string, cells: number, style: number];
+/** A series has characters of equal width, each one UTF-16 unit. Any other run is one grapheme. */
+export type Run = [text: string, cells: number, style: number, isSeries: boolean];
 
 /** The difference from the previous frame. */
 export interface Frame {

@@ -4,6 +4,7 @@ import { type CellSize, Contents, type Point } from "./cells";
 import { element, px } from "./dom";
 import type { Frame } from "./messages";
 import { RowList } from "./rows";
+import { RunPainter } from "./runs";
 import { Stylesheet } from "./styles";
 
 /** The cursor's shapes, by their numbers in DECSCUSR. */
@@ -11,13 +12,15 @@ const SHAPES = ["bar", "block", "block", "underline", "underline", "bar", "bar"]
 
 export class Screen {
   readonly contents = new Contents();
-  readonly element = element("screen");
+  /** Takes the pointer's events. It stays in place while the rows slide. */
+  readonly element = element("surface");
   cell: CellSize = { width: 1, height: 1 };
+  painter = new RunPainter(this.cell);
   private readonly caret = element("caret");
   private readonly cursor = element("cursor");
   private readonly stylesheet = new Stylesheet();
   private readonly listeners: (() => void)[] = [];
-  private readonly rows = new RowList(this.element);
+  private readonly rows = new RowList(element("screen"));
   /** A display frame shows only one paint, so any further ones wait for it and are merged. */
   private pace: "free" | "painted" | "behind" = "free";
 
@@ -40,9 +43,10 @@ export class Screen {
     this.listeners.push(listener);
   }
 
+  /** Call it after a change of font too, even if the cells keep their size. */
   setCell(cell: CellSize): void {
-    if (cell.width === this.cell.width && cell.height === this.cell.height) return;
     this.cell = cell;
+    this.painter = new RunPainter(cell);
     this.paint();
   }
 
@@ -55,7 +59,7 @@ export class Screen {
   private paint(): void {
     const { rows, styles, cursor, cursorShape } = this.contents;
     this.stylesheet.update(styles);
-    this.rows.show(rows, this.cell);
+    this.rows.show(rows, this.painter);
     this.cursor.className = cursor ? (SHAPES[cursorShape] ?? "bar") : "";
     if (cursor) {
       const { width, height } = this.cell;

@@ -44,10 +44,10 @@ pub(crate) struct Frame {
     font: [Option<String>; 2],
 }
 
-/// Text, its width in cells and its style. The text is either ASCII or a single character, so that
-/// a glyph of the wrong width cannot move its neighbours.
+/// Text, its width in cells, its style, and whether it is a series: characters of equal width, each
+/// one UTF-16 unit. Any other run is a single grapheme.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-struct Run(String, u16, usize);
+struct Run(String, u16, usize, bool);
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -146,28 +146,35 @@ impl Encoder {
 
     fn runs(&mut self, grid: &Grid, y: u16, added: &mut Vec<Role>) -> Vec<Run> {
         let mut runs: Vec<Run> = Vec::new();
-        // The role of the last run, if more ASCII can join it.
+        // The role and the width of the characters that can join the last run.
         let mut open = None;
-        for &cell in grid.row(y) {
-            let text = match (grid.content(cell), runs.last_mut()) {
-                (Content::Char(c), Some(Run(text, width, _)))
-                    if c.is_ascii() && open == Some(cell.role) =>
-                {
-                    text.push(c);
-                    *width += 1;
-                    continue;
-                }
-                (Content::Half, Some(Run(_, width, _))) if open.is_none() => {
-                    *width += 1;
-                    continue;
-                }
+        let mut cells = grid.row(y).iter().copied().peekable();
+        while let Some(cell) = cells.next() {
+            let mut bytes = [0; 4];
+            let text = match grid.content(cell) {
                 // The first half has been painted over.
-                (Content::Half, _) => " ".into(),
-                (Content::Char(c), _) => c.to_string(),
-                (Content::Cluster(cluster), _) => cluster.to_owned(),
+                Content::Half => " ",
+                Content::Char(c) => c.encode_utf8(&mut bytes),
+                Content::Cluster(cluster) => cluster,
             };
-            open = text.is_ascii().then_some(cell.role);
-            runs.push(Run(text, 1, self.number(cell.role, added)));
+            let is_half = |next: &_| matches!(grid.content(*next), Content::Half);
+            let mut width = 1;
+            while !text.is_ascii() && cells.next_if(is_half).is_some() {
+                width += 1;
+            }
+            let is_series = text.encode_utf16().count() == 1;
+            let kind = is_series.then_some((cell.role, width));
+            match runs.last_mut() {
+                Some(Run(series, total, ..)) if is_series && open == kind => {
+                    series.push_str(text);
+                    *total += width;
+                }
+                _ => {
+                    let style = self.number(cell.role, added);
+                    runs.push(Run(text.into(), width, style, is_series));
+                }
+            }
+            open = kind;
         }
         runs
     }

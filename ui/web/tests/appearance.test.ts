@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { command, find } from "./gestures.ts";
+import { command, find, pointAt } from "./gestures.ts";
 import { scenario, until } from "./harness.ts";
 
 scenario("the font follows its settings, and clicks follow the font", async (user) => {
@@ -35,4 +35,40 @@ scenario("on a phone, the tree and the file take turns", async (user) => {
   await tab.press("ContextMenu");
   await tab.page.getByRole("menuitem", { name: "Show in the tree" }).tap();
   await tab.waitFor("unopened");
+});
+
+scenario("letters of any script share elements, and stay in their cells", async (user) => {
+  // Each takes twelve cells.
+  const lines = ["plain letter", "это просто я", "漢字かなカナ", "שלום עולם אב", "e\u0301😀────ελ 한"];
+  user.write("notes", lines.map((line, index) => `${line} end${String(index)}\n`).join(""));
+  const tab = await user.open("notes");
+  const { x } = await find(tab, "end0");
+  for (const [index, line] of lines.entries()) {
+    assert.ok(Math.abs((await find(tab, `end${String(index)}`)).x - x) < 1, line);
+    await tab.page.locator("#bodies", { hasText: line }).waitFor({ state: "attached" });
+  }
+  for (const run of ["это просто я end1", "かなカナ", "────"]) await find(tab, run);
+  assert.ok((await find(tab, "ש")).x < (await find(tab, "ל")).x);
+});
+
+scenario("scrolling slides the rows without copying them", async (user) => {
+  user.write("notes", Array.from({ length: 200 }, (_, it) => `line ${String(it)}.\n`).join(""));
+  const tab = await user.open("notes");
+  await pointAt(tab, "line 20.");
+  const before = await find(tab, "line 20.");
+  const device = await tab.page.context().newCDPSession(tab.page);
+  await device.send("Animation.setPlaybackRate", { playbackRate: 0 });
+  // A frame that comes late is not animated.
+  await tab.page.evaluate(() => {
+    performance.now = () => 0;
+  });
+  await tab.page.mouse.wheel(0, 120);
+  await tab.waitUntilGone("line 0.");
+  assert.deepEqual(await find(tab, "line 20."), before);
+  for (const hasText of ["line 0.", "line 20."]) {
+    assert.equal(await tab.page.locator(".row:visible", { hasText }).count(), 1);
+  }
+  await device.send("Animation.setPlaybackRate", { playbackRate: 1 });
+  await tab.page.locator("#surround").waitFor({ state: "hidden" });
+  assert.ok((await find(tab, "line 20.")).y < before.y - 100);
 });

@@ -10,8 +10,10 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { WebSocketServer } from "ws";
+import { command } from "./gestures.ts";
 import { launchOptions } from "./harness/chromium.ts";
 import { Network } from "./harness/network.ts";
+import { Tab } from "./harness/tab.ts";
 import { ROOT, User } from "./harness/user.ts";
 import { until } from "./harness/wait.ts";
 
@@ -19,6 +21,8 @@ const ROUND_TRIP_MS = 100;
 const ROUND_COUNT = 5;
 const KEYS = "thequickbrownfoxjumpsoverthelazydogandrunsbackhomeagainquick";
 const SCROLL_COUNT = 200;
+const CPU_STEP_COUNT = 60;
+const CPU_PAUSE_MS = 100;
 const LARGE_LEN = 100_000_000;
 const SETTLED = "body[data-settled]";
 const VIEWPORT = { width: 1280, height: 800 };
@@ -208,6 +212,50 @@ async function scrolling(browser: Browser, user: User): Promise<void> {
   }
 }
 
+/** Returns the CPU time of an action in milliseconds, in all of the browser's processes. */
+async function cpuTime(browser: Browser, act: () => Promise<void>): Promise<number> {
+  const device = await browser.newBrowserCDPSession();
+  const spent = async () => {
+    await setTimeout(1000);
+    const { processInfo } = await device.send("SystemInfo.getProcessInfo");
+    return processInfo.reduce((sum, it) => sum + 1000 * it.cpuTime, 0);
+  };
+  await act();
+  await setTimeout(2000);
+  const start = await spent();
+  for (let step = 0; step < CPU_STEP_COUNT; step++) {
+    await act();
+    await setTimeout(CPU_PAUSE_MS);
+  }
+  return ((await spent()) - start) / CPU_STEP_COUNT;
+}
+
+/** Returns lines that all differ, so that no row can be used again. */
+function prose(sentence: string): string {
+  return Array.from({ length: 5000 }, (_, line) => `${sentence} ${String(line)}\n`).join("");
+}
+
+async function drawing(browser: Browser, user: User): Promise<void> {
+  const text = "the sample of ordinary english writing that editors should display without delays";
+  const other = "это пример обычного русского текста который должен работать быстро и без задержек";
+  const bare = await browser.newPage({ viewport: VIEWPORT });
+  await bare.setContent('<textarea autofocus style="width: 95vw; height: 95vh"></textarea>');
+  const key = await cpuTime(browser, () => bare.keyboard.press("a"));
+  await bare.close();
+  await user.apex("open", user.write("en.txt", prose(text)));
+  const { page } = await visit(browser, await user.link(), "#screen", text);
+  const english = await cpuTime(browser, () => page.keyboard.press("PageDown"));
+  await page.mouse.move(VIEWPORT.width / 2, VIEWPORT.height / 2);
+  const wheel = await cpuTime(browser, () => page.mouse.wheel(0, 120));
+  await command(new Tab(page), `New ${user.write("ru.txt", prose(other))}`);
+  await page.locator("#screen", { hasText: other }).waitFor();
+  const russian = await cpuTime(browser, () => page.keyboard.press("PageDown"));
+  const compare = (ours: number, peer: number) =>
+    `${ours.toFixed(1)} ms, ${(ours / peer).toFixed(2)}x`;
+  console.log(`CPU for a wheel step: ${compare(wheel, key)} a key in a text area (target: 1x)`);
+  console.log(`CPU for a page of Russian: ${compare(russian, english)} English (target: 1.3x)`);
+}
+
 function percentile(times: number[], rank: number): number {
   return times.toSorted((a, b) => a - b)[Math.ceil((times.length * rank) / 100) - 1] ?? NaN;
 }
@@ -234,3 +282,4 @@ await run([], firstLoad);
 await run(WITHOUT_VSYNC, (browser, user) => typing(browser, user, "no vsync"));
 await run([], (browser, user) => typing(browser, user, "60 Hz"));
 await run(WITHOUT_VSYNC, scrolling);
+await run([], drawing);
