@@ -206,6 +206,12 @@ impl State {
         }
     }
 
+    /// Internal: replaces a buffer by another replica's at the same entry, to share its memory.
+    #[doc(hidden)]
+    pub fn share_buffer(&mut self, id: BufferId, equal: Buffer) {
+        self.overlay(id, Arc::new(equal));
+    }
+
     fn set_windows(&mut self, windows: RedBlackTreeMapSync<WindowId, Arc<Window>>) {
         self.windows = windows;
         let ids: Vec<WindowId> = self.windows.keys().copied().collect();

@@ -21,6 +21,9 @@ pub mod session;
 #[doc(hidden)]
 pub mod typing;
 
+#[doc(hidden)]
+pub mod shared_buffers;
+
 pub mod session_link;
 
 #[doc(hidden)]

@@ -38,6 +38,7 @@ use apex_core::protocol::v2::{
     Answer, ClientMessage, ErrorCode, ErrorMessage, ServerMessage, SessionFigures, adapter,
 };
 use apex_core::replica::authority::{Authority, Output};
+use apex_sys::allocator;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, yield_now};
 
@@ -207,6 +208,7 @@ impl Session {
                 self.terminals.journal_flushed(last);
             }
             self.journal.linger(clock, || queue.is_empty());
+            allocator::release_soon();
             // Moving the timer is expensive, and some deadlines move with every key. So the timer
             // only ever moves earlier, and may fire with nothing to do.
             let deadline = self.next_deadline().map(|at| clock.instant_of(at));
@@ -776,6 +778,7 @@ impl Session {
         // Any sooner, a client that is typing would find the session gone, and not learn why.
         close_queue(queue, &reason);
         self.tools.close();
+        allocator::release_soon();
         let rescued = rescued.unwrap_or_default();
         drop(stop.stopped.send(rescued.clone()));
         panic.map(|message| Failure { message, rescued })

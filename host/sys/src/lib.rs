@@ -11,6 +11,9 @@ pub mod xdg;
 
 pub mod errors;
 
+#[doc(hidden)]
+pub mod allocator;
+
 pub mod attributes;
 
 pub mod file;

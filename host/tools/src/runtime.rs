@@ -70,8 +70,6 @@ mod starting;
 
 mod actor;
 
-mod allocator;
-
 mod supervisor;
 
 pub mod check;

@@ -135,6 +135,7 @@ impl Driver {
         has_idle_work: bool,
     ) -> bool {
         self.spool.check();
+        apex_sys::allocator::release_soon();
         frontend.observe(&self.model);
         if frontend.has_input() {
             // Without this yield, a flood of messages would starve the keys.

@@ -10,6 +10,7 @@ use uuid::Uuid;
 
 use super::reply::{Delivery, Peer};
 use super::session::{ConnectionIds, Input, Queued, SessionGone, SessionHandle};
+use super::shared_buffers::SharedBuffers;
 use super::tool_channel::Channel;
 use super::typing::Typing;
 use crate::environment::Environments;
@@ -40,6 +41,9 @@ pub struct SessionLink {
     /// Internal: the lines in which users are typing.
     #[doc(hidden)]
     pub typing: Typing,
+    /// Internal: the buffers whose memory the tool host's replica can share.
+    #[doc(hidden)]
+    pub buffers: SharedBuffers,
 }
 
 impl SessionLink {
@@ -59,6 +63,7 @@ impl SessionLink {
             environments: Environments::default(),
             channel: Channel::default(),
             typing: Typing::default(),
+            buffers: SharedBuffers::default(),
         }
     }
 

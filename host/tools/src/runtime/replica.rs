@@ -1,6 +1,7 @@
 //! The tool host's own replica of a session, and the backlog of each tool that follows it.
 //!
-//! 1. The replica replays the published records itself, so its hash is an independent check.
+//! 1. The replica replays the published records itself, and checks their chain hashes. It takes
+//!    over the buffers that the session offers, so that the daemon holds each text once.
 //! 2. It groups entries into chunks, each with the state after it, so that a slow tool still reads
 //!    the state that matches its events.
 //! 3. A backlog never makes the replica wait. When it overflows it is emptied, and the tool
@@ -15,6 +16,7 @@ use apex_core::log::SharedRecord;
 use apex_core::model::entry::ChainHash;
 use apex_core::model::state::{ApplyError, State};
 use apex_core::protocol::v2::{Mark, ShardHash};
+use apex_daemon::channels::shared_buffers::Offers;
 use apex_daemon::lock::lock;
 use tokio::sync::Notify;
 
@@ -28,6 +30,8 @@ pub struct Replica {
     chains: BTreeMap<Shard, ChainHash>,
     /// The entries applied by this and earlier replicas of the session.
     count: u64,
+    /// The session's buffers after entries that are still to come.
+    offers: Offers,
 }
 
 /// Some entries and the state right after them.
@@ -61,6 +65,7 @@ impl Replica {
             state: snapshot,
             chains: marks.iter().map(|mark| (mark.shard, mark.chain)).collect(),
             count: 0,
+            offers: Offers::new(),
         }
     }
 
@@ -79,6 +84,10 @@ impl Replica {
     #[must_use]
     pub const fn count(&self) -> u64 {
         self.count
+    }
+
+    pub(super) fn accept(&mut self, offers: Offers) {
+        self.offers.extend(offers);
     }
 
     /// Applies records in order, and returns their events in chunks of at most one batch.
@@ -124,9 +133,15 @@ impl Replica {
         if *chain != record.chain {
             return Err(ReplicaError::Chain(shard, seq));
         }
+        if let Shard::Buffer(id) = shard
+            && let Some(buffer) = self.offers.remove(&(id, seq))
+        {
+            self.state.share_buffer(id, buffer);
+        }
         let told = ToolEvent::new(record, (&effect, &self.state));
         if let Some(gone) = told.gone() {
             self.chains.remove(&gone);
+            self.offers.retain(|(id, _), _| Shard::Buffer(*id) != gone);
         }
         Ok(told)
     }
@@ -158,7 +173,7 @@ struct Waiting {
     chunks: VecDeque<Arc<Chunk>>,
     count: usize,
     len: usize,
-    /// The state before the first entry, and the count of entries there.
+    /// The state before the first entry, and the count of entries there, until the tool takes it.
     start: Option<(Arc<State>, u64)>,
     newest: Option<(Arc<State>, u64)>,
     /// Chunks were dropped since the last `take`.
@@ -209,8 +224,7 @@ impl Backlog {
     pub fn begin(&self, replica: &Replica) {
         let mut waiting = lock(&self.inner);
         let here = (Arc::new(replica.state().clone()), replica.count());
-        waiting.newest = Some(here.clone());
-        if waiting.start.is_none() {
+        if waiting.newest.replace(here.clone()).is_none() {
             waiting.start = Some(here);
         } else {
             waiting.overflow();
@@ -221,9 +235,10 @@ impl Backlog {
     }
 
     /// Waits for [`Self::begin`], and returns the state and the count of entries at that point.
+    /// A second call returns the newest state: keeping the first would keep closed files in memory.
     pub async fn start(&self) -> (Arc<State>, u64) {
         loop {
-            if let Some(start) = lock(&self.inner).start.clone() {
+            if let Some(start) = lock(&self.inner).take_start() {
                 return start;
             }
             self.begun.notified().await;
@@ -233,7 +248,7 @@ impl Backlog {
     /// Adds chunks without waiting. At the limit, all of them are dropped.
     pub fn push(&self, chunks: &[Arc<Chunk>]) {
         let mut waiting = lock(&self.inner);
-        if waiting.start.is_none() || waiting.is_closed {
+        if waiting.newest.is_none() || waiting.is_closed {
             return;
         }
         for chunk in chunks {
@@ -296,6 +311,10 @@ impl Backlog {
 }
 
 impl Waiting {
+    fn take_start(&mut self) -> Option<(Arc<State>, u64)> {
+        self.start.take().or_else(|| self.newest.clone())
+    }
+
     fn push(&mut self, chunk: &Arc<Chunk>) {
         self.newest = Some((Arc::clone(&chunk.state), chunk.upto));
         if self.is_lost {

@@ -22,6 +22,7 @@ use apex_daemon::channels::tool_host::{
     Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
 };
 use apex_daemon::trust::TrustStore;
+use apex_sys::allocator;
 use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::block_in_place;
@@ -33,7 +34,6 @@ use self::compiler::{Compiled, Compiler, Queue};
 use self::report::Report;
 use self::runner::{Runner, RunnerEvent, Spawner};
 use super::actor::Registry;
-use super::allocator;
 use super::loader::Loader;
 use super::starting::Starts;
 use crate::limits;

@@ -58,7 +58,8 @@ impl Tools {
     ) -> Self {
         link.is_live = true;
         link.channel = Channel::new(mailbox.map(Event::Decorations));
-        let feed = Feed::new(host.clone(), mailbox.map(|()| Event::CaughtUp));
+        let caught_up = mailbox.map(|()| Event::CaughtUp);
+        let feed = Feed::new(host.clone(), link.buffers.clone(), caught_up);
         let (mut watch, mut grants) = (JoinSet::new(), host.grants().subscribe());
         watch.spawn(async move {
             while mailbox.post(Event::GrantsChanged) && grants.changed().await.is_ok() {}
@@ -96,7 +97,7 @@ impl Tools {
 
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: Vec<SharedRecord>) {
         self.decorations.advance(ctx.authority.node());
-        self.feed.publish(ctx.authority.session(), records);
+        self.feed.publish(&ctx.authority, records);
     }
 
     /// All entries must have been published before [`Event::CaughtUp`].

@@ -362,6 +362,9 @@ impl<'w, 'a> Worker<'w, 'a> {
                 break;
             }
         }
+        // The state of the last call would keep closed files in memory.
+        self.instance.guest().state.clone_from(&self.feed.state);
+        apex_sys::allocator::release_soon();
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 use apex_core::ids::BufferId;
 use apex_core::text::Span;
+use apex_daemon::channels::shared_buffers::SharedBuffers;
 
 use super::*;
 use crate::runtime::testing::Script;
@@ -156,4 +157,35 @@ fn a_closed_backlog_keeps_nothing() {
     backlog.push(&chunks);
     assert!(backlog.is_closed() && backlog.take().is_none());
     assert_eq!(Arc::strong_count(&chunks[0]), 1);
+}
+
+#[test]
+fn a_replica_shares_the_sessions_text_from_the_offered_entry_on() {
+    let (mut script, mut replica) = session();
+    let address = |state: &State| {
+        let text = state.buffer(BufferId::new(7)).unwrap().text();
+        text.chunks().next().unwrap().as_ptr()
+    };
+    let shared = SharedBuffers::default();
+    script.edit(7, Span::at(0), &"x".repeat(5000));
+    let paste = script.take();
+    script.edit(7, Span::at(0), "y");
+    shared.offer(&script.state, &paste);
+    replica.accept(shared.take());
+    replica.apply(paste).unwrap();
+    assert_eq!(text(replica.state()).len(), 5000);
+    replica.apply(script.take()).unwrap();
+    assert_eq!(address(replica.state()), address(&script.state));
+    assert!(replica.offers.is_empty());
+}
+
+#[tokio::test]
+async fn a_backlog_does_not_keep_its_first_state() {
+    let (mut script, mut replica) = session();
+    let backlog = begun(&replica);
+    script.edit(7, Span::at(0), "x");
+    backlog.push(&replica.apply(script.take()).unwrap());
+    let (first, _) = backlog.start().await;
+    assert_eq!(text(&first), "");
+    assert_eq!(Arc::strong_count(&first), 1);
 }

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use apex_daemon::lock::lock;
+use apex_sys::allocator;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 
 use crate::packages::package::Package;
 use crate::permissions::grants::Grants;
-use crate::runtime::allocator;
 use crate::runtime::loader::{LoadError, Loaded, Loader};
 use crate::runtime::starting::Start;
 

@@ -1,4 +1,4 @@
-//! The tool host's replica of one session. It is a second copy of every buffer, so it exists only
+//! The tool host's replica of one session. Replaying takes time, so it exists only
 //! while the session has tools.
 
 use std::collections::BTreeSet;
@@ -98,6 +98,7 @@ impl Mirror {
         let State::Following(replica) = &mut self.state else {
             return Ok(Vec::new());
         };
+        replica.accept(self.link.buffers.take());
         let chunks = replica.apply(batches.iter().flat_map(|batch| batch.records.iter()));
         match &chunks {
             Ok(chunks) => {

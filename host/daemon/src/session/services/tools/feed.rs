@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use apex_core::ids::{Seq, SessionId, Shard};
+use apex_core::ids::{Seq, Shard};
 use apex_core::log::SharedRecord;
 use apex_core::replica::authority::Authority;
 use apex_core::replica::private::PrivateShards;
 use tokio::sync::Semaphore;
 
+use crate::channels::shared_buffers::SharedBuffers;
 use crate::channels::tool_host::{
     RECORD_QUEUE_COUNT_MAX, SessionRecords, SessionSnapshot, ToolHandle, ToolHostMessage,
 };
@@ -25,6 +26,7 @@ enum Replica {
 #[derive(Debug)]
 pub(super) struct Feed {
     host: ToolHandle,
+    buffers: SharedBuffers,
     caught_up: Mailbox<()>,
     replica: Replica,
     /// One permit for each record that may wait for the tool host.
@@ -33,9 +35,10 @@ pub(super) struct Feed {
 }
 
 impl Feed {
-    pub(super) fn new(host: ToolHandle, caught_up: Mailbox<()>) -> Self {
+    pub(super) fn new(host: ToolHandle, buffers: SharedBuffers, caught_up: Mailbox<()>) -> Self {
         Self {
             host,
+            buffers,
             caught_up,
             replica: Replica::None,
             room: Arc::new(Semaphore::new(RECORD_QUEUE_COUNT_MAX)),
@@ -49,6 +52,7 @@ impl Feed {
 
     pub(super) fn follow(&mut self, authority: &Authority, number: Option<u64>) {
         self.replica = number.map_or(Replica::None, Replica::Current);
+        drop(self.buffers.take());
         let Some(wish) = number else { return };
         let state = authority.node().state();
         let (mut snapshot, mut marks) = (state.clone(), authority.node().log().marks());
@@ -70,7 +74,7 @@ impl Feed {
         }
     }
 
-    pub(super) fn publish(&mut self, session: SessionId, mut records: Vec<SharedRecord>) {
+    pub(super) fn publish(&mut self, authority: &Authority, mut records: Vec<SharedRecord>) {
         // Only a new snapshot can take away a buffer that tools already have.
         let mut must_retract = false;
         for record in &records {
@@ -86,11 +90,14 @@ impl Feed {
         let permit = Arc::clone(&self.room).try_acquire_many_owned(permits(records.len()));
         match permit.ok().filter(|_| !must_retract) {
             Some(_) if records.is_empty() => {}
-            Some(permit) => self.host.send(ToolHostMessage::Records(SessionRecords {
-                session,
-                records: records.into(),
-                permit,
-            })),
+            Some(permit) => {
+                self.buffers.offer(authority.node().state(), &records);
+                self.host.send(ToolHostMessage::Records(SessionRecords {
+                    session: authority.session(),
+                    records: records.into(),
+                    permit,
+                }));
+            }
             None => {
                 self.replica = Replica::Behind(number);
                 let (room, caught_up) = (Arc::clone(&self.room), self.caught_up.clone());
@@ -119,7 +126,8 @@ mod tests {
     async fn a_tool_host_that_falls_behind_gets_a_snapshot_instead_of_a_gap() {
         let ((host, mut messages), (mailbox, mut signals)) =
             (ToolHandle::new(), Mailbox::channel());
-        let (mut feed, mut ctx) = (Feed::new(host, mailbox), Context::for_test());
+        let mut feed = Feed::new(host, SharedBuffers::default(), mailbox);
+        let mut ctx = Context::for_test();
         ctx.append_meta(MetaOp::Label("new".into()));
         ctx.settle();
         let Output::Publish { records, .. } = ctx.out.remove(0) else {
@@ -127,7 +135,7 @@ mod tests {
         };
         feed.follow(&ctx.authority, Some(7));
         for count in [RECORD_QUEUE_COUNT_MAX, 1, 1] {
-            feed.publish(ctx.authority.session(), vec![records[0].clone(); count]);
+            feed.publish(&ctx.authority, vec![records[0].clone(); count]);
         }
         assert_eq!(std::iter::from_fn(|| messages.try_recv().ok()).count(), 2);
         signals.recv().await.unwrap();

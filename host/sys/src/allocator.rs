@@ -1,0 +1,49 @@
+//! Internal: returns freed memory to the operating system.
+//!
+//! mimalloc does so only during a later allocation, so an idle program would keep the memory of a
+//! closed file or of a compilation.
+
+use std::sync::LazyLock;
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::thread;
+use std::time::Duration;
+
+use mimalloc as _;
+
+/// The least time between two releases. Memory that is needed again at once is cheaper to keep.
+const RELEASE_DELAY: Duration = Duration::from_secs(2);
+
+#[expect(unsafe_code, reason = "the mimalloc crate does not wrap these")]
+// SAFETY: these are the signatures in mimalloc.h, and any thread may call them at any time.
+unsafe extern "C" {
+    safe fn mi_thread_init();
+    safe fn mi_collect(force: bool);
+}
+
+/// Releases this thread's unused pages and all free pages. Can take milliseconds.
+pub fn release_free_memory() {
+    mi_collect(true);
+}
+
+/// Has another thread release all free pages shortly. An event loop can call this on every turn.
+pub fn release_soon() {
+    static REQUESTS: LazyLock<SyncSender<()>> = LazyLock::new(|| {
+        let (sender, requests) = sync_channel(1);
+        let thread = thread::Builder::new().name("release".into());
+        // Without the thread, memory is only released later.
+        drop(thread.spawn(move || serve(&requests)));
+        sender
+    });
+    // A full queue already holds a request.
+    _ = REQUESTS.try_send(());
+}
+
+#[expect(clippy::disallowed_methods, reason = "requests must not wake it")]
+fn serve(requests: &Receiver<()>) {
+    // Collecting does nothing on a thread that has never allocated.
+    mi_thread_init();
+    for () in requests {
+        thread::sleep(RELEASE_DELAY);
+        release_free_memory();
+    }
+}
