@@ -93,7 +93,14 @@ fn the_lsp_bench_sees_definitions_and_completions() {
 #[test]
 fn the_terminals_bench_sees_keys_and_output_come_back() {
     let table = terminals::run(1, 3, 200_000).unwrap().to_string();
-    for what in ["a key", "long lines", "unicode", "MiB", "beside `yes`"] {
+    for what in [
+        "a key",
+        "relay",
+        "long lines",
+        "unicode",
+        "MiB",
+        "beside `yes`",
+    ] {
         assert!(table.contains(what), "{table}");
     }
 }
@@ -193,7 +200,7 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let known = "edit, scale, snapshot, regexp, keys, vim, typists, selections, highlight, \
                  colours, lsp, terminals, tools, entries, beside, languages, journal, history, \
                  followers, attach, open, reload, link, find, diff, compare, status, tree, idle, \
-                 memory, scripts, recovery";
+                 memory, large, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -252,4 +259,32 @@ fn the_tree_bench_opens_and_closes_the_tree() {
 fn the_selections_bench_runs_the_editing_actions() {
     let table = selections::run(2, 1).unwrap().to_string();
     assert!(table.contains("toggle-comment"), "{table}");
+}
+
+#[test]
+fn a_large_file_is_held_once_by_each_program_until_it_is_closed() {
+    if apex_tests::harness::is_left_to_long("programs") {
+        return;
+    }
+    for (when, mib) in apex_tests::bench::large::measure(100 << 20).unwrap() {
+        let limit = if when.starts_with("closed") {
+            30.0
+        } else {
+            140.0
+        };
+        assert!(mib.iter().all(|it| *it < limit), "{when}: {mib:?}");
+    }
+}
+
+#[test]
+fn a_cost_fails_if_it_has_risen_or_is_not_recorded() {
+    use apex_tests::bench::costs::figures::{Figure, Unit, compare, parse, print};
+
+    let cost = |what, value| [Figure::new(what, Unit::Instructions, value)];
+    let text = print(&cost("a key", 100.0));
+    let failures = |what, value| compare(&cost(what, value), &parse(&text).unwrap()).1;
+    assert!(failures("a key", 105.0).is_empty() && failures("a key", 50.0).is_empty());
+    assert!(failures("a key", 130.0)[0].ends_with("rose from 100.00 to 130.00"));
+    assert!(failures("a start", 1.0)[0].ends_with("is not recorded"));
+    assert!(parse("NaN a key").is_err() && parse("12").is_err());
 }

@@ -74,6 +74,10 @@ pub mod idle;
 
 pub mod memory;
 
+pub mod large;
+
+pub mod costs;
+
 pub mod scripts;
 
 pub mod beside;
@@ -86,7 +90,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 32] = [
+pub const NAMES: [&str; 33] = [
     "edit",
     "scale",
     "snapshot",
@@ -117,6 +121,7 @@ pub const NAMES: [&str; 32] = [
     "tree",
     "idle",
     "memory",
+    "large",
     "scripts",
     "recovery",
 ];
@@ -185,6 +190,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,
         "memory" => memory::run()?,
+        "large" => large::run(100_000_000)?,
         "recovery" => recovery::run(10_000_000)?,
         _ => {
             let words = format!("there is no bench `{name}`; there are {}", NAMES.join(", "));

@@ -52,7 +52,7 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         } else {
             guests::build()?;
         }
-        toolchain::require("rg")?;
+        toolchain::require("rg script setpriv")?;
         if names.is_empty() || names.iter().any(|name| name == "lsp") {
             toolchain::require_servers("rust-analyzer")?;
         }
@@ -75,6 +75,21 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         bench = bench.env("APEX_PEERS", peers);
     }
     Ok(bench.folder(&files::root()).run()?)
+}
+
+/// Builds and installs what [`costs`] needs.
+pub(crate) fn prepare_costs() -> Result<(), ChoreError> {
+    toolchain::require("cc git valgrind")?;
+    guests::build()?;
+    dist::build_programs(&format!("{} --bin bench", daily::EDITOR)).map(drop)
+}
+
+/// Checks the recorded costs, or records them.
+pub(crate) fn costs(options: &str) -> Result<(), ChoreError> {
+    prepare_costs()?;
+    let bench = Step::new(dist::directory().join("bench"));
+    let costs = bench.arg("costs").words(options);
+    Ok(costs.folder(&files::root()).run()?)
 }
 
 /// Where the replicated text libraries are that apex is measured beside.

@@ -64,11 +64,12 @@ const CHORES: &str = "the tasks are
                          prefix: config: core: host: tools: model: ui: misc: all: setup: web:
   test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
                          simulator-3, simulator-4, editing, programs, pressure, browser, languages,
-                         servers, recipes, install
+                         servers, recipes, install, costs
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail
   bench [NAME...]        run benchmarks
+  costs [--record]       compare instructions and memory with tests/data/costs.txt, or record them
   plugins [NAME...]      build the named tools in plugins/, or all tools
   web [--quick]          build the browser page in target/web; --quick does not optimize it
   lint                   run the linters and type checkers for tools, scripts and the browser page
@@ -129,6 +130,8 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("vectors", files @ [_, ..]) => simulate::vectors(files),
         ("sim", words) => simulate::sim(words),
         ("bench", names) => bench::run(names),
+        ("costs", []) => bench::costs(""),
+        ("costs", [flag]) if flag == "--record" => bench::costs("--record"),
         ("plugins", []) => Ok(guests::build_all()?),
         ("plugins", names) => Ok(guests::build_named(names)?),
         ("web", []) => web::build().map(drop),
@@ -144,9 +147,9 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
             say(CHORES);
             Ok(())
         }
-        ("test" | "web" | "lint" | "api" | "notices", [extra, ..]) => Err(ChoreError::Words(
-            format!("`{name}` does not accept `{}`", extra.display()),
-        )),
+        ("test" | "web" | "lint" | "api" | "notices" | "costs", [extra, ..]) => Err(
+            ChoreError::Words(format!("`{name}` does not accept `{}`", extra.display())),
+        ),
         _ => Err(ChoreError::Words(format!("unknown task `{name}`"))),
     }
 }

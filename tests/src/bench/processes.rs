@@ -2,8 +2,14 @@
 
 use std::fs;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use super::BenchError;
+use super::stats::now;
+
+/// How long processes may stay busy, and how often they are looked at meanwhile.
+const BUSY_MAX: Duration = Duration::from_secs(600);
+const IDLE_POLL: Duration = Duration::from_millis(3);
 
 /// What a process has done since it began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -40,8 +46,17 @@ fn number(file: &str, name: &str) -> Option<u64> {
 /// # Errors
 /// There is no such process.
 pub fn memory(pid: u32) -> Result<f64, BenchError> {
+    status_mib(pid, "VmRSS:")
+}
+
+/// Like [`memory`], without mapped files such as the program's code.
+pub(super) fn anonymous_memory(pid: u32) -> Result<f64, BenchError> {
+    status_mib(pid, "RssAnon:")
+}
+
+fn status_mib(pid: u32, name: &str) -> Result<f64, BenchError> {
     let status = read(format!("/proc/{pid}/status").into())?;
-    let kib = number(&status, "VmRSS:").ok_or_else(|| unreadable(pid))?;
+    let kib = number(&status, name).ok_or_else(|| unreadable(pid))?;
     Ok(kib as f64 / 1024.0)
 }
 
@@ -63,6 +78,33 @@ pub fn work(pid: u32) -> Result<Work, BenchError> {
         work.run_ns += ran.ok_or_else(|| unreadable(pid))?;
     }
     Ok(work)
+}
+
+/// Waits until all threads of some processes have been found asleep for a time. A thread that waits
+/// for a processor or a disk is not asleep, so a busy machine only makes this take longer.
+#[expect(clippy::disallowed_methods, reason = "no event says that they sleep")]
+pub(super) fn wait_idle(pids: &[u32], quiet: Duration) -> Result<(), BenchError> {
+    let start = now();
+    let mut busy_at = start;
+    while busy_at.elapsed() < quiet {
+        std::thread::sleep(IDLE_POLL);
+        for pid in pids {
+            if is_busy(*pid)? {
+                busy_at = now();
+            }
+        }
+        if start.elapsed() > BUSY_MAX {
+            return Err(BenchError::Wrong("the programs never become idle".into()));
+        }
+    }
+    Ok(())
+}
+
+fn is_busy(pid: u32) -> Result<bool, BenchError> {
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).map_err(|_| unreadable(pid))?;
+    // A thread may exit meanwhile.
+    let mut states = threads.filter_map(|it| read(it.ok()?.path().join("stat")).ok());
+    Ok(states.any(|it| it.contains(") R ") || it.contains(") D ")))
 }
 
 /// Returns the processes that a process's main thread has started.

@@ -21,6 +21,8 @@ use crate::harness::home::Daemon;
 pub enum Place {
     /// In the terminal itself.
     Bare,
+    /// Behind processes that only copy bytes, in as many hops as a UI and the daemon.
+    Relay,
     /// In tmux.
     Tmux,
     /// In zellij.
@@ -49,6 +51,7 @@ impl Place {
     const fn name(self) -> &'static str {
         match self {
             Self::Bare => "a bare terminal",
+            Self::Relay => "a bare relay",
             Self::Tmux => "tmux",
             Self::Zellij => "zellij",
             Self::Window => "a window of apex",
@@ -62,6 +65,15 @@ impl Place {
     pub fn start(self, home: &Home) -> Result<Terminal, BenchError> {
         let mut command = match self {
             Self::Bare => CommandBuilder::new("sh"),
+            Self::Relay => {
+                let shell = format!("PS1='{PROMPT}' exec sh");
+                // `script` would outlive its terminal.
+                let relay = "stty raw -echo; \
+                             cat | setpriv --pdeathsig KILL script -qc \"$0\" /dev/null | cat";
+                let mut command = CommandBuilder::new("sh");
+                command.args(["-c", relay, shell.as_str()]);
+                command
+            }
             Self::Tmux => {
                 let mut command = CommandBuilder::new("tmux");
                 let socket = home.path().join("tmux");
@@ -147,9 +159,16 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
          output, MB a second",
         len / 1_000_000
     );
-    let mut places = vec![Place::Bare, Place::Tmux, Place::Zellij, Place::Window];
+    let mut places = vec![
+        Place::Bare,
+        Place::Relay,
+        Place::Tmux,
+        Place::Zellij,
+        Place::Window,
+    ];
     places.retain(|place| match place {
         Place::Tmux | Place::Zellij => is_installed(place.name()),
+        Place::Relay => is_installed("script") && is_installed("setpriv"),
         Place::Bare | Place::Window => true,
     });
     let mut table = Table::new(title, &["what", "where", "median", "beside tmux"]);
@@ -169,6 +188,7 @@ pub fn run(rounds: usize, count: usize, len: usize) -> Result<Table, BenchError>
             &all,
         );
     }
+    places.retain(|place| *place != Place::Relay);
     for stream in STREAMS {
         let text = stream.text(len);
         let mut all = Vec::new();

@@ -1,4 +1,5 @@
-//! `cargo xtask bench [NAME...]`: measures, and prints the table.
+//! `cargo xtask bench [NAME...]`: measures, and prints the table. With `costs [--record]`, it checks
+//! or records the costs instead.
 //!
 //! Peers that run in this process, such as a bare rope, have the allocator of apex's programs too.
 
@@ -12,8 +13,11 @@ use mimalloc::MiMalloc;
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
-    apex_tests::harness::deadlines::use_real();
     let mut names: Vec<String> = std::env::args().skip(1).collect();
+    if let Some((_, options)) = names.split_first().filter(|(name, _)| *name == "costs") {
+        return costs(options);
+    }
+    apex_tests::harness::deadlines::use_real();
     if names.is_empty() {
         names = bench::NAMES.map(String::from).to_vec();
     }
@@ -24,4 +28,20 @@ fn main() -> ExitCode {
         }
     }
     ExitCode::SUCCESS
+}
+
+/// Keeps the tests' long deadlines, because programs are slow under valgrind.
+fn costs(options: &[String]) -> ExitCode {
+    let result = match options {
+        [] => bench::costs::check(&mut stdout()),
+        [flag] if flag == "--record" => bench::costs::record(&mut stdout()),
+        _ => Err(bench::BenchError::Terminal(
+            "the only option is --record".into(),
+        )),
+    };
+    let Err(error) = result else {
+        return ExitCode::SUCCESS;
+    };
+    writeln!(stderr(), "costs: {error}").ok();
+    ExitCode::FAILURE
 }

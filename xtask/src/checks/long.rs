@@ -8,6 +8,7 @@ use std::path::Path;
 
 use crate::ChoreError;
 use crate::api;
+use crate::bench;
 use crate::browser;
 use crate::daily::{self, Suite};
 use crate::dist;
@@ -116,6 +117,11 @@ const PARTS: &[Part] = &[
         name: "install",
         prepare: build_page,
         steps: &[Work::Others("xtask/tests")],
+    },
+    Part {
+        name: "costs",
+        prepare: bench::prepare_costs,
+        steps: &[Work::Job(|| bench::costs(""))],
     },
 ];
 

@@ -1,0 +1,96 @@
+//! Checks the costs that do not depend on the machine's load against the recorded ones.
+
+pub mod figures;
+
+mod instructions;
+
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
+use portable_pty::CommandBuilder;
+
+use self::figures::{Figure, Unit};
+use super::keys::{SOURCE, built, start_bundled_tools};
+use super::processes::{anonymous_memory, memory, wait_idle};
+use super::terminal::Terminal;
+use super::{BenchError, large};
+use crate::harness::Home;
+
+/// The recorded figures, from the root of the repository.
+const PATH: &str = "tests/data/costs.txt";
+const PROGRAMS: [&str; 2] = ["apexd", "apex"];
+const LARGE_LEN: usize = 50_000_000;
+
+/// Measures the costs, and writes them beside the recorded ones.
+///
+/// # Errors
+/// A cost has risen, is not recorded, or cannot be measured.
+pub fn check(out: &mut impl Write) -> Result<(), BenchError> {
+    let text = fs::read_to_string(PATH).map_err(|error| BenchError::Read(PATH.into(), error))?;
+    let recorded = figures::parse(&text).map_err(BenchError::Wrong)?;
+    let (table, failures) = figures::compare(&measure()?, &recorded);
+    writeln!(out, "{table}").ok();
+    if failures.is_empty() {
+        return Ok(());
+    }
+    Err(BenchError::Wrong(format!(
+        "{}\nIf that is intended, run `cargo xtask costs --record` and commit {PATH}",
+        failures.join("\n")
+    )))
+}
+
+/// Measures the costs, and replaces the recorded ones.
+///
+/// # Errors
+/// A cost cannot be measured, or the file cannot be written.
+pub fn record(out: &mut impl Write) -> Result<(), BenchError> {
+    let failed = |error| BenchError::Read(PATH.into(), error);
+    // A wrong working directory must not be noticed only after minutes.
+    Path::new(PATH).metadata().map_err(failed)?;
+    let text = figures::print(&measure()?);
+    write!(out, "{text}").ok();
+    fs::write(PATH, text).map_err(failed)
+}
+
+fn measure() -> Result<Vec<Figure>, BenchError> {
+    let mut figures = Vec::new();
+    let mut add = |what: &str, unit, values: [f64; 2]| {
+        for (program, value) in PROGRAMS.into_iter().zip(values) {
+            figures.push(Figure::new(&format!("{what}, {program}"), unit, value));
+        }
+    };
+    let small = instructions::measure(1)?;
+    for ((work, small), (_, large)) in small.into_iter().zip(instructions::measure(10)?) {
+        add(work, Unit::Instructions, small);
+        add(work, Unit::Growth, [0, 1].map(|it| large[it] / small[it]));
+    }
+    for (what, mib) in small_project()? {
+        add(what, Unit::Memory, mib);
+    }
+    for (when, mib) in large::measure(LARGE_LEN)? {
+        let what = format!("{} MB {when}", LARGE_LEN / 1_000_000);
+        add(&what, Unit::Memory, mib);
+    }
+    Ok(figures)
+}
+
+/// Returns the memory for one Rust file with all bundled tools.
+fn small_project() -> Result<[(&'static str, [f64; 2]); 2], BenchError> {
+    let home = Home::new();
+    let mut command = CommandBuilder::new(built("apex")?);
+    command.arg(home.file("rope.rs", SOURCE.as_bytes()));
+    home.commit_files();
+    start_bundled_tools(&home);
+    home.ok(&["daemon", "stop"]);
+    let daemon = home.daemon();
+    let mut ui = Terminal::spawn_for(&home, command)?;
+    ui.until(|screen| screen.find("use ").is_some())?;
+    let pids = [daemon.pid(), ui.pid()?];
+    wait_idle(&pids, large::QUIET)?;
+    let anonymous = [anonymous_memory(pids[0])?, anonymous_memory(pids[1])?];
+    Ok([
+        ("a small project", [memory(pids[0])?, memory(pids[1])?]),
+        ("a small project without mapped files", anonymous),
+    ])
+}
