@@ -8,6 +8,7 @@ pub(crate) mod file_watch;
 mod filter;
 pub mod git;
 pub mod search;
+pub(crate) mod survey;
 pub mod walk;
 pub mod watch;
 

@@ -509,6 +509,10 @@ impl Session {
                 if matches!(request, FileRequest::Save(_)) {
                     self.presence.end_typing(ctx, reply.attachment);
                 }
+                if matches!(request, FileRequest::Snapshot(..)) {
+                    // The history must have the entries so far.
+                    self.journal.flush(ctx);
+                }
                 self.files.request(ctx, reply, request);
             }
             Request::Process(ProcessRequest::Kill(id)) if self.terminals.kill(id) => {

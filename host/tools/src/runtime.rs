@@ -17,6 +17,9 @@ mod testing;
 
 mod changes;
 
+#[doc(hidden)]
+pub mod reaper;
+
 mod children;
 
 mod files;

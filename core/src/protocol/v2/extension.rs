@@ -21,6 +21,8 @@ pub mod payload;
 pub mod presence;
 pub mod shell;
 #[doc(hidden)]
+pub mod snapshots;
+#[doc(hidden)]
 pub mod sudo;
 pub mod terminal;
 pub mod trust;

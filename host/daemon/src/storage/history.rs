@@ -9,11 +9,14 @@ mod delta;
 mod error;
 mod follower;
 mod keeper;
+pub(crate) mod manifest;
 mod moment;
 mod policy;
 mod recorder;
 mod requests;
 mod retention;
+mod slice;
+pub(crate) mod snapshots;
 mod store;
 #[cfg(test)]
 mod tests;
@@ -31,16 +34,19 @@ use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::versions::VersionRequest;
 use apex_core::protocol::v2::{Answer, ErrorMessage};
 
+use self::database::FileRow;
 use self::keeper::Keeper;
 pub(crate) use self::recorder::describe_author;
 pub(crate) use self::store::{Report, is_store_file};
-use self::version::now_ms;
+use self::version::{DISK, now_ms};
 use crate::mailbox::Mailbox;
 
 /// How long entries gather, so that most keys wake no thread.
 const GATHER: Duration = Duration::from_millis(250);
 /// How long other work waits for the thread before it continues regardless.
 const WAIT_MAX: Duration = Duration::from_secs(5);
+/// How many files are compared with the disk before other jobs get their turn.
+const SCAN_COUNT: usize = 256;
 
 type Job = Box<dyn FnOnce(&mut Keeper) + Send>;
 
@@ -106,10 +112,16 @@ impl History {
         self.post(move |keeper| keeper.created(&path, by));
     }
 
-    /// Records that a file or directory was deleted.
-    pub(crate) fn deleted(&self, path: &Path, by: AttachmentId) {
+    /// Records that a file or directory was deleted or rewritten.
+    pub(crate) fn changed(&self, path: &Path, by: AttachmentId) {
         let path = path.to_owned();
-        self.post(move |keeper| keeper.deleted(&path, by));
+        let this = self.clone();
+        self.post(move |keeper| {
+            // After a failure, a later scan finds the change.
+            let files = keeper.known_files(&path).unwrap_or_default();
+            let author = keeper.recorder.author(by);
+            this.scan(keeper, files, author, Box::new(|_| {}));
+        });
     }
 
     /// Records that a file or directory was renamed. Blocks, because the journal does not know.
@@ -125,7 +137,28 @@ impl History {
         request: VersionRequest,
         answer: impl FnOnce(Result<Answer, ErrorMessage>) + Send + 'static,
     ) -> bool {
-        self.post(move |keeper| answer(requests::serve(keeper, from, request)))
+        let this = self.clone();
+        self.post(
+            move |keeper| match requests::files_to_scan(keeper, &request) {
+                Ok(files) => {
+                    let serve: Job = Box::new(move |it| answer(requests::serve(it, from, request)));
+                    this.scan(keeper, files, DISK.into(), serve);
+                }
+                Err(error) => answer(Err(error)),
+            },
+        )
+    }
+
+    /// Compares files with the disk in slices, because after a snapshot they are a whole project.
+    fn scan(&self, keeper: &mut Keeper, mut files: Vec<FileRow>, author: String, then: Job) {
+        let slice = files.split_off(files.len().saturating_sub(SCAN_COUNT));
+        // A store that cannot be read fails the request too.
+        keeper.scan_files(&slice, &author).ok();
+        if files.is_empty() {
+            return then(keeper);
+        }
+        let this = self.clone();
+        self.post(move |keeper| this.scan(keeper, files, author, then));
     }
 
     /// Blocks until the versions in all entries so far are stored.

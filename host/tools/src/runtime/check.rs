@@ -13,7 +13,7 @@ use crate::permissions::capability::Cap;
 use crate::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 35] = [
+const NEEDS: [(&str, &str, &[Cap]); 41] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -51,6 +51,12 @@ const NEEDS: [(&str, &str, &[Cap]); 35] = [
     ("history", "mark", &[Cap::WriteHistory]),
     ("history", "versions", &[Cap::ReadHistory]),
     ("history", "read", &[Cap::ReadHistory]),
+    ("history", "snapshot", &[Cap::WriteHistory]),
+    ("history", "snapshots", &[Cap::ReadHistory]),
+    ("history", "changes", &[Cap::ReadHistory]),
+    ("history", "changed-texts", &[Cap::ReadHistory]),
+    ("history", "revert", &[Cap::ReadHistory]),
+    ("programs", "apex-client", &[Cap::Run]),
     ("status", "set-segment", &[Cap::Notify]),
     ("prompts", "authenticate", &[Cap::Authenticate]),
 ];

@@ -20,6 +20,7 @@ use tokio::net::unix::pipe;
 use tokio::process::{self, ChildStdin};
 use tokio::sync::{Notify, mpsc};
 
+use super::reaper;
 use crate::limits;
 use crate::permissions::programs::Program;
 
@@ -38,6 +39,8 @@ pub(super) struct Launch {
     /// Such a program gets SIGTERM first, on which git removes its lock files. Its descendants
     /// outlive its exit, as git's cache of credentials must.
     pub(super) is_authenticated: bool,
+    /// Whether it runs under a [`reaper`].
+    pub(super) is_contained: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -92,7 +95,9 @@ impl Children {
     /// Kills a child and its descendants.
     pub(super) fn kill(&self, id: u64) {
         match self.get(id) {
-            Some(child) if child.launch.is_authenticated => child.terminate(),
+            Some(child) if child.launch.is_authenticated && !child.launch.is_contained => {
+                child.terminate()
+            }
             Some(child) => child.kill(),
             None => {}
         }
@@ -167,8 +172,10 @@ impl Child {
     }
 
     fn kill(&self) {
-        if let Some(group) = *lock(&self.group) {
-            group.kill();
+        match *lock(&self.group) {
+            Some(reaper) if self.launch.is_contained => reaper.terminate(),
+            Some(group) => group.kill(),
+            None => {}
         }
     }
 
@@ -212,8 +219,11 @@ impl Child {
         let (program, environment) = (&self.launch.program, &self.launch.environment);
         let file = program.file(environment.path());
         let file = file.ok_or_else(|| io::Error::other("there is no such program"))?;
-        let mut process = environment
-            .program(&file)
+        let mut command = match self.launch.is_contained {
+            true => reaper::command(environment, &file),
+            false => environment.program(&file),
+        };
+        let mut process = command
             .args(program.words[1..].iter().map(|word| path_of(word)))
             .current_dir(&program.directory)
             .env("TERM", "dumb")
@@ -338,6 +348,7 @@ mod tests {
             environment: Environment::of_daemon(),
             trusted_root: None,
             is_authenticated: false,
+            is_contained: false,
         };
         let mut children = Children::new();
         children.add(1, launch);

@@ -10,10 +10,13 @@ use apex_core::ids::RequestId;
 use apex_core::protocol::request::{Request, ToolRequest};
 use apex_core::protocol::v2::extension::exec::Packet;
 use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::extension::snapshots::{ChangedFile, ChangedTexts, SnapshotSummary};
 use apex_core::protocol::v2::extension::versions::{Contents, FileVersion};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_daemon::channels::reply;
 use apex_daemon::channels::tool_port::ToolPort;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
 
 use super::bindings::exports::responses::Response;
@@ -69,6 +72,7 @@ pub(super) enum Pending {
     Lease(u64, Lease),
     Hook,
     History(HistoryAnswer),
+    Snapshot(HistoryAnswer),
     Comparison(ComparisonChange),
 }
 
@@ -87,6 +91,10 @@ pub(super) enum HistoryAnswer {
     Done,
     List,
     Text,
+    Summary,
+    Names,
+    Changes,
+    Texts,
 }
 
 #[derive(Debug, Default)]
@@ -122,6 +130,7 @@ impl Pending {
             Self::Lease(..) => (16, "leases"),
             Self::Hook => (1, "save hook"),
             Self::History(_) => (64, "requests to the history"),
+            Self::Snapshot(_) => (8, "requests for snapshots"),
             Self::Comparison(_) => (16, "changes to comparisons"),
         }
     }
@@ -217,7 +226,7 @@ impl Requests {
         let id = ToolPort::number(id);
         match self.pending.get_mut(&id)? {
             Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
-            &mut Pending::History(kind) => {
+            &mut (Pending::History(kind) | Pending::Snapshot(kind)) => {
                 return Some(Callback::Finished(id, history_response(kind, answer)));
             }
             Pending::Setting | Pending::Comparison(_) => {
@@ -283,13 +292,16 @@ fn response(answer: &Answer) -> Result<Response> {
 fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Response> {
     let answer = answer.map_err(|failure| match failure.code {
         ErrorCode::BadOp => Code::Unsupported.error(failure.message),
+        ErrorCode::ChangedOnDisk => Code::Conflict.error(failure.message),
         _ => convert(failure),
     })?;
     let output = match kind {
         HistoryAnswer::Done => Some(String::new()),
-        HistoryAnswer::List => payload::decode::<Vec<FileVersion>>(&answer)
-            .ok()
-            .and_then(|it| serde_json::to_string(&it).ok()),
+        HistoryAnswer::List => json::<Vec<FileVersion>>(&answer),
+        HistoryAnswer::Summary => json::<SnapshotSummary>(&answer),
+        HistoryAnswer::Names => json::<Vec<String>>(&answer),
+        HistoryAnswer::Changes => json::<Vec<ChangedFile>>(&answer),
+        HistoryAnswer::Texts => json::<ChangedTexts>(&answer),
         HistoryAnswer::Text => payload::decode::<Contents>(&answer)
             .ok()
             .map(|it| it.text()),
@@ -299,6 +311,10 @@ fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Resp
         output: output.ok_or_else(|| Code::Unsupported.error("a replay has no history"))?,
         truncated: false,
     })
+}
+
+fn json<T: Serialize + DeserializeOwned>(answer: &Answer) -> Option<String> {
+    serde_json::to_string(&payload::decode::<T>(answer).ok()?).ok()
 }
 
 fn convert(failure: ErrorMessage) -> Error {

@@ -18,6 +18,7 @@ mod preview;
 mod read;
 mod reloading;
 mod saving;
+mod snapshots;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -35,6 +36,7 @@ use apex_core::protocol::v2::extension::agent::AgentRequest;
 use apex_core::protocol::v2::extension::comparison::{ComparisonRequest, Content, Show};
 use apex_core::protocol::v2::extension::history::HistoryRequest;
 use apex_core::protocol::v2::extension::payload;
+use apex_core::protocol::v2::extension::snapshots::SnapshotRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, extension};
 
 use self::history::authors::Authors;
@@ -45,6 +47,7 @@ use self::operations::{Operation, Operations};
 use self::read::Texts;
 use self::reloading::Reloads;
 use self::saving::Saves;
+use self::snapshots::Served;
 use self::tracker::Tracker;
 use crate::channels::daemon::DaemonHandle;
 use crate::channels::reply::{Reply, Response};
@@ -52,10 +55,11 @@ use crate::channels::session::Move;
 use crate::locate;
 use crate::mailbox::Mailbox;
 use crate::session::comparisons;
-use crate::session::context::Context;
+use crate::session::context::{Context, Then};
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::path_of;
 use crate::storage::history::History;
+use crate::storage::history::snapshots::Snapshots;
 
 /// The result of work on another thread, which the loop passes back to [`Files::event`].
 #[derive(Debug)]
@@ -72,6 +76,7 @@ enum Work {
     Reload(reloading::Compared),
     Save(saving::Event),
     Operation(operations::Finished),
+    Snapshot(Reply, Result<Served, ErrorMessage>),
 }
 
 #[derive(Debug)]
@@ -84,6 +89,8 @@ pub(in crate::session) struct Files {
     operations: Operations,
     authors: Authors,
     texts: Texts,
+    history: History,
+    backups: PathBuf,
 }
 
 impl Files {
@@ -102,10 +109,12 @@ impl Files {
             tracker: Tracker::new(mailbox.map(Work::Load), known),
             opens: Opens::new(mailbox.map(Work::Open)),
             reloads: Reloads::new(mailbox.map(Work::Reload)),
-            saves: Saves::new(mailbox.map(Work::Save), backups, history.clone()),
+            saves: Saves::new(mailbox.map(Work::Save), backups.clone(), history.clone()),
             operations: Operations::new(mailbox.map(Work::Operation), daemon, history.clone()),
             authors: Authors::new(ctx.state()),
             texts: Texts::default(),
+            history: history.clone(),
+            backups,
             mailbox,
         }
     }
@@ -179,6 +188,7 @@ impl Files {
             }
             FileRequest::History(request) => self.history(ctx, reply, request),
             FileRequest::Comparison(request) => self.compare(ctx, reply, request),
+            FileRequest::Snapshot(root, request) => self.snapshot(ctx, reply, &root, request),
             FileRequest::Agent(_, AgentRequest::Reload(buffer)) => {
                 self.reload_for_agent(ctx, reply, buffer);
             }
@@ -256,6 +266,19 @@ impl Files {
         }
     }
 
+    fn snapshot(&self, ctx: &Context, reply: Reply, root: &str, request: SnapshotRequest) {
+        let state = ctx.state().clone();
+        let backups = self.backups.clone();
+        let store = Snapshots {
+            history: self.history.clone(),
+            root: path_of(root),
+            requester: reply.attachment,
+        };
+        self.mailbox.post_result(move || {
+            Work::Snapshot(reply, snapshots::serve(&state, &store, &backups, request))
+        });
+    }
+
     fn reload_for_agent(&mut self, ctx: &mut Context, reply: Reply, buffer: BufferId) {
         if ctx.state().buffer(buffer).is_some_and(Buffer::is_modified) {
             let message = "the buffer has unsaved changes";
@@ -296,6 +319,11 @@ impl Files {
                 comparisons::watch_buffers(ctx, &show);
                 ctx.answer(&reply, Err(error));
             }
+            Work::Snapshot(reply, Ok(Served::Answer(answer))) => ctx.answer(&reply, Ok(answer)),
+            Work::Snapshot(reply, Ok(Served::Propose(change))) => {
+                ctx.propose_then(vec![*change], Then::Answer(reply));
+            }
+            Work::Snapshot(reply, Err(error)) => ctx.answer(&reply, Err(error)),
             Work::Open(event) => {
                 if let Some((open, version)) = self.opens.event(ctx, tracker, event) {
                     self.reloads.reload_for_open(open, version);

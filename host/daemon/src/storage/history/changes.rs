@@ -23,7 +23,7 @@ pub(super) enum Since {
 
 pub(super) fn set_mark(db: &Database, root: &Path, name: &str, author: &str) -> Result {
     db.sql.execute(
-        "REPLACE INTO marks SELECT ?, ?, ?, ?, ifnull(max(id), 0) FROM versions",
+        "REPLACE INTO marks SELECT ?, ?, ?, ?, ifnull(max(id), 0), NULL FROM versions",
         params![name_of(root), name, now_ms(), author],
     )?;
     db.sql.execute(

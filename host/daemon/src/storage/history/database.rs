@@ -11,7 +11,7 @@ use super::error::{Result, StoreError};
 use super::version::{Hash, Kind, NewVersion, Source, hash, now_ms};
 use crate::storage::files::{name_of, path_of};
 
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
 /// The most deltas that are applied to read a version.
 const CHAIN_COUNT_MAX: u64 = 128;
 /// With `EXTRA`, a commit also syncs the removal of its rollback journal.
@@ -53,11 +53,15 @@ impl Database {
             return Err(StoreError::Newer(format));
         }
         sql.execute_batch(PRAGMAS)?;
+        // A snapshot is a mark with a manifest.
+        let upgrade = "ALTER TABLE marks ADD COLUMN manifest BLOB; PRAGMA user_version = 2;";
         if format == 0 {
             let schema = include_str!("schema.sql");
             sql.execute_batch(&format!(
-                "PRAGMA auto_vacuum = FULL; BEGIN; {schema} PRAGMA user_version = {FORMAT}; COMMIT;"
+                "PRAGMA auto_vacuum = FULL; BEGIN; {schema} {upgrade} COMMIT;"
             ))?;
+        } else if format == 1 {
+            sql.execute_batch(&format!("BEGIN; {upgrade} COMMIT;"))?;
         }
         Ok(Self { sql })
     }
@@ -95,9 +99,26 @@ impl Database {
 
     /// Returns the files at or under a path, sorted.
     pub(super) fn files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+        self.files_under_where(path, "1")
+    }
+
+    /// The same without the files that have only been seen once, as most of a snapshot's have.
+    pub(super) fn changed_files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
+        let has_changed =
+            "SELECT count(*) > 1 OR max(is_new_file) FROM versions WHERE file = files.id";
+        self.files_under_where(path, has_changed)
+    }
+
+    fn files_under_where(&self, path: &Path, condition: &str) -> Result<Vec<FileRow>> {
         // `0` is the character after `/`.
-        let filter = "path = ?1 OR (path > ?1 || '/' AND path < ?1 || '0') ORDER BY path";
-        self.files(filter, [name_of(path).trim_end_matches('/')])
+        let is_under = "path = ?1 OR (path > ?1 || '/' AND path < ?1 || '0')";
+        let filter = format!("({is_under}) AND ({condition}) ORDER BY path");
+        self.files(&filter, [name_of(path).trim_end_matches('/')])
+    }
+
+    pub(super) fn file_of(&self, version: u64) -> Result<Option<FileRow>> {
+        let filter = "id = (SELECT file FROM versions WHERE id = ?)";
+        Ok(self.files(filter, [version])?.pop())
     }
 
     fn files(&self, filter: &str, parameters: impl Params) -> Result<Vec<FileRow>> {

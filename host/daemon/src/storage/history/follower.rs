@@ -171,7 +171,10 @@ impl Follower {
                 let is_due =
                     is_large || at.author != self.author || (is_new_group && at.is_stepwise);
                 let (_, count) = self.run.get_or_insert((at.time_ms, 0));
-                if is_due && *count < RUN_VERSION_COUNT_MAX {
+                // Taking back an agent's work relies on versions that never mix it with others'.
+                let is_handover =
+                    at.author.starts_with("agent ") != self.author.starts_with("agent ");
+                if is_handover || (is_due && *count < RUN_VERSION_COUNT_MAX) {
                     *count += 1;
                     self.flush(EDITED, out);
                 }

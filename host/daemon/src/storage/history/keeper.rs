@@ -164,31 +164,37 @@ impl Keeper {
         }
     }
 
-    pub(super) fn deleted(&mut self, path: &Path, by: AttachmentId) {
-        // After a failure, a later scan finds the deletion.
-        self.catch_up(path, &self.recorder.author(by)).ok();
+    /// Makes the newest versions at or under a path those of the buffers, or else of the disk.
+    pub(super) fn catch_up(&mut self, root: &Path, author: &str) -> Reply<()> {
+        let files = self.known_files(root)?;
+        self.scan_files(&files, author)
     }
 
-    /// Makes the newest versions at or under a path those of the buffers, or else of the disk.
+    /// Stores the buffers at or under a path, and returns the files there to compare with the disk.
     /// Reading continues while the disk is full, so a failure to write is only reported.
-    pub(super) fn catch_up(&mut self, root: &Path, author: &str) -> Reply<()> {
-        let mut open = BTreeSet::<PathBuf>::new();
+    pub(super) fn known_files(&mut self, root: &Path) -> Reply<Vec<FileRow>> {
         self.with_followers(|follower, out| {
-            let path = follower.path();
-            if path.starts_with(root) {
+            if follower.path().starts_with(root) {
                 follower.flush(EDITED, out);
-                open.insert(path);
             }
         });
         if self.store.commit().is_err() {
+            return Ok(Vec::new());
+        }
+        self.store.read(|db| db.files_under(root))
+    }
+
+    pub(super) fn scan_files(&mut self, files: &[FileRow], author: &str) -> Reply<()> {
+        if files.is_empty() {
             return Ok(());
         }
-        for file in self.store.read(|db| db.files_under(root))? {
+        let open: BTreeSet<PathBuf> = self.recorder.followers().map(|it| it.path()).collect();
+        for file in files {
             let present = self.store.read(|db| db.present(file.id))?;
             let Some(present) = present.filter(|_| !file.is_private) else {
                 continue;
             };
-            if let Some(mut new) = self.scan(&file, present, open.contains(&file.path))? {
+            if let Some(mut new) = self.scan(file, present, open.contains(&file.path))? {
                 new.author = author.into();
                 self.update(Update::Add(new));
                 self.store.bound();
@@ -261,7 +267,7 @@ impl Keeper {
         out.into_iter().for_each(|it| self.update(it));
     }
 
-    fn flush_edits(&mut self) {
+    pub(super) fn flush_edits(&mut self) {
         self.with_followers(|follower, out| follower.tick(u64::MAX, out));
     }
 

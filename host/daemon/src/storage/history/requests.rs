@@ -13,6 +13,7 @@ use apex_sys::project;
 use jiff::tz::TimeZone;
 
 use super::changes::{self, Since};
+use super::database::FileRow;
 use super::error::StoreError;
 use super::keeper::Keeper;
 use super::moment;
@@ -24,18 +25,38 @@ use crate::storage::files::{name_of, paths};
 /// The most versions in a list.
 const LISTED_COUNT_MAX: u64 = 20_000;
 
+/// Returns the files that must be compared with the disk before a request is served.
+pub(super) fn files_to_scan(keeper: &mut Keeper, request: &VersionRequest) -> Reply<Vec<FileRow>> {
+    match request {
+        VersionRequest::Changes { directory, .. } | VersionRequest::Mark { directory, .. } => {
+            check_on(keeper)?;
+            keeper.known_files(&root_of(directory)?)
+        }
+        _ => Ok(Vec::new()),
+    }
+}
+
+pub(super) fn check_on(keeper: &Keeper) -> Reply<()> {
+    if keeper.store.policy.is_on() {
+        return Ok(());
+    }
+    fail(
+        ErrorCode::BadOp,
+        "history is switched off; run `apex set history on`",
+    )
+}
+
 pub(super) fn serve(
     keeper: &mut Keeper,
     from: AttachmentId,
     request: VersionRequest,
 ) -> Reply<Answer> {
+    if !matches!(request, VersionRequest::Forget { .. }) {
+        check_on(keeper)?;
+    }
     let author = keeper.recorder.author(from);
     match request {
         VersionRequest::Forget { path } => payload::encode(&forget(keeper, &resolve(&path)?)?),
-        _ if !keeper.store.policy.is_on() => fail(
-            ErrorCode::BadOp,
-            "history is switched off; run `apex set history on`",
-        ),
         VersionRequest::List { path } => payload::encode(&list(keeper, &resolve(&path)?)?),
         VersionRequest::Read { path, id } => {
             // This may exceed the limit of other payloads, but it fits in a frame.
@@ -61,7 +82,6 @@ pub(super) fn serve(
         VersionRequest::Mark { directory, name } => {
             let root = root_of(&directory)?;
             check_label(&name)?;
-            keeper.catch_up(&root, DISK)?;
             keeper
                 .store
                 .write(|db| changes::set_mark(db, &root, &name, &author))?;
@@ -122,7 +142,7 @@ fn list(keeper: &mut Keeper, path: &Path) -> Reply<Vec<FileVersion>> {
     Ok(versions.collect())
 }
 
-fn read(keeper: &mut Keeper, path: &Path, id: u64) -> Reply<Contents> {
+pub(super) fn read(keeper: &mut Keeper, path: &Path, id: u64) -> Reply<Contents> {
     // The contents may be about to replace the present text.
     keeper.catch_up(path, DISK)?;
     let key = [admit(keeper, path, 0)?, Some(id)].map(|it| it.map(u64::cast_signed));
@@ -158,9 +178,8 @@ fn project_changes(keeper: &mut Keeper, root: &Path, since: &str) -> Reply<Proje
         let message = format!("{since:?} is neither a mark nor a time; try 1h, 14:30 or a date");
         return fail(ErrorCode::NotFound, message);
     };
-    keeper.catch_up(root, DISK)?;
     let mut files = Vec::new();
-    for file in keeper.store.read(|db| db.files_under(root))? {
+    for file in keeper.store.read(|db| db.changed_files_under(root))? {
         if !file.is_private && keeper.refusal(&file.path, 0).is_none() {
             files.extend(keeper.store.read(|db| changes::of_file(db, &file, since))?);
         }
@@ -263,7 +282,7 @@ fn root_of(directory: &str) -> Reply<PathBuf> {
     Ok(project::root(&directory).unwrap_or(&directory).to_owned())
 }
 
-fn check_label(label: &str) -> Reply<()> {
+pub(super) fn check_label(label: &str) -> Reply<()> {
     if label.trim().is_empty() || label.len() > LABEL_LEN_MAX || label.contains(char::is_control) {
         let message = format!("invalid name or reason; use one line of 1 to {LABEL_LEN_MAX} bytes");
         return fail(ErrorCode::Limit, message);
@@ -278,6 +297,6 @@ fn refuse<T>(path: &Path, why: &str) -> Reply<T> {
     )
 }
 
-fn fail<T>(code: ErrorCode, message: impl Into<String>) -> Reply<T> {
+pub(super) fn fail<T>(code: ErrorCode, message: impl Into<String>) -> Reply<T> {
     Err(ErrorMessage::new(code, message))
 }

@@ -199,7 +199,7 @@ fn a_damaged_version_is_neither_returned_nor_built_upon() {
 #[test]
 fn a_newer_store_is_left_alone() {
     let dir = TempDir::new();
-    execute(&mut open(&dir), "PRAGMA user_version = 2");
+    execute(&mut open(&dir), "PRAGMA user_version = 3");
     let before = fs::read(dir.join(NAME)).unwrap();
     let store = &mut open(&dir);
     add(store, "/a", b"1");

@@ -5,7 +5,7 @@ use std::path::Path;
 use apex_core::text::wildcard;
 use apex_daemon::environment::Environment;
 use apex_daemon::project;
-use apex_daemon::storage::files::path_of;
+use apex_daemon::storage::files::{name_of, path_of};
 use apex_daemon::trust::TrustStatus;
 
 use crate::limits;
@@ -21,6 +21,31 @@ type Variables = Vec<(String, String)>;
 impl wit::programs::Host for Guest {
     fn is_installed(&mut self, argv: Vec<String>, directory: String) -> Result<bool> {
         Ok(find(self, argv, &directory, Vec::new())?.is_some())
+    }
+
+    fn contain(&mut self, process: u64) -> Result {
+        new_launch(self, process)?.is_contained = true;
+        Ok(())
+    }
+
+    fn apex_client(&mut self) -> Result<wit::programs::Client> {
+        self.check_any(Cap::Run)?;
+        let mut client = wit::programs::Client {
+            program: "apex".into(),
+            environment: vec![("APEX_SESSION".into(), self.state.meta().label.clone())],
+        };
+        // A replay must not depend on this machine.
+        if self.identity.port.is_live() {
+            let beside = std::env::current_exe().map(|it| it.with_file_name("apex"));
+            if let Some(program) = beside.ok().filter(|it| it.is_file()) {
+                client.program = name_of(&program);
+            }
+            let directory = name_of(&self.identity.link.environments.runtime_dir());
+            client
+                .environment
+                .push(("APEX_RUNTIME_DIR".into(), directory));
+        }
+        Ok(client)
     }
 }
 
@@ -53,6 +78,16 @@ impl wit::process::Host for Guest {
     fn kill(&mut self, id: u64) {
         self.queue_cancellation(Effect::KillChild(id));
     }
+}
+
+/// Returns how a program will be started at the end of this call.
+fn new_launch(guest: &mut Guest, process: u64) -> Result<&mut Launch> {
+    let is_new =
+        guest.count_effects(|it| matches!(it, Effect::StartChild(id) if *id == process)) > 0;
+    let missing =
+        || Code::NotFound.error(format!("program {process} was not started in this call"));
+    let launch = guest.children.launch_mut(process);
+    launch.filter(|_| is_new).ok_or_else(missing)
 }
 
 /// Like [`find`], but a missing program is an error.
@@ -99,6 +134,7 @@ fn find(guest: &mut Guest, argv: Vec<String>, dir: &str, set: Variables) -> Resu
         environment,
         trusted_root: needs_trust.then(check).transpose()?,
         is_authenticated: false,
+        is_contained: false,
     }))
 }
 

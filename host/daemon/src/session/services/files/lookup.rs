@@ -158,7 +158,7 @@ fn is_on_disk(buffer: &Buffer) -> bool {
         && buffer.name().starts_with('/')
 }
 
-fn buffers_at(state: &State, canonical: &Path) -> impl Iterator<Item = BufferId> {
+pub(super) fn buffers_at(state: &State, canonical: &Path) -> impl Iterator<Item = BufferId> {
     let last = files::name_of(Path::new(canonical.file_name().unwrap_or_default()));
     on_disk(state)
         .enumerate()

@@ -220,7 +220,7 @@ fn record(history: &History, operation: &Operation, tool: AttachmentId) {
     match operation {
         Operation::Create(path, _) => history.created(path, tool),
         Operation::Rename(it) | Operation::Follow(it) => history.moved(&it.from, &it.to),
-        Operation::Delete(path) | Operation::Trash(path) => history.deleted(path, tool),
+        Operation::Delete(path) | Operation::Trash(path) => history.changed(path, tool),
         Operation::CreateDirectory(_) => {}
     }
 }

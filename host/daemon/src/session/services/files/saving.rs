@@ -4,7 +4,7 @@
 //! saves of the same buffer, and is then written on another thread.
 
 mod hooks;
-mod job;
+pub(super) mod job;
 mod prepared;
 
 use std::collections::{BTreeSet, VecDeque};

@@ -265,7 +265,7 @@ impl Job {
 
 /// Serialises writes to one inode, across sessions. Otherwise two buffers on hard links of a file
 /// could both pass the guard and then overwrite it in place at the same time.
-fn wait_for_turn(path: &Path) -> Option<MutexGuard<'static, ()>> {
+pub(in crate::session) fn wait_for_turn(path: &Path) -> Option<MutexGuard<'static, ()>> {
     static TURNS: [Mutex<()>; 256] = [const { Mutex::new(()) }; 256];
     let low_byte = path.metadata().ok()?.ino().to_le_bytes()[0];
     Some(lock(&TURNS[usize::from(low_byte)]))

@@ -1,0 +1,71 @@
+//! Internal: the parent of a contained program, which ends everything that the program started.
+//!
+//! Killing a process group misses the descendants that have left it, and nobody kills it when the
+//! daemon is killed. So `apexd` runs once more, between the daemon and the program.
+
+use std::env;
+use std::io::{self, Write as _};
+use std::os::unix::process::CommandExt as _;
+use std::path::Path;
+use std::process::{Command, ExitCode};
+use std::time::Duration;
+
+use apex_daemon::environment::Environment;
+use apex_sys::process::{Descendants, Process};
+use rustix::process::{Pid, WaitOptions, getppid, wait};
+use tokio::signal::unix::{SignalKind, signal};
+
+const FLAG: &str = "--reap-for";
+/// How often the reaper checks that the daemon is still running.
+const CHECK: Duration = Duration::from_millis(500);
+/// A shell's exit code for a program that was killed.
+const KILLED: u8 = 128 + 9;
+
+/// Returns a command that runs a program under a reaper.
+pub(super) fn command(environment: &Environment, file: &Path) -> tokio::process::Command {
+    let daemon = std::process::id();
+    let mut command = environment.program(&Process::from(daemon).executable());
+    command.arg(FLAG).arg(daemon.to_string()).arg(file);
+    command
+}
+
+/// Runs this process as a reaper, if it was started as one. SIGTERM ends it.
+#[must_use]
+pub fn run_if_invoked() -> Option<ExitCode> {
+    let mut arguments = env::args_os().skip(1);
+    arguments.next().filter(|it| it == FLAG)?;
+    let daemon = Pid::from_raw(arguments.next()?.to_str()?.parse().ok()?)?;
+    let mut program = Command::new(arguments.next()?);
+    // In its own group, the program cannot take the reaper along with `kill -9 0`.
+    program.args(arguments).process_group(0);
+    apex_sys::process::set_name("apex-reaper");
+    let mut runtime = tokio::runtime::Builder::new_current_thread();
+    let runtime = runtime.enable_all().build();
+    let code = runtime.and_then(|it| it.block_on(run(daemon, program)));
+    Some(ExitCode::from(code.unwrap_or_else(|error| {
+        writeln!(io::stderr(), "cannot run the program: {error}").ok();
+        127
+    })))
+}
+
+async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
+    let mut terminated = signal(SignalKind::terminate())?;
+    let mut exited = signal(SignalKind::child())?;
+    let _descendants = Descendants::adopt()?;
+    let child = Pid::from_child(&program.spawn()?);
+    while getppid() == Some(daemon) {
+        while let Some((pid, status)) = wait(WaitOptions::NOHANG)? {
+            if pid == child {
+                let signal = status.terminating_signal().map(|it| 128 + it);
+                let code = status.exit_status().or(signal);
+                return Ok(code.and_then(|it| u8::try_from(it).ok()).unwrap_or(KILLED));
+            }
+        }
+        tokio::select! {
+            _ = terminated.recv() => break,
+            _ = exited.recv() => {}
+            () = tokio::time::sleep(CHECK) => {}
+        }
+    }
+    Ok(KILLED)
+}
