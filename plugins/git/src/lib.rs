@@ -2,7 +2,7 @@
 //!
 //! Read in this order; a module imports only modules above it.
 
-mod tasks;
+use apex_sdk::tasks;
 
 mod program;
 

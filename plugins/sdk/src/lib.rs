@@ -45,6 +45,8 @@ mod panel;
 #[doc(hidden)]
 pub mod runtime;
 mod save;
+#[doc(hidden)]
+pub mod tasks;
 mod tool;
 
 pub use bindings::apex::tool::types::{BufferId, BufferInfo, Error, Span, Splice, WindowId};

@@ -1,4 +1,4 @@
-//! Async tasks that run between calls from apex, so that several runs of git read as one function.
+//! Internal: async tasks that run between calls from apex, so that many steps read as one function.
 //!
 //! Few tasks exist at once, so each of them sees every event and none needs to be woken. A task
 //! must not keep a `RefCell` borrowed across an `await`.
@@ -8,8 +8,8 @@ use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use apex_sdk::proposals::{self, Change};
-use apex_sdk::{Event, Landed, RequestEvent, Response, Result, timers};
+use crate::proposals::{self, Change};
+use crate::{Event, Landed, RequestEvent, Response, Result, timers};
 
 thread_local! {
     /// The event that is being delivered.
