@@ -1,7 +1,8 @@
 #!/bin/sh
-# Installs the registry and the MCP client that the tests use: sharing.sh FOLDER
+# Installs the registry and the SDKs of MCP and ACP that the tests use: sharing.sh FOLDER
 set -eu
 mcp=2.4.1
+acp=1.1.0
 mkdir -p "$1/bin"
 cd "$1"
 
@@ -25,4 +26,9 @@ if [ ! -e "mcp/$mcp" ]; then
   python3 -m venv --clear mcp
   mcp/bin/python -m pip install -q --disable-pip-version-check "mcp==$mcp"
   touch "mcp/$mcp"
+fi
+
+if [ ! -e "mcp/acp-$acp" ]; then
+  mcp/bin/python -m pip install -q --disable-pip-version-check "agent-client-protocol==$acp"
+  touch "mcp/acp-$acp"
 fi
