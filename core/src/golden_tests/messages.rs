@@ -759,7 +759,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with sudo", read("with sudo")),
         ("with comparisons", read("with comparisons")),
         ("with versions", read("with versions")),
-        ("with secrets", Features::ALL),
+        ("with secrets", read("with secrets")),
+        ("with drawing", Features::ALL),
     ];
     check_lines(
         file,

@@ -3,6 +3,7 @@
 //! They are derived data, outside the logs and the hashes. The daemon and each UI keep a store
 //! and move it through the edits that their own node has seen.
 
+mod displaced;
 mod layer;
 mod literal;
 mod mapping;
@@ -13,6 +14,7 @@ use alloc::string::String;
 
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::displaced::Displaced;
 pub use self::layer::{Item, Kind, Layer, Severity};
 pub use self::literal::{LiteralError, is_literal, literal_style};
 pub use self::mapping::Mapping;

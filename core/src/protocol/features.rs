@@ -93,10 +93,13 @@ pub enum Feature {
     /// Internal: the UI asks for the passwords that tools and their programs need.
     #[doc(hidden)]
     Secrets,
+    /// Internal: the UI decodes the kinds of decorations that interface 1.3 added.
+    #[doc(hidden)]
+    Drawing,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 30] = [
+const NAMES: [(Feature, &str); 31] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -127,6 +130,7 @@ const NAMES: [(Feature, &str); 30] = [
     (Feature::Comparisons, "comparisons"),
     (Feature::Versions, "versions"),
     (Feature::Secrets, "secrets"),
+    (Feature::Drawing, "drawing"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -45,7 +45,10 @@ const ADDITIONS: &[(Version, &[&str])] = &[
             "storage",
         ],
     ),
-    ((1, 3), &["comparisons", "history", "prompts", "status"]),
+    (
+        (1, 3),
+        &["comparisons", "drawing", "history", "prompts", "status"],
+    ),
 ];
 
 /// Returns the additions that a component can use. Imports are static, so newer ones are left out.
@@ -76,7 +79,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.0.0"), Some(0));
         assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
-        assert_eq!(count("apex:tool/desk@1.3.0"), Some(28));
+        assert_eq!(count("apex:tool/desk@1.3.0"), Some(29));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

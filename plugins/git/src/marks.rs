@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use apex_sdk::drawing::Options;
 use apex_sdk::{
     BufferId, BufferInfo, ErrorKind, Event, Layer, Level, Result, decorations, log, repository,
     session, timers, viewports,
@@ -21,6 +22,11 @@ use crate::text::comparison::Comparison;
 use crate::{conflict, paint};
 
 const LAYERS: [&str; 4] = ["git", "inline", "conflicts", "blame"];
+const BELOW_OTHER_SIGNS: Options = Options {
+    within: None,
+    ui: 0,
+    priority: -10,
+};
 const FETCH_COUNT_MAX: usize = 4;
 /// Every other timer here starts fetches, and has its delay as its tag.
 const PAINT_TIMER: u64 = 0;
@@ -288,7 +294,7 @@ impl Shown {
     fn show(&mut self, buffer: BufferId, version: u64, layers: [Layer; LAYERS.len()]) -> Result {
         for ((name, layer), has_items) in LAYERS.iter().zip(layers).zip(&mut self.has_layer) {
             if layer != Layer::default() {
-                layer.show(buffer, version, name)?;
+                layer.draw(buffer, version, name, BELOW_OTHER_SIGNS)?;
                 *has_items = true;
             } else if std::mem::take(has_items) {
                 decorations::clear(buffer, name)?;

@@ -317,12 +317,23 @@ declare module "apex" {
     show(address: string): Promise<void>;
     /** Replaces the decorations of a layer, or only those that start in `within`. */
     decorate(layer: string, items: Decoration[], within?: Range): void;
+    /** Like `decorate`, with more options. */
+    draw(layer: string, items: Decoration[], options?: DrawOptions): void;
+  }
+
+  export interface DrawOptions {
+    within?: Range;
+    /** The only UI that shows the layer. Give each UI's layer a name of its own. */
+    ui?: bigint;
+    /** A line shows its sign of the highest priority. Git has -10, and diagnostics 10 to 40. */
+    priority?: number;
   }
 
   export interface Decoration extends Range {
     /** The default is "style", which paints the range. "hint" to "error" are diagnostics. */
     kind?:
       | ("style" | "row" | "sign" | "inline" | "end-of-line" | "line-above" | "line-below")
+      | ("cover" | "label" | "conceal" | "ghost" | "pinned")
       | ("hint" | "information" | "warning" | "error" | "foldable" | "folded");
     /** A theme name such as "keyword", or a colour such as "#000000 on #ff8800 bold". */
     style?: string;

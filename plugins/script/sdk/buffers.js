@@ -1,5 +1,6 @@
 // Buffers and windows as objects, with positions as plain numbers.
 import * as decorations from "apex:tool/decorations@1.3.0";
+import * as drawing from "apex:tool/drawing@1.3.0";
 import * as editor from "apex:tool/editor@1.3.0";
 import * as overlays from "apex:tool/overlays@1.3.0";
 import * as positions from "apex:tool/positions@1.3.0";
@@ -8,7 +9,7 @@ import * as session from "apex:tool/session@1.3.0";
 import * as viewports from "apex:tool/viewports@1.3.0";
 
 import { Code, fail, refusal } from "./errors.js";
-import { explainMissing } from "./names.js";
+import { checkFields, explainMissing } from "./names.js";
 import { finished, propose } from "./requests.js";
 import { currentTask } from "./tasks.js";
 import { Snapshot, difference } from "./text.js";
@@ -24,6 +25,7 @@ const Mark = { modified: 1n, scratch: 2n, directory: 4n, readOnly: 8n };
 const KINDS = [
   ...["style", "sign", "end-of-line", "hint", "information", "warning", "error"],
   ...["inline", "line-above", "line-below", "foldable", "folded", "row"],
+  ...["cover", "label", "conceal", "ghost", "pinned"],
 ];
 
 /** @type {Map<bigint, Buffer>} */
@@ -264,6 +266,17 @@ export class Buffer {
    * @param {apex.Range} [within]
    */
   decorate(layer, items, within) {
+    this.draw(layer, items, { within });
+  }
+
+  /**
+   * @param {string} layer
+   * @param {apex.Decoration[]} items
+   * @param {apex.DrawOptions} options
+   */
+  draw(layer, items, options = {}) {
+    checkFields("the options of draw", options, ["within", "ui", "priority"]);
+    const { within, ui = 0n, priority = 0 } = options;
     if (typeof layer !== "string" || !Array.isArray(items)) {
       throw new TypeError('decorate takes a layer\'s name and an array, as in ("notes", items)');
     }
@@ -277,7 +290,8 @@ export class Buffer {
       return { at: spanOf(item), kind, style, text: item.text ?? "" };
     });
     const base = baseOf(this, within ? [within, ...items] : items);
-    decorations.set(this.id, base, layer, within ? spanOf(within) : null, styles, converted);
+    const range = within ? spanOf(within) : undefined;
+    drawing.set(this.id, base, layer, { within: range, ui, priority }, styles, converted);
   }
 }
 

@@ -1,6 +1,7 @@
 //! Builds a layer of decorations.
 
 use crate::decorations::{self, Decoration};
+use crate::drawing::{self, Options};
 use crate::types::Version;
 use crate::{BufferId, Result, Span};
 
@@ -75,6 +76,31 @@ impl Layer {
         self.push(at, 12, style, String::new());
     }
 
+    /// Paints text over the cells from the start of a span. Its blanks are transparent.
+    pub fn cover(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 13, style, text);
+    }
+
+    /// Like [`Self::cover`], but also in the cursor's line, and only during a tool's mode.
+    pub fn mode_label(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 14, style, text);
+    }
+
+    /// Shows text in place of a span, except in lines with a cursor or a selection.
+    pub fn conceal(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 15, style, text);
+    }
+
+    /// Like [`Self::inline`], but the text wraps and may have several lines.
+    pub fn ghost(&mut self, q: u64, style: &str, text: String) {
+        self.push(Span { q0: q, q1: q }, 16, style, text);
+    }
+
+    /// Keeps text, or else the span's first line, at the top of a window that starts in the span.
+    pub fn pinned(&mut self, at: Span, style: &str, text: String) {
+        self.push(at, 17, style, text);
+    }
+
     /// Adds a diagnostic.
     pub fn diagnostic(&mut self, at: Span, severity: Severity, text: String) {
         self.items.push(Decoration {
@@ -93,6 +119,11 @@ impl Layer {
     /// Like [`Self::show`], but replaces only one span of the layer.
     pub fn show_within(&self, buffer: BufferId, version: Version, name: &str, at: Span) -> Result {
         decorations::set(buffer, version, name, Some(at), &self.styles, &self.items)
+    }
+
+    /// Like [`Self::show`], for one UI or with a priority for its signs.
+    pub fn draw(&self, buffer: BufferId, version: Version, name: &str, options: Options) -> Result {
+        drawing::set(buffer, version, name, options, &self.styles, &self.items)
     }
 
     fn push(&mut self, at: Span, kind: u32, style: &str, text: String) {

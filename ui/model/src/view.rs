@@ -10,6 +10,7 @@ use apex_core::model::state::State;
 use crate::layout::{ColumnSpec, FULL_WEIGHT, Screen, Size, WindowSpec, arrange};
 
 pub(crate) mod changes;
+mod covers;
 pub(crate) mod cursors;
 mod expected;
 pub(crate) mod file_row;

@@ -65,11 +65,29 @@ pub enum Kind {
     Folded,
     /// A style for the whole width of each line of the span.
     RowStyle,
+    /// Internal: text over the cells from the span's start.
+    #[doc(hidden)]
+    Cover,
+    /// Internal: the same, shown only in a tool's mode.
+    #[doc(hidden)]
+    Label,
+    /// Internal: text in the place of the span.
+    #[doc(hidden)]
+    Conceal,
+    /// Internal: inline text that wraps. Its span is empty.
+    #[doc(hidden)]
+    Ghost,
+    /// Internal: the span's first line stays at the top of a window that starts inside the span.
+    #[doc(hidden)]
+    Pinned,
+    /// Internal: a sign whose priority is not 0.
+    #[doc(hidden)]
+    RankedSign(i32),
 }
 
 impl Kind {
     /// All kinds, in the order of their numbers in the tool interface.
-    pub(crate) const ALL: [Self; 13] = [
+    pub(crate) const ALL: [Self; 18] = [
         Self::Style,
         Self::Sign,
         Self::LineEnd,
@@ -83,6 +101,11 @@ impl Kind {
         Self::Foldable,
         Self::Folded,
         Self::RowStyle,
+        Self::Cover,
+        Self::Label,
+        Self::Conceal,
+        Self::Ghost,
+        Self::Pinned,
     ];
 
     /// Returns the kind that has a number in the tool interface.
@@ -94,7 +117,7 @@ impl Kind {
     pub(crate) const fn number(self) -> usize {
         match self {
             Self::Style => 0,
-            Self::Sign => 1,
+            Self::Sign | Self::RankedSign(_) => 1,
             Self::LineEnd => 2,
             Self::Diagnostic(severity) => 3 + severity as usize,
             Self::Inline => 7,
@@ -103,13 +126,25 @@ impl Kind {
             Self::Foldable => 10,
             Self::Folded => 11,
             Self::RowStyle => 12,
+            Self::Cover => 13,
+            Self::Label => 14,
+            Self::Conceal => 15,
+            Self::Ghost => 16,
+            Self::Pinned => 17,
         }
     }
 
     /// Returns whether interface 1.1 has it. The UIs of that release can decode no others.
     #[must_use]
     pub const fn is_basic(self) -> bool {
-        self.number() < Self::Inline.number()
+        self.number() < Self::Inline.number() && !self.is_drawing()
+    }
+
+    /// Internal: returns whether interface 1.3 added it.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_drawing(self) -> bool {
+        self.number() >= Self::Cover.number() || matches!(self, Self::RankedSign(_))
     }
 
     /// Returns whether it marks lines that can be folded.
@@ -138,16 +173,19 @@ impl Item {
         let old = self.at;
         let Span { q0, q1 } = mapping.span(old);
         self.at = match self.kind {
-            Kind::Inline if mapping.is_deleted(old.q0) => return false,
+            Kind::Inline | Kind::Ghost if mapping.is_deleted(old.q0) => return false,
+            // New text must not be hidden before its tool has seen it.
+            Kind::Cover | Kind::Label | Kind::Conceal if mapping.changes(old) => return false,
+            Kind::Cover | Kind::Label | Kind::Conceal => Span::new(q0, q0 + old.len()),
             Kind::Inline if !old.is_empty() => Span::new(mapping.before(old.q0), q1),
             // The span may end where a line starts, and typing there must not add that line.
-            Kind::Foldable | Kind::Folded | Kind::RowStyle => {
+            Kind::Foldable | Kind::Folded | Kind::RowStyle | Kind::Pinned => {
                 Span::new(q0, mapping.before(old.q1).max(q0))
             }
             _ => Span::new(q0, q1),
         };
         match self.kind {
-            Kind::Style | Kind::Foldable | Kind::Folded => !self.at.is_empty(),
+            Kind::Style | Kind::Foldable | Kind::Folded | Kind::Pinned => !self.at.is_empty(),
             Kind::RowStyle => old.is_empty() || !self.at.is_empty(),
             _ => true,
         }
@@ -216,12 +254,32 @@ impl Layer {
     /// Returns the layer with only its [basic](Kind::is_basic) items, if it has others.
     #[must_use]
     pub fn reduced(&self) -> Option<Self> {
-        let basic = || self.items.iter().filter(|item| item.kind.is_basic());
-        (basic().count() < self.items.len()).then(|| Self {
-            version: self.version,
-            styles: self.styles.clone(),
-            items: basic().cloned().collect(),
-        })
+        self.reduced_to(Kind::is_basic)
+    }
+
+    /// Internal: returns the layer for a UI that knows only some kinds, if it has others.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reduced_to(&self, is_known: fn(Kind) -> bool) -> Option<Self> {
+        let reduce = |item: &Item| {
+            let kind = match item.kind {
+                Kind::RankedSign(_) => Kind::Sign,
+                Kind::Ghost => Kind::Inline,
+                kind => kind,
+            };
+            is_known(kind).then(|| Item {
+                kind,
+                ..item.clone()
+            })
+        };
+        self.items
+            .iter()
+            .any(|item| !is_known(item.kind))
+            .then(|| Self {
+                version: self.version,
+                styles: self.styles.clone(),
+                items: self.items.iter().filter_map(reduce).collect(),
+            })
     }
 
     /// Returns its size in bytes, as limits count it.
@@ -251,6 +309,23 @@ impl Layer {
         let moved = self.items[..kept].iter().rev();
         let count = moved.take_while(|item| item.at.q0 >= changed.q0).count();
         self.items[kept - count..kept].sort_by_key(|item| item.at.q0);
+    }
+
+    /// Returns the start and the end of each sign. Call [`Self::sort`] after changing them.
+    pub(super) fn sign_ends(&mut self) -> impl Iterator<Item = &mut u64> {
+        let signs = self
+            .items
+            .iter_mut()
+            .filter(|it| it.kind.number() == Kind::Sign.number());
+        signs.flat_map(|item| [&mut item.at.q0, &mut item.at.q1])
+    }
+
+    /// Restores the order of the items, and of the ends of each.
+    pub(super) fn sort(&mut self) {
+        for Item { at, .. } in &mut self.items {
+            at.q1 = at.q1.max(at.q0);
+        }
+        self.items.sort_by_key(|item| item.at.q0);
     }
 
     /// Moves the layer through edits that lead to `version`.

@@ -56,6 +56,33 @@ impl Mapping {
         next.is_some_and(|step| step.old.q0 < q)
     }
 
+    /// Returns whether a splice deletes any of a span or inserts inside it.
+    pub(super) fn changes(&self, at: Span) -> bool {
+        let next = self
+            .0
+            .get(self.0.partition_point(|step| step.old.q1 <= at.q0));
+        next.is_some_and(|step| step.old.q0 < at.q1)
+    }
+
+    /// Joins the splices that touch each other.
+    pub(super) fn joined(mut self) -> Self {
+        self.0.dedup_by(|next, step| {
+            let touches = step.old.q1 == next.old.q0;
+            if touches {
+                step.old.q1 = next.old.q1;
+                step.new.q1 = next.new.q1;
+            }
+            touches
+        });
+        self
+    }
+
+    /// Returns the range of the splice that touches a position, before and after the edit.
+    pub(super) fn splice_at(&self, q: u64) -> Option<(Span, Span)> {
+        let step = self.0.get(self.0.partition_point(|step| step.old.q1 < q))?;
+        (step.old.q0 <= q).then_some((step.old, step.new))
+    }
+
     /// Returns a position after the first `count` splices.
     #[inline]
     fn after(&self, count: usize, q: u64) -> u64 {

@@ -3,7 +3,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{Item, Kind, Layer, Severity, literal_style};
+use super::{Displaced, Item, Kind, Layer, Severity, literal_style};
 use crate::ids::Version;
 use crate::model::term::{Colour, attribute};
 use crate::text::Span;
@@ -115,5 +115,44 @@ fn a_literal_style_has_optional_colours_and_modifiers() {
     assert_eq!(literal_style("on #000").unwrap().ink, Colour::Default);
     for bad in ["#12", "#ggg", "#123 on", "#123 #456", "on bold", "#123 big"] {
         assert!(literal_style(bad).is_err(), "{bad}");
+    }
+}
+
+#[test]
+fn signs_return_when_any_two_deletions_are_undone() {
+    let all = |len| (0..=len).flat_map(move |q0| (q0..=len).map(move |q1| Span::new(q0, q1)));
+    let original = layer(Kind::Sign, "", &[[0, 0], [1, 3], [3, 3], [4, 6]]);
+    for first in all(6) {
+        for second in all(6 - first.len()) {
+            let mut signs = original.clone();
+            let mut displaced = Displaced::default();
+            for at in [first, second] {
+                displaced.apply(&mut signs, &[Splice::new(at, "")]);
+            }
+            for at in [second, first] {
+                let text = &"abcdef"[..usize::try_from(at.len()).unwrap()];
+                displaced.apply(&mut signs, &[Splice::new(Span::at(at.q0), text)]);
+            }
+            assert_eq!(spans(&signs), spans(&original), "{first:?} {second:?}");
+        }
+    }
+}
+
+#[test]
+fn new_text_is_never_concealed() {
+    let mut hidden = layer(Kind::Conceal, "", &[[0, 2], [4, 6], [8, 10]]);
+    hidden.apply(&[2, 5, 8].map(|q| Splice::new(Span::at(q), "x")));
+    assert_eq!(spans(&hidden), [[0, 2], [11, 13]]);
+}
+
+#[test]
+fn an_older_ui_gets_the_nearest_kind_that_it_knows() {
+    for (kind, expected) in [
+        (Kind::RankedSign(-1), Some(Kind::Sign)),
+        (Kind::Ghost, Some(Kind::Inline)),
+        (Kind::Conceal, None),
+    ] {
+        let reduced = layer(kind, "", &[[0, 0]]).reduced_to(|it| !it.is_drawing());
+        assert_eq!(reduced.unwrap().items().first().map(|it| it.kind), expected);
     }
 }

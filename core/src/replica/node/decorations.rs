@@ -1,18 +1,19 @@
 //! All decorations of a session, kept in step with one node.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Node;
 use crate::ids::{BufferId, SERVER};
-use crate::model::decoration::{Diagnostic, Kind, Layer, LayerId, Severity};
+use crate::model::decoration::{Diagnostic, Displaced, Kind, Layer, LayerId, Severity};
 
 #[derive(Debug)]
 struct Stored {
     layer: Layer,
     /// The number of items of each kind when the layer was set.
     counts: [usize; Kind::ALL.len()],
+    displaced: Displaced,
     /// The layer on its buffer's draft, while there is one.
     drafted: Option<Layer>,
     /// Whether that was made from an earlier layer. It is shown until the draft has followed the
@@ -52,6 +53,8 @@ impl Stored {
 #[derive(Debug, Default)]
 pub struct Store {
     layers: BTreeMap<LayerId, Stored>,
+    /// See [`Self::take_restored`].
+    restored: BTreeSet<LayerId>,
     revision: u64,
 }
 
@@ -59,6 +62,7 @@ impl Store {
     /// Replaces or removes a layer. Call [`Self::advance`] before reading positions.
     pub fn set(&mut self, id: LayerId, layer: Option<Layer>) {
         self.revision += 1;
+        self.restored.remove(&id);
         let Some(layer) = layer else {
             self.layers.remove(&id);
             return;
@@ -71,6 +75,7 @@ impl Store {
         let stored = Stored {
             layer,
             counts,
+            displaced: Displaced::default(),
             is_outdated: drafted.is_some(),
             drafted,
         };
@@ -81,22 +86,31 @@ impl Store {
     pub fn clear(&mut self) {
         self.revision += 1;
         self.layers.clear();
+        self.restored.clear();
     }
 
     /// Moves the layers to the node's versions; a layer that is ahead of the node waits. Removes
     /// and returns those whose buffer is closed or private, or whose version is no longer retained.
     pub fn advance(&mut self, node: &Node) -> Vec<LayerId> {
         let mut removed = Vec::new();
-        for (id, Stored { layer, .. }) in &mut self.layers {
+        for (id, stored) in &mut self.layers {
+            let layer = &mut stored.layer;
             let state = node.state();
             let changes = match state.buffer(id.buffer) {
                 _ if state.is_private(id.buffer) => None,
                 Some(buffer) if buffer.version() <= layer.version() => continue,
                 _ => node.changes_since(id.buffer, layer.version()),
             };
-            match changes {
-                Some(changes) => changes.into_iter().for_each(|change| layer.apply(change)),
-                None => removed.push(id.clone()),
+            let Some(changes) = changes else {
+                removed.push(id.clone());
+                continue;
+            };
+            for change in changes {
+                if stored.counts[Kind::Sign.number()] == 0 {
+                    layer.apply(change);
+                } else if stored.displaced.apply(layer, change) {
+                    self.restored.insert(id.clone());
+                }
             }
         }
         for id in &removed {
@@ -106,6 +120,13 @@ impl Store {
             self.revision += u64::from(stored.follow_draft(node, id.buffer));
         }
         removed
+    }
+
+    /// Internal: takes the layers in which Undo has put signs back. A store that did not see the
+    /// deletion has them elsewhere.
+    #[doc(hidden)]
+    pub fn take_restored(&mut self) -> BTreeSet<LayerId> {
+        core::mem::take(&mut self.restored)
     }
 
     /// Returns a number that changes whenever a layer is set or removed.

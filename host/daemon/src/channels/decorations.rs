@@ -24,6 +24,8 @@ pub struct Change {
     pub id: LayerId,
     /// The range to replace, or `None` for the whole layer.
     pub within: Option<Span>,
+    /// The only UI that shows the layer, or `None` for all.
+    pub ui: Option<AttachmentId>,
     /// `None` removes the layer.
     pub layer: Option<Layer>,
 }

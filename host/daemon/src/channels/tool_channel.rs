@@ -165,22 +165,21 @@ impl Channel {
 
     /// Sends a layer of decorations, in place of any older version that still waits for a slow UI.
     /// An older UI gets only the items that it can decode.
-    pub(crate) fn send_layer(&self, ui: Option<AttachmentId>, id: LayerId, layer: Option<Layer>) {
+    pub(crate) fn send_layer(&self, ui: Option<AttachmentId>, id: &LayerId, layer: Option<&Layer>) {
         // Without the byte for `None`, this starts every message about the layer and no other.
         let mut prefix = ToUi::Decorations(id.clone(), None).encode();
         prefix.pop();
-        let reduced = layer.as_ref().and_then(Layer::reduced);
-        let reduced = reduced.and_then(|it| encode(&ToUi::Decorations(id.clone(), Some(it))));
         let is_public = !lock(&self.0).withheld.contains(&id.buffer);
-        let Some(whole) = encode(&ToUi::Decorations(id, layer)) else {
+        let message = |layer| encode(&ToUi::Decorations(id.clone(), layer));
+        let Some(whole) = message(layer.cloned()) else {
             return;
         };
         for (other, subscriber) in &lock(&self.0).uis {
             if ui.is_none_or(|ui| ui == *other) && (is_public || !other.is_viewer()) {
-                let is_old = !subscriber.features.has(Feature::DecorationKinds);
-                let bytes = reduced.as_ref().filter(|_| is_old).unwrap_or(&whole);
+                let reduced = layer.and_then(|it| reduced(it, subscriber.features));
+                let bytes = reduced.and_then(|it| message(Some(it)));
                 lock(&subscriber.backlog).withdraw(&prefix);
-                subscriber.send(bytes.clone());
+                subscriber.send(bytes.unwrap_or_else(|| whole.clone()));
             }
         }
     }
@@ -222,6 +221,17 @@ impl Channel {
             tool,
             inbox,
         }
+    }
+}
+
+/// Returns what a UI can decode of a layer, unless that is all of it.
+fn reduced(layer: &Layer, features: Features) -> Option<Layer> {
+    if features.has(Feature::Drawing) {
+        None
+    } else if features.has(Feature::DecorationKinds) {
+        layer.reduced_to(|kind| !kind.is_drawing())
+    } else {
+        layer.reduced()
     }
 }
 
@@ -432,9 +442,9 @@ mod tests {
         channel.subscribe(viewer, queue.clone(), RequestId::new(1), Features::ALL);
         let finished = Update::CommandFinished("Files".into());
         channel.send_to_ui(None, &ToUi::Overlay(TOOL, finished));
-        channel.send_layer(None, layer(1), None);
+        channel.send_layer(None, &layer(1), None);
         assert_eq!(queue.figures().len, 0);
-        channel.send_layer(None, layer(2), None);
+        channel.send_layer(None, &layer(2), None);
         assert_ne!(queue.figures().len, 0);
         channel.unsubscribe(viewer);
         assert_eq!(port.take(&State::new()), None);
@@ -453,14 +463,14 @@ mod tests {
         };
         let layer =
             |version| Layer::new(Version::new(version), vec!["x".repeat(1 << 20)], Vec::new());
-        channel.send_layer(None, id("ab"), Some(layer(0)));
-        channel.send_layer(None, id("removed"), Some(layer(0)));
+        channel.send_layer(None, &id("ab"), Some(&layer(0)));
+        channel.send_layer(None, &id("removed"), Some(&layer(0)));
         // Together these would overflow the UI's queue.
         for version in 1..=40 {
-            channel.send_layer(None, id("a"), Some(layer(version)));
+            channel.send_layer(None, &id("a"), Some(&layer(version)));
         }
-        channel.send_layer(None, id("removed"), None);
-        channel.send_layer(Some(UI.next()), id("a"), None);
+        channel.send_layer(None, &id("removed"), None);
+        channel.send_layer(Some(UI.next()), &id("a"), None);
 
         let (mut frames, mut batch) = (Frames::default(), Vec::new());
         let expected = [
@@ -504,7 +514,7 @@ mod tests {
         for (features, count) in [(Features::SECOND_RELEASE, 1), (Features::ALL, 3)] {
             let (channel, queue) = (Channel::default(), SendQueue::new());
             channel.subscribe(UI, queue.clone(), RequestId::new(1), features);
-            channel.send_layer(None, id.clone(), layer(&kinds));
+            channel.send_layer(None, &id, layer(&kinds).as_ref());
             let mut bytes = Vec::new();
             queue.next(&mut bytes).await;
             let Ok(Some(ServerMessage::Reply { answer, .. })) = Frames::new(bytes).next_server()

@@ -136,6 +136,7 @@ mod tests {
                 name: "main".into(),
             },
             within: None,
+            ui: None,
             layer: (kib > 0).then(|| Layer::new(Version::default(), Vec::new(), vec![item; kib])),
         }
     }

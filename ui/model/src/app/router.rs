@@ -415,8 +415,9 @@ impl Router {
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
-        let has_folded = self.pointer.is_idle() && folding::click(ws, mouse);
-        if has_folded {
+        if self.pointer.is_idle()
+            && (tools::pins::click(ws, mouse).is_some() || folding::click(ws, mouse))
+        {
             return Ok(());
         }
         if self.pointer.is_idle() && mouse.y == 0 && mouse.is_press() {
@@ -437,8 +438,9 @@ impl Router {
             if let rows::Outcome::Used(intent) = self.rows.on_mouse(ws, mouse) {
                 return self.route(ws, intent);
             }
-            if let Some(command) = gutter::click(ws, mouse) {
-                return self.route(ws, Some(command));
+            if let Some(commands) = gutter::click(ws, mouse) {
+                let only = self.overlays.dialogs.choose_among(ws, commands);
+                return self.route(ws, only);
             }
         }
         let intent = self.pointer.handle(ws, mouse)?;

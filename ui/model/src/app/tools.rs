@@ -3,6 +3,7 @@
 pub(super) mod channel;
 pub(super) mod gutter;
 pub(super) mod highlighting;
+pub(super) mod pins;
 pub(super) mod questions;
 pub(super) mod rows;
 pub(super) mod segments;

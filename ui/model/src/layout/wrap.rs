@@ -8,12 +8,15 @@
 //! 4. A CRLF is one newline glyph, and a leading BOM has no glyph.
 //! 5. Inline text stays in the row of the cluster after it, and is cut if the two do not fit. Every
 //!    row therefore starts at a position of its own.
+//! 6. Concealed clusters are glyphs without cells, and their replacement is inline text.
 
 mod aligned;
 mod decor;
 mod decorated;
 mod flow;
+mod ghost;
 mod page;
+mod pins;
 mod rows;
 mod screen;
 mod unwrapped;
@@ -24,6 +27,7 @@ pub(crate) use self::decor::{Compared, Decor, Inlay, Virtual};
 pub(crate) use self::decorated::DecoratedRow;
 pub(crate) use self::flow::{Flow, Wrap};
 pub(crate) use self::page::Top;
+pub(crate) use self::pins::Pin;
 pub use self::rows::{Glyph, Row, SEGMENT_COUNT, Shape, Shown};
 pub(crate) use self::rows::{spelled, virtual_glyphs};
 

@@ -38,6 +38,7 @@ struct Inputs {
     /// The root that the paths in tags are relative to.
     project: Option<String>,
     decorations: Option<u64>,
+    shows_labels: bool,
     stale_panels: Vec<ViewId>,
     matches: Option<(ViewId, Vec<Span>)>,
     /// The mode of vim keys, which may cover a part of its tag.
@@ -53,6 +54,7 @@ impl Frame {
             options: extras.options.clone(),
             project: project(scene.state).map(Into::into),
             decorations: extras.decorations.map(Store::revision),
+            shows_labels: extras.decors.values().any(|it| it.shows_labels),
             stale_panels: panels::stale(scene),
             matches: extras.matches.map(|(view, spans)| (view, spans.to_vec())),
             mode: extras.modal.map(|modal| (modal.view, modal.name)),

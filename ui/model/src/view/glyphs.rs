@@ -1,5 +1,6 @@
 //! Paints single glyphs, and the virtual text that is made of them.
 
+use apex_core::model::decoration::Kind;
 use unicode_width::UnicodeWidthChar as _;
 
 use super::grid::Grid;
@@ -31,16 +32,19 @@ pub(super) fn virtual_role(grid: &Grid, below: Role, style: &str) -> Role {
     grid.looks.over(grid.looks.over(below, VIRTUAL), style)
 }
 
-/// Paints inline text into the row at `place`, which is scrolled to column `left`.
-pub(super) fn inlay(grid: &mut Grid, place: Rect, inlay: &Inlay<'_>, left: u64, below: Role) {
-    let role = virtual_role(grid, below, inlay.content.style);
+/// Paints inline text into the row at `place`.
+pub(super) fn inlay(grid: &mut Grid, place: Rect, inlay: &Inlay<'_>, flow: Flow<'_>, below: Role) {
+    let role = match inlay.content.kind {
+        Kind::Conceal => grid.looks.over(below, inlay.content.style),
+        _ => virtual_role(grid, below, inlay.content.style),
+    };
     let mut at = place.indented(inlay.column);
     at.width = at.width.min(inlay.width);
-    let has_mark = left > 0 && inlay.column == 0;
+    let has_mark = flow.left > 0 && inlay.column == 0;
     let cut = Cut {
         skipped: inlay.skipped.into(),
         has_mark,
-        tab: 1,
+        tab: inlay.content.tab(flow.shape.tab),
     };
     text(grid, at, inlay.content.text, cut, role);
 }
@@ -48,7 +52,7 @@ pub(super) fn inlay(grid: &mut Grid, place: Rect, inlay: &Inlay<'_>, left: u64, 
 /// Paints a virtual line across a row.
 pub(super) fn line(grid: &mut Grid, place: Rect, line: Virtual<'_>, flow: Flow<'_>) {
     let mut role = virtual_role(grid, Role::default(), line.style);
-    if line.style != VIRTUAL {
+    if line.style != VIRTUAL && line.kind != Kind::Ghost {
         role = grid.looks.over(role, SHADED_ROW);
     }
     let cut = Cut {

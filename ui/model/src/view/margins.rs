@@ -150,7 +150,7 @@ pub(super) fn fold_marks(
     }
 }
 
-/// Paints each line's most severe sign, the placeholder of its fold and its end-of-line texts. The
+/// Paints each line's foremost sign, the placeholder of its fold and its end-of-line texts. The
 /// header of a closed fold also shows the signs of the hidden lines.
 pub(super) fn decorations(grid: &mut Grid, gutter: Rect, lines: &[Line], layers: &[&Layer]) {
     let Some((top, bottom)) = lines.first().zip(lines.last()) else {
@@ -166,7 +166,7 @@ pub(super) fn decorations(grid: &mut Grid, gutter: Rect, lines: &[Line], layers:
     for layer in layers {
         for item in layer.touching(visible) {
             let last = match item.kind {
-                Kind::Sign => item.at.q1.saturating_sub(1).max(item.at.q0),
+                Kind::Sign | Kind::RankedSign(_) => item.at.q1.saturating_sub(1).max(item.at.q0),
                 Kind::LineEnd | Kind::Diagnostic(_) => item.at.q0,
                 _ => continue,
             };
@@ -179,7 +179,9 @@ pub(super) fn decorations(grid: &mut Grid, gutter: Rect, lines: &[Line], layers:
                     styled.offer(slot);
                 }
             }
-            if item.kind != Kind::Sign && item.at.q0 < lines[first].limit {
+            if !matches!(item.kind, Kind::Sign | Kind::RankedSign(_))
+                && item.at.q0 < lines[first].limit
+            {
                 texts[first].push(styled);
             }
         }
@@ -228,8 +230,16 @@ impl<'a> Styled<'a> {
         Self { content, severity }
     }
 
+    const fn priority(self) -> i32 {
+        match self.content.kind {
+            Kind::RankedSign(priority) => priority,
+            Kind::Diagnostic(severity) => 10 * (severity as i32 + 1),
+            _ => 0,
+        }
+    }
+
     fn offer(self, slot: &mut Option<Self>) {
-        if slot.is_none_or(|other| other.severity < self.severity) {
+        if slot.is_none_or(|other| other.priority() < self.priority()) {
             *slot = Some(self);
         }
     }

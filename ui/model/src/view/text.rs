@@ -15,10 +15,10 @@ use super::margins::{self, Line};
 use super::preferences::{Numbers, Preferences};
 use super::roles::{Marks, Roles};
 use super::scene::{Caret, Extras, Scene, Sweep, spans_of};
-use super::{changes, glyphs, guides, metrics};
+use super::{changes, covers, glyphs, guides, metrics};
 use crate::layout::Rect;
 use crate::layout::differences::other;
-use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Row, Shown};
+use crate::layout::wrap::{Compared, Decor, DecoratedRow, Flow, Glyph, Pin, Row, Shown};
 use crate::theme::{Mark, Role, Surface};
 
 /// Everything that the cells of a view depend on, apart from what the whole frame depends on.
@@ -37,7 +37,7 @@ pub(super) struct Key {
     pub(super) left: u64,
     /// The rows that it is scrolled past its origin.
     pub(super) skip: usize,
-    /// The revision of its folds.
+    /// The revision of its folds and active lines.
     pub(super) folds: u64,
     /// These two can depend on the buffer's language and project.
     pub(super) preferences: Preferences,
@@ -121,8 +121,9 @@ impl<'a> TextView<'a> {
                 return glyphs::line(grid, at, line, flow);
             }
             roles.start_row(self.buffer, row.visible());
-            let rest = paint_row(grid, at, row, flow.left, &mut roles);
+            let rest = paint_row(grid, at, row, flow, &mut roles);
             guides::whitespace(grid, at, text, row, preferences.whitespace);
+            covers::paint(grid, at, text, row, flow);
             let peers = self.peers().filter(|it| it.mark(grid, at, row, flow));
             named.extend(peers.map(|peer| (peer, at.y)));
             margins::add_row(&mut lines, text, row, rest, roles.base);
@@ -142,6 +143,9 @@ impl<'a> TextView<'a> {
             peer.label(grid, &lines, y);
         }
         guides::rulers(grid, area, &preferences.rulers, self.flow.left);
+        for (pin, y) in flow.pins(text, top, area.height).into_iter().zip(area.y..) {
+            self.paint_pin(grid, pin, y);
+        }
         let (at, program_y) = prompt_y.and_then(|y| self.program_cursor(y)).unzip();
         Painted {
             key: self.key,
@@ -169,6 +173,42 @@ impl<'a> TextView<'a> {
             id,
             buffer: buffer_id,
             version: buffer.version(),
+            ..self.key
+        };
+        Some(
+            Self {
+                buffer,
+                key,
+                ..*self
+            }
+            .paint_excerpt(grid, (y, height), origin, decor),
+        )
+    }
+
+    fn paint_pin(&self, grid: &mut Grid, pin: Pin<'_>, y: u16) {
+        let Key { gutter, area, .. } = self.key;
+        let row = Rect::row(gutter.x, y, gutter.width + area.width);
+        if pin.content.text.is_empty() {
+            self.paint_excerpt(grid, (y, 1), pin.start, Decor::default());
+        } else {
+            let role = grid.looks.role(pin.content.style);
+            grid.fill(row, Role::default());
+            glyphs::note(grid, row.indented(gutter.width), pin.content.text, role);
+        }
+        for x in row.x..row.right() {
+            grid.add_style(x, y, "ui.pinned");
+        }
+    }
+
+    /// Paints the text from `origin` into some of the view's rows, without selections.
+    fn paint_excerpt(
+        &self,
+        grid: &mut Grid,
+        (y, height): (u16, u16),
+        origin: u64,
+        decor: Decor<'a>,
+    ) -> Painted {
+        let key = Key {
             gutter: Rect {
                 y,
                 height,
@@ -188,13 +228,12 @@ impl<'a> TextView<'a> {
             ..self.key
         };
         let view = Self {
-            buffer,
             flow: self.flow.decorated(decor),
             selections: &[],
             key,
             ..*self
         };
-        Some(view.paint(grid))
+        view.paint(grid)
     }
 
     /// Returns the cell of the program's cursor, which is in row `y`, and the row where its screen
@@ -320,14 +359,14 @@ fn paint_row(
     grid: &mut Grid,
     place: Rect,
     row: &DecoratedRow<'_>,
-    left: u64,
+    flow: Flow<'_>,
     roles: &mut Roles<'_>,
 ) -> Rect {
     if roles.base != roles.plain {
         grid.fill(place, roles.base);
     }
     for inlay in &row.inlays {
-        glyphs::inlay(grid, place, inlay, left, roles.between(inlay.q));
+        glyphs::inlay(grid, place, inlay, flow, roles.between(inlay.q));
     }
     // A terminal may be wider than its window.
     for glyph in row

@@ -24,7 +24,7 @@ pub(super) fn decorations(buffer: &str, change: &Change) -> Vec<String> {
 fn decoration(layer: &Layer, item: &Item) -> String {
     let kind = match item.kind {
         Kind::Style => "style",
-        Kind::Sign => "sign",
+        Kind::Sign | Kind::RankedSign(_) => "sign",
         Kind::LineEnd => "line-end",
         Kind::Diagnostic(severity) => severity.name(),
         Kind::Inline => "inline",
@@ -33,6 +33,11 @@ fn decoration(layer: &Layer, item: &Item) -> String {
         Kind::Foldable => "foldable",
         Kind::Folded => "folded",
         Kind::RowStyle => "row-style",
+        Kind::Cover => "cover",
+        Kind::Label => "label",
+        Kind::Conceal => "conceal",
+        Kind::Ghost => "ghost",
+        Kind::Pinned => "pinned",
         _ => "other",
     };
     let mut line = format!("  #{},#{} {kind}", item.at.q0, item.at.q1);

@@ -1,12 +1,13 @@
-//! The `decorations` and `viewports` interfaces.
+//! The `decorations`, `drawing` and `viewports` interfaces.
 
-use apex_core::ids::{BufferId, Version};
+use apex_core::ids::{AttachmentId, BufferId, Version};
 use apex_core::model::decoration::{Item, Kind, Layer, LayerId, is_literal, literal_style};
 use apex_core::text::Span;
 use apex_daemon::channels::decorations::{Change, ITEM_COUNT_MAX};
 
 use crate::interface;
 use crate::runtime::bindings::wit::decorations::{self, Decoration};
+use crate::runtime::bindings::wit::drawing::{self, Options};
 use crate::runtime::bindings::wit::types;
 use crate::runtime::bindings::wit::viewports::{self, Viewport};
 use crate::runtime::bindings::{Code, Result};
@@ -16,6 +17,8 @@ use crate::runtime::guest::Guest;
 
 /// The first version with literal styles, and with kinds that are not [basic](Kind::is_basic).
 const EXTENDED: interface::Version = (1, 2);
+/// The first version with the kinds of `drawing`.
+const DRAWING: interface::Version = (1, 3);
 const NAME_LEN_MAX: usize = 64;
 const TEXT_LEN_MAX: usize = 4096;
 /// The most items times the edits that they must be moved through, which the session has to do.
@@ -30,6 +33,30 @@ impl decorations::Host for Guest {
         base: u64,
         layer: String,
         within: Option<types::Span>,
+        styles: Vec<String>,
+        items: Vec<Decoration>,
+    ) -> Result {
+        let options = Options {
+            within,
+            ui: 0,
+            priority: 0,
+        };
+        drawing::Host::set(self, buffer, base, layer, options, styles, items)
+    }
+
+    fn clear(&mut self, buffer: u64, layer: String) -> Result {
+        self.readable(buffer)?;
+        submit(self, (buffer, layer), None, None, None)
+    }
+}
+
+impl drawing::Host for Guest {
+    fn set(
+        &mut self,
+        buffer: u64,
+        base: u64,
+        layer: String,
+        options: Options,
         styles: Vec<String>,
         items: Vec<Decoration>,
     ) -> Result {
@@ -50,22 +77,21 @@ impl decorations::Host for Guest {
         }
         let mut all = Vec::with_capacity(count);
         for decoration in items {
-            let kind = kind(decoration.kind, is_extended)?;
+            let kind = match kind(decoration.kind, self.interface)? {
+                Kind::Sign if options.priority != 0 => Kind::RankedSign(options.priority),
+                kind => kind,
+            };
             push(&mut all, item(decoration, kind, styles.len(), len)?);
         }
         let mut new = Layer::new(Version::new(base), styles, all);
-        let mut within = within.map(|at| span(at, len)).transpose()?;
+        let mut within = options.within.map(|at| span(at, len)).transpose()?;
         if let Some(at) = &mut within {
             // A range that reaches the end of the text includes the items there.
             at.q1 += u64::from(at.q1 == len);
             new.restrict(*at);
         }
-        submit(self, (buffer, layer), within, Some(new))
-    }
-
-    fn clear(&mut self, buffer: u64, layer: String) -> Result {
-        self.readable(buffer)?;
-        submit(self, (buffer, layer), None, None)
+        let ui = (options.ui != 0).then_some(AttachmentId::new(options.ui));
+        submit(self, (buffer, layer), within, ui, Some(new))
     }
 }
 
@@ -92,12 +118,18 @@ fn submit(
     guest: &mut Guest,
     (buffer, name): (u64, String),
     within: Option<Span>,
+    ui: Option<AttachmentId>,
     layer: Option<Layer>,
 ) -> Result {
     check_limit(name.len(), NAME_LEN_MAX, "bytes per name")?;
     let (buffer, tool) = (BufferId::new(buffer), guest.identity.me);
     let id = LayerId { buffer, tool, name };
-    let change = Change { id, within, layer };
+    let change = Change {
+        id,
+        within,
+        ui,
+        layer,
+    };
     let action = guest.decorator.admit(&guest.state, change)?;
     guest.effects.push(Effect::Run(action));
     Ok(())
@@ -110,9 +142,10 @@ fn span(at: types::Span, len: u64) -> Result<Span> {
     Ok(Span::new(at.q0, at.q1).clamped(len))
 }
 
-fn kind(number: u32, is_extended: bool) -> Result<Kind> {
-    let message = match Kind::from_number(number) {
-        Some(kind) if is_extended || kind.is_basic() => return Ok(kind),
+fn kind(number: u32, version: interface::Version) -> Result<Kind> {
+    let known = Kind::from_number(number).filter(|it| version >= DRAWING || !it.is_drawing());
+    let message = match known {
+        Some(kind) if version >= EXTENDED || kind.is_basic() => return Ok(kind),
         Some(_) => format!("decoration kind {number} needs a tool built for interface 1.2"),
         None => format!("unknown decoration kind {number}"),
     };
@@ -134,6 +167,12 @@ fn push(items: &mut Vec<Item>, item: Item) {
     let q = match item.kind {
         Kind::LineAbove => q0,
         Kind::LineBelow => q1.saturating_sub(1).max(q0),
+        Kind::Ghost => {
+            return items.push(Item {
+                at: Span::at(q0),
+                ..item
+            });
+        }
         _ => return items.push(item),
     };
     items.extend(rows(&item.text).map(|row| Item {

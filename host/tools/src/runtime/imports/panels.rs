@@ -131,6 +131,7 @@ fn submit(guest: &mut Guest, name: &str, changes: Vec<Change>) {
         let change = decorations::Change {
             id: LayerId { buffer, tool, name },
             within: None,
+            ui: None,
             layer: Some(layer),
         };
         match guest.decorator.admit(&guest.state, change) {

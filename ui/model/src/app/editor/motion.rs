@@ -13,11 +13,13 @@ const NEAR_COUNT: u64 = 128;
 /// Returns the selections after a motion in a view that has this flow and height.
 pub(crate) fn go(
     cx: &Context<'_>,
-    (flow, height): (Flow<'_>, u16),
+    (mut flow, height): (Flow<'_>, u16),
     motion: Motion,
     is_extending: bool,
 ) -> Selections {
-    let page = i64::from(height.saturating_sub(1).max(1));
+    let page = flow.page(height);
+    // The line that a cursor moves to will have nothing concealed.
+    flow.decor.active = None;
     let to = |target| motion::go(cx, target, is_extending);
     let by_rows = |rows: i64| {
         let is_near =

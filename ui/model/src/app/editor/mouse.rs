@@ -6,6 +6,7 @@ use apex_core::editing::{Selection, Selections, lines};
 use apex_core::exec::Invocation;
 use apex_core::exec::search::{swept, word_at};
 use apex_core::ids::{ColumnId, Millis, ViewId, WindowId};
+use apex_core::model::decoration::Kind;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::panel::Side;
 use apex_core::text::Span;
@@ -99,6 +100,7 @@ enum Repeat {
 #[derive(Debug)]
 struct Click {
     view: ViewId,
+    cell: (u16, u16),
     at: u64,
     time: Millis,
     /// 2 for a double click, and 3 for a triple one.
@@ -189,6 +191,12 @@ impl Pointer {
     }
 
     pub(crate) fn handle(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
+        let result = self.step(ws, mouse);
+        ws.outlines.sweep = self.sweep().map(|it| (it.view, it.at));
+        result
+    }
+
+    fn step(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result<Option<Intent>> {
         let Mouse { x, y, kind, .. } = mouse;
         let held = self.held.as_ref().map(|(button, _)| *button);
         self.repeat = None;
@@ -196,7 +204,10 @@ impl Pointer {
             self.last_look = None;
         }
         match kind {
-            MouseKind::Wheel(rows) => wheel(ws, mouse, rows),
+            MouseKind::Wheel(rows) => {
+                self.last_click = None;
+                wheel(ws, mouse, rows);
+            }
             MouseKind::Drag => self.drag(ws, x, y),
             MouseKind::Up(button) if held == Some(button) => return self.release(ws, mouse),
             MouseKind::Up(_) => {}
@@ -224,7 +235,7 @@ impl Pointer {
                 if mouse.is_shifted && ws.terminal(view).is_none() {
                     extend(ws, view, at)
                 } else {
-                    self.select(ws, view, at)
+                    self.select(ws, view, at, (x, y))
                 }
             }
             // With the acme preset, Ctrl-Alt-click executes like the second button.
@@ -263,13 +274,16 @@ impl Pointer {
         }
     }
 
-    fn select(&mut self, ws: &mut Workspace, view: ViewId, at: u64) -> Gesture {
+    fn select(&mut self, ws: &mut Workspace, view: ViewId, at: u64, cell: (u16, u16)) -> Gesture {
+        // The first click may have revealed concealed text, which moves the rest of the line.
+        let may_have_moved = ws.decor(view).layers(&[Kind::Conceal]).next().is_some();
         let is_repeated = |last: &Click| {
-            (last.view, last.at, last.selected) == (view, at, ws.dot(view))
+            (last.view, last.selected) == (view, ws.dot(view))
+                && (last.at == at || may_have_moved && last.cell == cell)
                 && ws.now < last.time.after(DOUBLE_CLICK_MS)
         };
         let last = self.last_click.take().filter(is_repeated);
-        let count = last.map_or(1, |it| it.count % 3 + 1);
+        let (at, count) = last.map_or((at, 1), |it| (it.at, it.count % 3 + 1));
         ws.set_focus(view);
         ws.selected = Some(view);
         let anchor = match (count, ws.buffer(view)) {
@@ -280,6 +294,7 @@ impl Pointer {
         ws.set_dot(view, anchor);
         self.last_click = Some(Click {
             view,
+            cell,
             at,
             time: ws.now,
             count,

@@ -123,6 +123,20 @@ impl Dialogs {
             .fill(entries);
     }
 
+    /// Returns the only command for a gutter click, or else lets the user pick one.
+    pub(crate) fn choose_among(
+        &mut self,
+        ws: &mut Workspace,
+        mut all: Vec<Invocation>,
+    ) -> Option<Intent> {
+        if all.len() == 1 {
+            return all.pop().map(Intent::Run);
+        }
+        self.show(ws, "For this line", Shape::List, Owner::Lost)
+            .fill(sources::tool_commands(all));
+        None
+    }
+
     pub(crate) fn show_peers(&mut self, ws: &mut Workspace) {
         let entries = sources::peers(ws);
         self.show(ws, "Follow", Shape::List, Owner::Lost)
@@ -403,6 +417,7 @@ impl Dialogs {
                 windows::show_in_project(ws, *id);
             }
             Some(Target::Window(_)) => return fail("that window has been closed"),
+            Some(Target::Run(command)) => return Ok(Some(Intent::Run(command.clone()))),
             Some(Target::Project(root)) => windows::show_project(ws, root),
             Some(Target::Session(name)) => {
                 ws.require_connection()?;

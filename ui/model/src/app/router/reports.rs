@@ -120,6 +120,7 @@ impl Router {
             sweep: self.pointer.sweep(),
             echo: self.terminal.echo.shown(),
             modal: self.modal(ws),
+            is_in_tool_mode: self.bindings.tools.mode_label(ws).is_some(),
         })
     }
 

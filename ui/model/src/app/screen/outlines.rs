@@ -1,5 +1,5 @@
-//! The state that decorations add to a view: its closed folds, and how far it is scrolled among
-//! virtual lines. It belongs to this UI and is not logged.
+//! The state that decorations add to a view: its closed folds, its active lines, and how far it is
+//! scrolled among virtual lines. It belongs to this UI and is not logged.
 
 use std::collections::BTreeMap;
 
@@ -17,11 +17,16 @@ use crate::app::editor::moved_lines::{self, MovedLines};
 use crate::layout::folds::{Closed, Fold, line_at};
 use crate::layout::wrap::{Decor, Top};
 
+/// The kinds that can hide text.
+const HIDING: &[Kind] = &[Kind::Cover, Kind::Label, Kind::Conceal, Kind::Pinned];
+
 /// The outlines of the views that have any such state.
 #[derive(Debug, Default)]
 pub(crate) struct Outlines {
     views: BTreeMap<ViewId, Outline>,
-    /// Counts the times that folds were closed or opened other than by an edit.
+    /// The text that the mouse is about to execute or look up.
+    pub(crate) sweep: Option<(ViewId, Span)>,
+    /// Counts the changes of active lines, and of folds other than by an edit.
     change_count: u64,
 }
 
@@ -33,7 +38,9 @@ struct Outline {
     closed: Closed,
     /// The folds that were closed when the latest search began.
     before_search: Closed,
-    /// The `change_count` of the last change to `closed`.
+    /// See [`Decor::active`].
+    active: Option<Vec<Span>>,
+    /// The `change_count` of the last change to `closed` or `active`.
     changed_at: u64,
     /// The starts of the ranges that have started folded, sorted. They do so only once.
     started: Vec<u64>,
@@ -58,6 +65,7 @@ impl Outlines {
         let is_current = |outline: &&Outline| outline.revision == node.revision(id);
         if let Some(outline) = self.views.get(&view).filter(is_current) {
             decor.hidden = outline.closed.hidden();
+            decor.active = outline.active.as_deref();
             decor.revision = outline.changed_at;
             if outline.top.start == origin {
                 decor.skip = outline.top.skip;
@@ -85,6 +93,7 @@ impl Outlines {
     }
 
     /// Closes the new ranges that start folded, and opens the folds that a selection has entered.
+    /// Notes the active lines if anything could hide them.
     pub(crate) fn update(
         &mut self,
         (node, store): (&Node, &Store),
@@ -94,6 +103,9 @@ impl Outlines {
         let Some((id, buffer)) = body(node, view) else {
             return;
         };
+        if store.layers_with(id, HIDING).next().is_some() {
+            self.activate(node, view, &selections());
+        }
         let has_folded = store.layers_with(id, &[Kind::Folded]).next().is_some();
         if has_folded && let Some(outline) = self.entry(node, view) {
             let mut new = outline.take_new(store, id, buffer);
@@ -111,6 +123,29 @@ impl Outlines {
                 self.open(view, |fold| fold.is_entered(buffer.text(), &selections));
             }
         }
+    }
+
+    fn activate(&mut self, node: &Node, view: ViewId, selections: &Selections) -> Option<()> {
+        let text = body(node, view)?.1.text();
+        let swept = self.sweep.filter(|(of, _)| *of == view).map(|(_, at)| at);
+        let mut spans: Vec<_> = selections.spans().chain(swept).collect();
+        spans.sort_unstable();
+        let mut lines: Vec<Span> = Vec::new();
+        for at in spans.into_iter().map(|at| at.clamped(text.len())) {
+            let end = text.line_end(at.q1) + 1;
+            match lines.last_mut() {
+                Some(last) if at.q0 < last.q1 => last.q1 = last.q1.max(end),
+                _ => lines.push(Span::new(text.line_start(text.line_of(at.q0)), end)),
+            }
+        }
+        let count = self.change_count + 1;
+        let outline = self.entry(node, view)?;
+        if outline.active.as_ref() != Some(&lines) {
+            outline.active = Some(lines);
+            outline.changed_at = count;
+            self.change_count = count;
+        }
+        Some(())
     }
 
     pub(crate) fn close(&mut self, node: &Node, view: ViewId, folds: Vec<Fold>) {
@@ -167,6 +202,7 @@ impl Outlines {
             text: buffer.text().clone(),
             closed: Closed::default(),
             before_search: Closed::default(),
+            active: None,
             changed_at: 0,
             started: Vec::new(),
             searched_at: None,
@@ -190,6 +226,7 @@ impl Outline {
         if self.closed.folds().len() < before.len() {
             self.close_moved(node, buffer.text(), &before);
         }
+        self.active = None;
         self.revision = now;
         self.text = buffer.text().clone();
     }

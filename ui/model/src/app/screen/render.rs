@@ -24,6 +24,7 @@ pub(crate) struct Layers<'a> {
     pub(crate) sweep: Option<Sweep>,
     pub(crate) echo: Option<Expected<'a>>,
     pub(crate) modal: Option<Modal>,
+    pub(crate) is_in_tool_mode: bool,
 }
 
 #[derive(Debug, Default)]
@@ -67,7 +68,7 @@ impl Renderer {
             decorations: Some(&ws.decorations),
             matches: layers.matches,
             copying: ws.copying,
-            decors: decors(ws),
+            decors: decors(ws, layers.is_in_tool_mode),
             lefts: ws.lefts.clone(),
             selections: multiple_selections(ws),
             peers: presence::cursors(ws),
@@ -95,10 +96,15 @@ impl Renderer {
     }
 }
 
-fn decors(ws: &Workspace) -> BTreeMap<ViewId, Decor<'_>> {
+fn decors(ws: &Workspace, shows_labels: bool) -> BTreeMap<ViewId, Decor<'_>> {
     let views = ws.geometry.visible_bodies();
     let views = views.filter(|_| ws.session.client.node().is_some());
-    views.map(|view| (view, ws.decor(view))).collect()
+    let entry = |view| {
+        let mut decor = ws.decor(view);
+        decor.shows_labels = shows_labels;
+        (view, decor)
+    };
+    views.map(entry).collect()
 }
 
 /// Returns the selections of the visible bodies and the focused view, where there are several.

@@ -1,4 +1,4 @@
-//! Clicks in the gutter of a file, for the tool that has asked for them.
+//! Clicks in the gutter of a file, for the tools that have asked for them.
 
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
@@ -6,13 +6,12 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::records::GUTTER_CLICK;
 use apex_core::text::wildcard;
 
-use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
 use crate::layout::Target;
 
-/// Returns the command for a press beside a line, if a tool that may read the file has one.
-pub(crate) fn click(ws: &Workspace, mouse: Mouse) -> Option<Intent> {
+/// Returns the commands for a press beside a line, if tools that may read the file have any.
+pub(crate) fn click(ws: &Workspace, mouse: Mouse) -> Option<Vec<Invocation>> {
     let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
         return None;
     };
@@ -22,18 +21,20 @@ pub(crate) fn click(ws: &Workspace, mouse: Mouse) -> Option<Intent> {
         return None;
     }
     let subject = format!("buffer:{}", buffer.name());
-    let mut offers = GUTTER_CLICK.members(ws.state().meta());
-    let (tool, (line, _)) = offers.find(|(_, (_, scopes))| {
-        let mut scopes = scopes.iter();
-        scopes.any(|scope| wildcard::matches(scope, &subject))
-    })?;
     let text = buffer.text();
     let at = (shown.origin, mouse.y.checked_sub(area.y)?);
     let start = ws.flow(view)?.0.read_row(text, at, |row| row.start)?;
-    Some(Intent::Run(Invocation::Tool {
+    let offers = GUTTER_CLICK
+        .members(ws.state().meta())
+        .filter(|(_, (_, scopes))| {
+            let mut scopes = scopes.iter();
+            scopes.any(|scope| wildcard::matches(scope, &subject))
+        });
+    let commands = offers.map(|(tool, (line, _))| Invocation::Tool {
         view,
         place: Some((buffer.version(), text.line_content(start))),
         tool: tool.into(),
         text: line.into(),
-    }))
+    });
+    Some(commands.collect::<Vec<_>>()).filter(|all| !all.is_empty())
 }

@@ -23,7 +23,7 @@ pub(super) fn rows(ws: &Workspace, view: ViewId) -> Option<Vec<u64>> {
         starts.truncate(starts.len().saturating_sub(margin));
     }
     let skipped = if top.start > text.content_start() {
-        margin
+        margin.max(flow.pins(text, top, height).len())
     } else {
         0
     };
@@ -72,7 +72,12 @@ pub(super) fn scroll(
     let rows_moved = way.signed(match distance {
         Distance::Row => count.unwrap_or(1),
         Distance::HalfPage => count.unwrap_or(page / 2).max(1),
-        Distance::Page => count.unwrap_or(1) * page.saturating_sub(2).max(1),
+        Distance::Page => {
+            count.unwrap_or(1)
+                * page
+                    .saturating_sub(2 + u64::from(flow.pin_room(height)))
+                    .max(1)
+        }
     });
     let carried = if distance == Distance::Row {
         q
@@ -99,7 +104,7 @@ pub(super) fn align(ws: &mut Workspace, view: ViewId, q: u64, edge: Edge) -> Opt
     let margin = margin(ws, view, height);
     let last = height.saturating_sub(1);
     let above = match edge {
-        Edge::Top => margin,
+        Edge::Top => margin.max(flow.pin_count(text, q, height)),
         Edge::Middle => last / 2,
         Edge::Bottom => last - margin,
     };

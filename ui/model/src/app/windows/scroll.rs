@@ -18,6 +18,13 @@ use crate::layout::wrap::{Top, Wrap};
 
 /// The fewest rows of context on each side of a jump's target.
 const JUMP_MARGIN_MIN: u16 = 3;
+const ADDING_TEXT: [Kind; 5] = [
+    Kind::Inline,
+    Kind::LineAbove,
+    Kind::LineBelow,
+    Kind::Ghost,
+    Kind::Conceal,
+];
 
 /// Why a position is scrolled into view. That decides how much context it gets, and where it goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -181,10 +188,10 @@ fn follows_output(ws: &Workspace, view: ViewId) -> bool {
 }
 
 pub(crate) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {
-    let Some((_, height)) = ws.flow(view) else {
+    let Some((flow, height)) = ws.flow(view) else {
         return;
     };
-    let rows = i64::from(height.saturating_sub(1).max(1));
+    let rows = flow.page(height);
     scroll_rows(ws, view, if is_down { rows } else { -rows });
 }
 
@@ -214,8 +221,7 @@ pub(crate) fn scroll_to_part(ws: &mut Workspace, view: ViewId, numerator: u64, d
 /// Replaces or removes a layer. If its text pushes the cursor out of view, the view follows.
 pub(crate) fn set_layer(ws: &mut Workspace, id: LayerId, layer: Option<Layer>) {
     let mut items = layer.iter().flat_map(Layer::items);
-    let adds_text =
-        items.any(|item| matches!(item.kind, Kind::Inline | Kind::LineAbove | Kind::LineBelow));
+    let adds_text = items.any(|item| ADDING_TEXT.contains(&item.kind));
     // Scrolling would stop a watcher from following the leader.
     let view = ws.focus.filter(|view| {
         adds_text
@@ -272,6 +278,10 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
     let text = buffer.text();
     let height = height.max(1);
     let margin = margin(ws, view, how).min((height - 1) / 2);
+    let above = match how {
+        Reveal::Near => margin,
+        _ => margin.max(flow.pin_count(text, q, height)),
+    };
     let top = flow.top(text, old.origin);
     let is_far = matches!(how, Reveal::Undone | Reveal::Quarter);
     // If everything from the origin on was deleted, scroll back to the remaining text.
@@ -279,7 +289,7 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
     let index = flow
         .screen_index(text, top, q, height)
         .filter(|_| !is_empty);
-    let has_top = index.is_some_and(|index| index >= margin || top == Top::default());
+    let has_top = index.is_some_and(|index| index >= above || top == Top::default());
     if has_top && index < Some(height - margin) {
         return None;
     }
@@ -298,7 +308,7 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
     let near = if is_far {
         None
     } else if row < top || index.is_some() && !has_top {
-        (scroll(top, -height) <= row).then(|| scroll(row, -margin))
+        (scroll(top, -height) <= row).then(|| scroll(row, -i64::from(above)))
     } else {
         let below = scroll(scroll(row, margin), 1 - height);
         (below <= scroll(top, height)).then_some(below)

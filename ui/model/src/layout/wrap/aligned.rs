@@ -7,6 +7,7 @@
 
 use std::ops::Range;
 
+use apex_core::model::decoration::Kind;
 use apex_core::text::{Span, Text};
 
 use super::decor::{Compared, Decor, Virtual};
@@ -59,6 +60,7 @@ impl<'a> Aligned<'a> {
             let rows = if index == skip { skip } else { 1 };
             other_row = other_row.map(|from| self.row_after(side, from, rows));
             Virtual {
+                kind: Kind::LineAbove,
                 text: "",
                 style: "ui.virtual.filler",
                 other_row,

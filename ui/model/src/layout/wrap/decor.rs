@@ -1,4 +1,4 @@
-//! The decorations that change a view's rows: inline text, virtual lines and closed folds.
+//! The decorations that change a view's rows: virtual and concealed text, and closed folds.
 //!
 //! Every query is a binary search, so a row costs the same in a layer of any size.
 
@@ -14,6 +14,8 @@ use crate::layout::folds::hides;
 const SEARCH_COUNT_MAX: usize = 64;
 /// The most inline texts before one character.
 const INLAY_COUNT_MAX: usize = 8;
+/// The kinds that change the cells inside a line.
+const INLAID: &[Kind] = &[Kind::Inline, Kind::Ghost, Kind::Conceal];
 
 /// The decorations of one view, at the current version of its buffer.
 #[derive(Clone, Copy, Debug, Default)]
@@ -23,7 +25,11 @@ pub(crate) struct Decor<'a> {
     pub(crate) has_lines: bool,
     /// The text of the closed folds, sorted and disjoint. See [`hides`].
     pub(crate) hidden: &'a [Span],
-    /// Changes when a fold is closed or opened.
+    /// The lines whose text nothing may hide, sorted and disjoint. `None` stands for all lines.
+    pub(crate) active: Option<&'a [Span]>,
+    /// Whether the UI is in a tool's mode.
+    pub(crate) shows_labels: bool,
+    /// Changes when a fold is closed or opened, and with the active lines.
     pub(crate) revision: u64,
     /// The `skip` of the view's top.
     pub(crate) skip: usize,
@@ -43,6 +49,7 @@ pub(crate) struct Compared<'a> {
 /// Text that is shown but is not in the buffer.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Virtual<'a> {
+    pub(crate) kind: Kind,
     pub(crate) text: &'a str,
     pub(crate) style: &'a str,
     /// The start of the row of a comparison's other side that is shown in its place.
@@ -53,6 +60,8 @@ pub(crate) struct Virtual<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Inlay<'a> {
     pub(crate) content: Virtual<'a>,
+    /// All lines of its item's text.
+    pub(super) whole: &'a str,
     /// The position of the cluster after it.
     pub(crate) q: u64,
     /// Whether it belongs to that cluster, so that a cursor comes after it.
@@ -73,8 +82,8 @@ impl<'a> Decor<'a> {
         };
         let has = |kinds| decor.layers(kinds).next().is_some();
         Self {
-            has_inlays: has(&[Kind::Inline][..]),
-            has_lines: has(&[Kind::LineAbove, Kind::LineBelow][..]),
+            has_inlays: has(INLAID),
+            has_lines: has(&[Kind::LineAbove, Kind::LineBelow, Kind::Ghost][..]),
             ..decor
         }
     }
@@ -129,18 +138,19 @@ impl<'a> Decor<'a> {
         }
         let next = |layer: &Layer| {
             let mut items = layer.starting_from(from).iter().zip(1..);
-            let found =
-                items.find(|(item, count)| item.kind == Kind::Inline || *count == SEARCH_COUNT_MAX);
+            let found = items
+                .find(|(item, count)| INLAID.contains(&item.kind) || *count == SEARCH_COUNT_MAX);
             Some(found?.0.at.q0)
         };
-        let all = self.layers(&[Kind::Inline]).filter_map(next);
+        let all = self.layers(INLAID).filter_map(next);
         all.min().unwrap_or(u64::MAX)
     }
 
     /// Returns the inline text in a span, in order, for the cluster at `q`. It has no cells yet.
     pub(super) fn inlays(self, within: Span, q: u64) -> Vec<Inlay<'a>> {
-        let inlay = |(item, content): (&Item, Virtual<'a>)| Inlay {
+        let inlay = |(item, content): (&'a Item, Virtual<'a>)| Inlay {
             content,
+            whole: &item.text,
             q,
             leads: !item.at.is_empty(),
             column: 0,
@@ -148,10 +158,37 @@ impl<'a> Decor<'a> {
             skipped: 0,
             is_cut: false,
         };
-        let found = self.texts(&[Kind::Inline], within).take(INLAY_COUNT_MAX);
-        let mut inlays: Vec<_> = found.map(inlay).collect();
-        inlays.sort_by_key(|inlay| inlay.leads);
+        let found = self
+            .texts(&[Kind::Inline, Kind::Ghost], within)
+            .take(INLAY_COUNT_MAX);
+        let mut inlays: Vec<_> = found.chain(self.concealed_at(q)).map(inlay).collect();
+        inlays.sort_by_key(|inlay| (inlay.content.kind != Kind::Ghost, inlay.leads));
         inlays
+    }
+
+    /// Returns the item that conceals the text from `q` on, and its replacement.
+    pub(super) fn concealed_at(self, q: u64) -> Option<(&'a Item, Virtual<'a>)> {
+        if self.is_active(q) {
+            return None;
+        }
+        self.texts(&[Kind::Conceal], Span::new(q, q + 1))
+            .find(|(item, _)| !item.at.is_empty())
+    }
+
+    pub(crate) fn is_active(self, q: u64) -> bool {
+        self.active.is_none_or(|lines| is_in_any(lines, q))
+    }
+
+    /// Returns the lines of ghost text after its first, for a view that does not wrap.
+    pub(super) fn ghost_lines(self, line: Span) -> impl Iterator<Item = Virtual<'a>> + use<'a> {
+        self.texts(&[Kind::Ghost], line)
+            .take(1)
+            .flat_map(|(item, first)| {
+                item.text
+                    .lines()
+                    .skip(1)
+                    .map(move |text| Virtual { text, ..first })
+            })
     }
 
     pub(super) fn lines(self, kinds: &'a [Kind], line: Span) -> Vec<Virtual<'a>> {
@@ -159,7 +196,8 @@ impl<'a> Decor<'a> {
         found.map(|(_, content)| content).collect()
     }
 
-    fn texts(
+    /// Returns the items of these kinds that start in a span.
+    pub(crate) fn texts(
         self,
         kinds: &'a [Kind],
         within: Span,
@@ -176,9 +214,19 @@ impl<'a> Virtual<'a> {
     /// Returns the first line of an item's text, with its style.
     pub(crate) fn of(layer: &'a Layer, item: &'a Item) -> Self {
         Self {
+            kind: item.kind,
             text: item.text.lines().next().unwrap_or_default(),
             style: layer.styles().get(item.style).map_or("", String::as_str),
             other_row: None,
+        }
+    }
+
+    /// Returns the cells between its tab stops inside a line, given those of the buffer.
+    pub(crate) fn tab(self, of_buffer: u16) -> u16 {
+        if self.kind == Kind::Ghost {
+            of_buffer
+        } else {
+            1
         }
     }
 }
@@ -186,4 +234,10 @@ impl<'a> Virtual<'a> {
 /// Returns the cells that inlays take together.
 pub(super) fn width_of(inlays: &[Inlay<'_>]) -> u16 {
     inlays.iter().map(|inlay| inlay.width).sum()
+}
+
+/// Returns whether a position is in one of these sorted, disjoint spans.
+pub(super) fn is_in_any(spans: &[Span], q: u64) -> bool {
+    let next = spans.get(spans.partition_point(|at| at.q1 <= q));
+    next.is_some_and(|at| at.q0 <= q)
 }

@@ -5,6 +5,7 @@ use std::ops::{Deref, DerefMut};
 use apex_core::text::Span;
 
 use super::decor::Inlay;
+use super::ghost::Spill;
 use super::rows::Row;
 
 /// A row whose glyphs leave gaps for inline text. If a closed fold follows its line, the row holds
@@ -13,6 +14,7 @@ use super::rows::Row;
 pub(crate) struct DecoratedRow<'a> {
     pub(super) row: Row,
     pub(crate) inlays: Vec<Inlay<'a>>,
+    pub(super) spill: Option<Box<Spill<'a>>>,
     /// The closed fold after it.
     pub(crate) hidden: Option<Span>,
     /// Whether it is the last row of its line.
@@ -34,8 +36,44 @@ impl DecoratedRow<'_> {
 
     /// Returns the cell of a cursor in this row.
     pub(crate) fn column_of(&self, q: u64) -> u16 {
+        if let Some(spill) = self.spill.as_ref().filter(|it| it.q == q) {
+            return spill.column;
+        }
         let after = self.inlays.iter().find(|it| it.q == q && !it.leads);
         after.map_or_else(|| self.row.column_of(q), |inlay| inlay.column)
+    }
+
+    /// Returns how many screen rows a position is below this row's first.
+    pub(super) fn depth_of(&self, q: u64) -> usize {
+        let passed = self
+            .spill
+            .as_ref()
+            .filter(|it| it.q < q && it.tail.is_some());
+        passed.map_or(0, |spill| spill.height())
+    }
+
+    /// Returns its head and its tail, if ghost text divides it.
+    pub(super) fn divided(&self) -> Option<(Self, Self)> {
+        let spill = self.spill.as_ref()?;
+        let inlay_count = spill.tail?;
+        let mut tail = self.clone();
+        let glyph_count = self.glyphs.partition_point(|glyph| glyph.q < spill.q);
+        let mut glyphs: Vec<_> = tail.glyphs.drain(..glyph_count).collect();
+        // The head has the position of the tail's first cluster, for the cursor and for clicks.
+        let next = tail.glyphs.first()?.without_cells(spill.column);
+        tail.start = next.q + u64::from(next.count);
+        glyphs.push(next);
+        let head = Self {
+            row: Row {
+                start: self.start,
+                end: tail.start,
+                glyphs,
+                is_last: false,
+            },
+            inlays: tail.inlays.drain(..inlay_count).collect(),
+            ..Self::default()
+        };
+        Some((head, tail))
     }
 
     /// Returns the first cell after all of its text.

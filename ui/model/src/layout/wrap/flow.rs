@@ -4,7 +4,7 @@ use apex_core::model::term::Term;
 use apex_core::text::{Span, Text};
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::decor::Decor;
+use super::decor::{Decor, is_in_any};
 use super::decorated::DecoratedRow;
 use super::rows::{Glyph, Row, Shape, Shown, layout, segment_start};
 use super::screen;
@@ -264,6 +264,7 @@ impl<'a> Flow<'a> {
             rows.indent = indent.unwrap_or(0);
             let has_overflowed = rows.fill_row(&mut row);
             std::mem::swap(&mut row.inlays, &mut rows.inlays);
+            row.spill = rows.spill.take();
             is_continued = self.keeps_indent && !rows.has_ended_line;
             row.ends_line = rows.has_ended_line || row.is_last;
             let fold = rows
@@ -272,7 +273,8 @@ impl<'a> Flow<'a> {
             row.hide(fold.flatten(), text.len());
             if has_overflowed
                 && self.wrap == Wrap::Words
-                && let Some(end) = self.word_start(text, &row)
+                && let Some(end) = self.word_start(text, &row, &rows.concealed)
+                && row.spill.as_ref().is_none_or(|spill| spill.q < end)
             {
                 row.end = end;
                 row.glyphs.retain(|glyph| glyph.q < end);
@@ -303,10 +305,13 @@ impl<'a> Flow<'a> {
     }
 
     /// Returns the start of a full row's last word, unless the word is long or the only one.
-    fn word_start(self, text: &Text, row: &Row) -> Option<u64> {
+    fn word_start(self, text: &Text, row: &Row, concealed: &[Span]) -> Option<u64> {
         let is_blank = |c| matches!(c, ' ' | '\t');
         let positions = (row.start.max(self.elided.into())..row.end).rev();
-        let mut before = text.chars_before(row.end).zip(positions);
+        let mut before = text
+            .chars_before(row.end)
+            .zip(positions)
+            .filter(|(_, q)| !is_in_any(concealed, *q));
         let (_, blank) = before
             .by_ref()
             .take(WORD_COUNT_MAX)

@@ -9,7 +9,7 @@ use apex_core::text::{Span, Text};
 use super::aligned::{Aligned, Gap};
 use super::decor::Virtual;
 use super::decorated::DecoratedRow;
-use super::flow::Flow;
+use super::flow::{Flow, Wrap};
 
 /// A screen row, such as the first of a view.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,6 +27,8 @@ type Visit<'v> = &'v mut dyn FnMut(&DecoratedRow<'_>, Option<Virtual<'_>>);
 struct Block<'a> {
     above: Vec<Virtual<'a>>,
     below: Vec<Virtual<'a>>,
+    /// The screen rows that ghost text adds.
+    spilled: usize,
     /// A comparison has these instead. They can be too tall to list.
     gap_above: Gap,
     gap_below: Gap,
@@ -34,7 +36,7 @@ struct Block<'a> {
 
 impl Block<'_> {
     const fn height(&self) -> usize {
-        self.lead() + 1 + self.below.len() + self.gap_below.height
+        self.lead() + 1 + self.spilled + self.below.len() + self.gap_below.height
     }
 
     /// Returns the rows above the text.
@@ -55,7 +57,8 @@ impl<'a> Flow<'a> {
     /// Returns the screen row that holds `q`.
     pub(crate) fn top_of(self, text: &'a Text, q: u64) -> Top {
         let row = self.bare_row_of(text, q);
-        let (start, skip) = (row.start, self.block(text, &row).lead());
+        let start = row.start;
+        let skip = self.block(text, &row).lead() + row.depth_of(q);
         Top { start, skip }
     }
 
@@ -69,13 +72,21 @@ impl<'a> Flow<'a> {
                 Aligned::of(self)
                     .into_iter()
                     .flat_map(move |it| it.lines(gap, skip))
-                    .map(Some)
+                    .map(move |line| (row, Some(line)))
             };
             let last = gap(block.gap_below, skip.saturating_sub(block.lead() + 1));
-            let lines = block.above.into_iter().map(Some).chain([None]);
-            let lines = lines.chain(block.below.into_iter().map(Some));
+            let divided = row.divided();
+            let (head, tail) = divided
+                .as_ref()
+                .map_or((row, row), |(head, tail)| (head, tail));
+            let spilled = row.spill.as_ref().map_or(&[][..], |spill| &spill.lines);
+            let lines = (block.above.iter().map(|line| (head, Some(*line))))
+                .chain([(head, None)])
+                .chain(spilled.iter().map(|line| (head, Some(*line))))
+                .chain(divided.is_some().then_some((tail, None)))
+                .chain(block.below.iter().map(|line| (tail, Some(*line))));
             let lines = lines.skip(skip.saturating_sub(block.gap_above.height));
-            for line in gap(block.gap_above, skip)
+            for (row, line) in gap(block.gap_above, skip)
                 .chain(lines)
                 .chain(last)
                 .take(count)
@@ -110,7 +121,9 @@ impl<'a> Flow<'a> {
         let (mut passed, mut found) = (0, None);
         self.walk(text, top.start, false, &mut |row| {
             let block = self.block(text, row);
-            found = row.holds(q).then_some(passed + block.lead());
+            found = row
+                .holds(q)
+                .then_some(passed + block.lead() + row.depth_of(q));
             passed += block.height();
             found.is_none() && passed < top.skip + usize::from(count)
         });
@@ -155,6 +168,7 @@ impl<'a> Flow<'a> {
         if !self.decor.has_lines {
             return block;
         }
+        block.spilled = row.spill.as_ref().map_or(0, |spill| spill.height());
         let starts_line = row.start == 0 || text.char_at(row.start - 1) == Some('\n');
         if let Some((aligned, compared)) = Aligned::of(self).zip(self.decor.compared) {
             let line = text.line_of(row.start);
@@ -175,8 +189,13 @@ impl<'a> Flow<'a> {
         if starts_line {
             block.above = self.decor.lines(&[Kind::LineAbove], line);
         }
+        if self.wrap == Wrap::Off {
+            block.below.extend(self.decor.ghost_lines(line));
+        }
         if row.ends_line {
-            block.below = self.decor.lines(&[Kind::LineBelow], line);
+            block
+                .below
+                .extend(self.decor.lines(&[Kind::LineBelow], line));
         }
         block
     }

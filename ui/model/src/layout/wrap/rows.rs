@@ -2,12 +2,14 @@
 
 use std::rc::Rc;
 
+use apex_core::model::decoration::Kind;
 use apex_core::text::lines::BOM;
 use apex_core::text::{Span, Text, cluster, escaped_byte};
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::UnicodeWidthChar;
 
-use super::decor::{Decor, Inlay, width_of};
+use super::decor::{Decor, Inlay, Virtual, width_of};
+use super::ghost::{self, Spill};
 
 /// Code points after which a line is broken whatever its width.
 pub const SEGMENT_COUNT: u64 = 1 << 14;
@@ -55,6 +57,18 @@ pub struct Glyph {
     pub width: u16,
     /// How it is shown.
     pub shown: Shown,
+}
+
+impl Glyph {
+    pub(super) fn without_cells(&self, column: u16) -> Self {
+        Self {
+            q: self.q,
+            count: self.count,
+            column,
+            width: 0,
+            shown: Shown::Spelled(Rc::default()),
+        }
+    }
 }
 
 /// One visual row.
@@ -204,6 +218,10 @@ pub(super) struct Rows<'t, I: Iterator<Item = &'t str>> {
     inlay_at: u64,
     /// The inline text of the last row.
     pub(super) inlays: Vec<Inlay<'t>>,
+    /// Its ghost text, if that has wrapped.
+    pub(super) spill: Option<Box<Spill<'t>>>,
+    /// Its concealed text, unless it has ended its line.
+    pub(super) concealed: Vec<Span>,
 }
 
 /// Starts to lay out at a row start.
@@ -240,6 +258,8 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             decor: Decor::default(),
             inlay_at: u64::MAX,
             inlays: Vec::new(),
+            spill: None,
+            concealed: Vec::new(),
         }
     }
 
@@ -263,7 +283,10 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         let start = self.at();
         if start == self.break_at {
             self.break_at += self.shape.segment_count();
+            // Layout may start here, without knowing what was concealed before.
+            self.concealed.clear();
         }
+        self.concealed.retain(|at| at.q1 > start);
         self.break_at = self.break_at.min(self.stop_at);
         row.start = start;
         row.is_last = false;
@@ -284,11 +307,14 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
                 if self.source.byte().is_none() {
                     // A full last row has a row after it, where typing goes on.
                     row.is_last = !is_full;
-                    let inlays = self.inlays_before(self.q, u64::MAX);
+                    let mut inlays = self.inlays_before(self.q, u64::MAX);
+                    if !is_full {
+                        column = self.wrap_ghost(&mut inlays, column, None).unwrap_or(column);
+                    }
                     self.place(inlays, column.into(), self.shape.width);
                     break;
                 }
-                if is_full && !self.source.is_at_newline() {
+                if is_full && !self.source.is_at_newline() && !self.enter_concealed() {
                     has_overflowed = true;
                     break;
                 }
@@ -315,13 +341,16 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
 
     /// Puts a cluster and the inline text before it at a column, and cuts them to the row's width.
     /// Returns false if they belong in the next row instead.
-    fn fit(&mut self, glyph: &mut Glyph, column: u16) -> bool {
+    fn fit(&mut self, glyph: &mut Glyph, mut column: u16) -> bool {
         let (width, end) = (self.shape.width, glyph.q + u64::from(glyph.count));
-        let inlays = self.inlays_before(glyph.q, end);
+        let mut inlays = self.inlays_before(glyph.q, end);
         let is_moved_tab = glyph.shown == Shown::Tab && !inlays.is_empty();
         let own = if is_moved_tab { 1 } else { glyph.width };
         let is_too_wide = own + width_of(&inlays) > width - column;
-        if is_too_wide && column > self.indent && glyph.shown != Shown::Newline {
+        let next = (glyph.shown != Shown::Newline).then_some(own);
+        if let Some(after) = self.wrap_ghost(&mut inlays, column, next) {
+            column = after;
+        } else if is_too_wide && column > self.indent && next.is_some() {
             return false;
         }
         let limit = width.saturating_sub(own).max(column);
@@ -334,18 +363,73 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
         true
     }
 
+    /// Takes and places the first inlay if it is ghost text, and returns the column after it.
+    /// `next` is the width of the cluster that follows, unless the line ends.
+    fn wrap_ghost(
+        &mut self,
+        inlays: &mut Vec<Inlay<'t>>,
+        column: u16,
+        next: Option<u16>,
+    ) -> Option<u16> {
+        if inlays.first()?.content.kind != Kind::Ghost || self.spill.is_some() {
+            return None;
+        }
+        let inlay = inlays.remove(0);
+        let Shape { width, tab, .. } = self.shape;
+        let clusters = |line: &'t str| virtual_glyphs(line, tab).map(|it| (it.count, it.width));
+        let mut rows = ghost::wrap(inlay.whole, column, width, clusters);
+        let end = rows.last()?.1 + if rows.len() == 1 { column } else { 0 };
+        if end > 0 && next.is_some_and(|cells| cells > width - end) {
+            rows.push(("", 0));
+        }
+        let piece = |(text, width): (&'t str, u16)| Inlay {
+            content: Virtual {
+                text,
+                ..inlay.content
+            },
+            width,
+            ..inlay
+        };
+        let after_head = self.place(vec![piece(rows.remove(0))], column.into(), width);
+        if rows.is_empty() {
+            return Some(after_head);
+        }
+        let last = rows.pop_if(|_| next.is_some());
+        self.spill = Some(Box::new(Spill {
+            q: inlay.q,
+            column,
+            lines: rows.into_iter().map(|row| piece(row).content).collect(),
+            tail: last.map(|_| self.inlays.len()),
+        }));
+        Some(last.map_or(after_head, |row| self.place(vec![piece(row)], 0, width)))
+    }
+
+    /// Notes any concealed text that starts at the next cluster. Returns whether that is concealed.
+    fn enter_concealed(&mut self) -> bool {
+        if self.q >= self.inlay_at && !self.is_concealed() {
+            let found = self.decor.concealed_at(self.q);
+            self.concealed.extend(found.map(|(item, _)| item.at));
+        }
+        self.is_concealed()
+    }
+
+    fn is_concealed(&self) -> bool {
+        self.concealed.last().is_some_and(|at| self.q < at.q1)
+    }
+
     /// Returns the inline text that is left before `end`, for the cluster at `q`.
     pub(super) fn inlays_before(&self, q: u64, end: u64) -> Vec<Inlay<'t>> {
-        if end <= self.inlay_at {
+        let is_inside = |at: &Span| at.q0 < q && q < at.q1;
+        if end <= self.inlay_at || self.concealed.last().is_some_and(is_inside) {
             return Vec::new();
         }
         let mut inlays = self.decor.inlays(Span::new(self.inlay_at, end), q);
         inlays.retain_mut(|inlay| {
-            let glyphs = virtual_glyphs(inlay.content.text, 1);
+            let glyphs = virtual_glyphs(inlay.content.text, inlay.content.tab(self.shape.tab));
             let ends = glyphs.map(|glyph| glyph.column + glyph.width);
             let last = ends.take_while(|end| *end <= INLAY_WIDTH_MAX).last();
             inlay.width = last.unwrap_or(0);
-            inlay.width > 0
+            inlay.width > 0 || inlay.content.kind == Kind::Ghost
         });
         inlays
     }
@@ -415,7 +499,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     /// Takes printable ASCII characters that stand alone, up to the column `limit` or the end of
     /// the segment or of the piece, or up to inline text. Returns whether there were any.
     pub(super) fn take_ascii(&mut self, row: &mut Row, column: &mut u16, limit: u16) -> bool {
-        if self.source.byte().is_none() {
+        if self.source.byte().is_none() || self.is_concealed() {
             return false;
         }
         let room = usize::from(limit - *column);
@@ -466,6 +550,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
     fn next_glyph(&mut self, column: u16) -> Option<Glyph> {
         let q = self.q;
         let omitted = self.next_omitted().filter(|at| at.q0 <= q);
+        let is_concealed = self.enter_concealed();
         let mut first = self.source.next()?;
         if first == '\r' && self.source.byte() == Some(b'\n') {
             first = self.source.next()?;
@@ -485,6 +570,7 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             }
             '\n' => {
                 self.break_at = self.q + self.shape.segment_count();
+                self.concealed.clear();
                 (0, Shown::Newline)
             }
             '\t' => (self.tab_width(column), Shown::Tab),
@@ -492,13 +578,17 @@ impl<'t, I: Iterator<Item = &'t str>> Rows<'t, I> {
             _ if self.shape.is_of_cells && escaped_byte(first).is_some() => self.gather(first),
             _ => spell(first).unwrap_or_else(|| self.gather(first)),
         };
-        Some(Glyph {
+        let glyph = Glyph {
             q,
             count: u32::try_from(self.q - q).unwrap_or(u32::MAX),
             column,
             width,
             shown,
-        })
+        };
+        if is_concealed && glyph.shown != Shown::Newline {
+            return Some(glyph.without_cells(column));
+        }
+        Some(glyph)
     }
 
     /// Gathers the code points that join `first`, which was taken already.

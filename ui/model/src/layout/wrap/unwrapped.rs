@@ -11,7 +11,7 @@ use apex_core::text::{Span, Text, cluster};
 
 use super::decor::{Decor, width_of};
 use super::decorated::DecoratedRow;
-use super::rows::{Glyph, Rows, Shape, Shown};
+use super::rows::{Glyph, Rows, SEGMENT_COUNT, Shape, Shown};
 
 const MEASURED_WIDTH: u16 = 4096;
 /// How far back a certain cluster boundary is searched for.
@@ -58,7 +58,9 @@ pub(super) fn walk<'t>(
 }
 
 impl<'t> Line<'t> {
-    fn new(text: &'t Text, content: Span, shape: Shape, decor: Decor<'t>) -> Self {
+    fn new(text: &'t Text, content: Span, shape: Shape, mut decor: Decor<'t>) -> Self {
+        // Concealed text takes no columns, so the view's width would not bound the work.
+        decor.active.take_if(|_| content.len() > SEGMENT_COUNT);
         let start = if content.q0 == 0 {
             text.content_start()
         } else {
@@ -166,6 +168,7 @@ impl<'t> Line<'t> {
             let (room, cells) = (width - x, glyph.width + width_of(&inlays));
             let column = rows.place(inlays, i32::from(x) - i32::from(hidden), (width - 1).max(x));
             if cells.saturating_sub(hidden) > room {
+                while row.glyphs.pop_if(|it| it.column == width).is_some() {}
                 let last = row.glyphs.pop_if(|_| room == 0);
                 let last = last.unwrap_or(Glyph { column, ..glyph });
                 let cells = width - last.column;

@@ -1,5 +1,6 @@
 //! Keeps a session's decorations at the latest buffer versions, and sends changed layers to UIs.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_core::ids::AttachmentId;
@@ -22,6 +23,8 @@ const REPLAY_LEN_MAX: usize = 30 << 20;
 #[derive(Debug)]
 pub(super) struct Decorations {
     store: Store,
+    /// The layers that only one UI shows.
+    audiences: BTreeMap<LayerId, AttachmentId>,
     channel: Channel,
     exchange: Arc<Exchange>,
 }
@@ -30,6 +33,7 @@ impl Decorations {
     pub(super) fn new(channel: Channel) -> Self {
         Self {
             store: Store::default(),
+            audiences: BTreeMap::new(),
             exchange: channel.decorations(),
             channel,
         }
@@ -39,17 +43,23 @@ impl Decorations {
     pub(super) fn advance(&mut self, node: &Node) {
         self.exchange.advance_viewports(node);
         for id in self.store.advance(node) {
-            self.channel.send_layer(None, id, None);
+            self.channel
+                .send_layer(self.audiences.remove(&id), &id, None);
         }
+        for id in self.store.take_restored() {
+            self.channel
+                .send_layer(self.audience(&id), &id, self.store.get(&id));
+        }
+    }
+
+    fn audience(&self, id: &LayerId) -> Option<AttachmentId> {
+        self.audiences.get(id).copied()
     }
 
     pub(super) fn apply(&mut self, node: &Node, update: Update) {
         self.advance(node);
         match update {
-            Update::Change(Change { id, within, layer }, _permit) => match layer {
-                Some(layer) => self.merge(node, id, within, layer),
-                None => self.set(id, None),
-            },
+            Update::Change(change, _permit) => self.merge(node, change),
             Update::Stopped(tool) => {
                 let owned = self.store.ids().filter(|id| id.tool == tool);
                 for id in owned.cloned().collect::<Vec<_>>() {
@@ -59,7 +69,20 @@ impl Decorations {
         }
     }
 
-    fn merge(&mut self, node: &Node, id: LayerId, mut within: Option<Span>, mut layer: Layer) {
+    fn merge(&mut self, node: &Node, change: Change) {
+        let Change {
+            id,
+            mut within,
+            ui,
+            layer,
+        } = change;
+        let Some(mut layer) = layer else {
+            return self.set(id, None);
+        };
+        if self.audience(&id) != ui {
+            self.set(id.clone(), None);
+            self.audiences.extend(ui.map(|ui| (id.clone(), ui)));
+        }
         let Some(changes) = node.changes_since(id.buffer, layer.version()) else {
             // The tool's quota no longer counts the old items.
             return self.set(id, None);
@@ -85,9 +108,13 @@ impl Decorations {
     }
 
     fn set(&mut self, id: LayerId, layer: Option<Layer>) {
+        let ui = self.audience(&id);
+        if layer.is_none() {
+            self.audiences.remove(&id);
+        }
         // After most keys, the UIs have already moved the old layer to the same result.
         if self.store.get(&id) != layer.as_ref() {
-            self.channel.send_layer(None, id.clone(), layer.clone());
+            self.channel.send_layer(ui, &id, layer.as_ref());
             self.store.set(id, layer);
         }
     }
@@ -96,14 +123,14 @@ impl Decorations {
     pub(super) fn replay(&mut self, node: &Node, ui: AttachmentId) {
         self.advance(node);
         let mut len = 0;
-        for id in self.store.ids() {
+        let is_shown = |id: &&LayerId| self.audience(id).is_none_or(|only| only == ui);
+        for id in self.store.ids().filter(is_shown) {
             let layer = self.store.get(id);
             len += layer.map_or(0, Layer::size);
             if len > REPLAY_LEN_MAX {
                 return tracing::warn!("too many decorations to send to an attaching UI");
             }
-            self.channel
-                .send_layer(Some(ui), id.clone(), layer.cloned());
+            self.channel.send_layer(Some(ui), id, layer);
         }
     }
 

@@ -36,6 +36,7 @@ pub(super) enum Target {
     /// The project with this root.
     Project(String),
     Session(String),
+    Run(exec::Invocation),
 }
 
 pub(super) type Entries = Vec<(Item, Target)>;
@@ -53,6 +54,16 @@ pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
     let commands = without_twins(command_list::commands(ws.state(), &bindings.keymap));
     let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
     commands.into_iter().map(entry).chain(settings).collect()
+}
+
+pub(super) fn tool_commands(all: Vec<exec::Invocation>) -> Entries {
+    let entry = |command: exec::Invocation| {
+        let exec::Invocation::Tool { tool, text, .. } = &command else {
+            return None;
+        };
+        Some((item(text.clone(), tool.clone()), Target::Run(command)))
+    };
+    all.into_iter().filter_map(entry).collect()
 }
 
 fn row(label: String, key_or_value: &str, help: &str) -> Item {
