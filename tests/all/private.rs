@@ -55,7 +55,12 @@ fn every_directory_and_file_of_daemon_and_screen_is_for_their_user_alone() {
     let mode = fs::metadata(&export).unwrap().permissions().mode() & 0o7777;
     found.push((export, mode));
     for (path, mode) in &found {
-        let expect = if path.is_dir() { 0o700 } else { 0o600 };
+        let file_mode = if text(path).ends_with(".image") {
+            0o400
+        } else {
+            0o600
+        };
+        let expect = if path.is_dir() { 0o700 } else { file_mode };
         assert_eq!(*mode, expect, "{mode:o} {}", path.display());
     }
     for name in [

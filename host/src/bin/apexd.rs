@@ -18,7 +18,7 @@ use apex_host::systemd;
 use apex_host::terminal;
 use apex_host::tools::ToolHost;
 use apex_host::tools::packages::{share, test_grant};
-use apex_host::tools::runtime::{ask, askpass, check, dry_run, filter, reaper};
+use apex_host::tools::runtime::{ask, askpass, check, dry_run, filter, precompile, reaper};
 use clap::{Parser, Subcommand};
 use mimalloc::MiMalloc;
 use rustix::process::Signal;
@@ -74,6 +74,8 @@ enum Command {
         /// The component, with its manifest beside it.
         file: PathBuf,
     },
+    /// Compiles the installed tools now, instead of at the first start; used by the installers.
+    Compile,
     /// Packs, publishes and downloads tools; used by `apex tool`.
     #[command(hide = true)]
     Share(share::Arguments),
@@ -125,7 +127,7 @@ fn main() -> io::Result<ExitCode> {
         paths = paths.map(Paths::of_owner);
     }
     if let Some(command) = &arguments.command {
-        return run_command(paths, command);
+        return run_command(paths, command, &arguments.plugins);
     }
     let _logger = Logger::begin(arguments.log, paths.as_ref().ok().map(Paths::log))?;
     let served = paths
@@ -140,7 +142,11 @@ fn main() -> io::Result<ExitCode> {
     })
 }
 
-fn run_command(paths: Result<Paths, ConfigError>, command: &Command) -> io::Result<ExitCode> {
+fn run_command(
+    paths: Result<Paths, ConfigError>,
+    command: &Command,
+    plugins: &[PathBuf],
+) -> io::Result<ExitCode> {
     let paths = paths.map_err(|error| error.to_string());
     let join = |lines: Vec<String>| {
         lines
@@ -153,6 +159,11 @@ fn run_command(paths: Result<Paths, ConfigError>, command: &Command) -> io::Resu
         Command::Check { file } => paths
             .and_then(|paths| check::check(&paths.cache_dir, file))
             .map(join),
+        Command::Compile => paths.and_then(|paths| {
+            let progress = |name: &str| drop(writeln!(io::stdout(), "Compiling {name}"));
+            precompile::run(&paths.cache_dir, &plugin_dirs(plugins, &paths), progress)?;
+            Ok(String::new())
+        }),
         Command::TestPermissions(arguments) => test_grant::describe(arguments).map(join),
         Command::Share(arguments) => paths
             .and_then(|paths| check::share(&paths, arguments))
@@ -286,15 +297,8 @@ fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
         // The receiver is dropped, so every request fails at once.
         return ToolHandle::new().0;
     }
-    let mut plugin_dirs = arguments.plugins.clone();
-    if plugin_dirs.is_empty()
-        && let Ok(apexd) = std::env::current_exe()
-    {
-        plugin_dirs = bundled_directories(&apexd);
-    }
-    plugin_dirs.push(paths.plugins());
     ToolHost::start(ToolConfig {
-        plugin_dirs,
+        plugin_dirs: plugin_dirs(&arguments.plugins, paths),
         grants_path: paths.grants(),
         cache_dir: paths.cache_dir.clone(),
         filters_dir: paths.filters(),
@@ -302,6 +306,17 @@ fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
         data_dir: paths.data_dir.join("tool"),
         restart_wait_ms: RESTART_WAIT_MS,
     })
+}
+
+fn plugin_dirs(given: &[PathBuf], paths: &Paths) -> Vec<PathBuf> {
+    let mut dirs = given.to_vec();
+    if dirs.is_empty()
+        && let Ok(apexd) = std::env::current_exe()
+    {
+        dirs = bundled_directories(&apexd);
+    }
+    dirs.push(paths.plugins());
+    dirs
 }
 
 /// Returns where the bundled tools are: in `PREFIX/lib/apex/plugins` for `PREFIX/bin/apexd`, and

@@ -4,13 +4,17 @@
 
 pub(super) mod keys;
 
+pub(crate) mod start;
+
 pub mod manifest;
 
-mod bundled;
+mod sections;
+
+pub(crate) mod receipts;
+
+pub(crate) mod bundled;
 
 pub(crate) mod script;
-
-mod sections;
 
 pub mod watch;
 

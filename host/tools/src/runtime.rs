@@ -59,6 +59,11 @@ mod script;
 
 pub mod loader;
 
+mod code;
+
+#[doc(hidden)]
+pub mod precompile;
+
 mod call_timer;
 
 mod instance;

@@ -113,6 +113,10 @@ impl Availability {
 }
 
 impl ToolInfo {
+    /// Internal: starts the note of a running tool that has no instance in any session.
+    #[doc(hidden)]
+    pub const ASLEEP_NOTE: &str = "asleep until it is needed";
+
     /// Returns the meaning of the `state` field.
     #[must_use]
     pub fn availability(&self) -> Availability {

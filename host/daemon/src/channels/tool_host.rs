@@ -159,6 +159,9 @@ pub struct ToolHandle {
     /// Internal: the descriptions of the tools that wait for a grant, announced likewise.
     #[doc(hidden)]
     pub details: watch::Sender<BTreeMap<String, String>>,
+    /// Internal: the granted tools that are being compiled, announced likewise.
+    #[doc(hidden)]
+    pub compiling: watch::Sender<Vec<String>>,
 }
 
 /// Each tool's requested permissions and the user's decision, once the tools have been found.
@@ -175,6 +178,7 @@ impl ToolHandle {
             trust_changes: watch::Sender::new(()),
             keys: watch::Sender::default(),
             details: watch::Sender::default(),
+            compiling: watch::Sender::default(),
         };
         (handle, receiver)
     }

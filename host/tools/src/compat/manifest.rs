@@ -152,6 +152,7 @@ impl Manifest {
             clamped: self.clamped.clone(),
             keys: std::collections::BTreeMap::new(),
             languages: Vec::new(),
+            start: None,
         }
     }
 }

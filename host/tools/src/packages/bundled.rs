@@ -6,9 +6,10 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use super::manifest::Manifest;
-use crate::hash;
+use super::receipts::Receipts;
 use crate::permissions::capability::{Permission, TRUSTED_PROJECT};
 use crate::permissions::grants::{Extent, is_same};
 use crate::permissions::programs::{command_line, inherited};
@@ -32,19 +33,24 @@ const DEFAULTS: [(&str, Extent); 7] = [
 /// already run any code of the project, so a further program there needs no new answer.
 const LANGUAGE_TOOLS: [&str; 2] = ["org.apex.fmt", "org.apex.lsp"];
 
+/// Set in the daemon, so that it does not hash its own tools again.
+pub(crate) static RECEIPTS: OnceLock<Receipts> = OnceLock::new();
+
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
 pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
     let name = manifest.id.strip_prefix("org.apex.");
     let (Some(name), Ok(daemon)) = (name, std::env::current_exe()) else {
         return false;
     };
+    let receipts = RECEIPTS.get().cloned().unwrap_or_default();
     let has_copy = |directory: &PathBuf| {
         let text = fs::read_to_string(directory.join(format!("{name}.toml")));
         text.is_ok_and(|text| Manifest::parse(&text).as_ref() == Ok(manifest))
-            && fs::read(directory.join(format!("{name}.wasm")))
-                .is_ok_and(|bytes| hash::sha256(bytes) == sha256)
+            && receipts
+                .outline(&directory.join(format!("{name}.wasm")))
+                .is_ok_and(|(own, _)| own == sha256)
     };
-    history().any(|known| known.id == manifest.id) && directories(&daemon).iter().any(has_copy)
+    is_in_history(&manifest.id) && directories(&daemon).iter().any(has_copy)
 }
 
 /// Returns whether a file is the daemon's own copy of a bundled tool. It is not read.
@@ -55,7 +61,7 @@ pub(super) fn is_original(manifest: &Manifest, path: &Path) -> bool {
     let name = manifest.id.strip_prefix("org.apex.");
     path.file_stem().and_then(|stem| stem.to_str()) == name
         && directories(&daemon).iter().any(|it| is_same(it, parent))
-        && history().any(|known| known.id == manifest.id)
+        && is_in_history(&manifest.id)
 }
 
 /// Returns what a component is granted before the user has answered, if anything.
@@ -141,6 +147,10 @@ pub(super) fn directories(daemon: &Path) -> Vec<PathBuf> {
     directories
 }
 
+fn is_in_history(id: &str) -> bool {
+    HISTORY.contains(&format!("\nid = \"{id}\"\n"))
+}
+
 fn history() -> impl Iterator<Item = Manifest> {
     HISTORY.split("\n\n").map(|text| {
         Manifest::parse(&format!("version = ''\nsummary = ''\n{text}"))
@@ -156,6 +166,7 @@ mod tests {
     fn the_history_has_the_permissions_of_every_bundled_tool() {
         let plugins = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../plugins");
         for known in history() {
+            assert!(is_in_history(&known.id));
             let name = known.id.strip_prefix("org.apex.").unwrap();
             let text = fs::read_to_string(plugins.join(format!("{name}/{name}.toml"))).unwrap();
             let manifest = Manifest::parse(&text).unwrap();

@@ -1,27 +1,23 @@
 //! Compiled components on disk, so that the second start takes milliseconds.
 //!
-//! 1. An image is native code: whoever can write one can run code in apexd. So each file begins
+//! 1. An image is native code: whoever can write one can run code in apexd. So each file ends
 //!    with a keyed MAC over the rest, and the key is a file that only the user may read.
-//! 2. Files are written aside, synced, renamed and never rewritten. The daemon maps an unlinked
-//!    copy of the verified bytes: unused code takes no memory, and changes to the cache cannot
-//!    reach running code.
+//! 2. Files are written aside, made read-only, synced, renamed and never rewritten. The daemon maps
+//!    them, so unused code takes no memory. The MAC is checked again whenever a file has changed.
 //! 3. Any failure is a miss. An invalid image is deleted and compiled again.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io::{self, Write as _};
-use std::os::unix::fs::MetadataExt as _;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
+use apex_sys::private::{self, Draft};
 use wasmtime::component::Component;
 use wasmtime::{Engine, Module};
 
+use super::receipts::{MAC_LEN, Receipts, Stamp};
 use crate::limits;
-
-/// Bytes of the MAC and of its key.
-const MAC_LEN: usize = 32;
-/// Smaller images are not worth a file.
-const MAPPED_LEN_MIN: usize = 256 << 10;
 
 /// Compiled code: a component or a core module.
 pub trait Image: Sized {
@@ -94,16 +90,17 @@ image!(Module);
 #[derive(Debug)]
 pub struct Cache {
     dir: PathBuf,
-    key: Option<[u8; MAC_LEN]>,
+    pub(crate) receipts: Receipts,
 }
 
 impl Cache {
     /// Opens the cache under a directory. If that is unusable, every lookup misses.
     #[must_use]
     pub fn open(dir: &Path) -> Self {
-        let dir = dir.join("components");
-        let key = read_or_make_key(&dir.join("key")).ok();
-        Self { dir, key }
+        Self {
+            dir: dir.join("components"),
+            receipts: Receipts::open(dir),
+        }
     }
 
     /// Loads compiled code from disk, or else compiles it, which can take seconds.
@@ -116,54 +113,71 @@ impl Cache {
         bytes: &[u8],
         sha256: &str,
     ) -> wasmtime::Result<T> {
-        let name = format!("{sha256}-{:016x}.image", compatibility(engine));
-        let path = self.dir.join(name);
-        if let Some(compiled) = self.load(engine, &path) {
+        if let Some(compiled) = self.load(engine, sha256) {
             return Ok(compiled);
         }
         let compiled = T::compile(engine, bytes)?;
-        if let (Some(key), Ok(image)) = (&self.key, compiled.serialize()) {
-            let mac = mac(key, sha256, &image);
+        if let (Some(key), Ok(image)) = (&self.receipts.key, compiled.serialize()) {
             // A full disk costs time at the next start, nothing else.
-            drop(apex_sys::private::replace(&path, &[&mac, &image]));
+            drop(self.store(
+                &self.path(engine, sha256),
+                &image,
+                &mac(key, sha256, &image),
+            ));
             self.trim();
-            return Ok(self.deserialize(engine, &image).unwrap_or(compiled));
         }
-        Ok(compiled)
+        Ok(self.load(engine, sha256).unwrap_or(compiled))
     }
 
-    fn load<T: Image>(&self, engine: &Engine, path: &Path) -> Option<T> {
-        let key = self.key.as_ref()?;
-        let file = apex_sys::private::read(path, limits::CACHE_LEN_MAX).ok()?;
-        let sha256 = path.file_name()?.to_str()?.split_once('-')?.0;
-        let compiled =
-            verified(key, sha256, &file).and_then(|image| self.deserialize(engine, image));
+    pub(crate) fn contains(&self, engine: &Engine, sha256: &str) -> bool {
+        self.path(engine, sha256).is_file()
+    }
+
+    /// Loads the image of the WebAssembly file with this hash.
+    pub(crate) fn load<T: Image>(&self, engine: &Engine, sha256: &str) -> Option<T> {
+        let path = self.path(engine, sha256);
+        let stamp = Stamp::of(&path)?;
+        let compiled = self.deserialize(engine, sha256, &path);
         if compiled.is_none() {
             // It will be compiled again; if it cannot be deleted it misses again.
-            drop(fs::remove_file(path));
+            drop(fs::remove_file(&path));
         }
-        compiled
+        // The file that was mapped must be the one that was verified.
+        compiled.filter(|_| Stamp::of(&path) == Some(stamp))
     }
 
-    /// Loads a trusted image. A large one is mapped, unless the disk is full or forbids execution.
+    /// Maps an image, or reads it if the file system forbids execution.
     #[expect(unsafe_code, reason = "wasmtime cannot verify an image; a MAC does")]
-    fn deserialize<T: Image>(&self, engine: &Engine, image: &[u8]) -> Option<T> {
-        if image.len() >= MAPPED_LEN_MIN {
-            // If the daemon crashes before removing the copy, `trim` does.
-            let path = self.dir.join(format!("{}.image", uuid::Uuid::new_v4()));
-            let mut options = apex_sys::private::options();
-            let file = options.write(true).create_new(true).open(&path);
-            let written = file.and_then(|mut file| file.write_all(image)).ok();
-            // SAFETY: the file holds the trusted bytes. Only this user, who can also read the key,
-            // could replace it, and only until it is unlinked below.
-            let mapped = written.and_then(|()| unsafe { T::deserialize_file(engine, &path) }.ok());
-            if fs::remove_file(path).is_ok() && mapped.is_some() {
-                return mapped;
-            }
-        }
-        // SAFETY: this user's apexd serialized the bytes: just now, or earlier with a MAC whose key
-        // only this user can read. wasmtime itself refuses images of other versions and settings.
-        unsafe { T::deserialize(engine, image) }.ok()
+    fn deserialize<T: Image>(&self, engine: &Engine, sha256: &str, path: &Path) -> Option<T> {
+        let key = self.receipts.key.as_ref()?;
+        let read = || read_verified(key, sha256, path);
+        self.receipts
+            .remember("image", path, || read().map(|_| Vec::new()))
+            .ok()?;
+        // SAFETY: this user's apexd serialized the file, as a MAC whose key only this user can read
+        // has shown, and it is read-only. wasmtime refuses images of other versions and settings.
+        let mapped = unsafe { T::deserialize_file(engine, path) };
+        // SAFETY: the MAC of these bytes has just been checked.
+        mapped
+            .ok()
+            .or_else(|| unsafe { T::deserialize(engine, &read().ok()?) }.ok())
+    }
+
+    /// Earlier releases put the MAC first, in files without the `2`.
+    fn path(&self, engine: &Engine, sha256: &str) -> PathBuf {
+        self.dir
+            .join(format!("{sha256}-{:016x}-2.image", compatibility(engine)))
+    }
+
+    fn store(&self, path: &Path, image: &[u8], mac: &[u8]) -> io::Result<()> {
+        private::create_dir(&self.dir)?;
+        let draft = Draft::create(path)?;
+        draft.file().write_all(image)?;
+        draft.file().write_all(mac)?;
+        draft
+            .file()
+            .set_permissions(fs::Permissions::from_mode(0o400))?;
+        draft.replace()
     }
 
     /// Deletes the oldest images beyond the limit.
@@ -207,27 +221,14 @@ fn mac(key: &[u8; MAC_LEN], sha256: &str, image: &[u8]) -> [u8; MAC_LEN] {
 }
 
 /// Returns the image in a file if its MAC is right.
-fn verified<'a>(key: &[u8; MAC_LEN], sha256: &str, file: &'a [u8]) -> Option<&'a [u8]> {
-    let (found, image) = file.split_first_chunk::<MAC_LEN>()?;
+fn read_verified(key: &[u8; MAC_LEN], sha256: &str, path: &Path) -> io::Result<Vec<u8>> {
+    let mut image = private::read(path, limits::CACHE_LEN_MAX)?;
+    let found = image.split_off(image.len().saturating_sub(MAC_LEN));
     // blake3's own comparison takes the same time whatever differs.
-    let right =
-        blake3::Hash::from_bytes(mac(key, sha256, image)) == blake3::Hash::from_bytes(*found);
-    right.then_some(image)
-}
-
-fn read_or_make_key(path: &Path) -> io::Result<[u8; MAC_LEN]> {
-    if let Ok(bytes) = apex_sys::private::read(path, MAC_LEN as u64)
-        && let Ok(key) = bytes.try_into()
-    {
-        return Ok(key);
+    match blake3::Hash::from_bytes(mac(key, sha256, &image)) == *found.as_slice() {
+        true => Ok(image),
+        false => Err(io::ErrorKind::InvalidData.into()),
     }
-    let mut key = [0; MAC_LEN];
-    let (front, back) = key.split_at_mut(MAC_LEN / 2);
-    // 122 random bits each, from the operating system.
-    front.copy_from_slice(uuid::Uuid::new_v4().as_bytes());
-    back.copy_from_slice(uuid::Uuid::new_v4().as_bytes());
-    apex_sys::private::replace(path, &[&key])?;
-    Ok(key)
 }
 
 #[cfg(test)]
@@ -243,8 +244,8 @@ mod tests {
         Cache::open(dir).image(&engine().unwrap(), bytes, sha256)
     }
 
-    fn is_hit(dir: &TempDir, image: &Path) -> bool {
-        let loaded = Cache::open(dir.path()).load::<Component>(&engine().unwrap(), image);
+    fn is_hit(dir: &TempDir, sha256: &str) -> bool {
+        let loaded = Cache::open(dir.path()).load::<Component>(&engine().unwrap(), sha256);
         loaded.is_some()
     }
 
@@ -252,37 +253,36 @@ mod tests {
     fn filled() -> (TempDir, PathBuf) {
         let dir = TempDir::new();
         compile(dir.path(), EMPTY, "aa").unwrap();
-        let name = format!("aa-{:016x}.image", compatibility(&engine().unwrap()));
-        let image = dir.path().join("components").join(name);
+        let image = Cache::open(dir.path()).path(&engine().unwrap(), "aa");
         (dir, image)
     }
 
     #[test]
     fn a_second_start_takes_the_image_and_any_changed_byte_is_a_miss() {
         let (dir, image) = filled();
-        assert!(is_hit(&dir, &image));
+        assert!(is_hit(&dir, "aa"));
         let good = fs::read(&image).unwrap();
         for at in [0, MAC_LEN, good.len() / 2, good.len() - 1] {
             let mut bad = good.clone();
             bad[at] ^= 1;
-            apex_sys::private::replace(&image, &[&bad]).unwrap();
-            assert!(!is_hit(&dir, &image), "byte {at}");
+            private::replace(&image, &[&bad]).unwrap();
+            assert!(!is_hit(&dir, "aa"), "byte {at}");
             assert!(!image.exists(), "a bad image is deleted");
         }
-        apex_sys::private::replace(&image, &[&good[..good.len() - 1]]).unwrap();
-        assert!(!is_hit(&dir, &image), "a truncated image");
+        private::replace(&image, &[&good[..good.len() - 1]]).unwrap();
+        assert!(!is_hit(&dir, "aa"), "a truncated image");
         compile(dir.path(), EMPTY, "aa").unwrap();
-        assert!(is_hit(&dir, &image));
+        assert!(is_hit(&dir, "aa"));
     }
 
     #[test]
     fn an_image_of_another_component_or_key_is_a_miss() {
         let (dir, image) = filled();
-        let other = image.with_file_name("bb-0000000000000000.image");
-        apex_sys::private::replace(&other, &[&fs::read(&image).unwrap()]).unwrap();
-        assert!(!is_hit(&dir, &other));
+        let other = Cache::open(dir.path()).path(&engine().unwrap(), "bb");
+        private::replace(&other, &[&fs::read(&image).unwrap()]).unwrap();
+        assert!(!is_hit(&dir, "bb"));
         fs::remove_file(dir.path().join("components/key")).unwrap();
-        assert!(!is_hit(&dir, &image));
+        assert!(!is_hit(&dir, "aa"));
     }
 
     #[test]

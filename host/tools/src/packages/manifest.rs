@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
+use super::start::Triggers;
 use crate::limits;
 use crate::permissions::capability::{self, Cap, Permission, is_variable};
 use crate::permissions::prompt;
@@ -32,6 +33,8 @@ pub struct Manifest {
     pub(crate) keys: BTreeMap<String, String>,
     /// The only languages that the tool serves, in lower case. Without any it serves all.
     pub(crate) languages: Vec<String>,
+    /// What wakes the tool. Without this it starts with the session.
+    pub(crate) start: Option<Triggers>,
 }
 
 /// An invalid manifest.
@@ -93,6 +96,7 @@ struct File {
     keys: BTreeMap<String, String>,
     #[serde(default)]
     commands: toml::Table,
+    start: Option<Triggers>,
 }
 
 #[derive(Deserialize)]
@@ -134,11 +138,16 @@ impl Manifest {
         if file.want.len() > limits::WANT_COUNT_MAX {
             return Err(ManifestError::TooMany);
         }
-        let wants = file
+        let wants: Vec<_> = file
             .want
             .into_iter()
             .map(|want| permission(want.into_inner()))
             .collect::<Result<_, _>>()?;
+        if let Some(start) = &file.start {
+            start
+                .check(&file.keys, &wants)
+                .map_err(ManifestError::Toml)?;
+        }
         let mut clamped = Vec::new();
         let memory_mib = clamp(
             ("memory-mib", file.limits.memory_mib),
@@ -160,6 +169,7 @@ impl Manifest {
             clamped,
             keys: file.keys,
             languages: check_languages(&file.languages)?,
+            start: file.start,
         })
     }
 

@@ -100,7 +100,9 @@ fn stray_line(source: &str, last_line: usize) -> Option<usize> {
     let is_setting = |line: &str| {
         let pair = line.trim_start_matches('/').split_once('=');
         pair.is_some_and(|(key, value)| {
-            matches!(key.trim(), "want" | "keys" | "limits") && value.trim().starts_with(['[', '{'])
+            let table = key.trim().split('.').next();
+            matches!(table, Some("want" | "keys" | "limits" | "start"))
+                && value.trim().starts_with(['[', '{'])
         })
     };
     comments.find_map(|(number, line)| is_setting(line).then_some(number))

@@ -56,6 +56,19 @@ pub(super) fn manifest(file: &[u8]) -> Option<&[u8]> {
     of(file).find_map(|section| section.manifest())
 }
 
+/// Returns a file without its code: the header, the exports and the manifest.
+pub(super) fn outline(file: &[u8]) -> Vec<u8> {
+    let mut outline = file[..file.len().min(HEADER_LEN)].to_vec();
+    let exports = match outline.ends_with(&[1, 0]) {
+        true => COMPONENT_EXPORTS,
+        false => MODULE_EXPORTS,
+    };
+    for section in of(file).filter(|it| it.id == exports || it.manifest().is_some()) {
+        outline.extend(section.encoded);
+    }
+    outline
+}
+
 /// Returns a complete file with `manifest` in place of any earlier one.
 pub(super) fn with_manifest(file: &[u8], manifest: &str) -> Vec<u8> {
     let mut packed = file[..HEADER_LEN].to_vec();

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,6 +16,7 @@ use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
+use super::receipts::{Receipts, Stamp};
 use super::{script, sections};
 use crate::{hash, limits};
 
@@ -58,10 +58,21 @@ pub struct Contents {
 /// A new number in `requests` starts a scan at once, which ends with [`WatchEvent::Settled`].
 pub async fn watch(
     dirs: Vec<PathBuf>,
+    requests: watch::Receiver<u64>,
+    events: mpsc::UnboundedSender<WatchEvent>,
+) {
+    watch_with(None, dirs, requests, events).await;
+}
+
+/// Like [`watch()`]. With receipts, it reports what [`read_outline`] returns.
+pub(crate) async fn watch_with(
+    receipts: Option<Receipts>,
+    dirs: Vec<PathBuf>,
     mut requests: watch::Receiver<u64>,
     events: mpsc::UnboundedSender<WatchEvent>,
 ) {
     let mut scanner = Scanner::new(dirs);
+    scanner.receipts = receipts;
     let mut request = *requests.borrow_and_update();
     let mut start = Some(apex_daemon::clock::unix_time());
     while !events.is_closed() {
@@ -93,33 +104,13 @@ pub async fn watch(
     }
 }
 
-/// Distinguishes the states of a file without reading it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Stamp {
-    len: u64,
-    modified: (i64, i64),
-    changed: (i64, i64),
-    inode: (u64, u64),
-}
-
-impl Stamp {
-    fn of(path: &Path) -> Option<Self> {
-        let found = fs::metadata(path).ok()?;
-        Some(Self {
-            len: found.len(),
-            modified: (found.mtime(), found.mtime_nsec()),
-            changed: (found.ctime(), found.ctime_nsec()),
-            inode: (found.dev(), found.ino()),
-        })
-    }
-}
-
 /// The index of a component's directory, and the stamps of the component and its manifest.
 /// A script has the stamp of the engine instead, so that it loads once that is installed.
 type Stamps = (usize, [Option<Stamp>; 2]);
 
 #[derive(Debug, Default)]
 struct Scanner {
+    receipts: Option<Receipts>,
     dirs: Vec<PathBuf>,
     previous: BTreeMap<PathBuf, Stamps>,
     reported: BTreeMap<PathBuf, Stamps>,
@@ -162,8 +153,7 @@ impl Scanner {
     /// Treats files that have not changed lately as stable at the first scan, for a faster start.
     fn accept_old_files(&mut self, now: Duration) {
         let time = now.saturating_sub(Duration::from_millis(limits::DEBOUNCE_MS));
-        let cutoff = (time.as_secs().cast_signed(), time.subsec_nanos().into());
-        let is_old = |stamp: &Stamp| stamp.changed < cutoff;
+        let is_old = |stamp: &Stamp| stamp.is_before(time);
         let mut old = self.list();
         old.retain(|_, (_, stamps)| stamps.iter().flatten().all(is_old));
         self.previous = old;
@@ -188,7 +178,11 @@ impl Scanner {
             {
                 continue;
             }
-            let (path, rank, contents) = (path.clone(), stamps.0, read(path));
+            let contents = match &self.receipts {
+                Some(receipts) => read_outline(receipts, path),
+                None => read(path),
+            };
+            let (path, rank) = (path.clone(), stamps.0);
             if self.stamps(&path, rank) != stamps {
                 is_stable = false;
                 continue;
@@ -201,7 +195,7 @@ impl Scanner {
             });
         }
         // The first component starts compiling before the others are queued.
-        found.sort_by_key(|it| it.contents.as_ref().map_or(0, |file| file.bytes.len()));
+        found.sort_by_key(|it| now[&it.path].1[0].map(|stamp| stamp.len));
         let mut events: Vec<_> = gone.into_iter().map(WatchEvent::Gone).collect();
         events.extend(found.into_iter().map(WatchEvent::Found));
         self.previous = now;
@@ -235,6 +229,11 @@ impl Scanner {
     }
 }
 
+/// Returns the components and scripts in these directories.
+pub(crate) fn tool_files(dirs: &[PathBuf]) -> Vec<PathBuf> {
+    Scanner::new(dirs.to_vec()).list().into_keys().collect()
+}
+
 /// Returns whether a path is `NAME.wasm` or `NAME.js`, with a name that can be used in a command.
 fn is_tool(path: &Path) -> bool {
     let is_wasm = path.extension().is_some_and(|end| end == "wasm");
@@ -259,6 +258,20 @@ pub fn read(path: &Path) -> Result<Contents, String> {
     Ok(Contents {
         sha256: hash::sha256(&bytes),
         manifest: manifest(path, &bytes),
+        bytes: bytes.into(),
+    })
+}
+
+/// Like [`read`], but leaves out a component's code, and reads its file only if that has changed.
+pub(crate) fn read_outline(receipts: &Receipts, path: &Path) -> Result<Contents, String> {
+    if script::is_script(path) {
+        return read(path);
+    }
+    let outline = receipts.outline(path);
+    let (sha256, bytes) = outline.map_err(|error| format!("it cannot be read: {error}"))?;
+    Ok(Contents {
+        sha256,
+        manifest: component_manifest(path, &bytes),
         bytes: bytes.into(),
     })
 }

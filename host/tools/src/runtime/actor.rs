@@ -17,6 +17,7 @@ mod registry;
 mod renewal;
 mod restarts;
 mod serving;
+mod sleep;
 mod steps;
 mod worker;
 
@@ -24,9 +25,13 @@ use std::convert::Infallible;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use apex_core::model::entry::Exec;
+use apex_core::protocol::v2::ToolInfo;
 use apex_core::timeouts::Deadline;
+use apex_daemon::channels::tool_channel::Port;
 use tokio::time::{Instant, sleep, sleep_until};
 
+use self::commands::errors_window;
 use self::config::End;
 pub(super) use self::config::{Config, Tool};
 use self::connection::Connection;
@@ -34,6 +39,7 @@ use self::feed::{Attempt, Feed};
 use self::pending::PendingRequests;
 pub(super) use self::registry::Registry;
 use self::restarts::{Restarts, WINDOW};
+use self::sleep::Sleeper;
 use self::worker::Worker;
 use super::instance::Crash;
 use super::starting::Start;
@@ -41,14 +47,14 @@ use super::status::Phase;
 use crate::limits;
 
 /// Runs a tool until it stops, from the state that its previous version saved. Returns the state
-/// for the next version. `start` is dropped once the tool has started.
+/// for the next version. The result of `mark_start` is held while an instance starts.
 pub(super) async fn run(
     config: &Config,
     saved: Option<Vec<u8>>,
-    start: Option<Start>,
+    mark_start: &(dyn Fn() -> Option<Start> + Sync),
 ) -> Option<Vec<u8>> {
     let attached = tokio::select! {
-        attached = Actor::attach(config, start) => attached,
+        attached = Actor::attach(config) => attached,
         () = config.stopped() => return None,
     };
     let mut actor = match attached {
@@ -60,7 +66,7 @@ pub(super) async fn run(
         Err(_) => return None,
     };
     let Err(end) = tokio::select! {
-        end = actor.keep_running(saved) => end,
+        end = actor.keep_running(saved, mark_start) => end,
         // Between calls the worker stops by itself. A call in progress gets this long.
         () = async {
             config.stopped().await;
@@ -83,7 +89,8 @@ struct Actor<'a> {
     feed: Feed<'a>,
     pending: PendingRequests,
     restarts: Restarts,
-    start: Option<Start>,
+    /// Present while the tool sleeps, so that the keys after a command wait for it.
+    port: Option<Port>,
     /// Why the next instance is started, for `apex tools`.
     note: String,
     /// The state that the last instance saved when it was stopped.
@@ -91,7 +98,7 @@ struct Actor<'a> {
 }
 
 impl<'a> Actor<'a> {
-    async fn attach(config: &'a Config, start: Option<Start>) -> Result<Self, End> {
+    async fn attach(config: &'a Config) -> Result<Self, End> {
         config.set_phase(Phase::Starting, "attaching to the session");
         let (connection, identity) = Connection::attach(config).await?;
         Ok(Self {
@@ -100,15 +107,23 @@ impl<'a> Actor<'a> {
             feed: Feed::start(config).await,
             pending: PendingRequests::new(identity),
             restarts: Restarts::default(),
-            start,
+            port: None,
             note: String::new(),
             saved: None,
         })
     }
 
-    async fn keep_running(&mut self, mut inherited: Option<Vec<u8>>) -> Result<Infallible, End> {
+    async fn keep_running(
+        &mut self,
+        mut inherited: Option<Vec<u8>>,
+        mark_start: &(dyn Fn() -> Option<Start> + Sync),
+    ) -> Result<Infallible, End> {
+        self.begin_asleep(inherited.is_some()).await?;
         loop {
-            match self.run_instance(&mut inherited).await {
+            let command = self.sleep().await;
+            let command = command.inspect_err(|_| self.saved = inherited.take())?;
+            // Boxed, so that a sleeping tool does not hold the room for a worker.
+            match Box::pin(self.run_instance(&mut inherited, mark_start(), command)).await {
                 Ok(()) => {}
                 Err(End::Crashed(crash)) => {
                     self.pending.interrupt_commands(&self.feed.state);
@@ -124,22 +139,75 @@ impl<'a> Actor<'a> {
         }
     }
 
+    /// Lets a tool sleep from the beginning, unless it is needed or replaces a running version.
+    async fn begin_asleep(&mut self, has_state: bool) -> Result<(), End> {
+        let config = self.config;
+        if let Some(sleeper) = Sleeper::of(config)
+            && !(has_state || config.trial_end.is_some() || sleeper.is_needed(&self.feed.state))
+        {
+            self.port = Some(config.link.channel.connect(self.pending.identity.me));
+            self.pending.remove_keymaps(&self.feed.state);
+            sleeper.register(&mut self.pending, &self.feed.state);
+            self.connection.send(&mut self.pending).await?;
+            // Clients take a tool without calls for one whose commands do not exist yet.
+            config.status.calls.fetch_add(1, Ordering::Relaxed);
+        }
+        Ok(())
+    }
+
+    /// Waits until a sleeping tool is needed. Returns the command that woke it, if any.
+    async fn sleep(&mut self) -> Result<Option<Exec>, End> {
+        let (Some(sleeper), Some(port)) = (Sleeper::of(self.config), &self.port) else {
+            return Ok(None);
+        };
+        self.config.set_phase(Phase::Asleep, ToolInfo::ASLEEP_NOTE);
+        sleeper
+            .sleep(
+                &mut self.connection,
+                &mut self.feed,
+                &mut self.pending,
+                port,
+            )
+            .await
+    }
+
     /// Runs one instance. Succeeds if it made room for a new one, which gets `inherited`.
-    async fn run_instance(&mut self, inherited: &mut Option<Vec<u8>>) -> Result<(), End> {
+    async fn run_instance(
+        &mut self,
+        inherited: &mut Option<Vec<u8>>,
+        start: Option<Start>,
+        command: Option<Exec>,
+    ) -> Result<(), End> {
         let (config, connection) = (self.config, &mut self.connection);
+        let window = command.map(|exec| errors_window(&exec, &self.feed.state));
         let (feed, pending) = (&mut self.feed, &mut self.pending);
-        let mut worker = Worker::start(config, connection, feed, pending, inherited).await?;
+        let port = self.port.take();
+        let started = Worker::start(config, connection, feed, pending, inherited, port).await;
+        drop(start);
+        if let (Err(End::Failed(why)), Some(window)) = (&started, window) {
+            let why = why.clone();
+            drop(started);
+            self.pending.show_error(window, &why);
+            return Err(End::Failed(why));
+        }
+        let mut worker = started?;
         config.set_phase(Phase::Running, std::mem::take(&mut self.note));
-        self.start = None;
         let end = worker.run().await?;
+        if matches!(end, End::Idle) {
+            let (saved, port) = worker.retire().await;
+            *inherited = saved;
+            self.port = Some(port);
+            apex_sys::allocator::release_soon();
+            return Ok(());
+        }
         if !matches!(end, End::Renewed) {
-            self.saved = worker.retire().await;
+            self.saved = worker.retire().await.0;
             return Err(end);
         }
         let mib = config.status.memory_len.load(Ordering::Relaxed) >> 20;
         self.note = format!("restarted to reclaim {mib} MiB of memory");
         config.log(&self.note);
-        *inherited = worker.retire().await;
+        *inherited = worker.retire().await.0;
         Ok(())
     }
 

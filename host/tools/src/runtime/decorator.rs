@@ -102,6 +102,10 @@ impl Decorator {
         changed.expect("the exchange holds the sender");
         Entry::unlogged(Shard::Meta, Event::other("viewports", &json!({})))
     }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.sizes.is_empty()
+    }
 }
 
 impl Drop for Decorator {

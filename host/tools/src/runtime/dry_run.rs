@@ -46,6 +46,7 @@ use tokio::time::sleep;
 
 use super::actor::{self, Config, Registry, Tool};
 use super::calls::logged_selection;
+use super::code::Code;
 use super::loader::Loader;
 use super::replica::Replica;
 use super::services;
@@ -102,7 +103,7 @@ fn replay(
         tool: Tool {
             name: name.as_ref().into(),
             permissions: Permissions::of(&loaded.manifest.wants, GrantStatus::GrantedDev),
-            loaded: Arc::new(loaded),
+            code: Code::Loaded(Arc::new(loaded)),
             log: Arc::default(),
             owner: None,
         },
@@ -179,7 +180,7 @@ impl Player {
             self.config.backlog.begin(&replica);
             if let Some(config) = config.take() {
                 self.me = self.own_attachment();
-                tokio::spawn(async move { actor::run(&config, None, None).await });
+                tokio::spawn(async move { actor::run(&config, None, &|| None).await });
             }
             self.serve(STEP).await;
             for (_, item) in stretch.kept.items {

@@ -19,6 +19,7 @@ use apex_core::text::edit::Splice;
 use serde_json::json;
 
 use super::bindings::{Entry, Event, wit::types as wit};
+use crate::packages::start::FileEvent;
 
 /// The buffer settings, by prefix, whose changes are reported.
 const REPORTED_SETTINGS: [&str; 4] = ["language", "tab", "indent", "tool."];
@@ -166,6 +167,19 @@ impl ToolEvent {
         matches!(op, Some(Op::Buffer(BufferOp::Saved(_))))
             || self.name().is_some()
             || self.gone().is_some()
+    }
+
+    /// Returns whether the entry edits or saves its buffer.
+    pub(super) fn file_event(&self) -> Option<FileEvent> {
+        match self.converted().map(|it| &it.record.entry.op) {
+            None | Some(Op::Buffer(BufferOp::Undo { .. } | BufferOp::Redo { .. })) => {
+                Some(FileEvent::Edit)
+            }
+            Some(Op::Buffer(BufferOp::Saved(saved))) if saved.cause != SaveCause::Load => {
+                Some(FileEvent::Save)
+            }
+            Some(_) => None,
+        }
     }
 
     /// Returns the buffer whose name, file or settings, and so whose language, may have changed.

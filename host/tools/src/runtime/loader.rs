@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use apex_daemon::lock::lock;
+use apex_sys::allocator;
 use apex_sys::file::read_bounded;
 use apex_wasi::data::{self, Data};
 use tokio::sync::Semaphore;
@@ -20,6 +21,7 @@ use super::script::Script;
 use crate::packages::cache::Cache;
 use crate::packages::manifest::Manifest;
 use crate::packages::package::Package;
+use crate::packages::receipts::{Receipts, Stamp};
 use crate::packages::{script, watch};
 use crate::{hash, limits};
 
@@ -28,6 +30,8 @@ pub struct Loader {
     engine: ToolEngine,
     linker: Linker<Data>,
     cache: Cache,
+    /// Identifies this build of apexd. Another may lack a tool's imports.
+    program: Option<Stamp>,
     permits: Arc<Semaphore>,
     /// The JavaScript engine and its hash, from the first script on. All scripts share its code.
     script_engine: Mutex<Option<(String, InstancePre<Data>)>>,
@@ -123,6 +127,7 @@ impl Loader {
             engine: tool_engine,
             linker,
             cache: Cache::open(cache_dir),
+            program: std::env::current_exe().ok().and_then(|it| Stamp::of(&it)),
             permits: Arc::new(Semaphore::new(cores.saturating_sub(1).max(1))),
             script_engine: Mutex::default(),
         })
@@ -150,28 +155,64 @@ impl Loader {
         sha256: &str,
         manifest: Manifest,
     ) -> Result<Loaded, LoadError> {
-        let pre = self.link(bytes, sha256)?;
+        let pre = self.link(&self.compile(bytes, sha256)?)?;
         Ok(self.loaded(pre, sha256, manifest))
     }
 
-    /// Loads the contents of a tool's file, which is a component or a script.
+    pub(super) const fn receipts(&self) -> &Receipts {
+        &self.cache.receipts
+    }
+
+    /// Returns whether a tool's code is in the cache.
+    pub(super) fn is_compiled(&self, file: &Path, package: &Package) -> bool {
+        self.cached_hash(file, package).is_some()
+    }
+
+    /// Returns whether it is also known to load, so that loading can wait until it is needed.
+    pub(super) fn is_checked(&self, file: &Path, package: &Package) -> bool {
+        let checked = self
+            .program
+            .and_then(|it| self.receipts().get(&package.sha256, it));
+        checked.is_some() && checked == self.cached_hash(file, package).map(String::into_bytes)
+    }
+
+    /// Returns the hash of the component that runs a tool, if that is in the cache.
+    fn cached_hash(&self, file: &Path, package: &Package) -> Option<String> {
+        let sha256 = match script::is_script(file) {
+            true => self.receipts().outline(&script::find_engine()?).ok()?.0,
+            false => package.sha256.clone(),
+        };
+        self.cache
+            .contains(self.engine(), &sha256)
+            .then_some(sha256)
+    }
+
+    /// Loads a version of a tool: the script with this text, or else a component.
     pub(super) fn load_package(
         &self,
         file: &Path,
-        bytes: &[u8],
+        text: Option<&[u8]>,
         package: &Package,
     ) -> Result<Loaded, String> {
-        let (sha256, manifest) = (&package.sha256, package.manifest.clone());
-        if !script::is_script(file) {
-            let loaded = self.load(bytes, sha256, manifest);
-            return loaded.map_err(|error| error.to_string());
+        let manifest = &package.manifest;
+        let script = text.map(|text| Script::new(file, text, manifest));
+        let pre = match script {
+            Some(_) => self.script_engine(script::find_engine().as_deref())?,
+            None => self.link_file(file, &package.sha256)?,
+        };
+        if !self.is_checked(file, package) {
+            if let Some(script) = &script {
+                script.check(&pre, self.engine.clock(), manifest.memory_len)?;
+            }
+            if let Some((program, code)) = self.program.zip(self.cached_hash(file, package)) {
+                self.receipts()
+                    .put(&package.sha256, program, code.as_bytes());
+            }
         }
-        let engine = self.script_engine(script::find_engine().as_deref())?;
-        let script = Script::new(file, bytes, &manifest);
-        script.check(&engine, self.engine.clock(), manifest.memory_len)?;
+        allocator::release_free_memory();
         Ok(Loaded {
-            script: Some(script),
-            ..self.loaded(engine, sha256, manifest)
+            script,
+            ..self.loaded(pre, &package.sha256, manifest.clone())
         })
     }
 
@@ -185,21 +226,39 @@ impl Loader {
         };
         // Held while compiling, so that other scripts wait for the result.
         let mut shared = lock(&self.script_engine);
-        let bytes = read_bounded(file, limits::COMPONENT_LEN_MAX).map_err(|why| broken(&why))?;
-        let sha256 = hash::sha256(&bytes);
+        let (sha256, _) = self.receipts().outline(file).map_err(|why| broken(&why))?;
         if let Some((_, engine)) = shared.as_ref().filter(|(known, _)| *known == sha256) {
             return Ok(engine.clone());
         }
-        let engine = self.link(&bytes, &sha256).map_err(|why| broken(&why))?;
+        let engine = self.link_file(file, &sha256).map_err(|why| broken(&why))?;
         *shared = Some((sha256, engine.clone()));
         Ok(engine)
     }
 
-    fn link(&self, bytes: &[u8], sha256: &str) -> Result<InstancePre<Data>, LoadError> {
+    /// Links the component with this hash. Its file is read only if it has to be compiled.
+    fn link_file(&self, file: &Path, sha256: &str) -> Result<InstancePre<Data>, String> {
+        if let Some(component) = self.cache.load::<Component>(self.engine(), sha256) {
+            return self.link(&component).map_err(|error| error.to_string());
+        }
+        let bytes = read_bounded(file, limits::COMPONENT_LEN_MAX);
+        let bytes = bytes.map_err(|error| format!("it cannot be read: {error}"))?;
+        // Grants are bound to the hash.
+        if hash::sha256(&bytes) != sha256 {
+            return Err("its file changed before it was compiled".into());
+        }
+        let linked = self.compile(&bytes, sha256).and_then(|it| self.link(&it));
+        linked.map_err(|error| error.to_string())
+    }
+
+    fn compile(&self, bytes: &[u8], sha256: &str) -> Result<Component, LoadError> {
         check_kind(bytes)?;
-        let component: wasmtime::Result<Component> = self.cache.image(self.engine(), bytes, sha256);
-        let component = component.map_err(LoadError::Compile)?;
-        let pre = self.linker.instantiate_pre(&component);
+        self.cache
+            .image(self.engine(), bytes, sha256)
+            .map_err(LoadError::Compile)
+    }
+
+    fn link(&self, component: &Component) -> Result<InstancePre<Data>, LoadError> {
+        let pre = self.linker.instantiate_pre(component);
         let pre = pre.map_err(LoadError::Link)?;
         check_exports(&pre)?;
         Ok(pre)
@@ -221,7 +280,8 @@ impl Loader {
             let contents = watch::read(file)?;
             let package = Package::of(&contents)?;
             let loader = Self::new(cache)?;
-            let loaded = loader.load_package(file, &contents.bytes, &package)?;
+            let text = script::is_script(file).then_some(&*contents.bytes);
+            let loaded = loader.load_package(file, text, &package)?;
             Ok((loader, loaded))
         };
         load().map_err(|error| about_file(file, &error.to_string()))
@@ -306,6 +366,15 @@ mod tests {
             assert!(why.starts_with("the JavaScript engine "), "{why}");
             assert!(why.ends_with("run `apex tool install --bundled`"), "{why}");
         }
+    }
+
+    #[test]
+    fn a_file_is_never_compiled_under_the_hash_of_another() {
+        let dir = crate::testing::TempDir::new();
+        let file = dir.path().join("t.wasm");
+        std::fs::write(&file, UNKNOWN_IMPORT).unwrap();
+        let why = loader().link_file(&file, "00").err().unwrap();
+        assert_eq!(why, "its file changed before it was compiled");
     }
 
     #[test]

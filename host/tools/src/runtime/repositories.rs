@@ -49,6 +49,10 @@ impl RepositoryWatches {
             }
         }
     }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.watches.is_empty()
+    }
 }
 
 fn event(buffer: BufferId) -> Arc<Entry> {

@@ -35,4 +35,8 @@ impl Segments {
             channel.set_segments(tool, self.by_directory.values().cloned().collect());
         }
     }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.by_directory.is_empty()
+    }
 }

@@ -95,6 +95,10 @@ impl Provider {
         let ready = calls.iter().position(|call| call.is_ready(state))?;
         calls.remove(ready)
     }
+
+    pub(super) fn is_empty(&self) -> bool {
+        lock(&self.names).is_empty()
+    }
 }
 
 impl Deferred {

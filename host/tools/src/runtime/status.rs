@@ -9,6 +9,8 @@ use apex_daemon::lock::lock;
 /// In rising order of importance, for a tool that runs in several sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Phase {
+    /// It has no instance, and starts one when it is needed.
+    Asleep,
     Running,
     #[default]
     Starting,
@@ -19,7 +21,7 @@ pub(super) enum Phase {
 impl Phase {
     pub(super) const fn name(self) -> &'static str {
         match self {
-            Self::Running => "running",
+            Self::Asleep | Self::Running => "running",
             Self::Starting => "starting",
             Self::Restarting => "restarting",
             Self::Failed => "failed",

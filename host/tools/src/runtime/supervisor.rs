@@ -37,9 +37,11 @@ use super::actor::Registry;
 use super::loader::Loader;
 use super::starting::Starts;
 use crate::limits;
+use crate::packages::bundled;
 use crate::packages::filters::Scripts;
+use crate::packages::receipts::Receipts;
 use crate::packages::script::write_support_files;
-use crate::packages::watch::{WatchEvent, watch as watch_dirs};
+use crate::packages::watch::{WatchEvent, watch_with};
 
 /// The threads that run guests. With two, one busy guest does not delay the others.
 const WORKER_COUNT: usize = 2;
@@ -66,6 +68,7 @@ impl ToolHost {
             grants: handle.grants().clone(),
             keys: handle.keys.clone(),
             details: handle.details.clone(),
+            compiling: handle.compiling.clone(),
         };
         let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
         tokio::spawn(async move {
@@ -113,6 +116,7 @@ struct Published {
     grants: watch::Sender<Grants>,
     keys: watch::Sender<BTreeMap<String, String>>,
     details: watch::Sender<BTreeMap<String, String>>,
+    compiling: watch::Sender<Vec<String>>,
 }
 
 /// The events of the supervisor's own background tasks.
@@ -176,7 +180,10 @@ impl Supervisor {
         let (events, runner) = mpsc::unbounded_channel();
         let (scans, scan_requests) = watch::channel(0);
         make_user_dirs(&config);
-        workers.spawn(watch_dirs(
+        let receipts = Receipts::open(&config.cache_dir);
+        bundled::RECEIPTS.get_or_init(|| receipts.clone());
+        workers.spawn(watch_with(
+            Some(receipts),
             config.plugin_dirs.clone(),
             scan_requests,
             file_events,
@@ -264,7 +271,10 @@ impl Supervisor {
                     if deadline.is_some() => blocking(|| self.answer_queries(u64::MAX)),
             }
             if self.runner.meet_demand() {
-                blocking(|| self.wake_tools());
+                blocking(|| {
+                    self.wake_tools();
+                    self.publish();
+                });
             }
         };
         blocking(|| self.starts.end());
@@ -278,13 +288,13 @@ impl Supervisor {
             WatchEvent::Found(found) => {
                 let running = self.runner.get(&found.path).map(|it| &it.version);
                 self.runner.apply(self.catalog.found(found, running));
-                allocator::release_free_memory();
             }
             WatchEvent::Gone(path) => self.runner.apply(self.catalog.removed(path)),
             WatchEvent::Settled(scan) => {
                 self.wake_tools();
                 self.publish();
                 self.answer_queries(scan);
+                allocator::release_soon();
             }
         }
     }
@@ -409,9 +419,13 @@ impl Supervisor {
         let has_new_details = self.published.details.send_replace(details.clone()) != details;
         let keys: BTreeMap<_, _> = self.reports().flat_map(|it| it.declarations()).collect();
         let has_new_keys = self.published.keys.send_replace(keys.clone()) != keys;
+        let compiling = self.catalog.compiling();
+        let has_progressed = self.published.compiling.send_replace(compiling.clone()) != compiling;
         self.published.grants.send_if_modified(|published| {
-            let has_changed =
-                has_new_keys || has_new_details || published.as_deref() != Some(&grants);
+            let has_changed = has_new_keys
+                || has_progressed
+                || has_new_details
+                || published.as_deref() != Some(&grants);
             if has_changed {
                 *published = Some(Arc::new(grants));
             }

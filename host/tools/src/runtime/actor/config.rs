@@ -13,8 +13,8 @@ use super::registry::Registry;
 use crate::log::ToolLog;
 use crate::packages::owner::Owner;
 use crate::permissions::live::Permissions;
+use crate::runtime::code::Code;
 use crate::runtime::instance::Crash;
-use crate::runtime::loader::Loaded;
 use crate::runtime::replica::Backlog;
 use crate::runtime::services::Directory;
 use crate::runtime::status::{Phase, Status};
@@ -23,7 +23,7 @@ use crate::runtime::status::{Phase, Status};
 #[derive(Clone)]
 pub(crate) struct Tool {
     pub(crate) name: Arc<str>,
-    pub(crate) loaded: Arc<Loaded>,
+    pub(crate) code: Code,
     pub(crate) permissions: Permissions,
     pub(crate) log: Arc<ToolLog>,
     /// `None` in a dry run.
@@ -84,6 +84,8 @@ pub(super) enum End {
     Crashed(Crash),
     /// Its memory is nearly full, so a new instance takes over.
     Renewed,
+    /// It has nothing to do, so the tool goes back to sleep.
+    Idle,
 }
 
 impl From<SessionGone> for End {

@@ -18,6 +18,8 @@ pub(super) struct Feed<'a> {
     pub(super) state: Arc<State>,
     /// The batch that was handed out and not committed.
     in_flight: Option<(Batch, Attempt)>,
+    /// The batch that woke the tool.
+    unread: Option<Batch>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,6 +43,7 @@ impl<'a> Feed<'a> {
             config,
             state,
             in_flight: None,
+            unread: None,
         }
     }
 
@@ -57,6 +60,7 @@ impl<'a> Feed<'a> {
                 self.commit(batch.state, batch.upto);
                 return Some(Step::Reset);
             }
+            None if self.unread.is_some() => (self.unread.take()?, Attempt::First),
             None => match config.backlog.take()? {
                 Next::Entries(batch) => (batch, Attempt::First),
                 Next::Lost { state, upto } => {
@@ -71,6 +75,11 @@ impl<'a> Feed<'a> {
         };
         self.in_flight = Some((batch.clone(), attempt));
         Some(Step::Apply(batch, attempt))
+    }
+
+    /// Makes the next step hand out the last batch again, as if for the first time.
+    pub(super) fn put_back(&mut self) {
+        self.unread = self.in_flight.take().map(|(batch, _)| batch);
     }
 
     /// Moves past `cursor` entries, which will not be delivered again.

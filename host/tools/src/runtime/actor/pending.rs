@@ -198,7 +198,12 @@ impl PendingRequests {
         }
     }
 
-    pub(super) fn register_commands(&mut self, commands: &[Command], languages: &[String]) {
+    pub(super) fn register_commands(
+        &mut self,
+        commands: &[Command],
+        languages: &[String],
+        state: &State,
+    ) {
         let mut words = Vec::new();
         for Command { name, summary } in commands {
             let is_word = (1..=COMMAND_LEN_MAX).contains(&name.len())
@@ -207,7 +212,11 @@ impl PendingRequests {
                 words.push(name.as_str());
             } else if is_word {
                 let (record, tool) = (records::COMMAND.at(name), &self.identity.tool);
-                self.set(record.set((tool, &visible(summary, SUMMARY_LEN_MAX))));
+                let setting = record.set((tool, &visible(summary, SUMMARY_LEN_MAX)));
+                // A new instance does not take a command back from a tool that has replaced it.
+                if !self.settings.contains(&setting.key) || state.meta().tool_of(name).is_none() {
+                    self.set(setting);
+                }
             } else {
                 let line = format!("ignored command {name:?}: the name must be one short word");
                 self.identity.log.push_host(&line);
@@ -217,6 +226,17 @@ impl PendingRequests {
             let record = records::LANGUAGE_COMMANDS.at(&self.identity.tool);
             self.set(record.set(words));
         }
+    }
+
+    /// Returns whether the session expects nothing of the tool but to run its commands.
+    pub(super) fn offers_only_commands(&self) -> bool {
+        let is_for_commands = |key: &String| {
+            records::COMMAND.parameter(key).is_some()
+                || records::DIALOG_COMMANDS.parameter(key).is_some()
+                || records::LANGUAGE_COMMANDS.parameter(key).is_some()
+                || records::TOOL_LANGUAGES.parameter(key).is_some()
+        };
+        self.undecided.is_empty() && self.settings.iter().all(is_for_commands)
     }
 
     /// Takes over the buffers of some languages from the general tools.
@@ -259,7 +279,10 @@ impl PendingRequests {
         if records::CLAIM.parameter(&setting.key).is_some() {
             self.promise_answers();
         }
-        self.settings.insert(setting.key.clone());
+        match setting.value {
+            Some(_) => self.settings.insert(setting.key.clone()),
+            None => self.settings.remove(&setting.key),
+        };
         self.request(setting.into());
     }
 

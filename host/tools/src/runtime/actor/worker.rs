@@ -26,6 +26,7 @@ use super::feed::{Attempt, Feed, Step};
 use super::pending::PendingRequests;
 use super::renewal::Usage;
 use super::serving::Serving;
+use super::sleep::{Sleeper, holds_nothing};
 use crate::log::visible;
 use crate::packages::keys;
 use crate::permissions::capability::Cap;
@@ -48,6 +49,8 @@ use crate::{interface, limits};
 
 enum Event {
     Stop,
+    /// The tool has had no call for its `idle-seconds`.
+    Quiet,
     Mail,
     Entries,
     Files,
@@ -74,21 +77,31 @@ pub(super) struct Worker<'w, 'a> {
     /// Watches the open files, for a tool that may reload them.
     files: Option<Files>,
     usage_at_start: Usage,
+    /// When to check whether the tool can go back to sleep.
+    quiet_at: Option<Instant>,
     /// Receives messages from UIs.
     port: Port,
 }
 
 impl<'w, 'a> Worker<'w, 'a> {
     /// Creates and starts an instance, which resumes from `saved` and gets its first `reset`.
+    /// A tool that has slept brings its port.
     pub(super) async fn start(
         config: &'a Config,
         connection: &'w mut Connection<'a>,
         feed: &'w mut Feed<'a>,
         pending: &'w mut PendingRequests,
         saved: &mut Option<Vec<u8>>,
+        port: Option<Port>,
     ) -> Result<Self, End> {
         let (tool, status) = (&config.tool, &config.status);
-        let (name, manifest) = (&tool.name, &tool.loaded.manifest);
+        let (name, manifest) = (&tool.name, tool.code.manifest());
+        let unloadable = |why| {
+            End::Failed(format!(
+                "failed to start: {why}; retry with `apex tool reload {name}`"
+            ))
+        };
+        let loaded = tool.code.load().await.map_err(unloadable)?;
         let memory_len = Arc::clone(&status.memory_len);
         let meter = Meter::new(manifest.memory_len, memory_len, Arc::clone(&tool.log));
         let identity = Arc::clone(&pending.identity);
@@ -104,10 +117,10 @@ impl<'w, 'a> Worker<'w, 'a> {
         pending.remove_all_rules();
         pending.remove_keymaps(&feed.state);
         status.calls.fetch_add(1, Ordering::Relaxed);
-        let mut instance = Instance::new(&tool.loaded, data, Arc::clone(&status.busy_ns)).await?;
+        let mut instance = Instance::new(loaded, data, Arc::clone(&status.busy_ns)).await?;
         let refused = |error: Error| {
             let why = visible(&error.message, 500);
-            End::Failed(match tool.loaded.is_script() {
+            End::Failed(match loaded.is_script() {
                 true => format!("failed to start: {why}"),
                 false => format!("failed to start: {why}; retry with `apex tool reload {name}`"),
             })
@@ -121,8 +134,13 @@ impl<'w, 'a> Worker<'w, 'a> {
         }
         let patterns = imports::followable(instance.guest(), &interest.follow).map_err(refused)?;
         let commands = instance.list_commands().await?;
+        let mut promised = manifest.start.iter().flat_map(|it| it.commands.keys());
+        if let Some(name) = promised.find(|name| commands.iter().all(|it| it.name != **name)) {
+            let why = format!("it has no command {name}; remove that from start.commands");
+            return Err(End::Failed(format!("failed to start: {why}")));
+        }
         instance.guest().effects.splice(..0, effects);
-        pending.register_commands(&commands, &manifest.languages);
+        pending.register_commands(&commands, &manifest.languages, &feed.state);
         let may_reload = manifest.wants_caps().contains(&Cap::Get) && !config.is_dry_run();
         let mut worker = Self {
             subscription: Subscription::new(patterns, tool.permissions.clone(), &feed.state),
@@ -132,7 +150,8 @@ impl<'w, 'a> Worker<'w, 'a> {
             serving: Serving::default(),
             files: may_reload.then(|| Files::new(&feed.state)),
             usage_at_start: Usage::default(),
-            port: config.link.channel.connect(pending.identity.me),
+            quiet_at: quiet_deadline(config),
+            port: port.unwrap_or_else(|| config.link.channel.connect(pending.identity.me)),
             config,
             connection,
             feed,
@@ -163,6 +182,8 @@ impl<'w, 'a> Worker<'w, 'a> {
             }
             match self.next_event().await? {
                 Event::Stop => return Ok(End::Stopped),
+                Event::Quiet if self.may_sleep() => return Ok(End::Idle),
+                Event::Quiet => self.quiet_at = quiet_deadline(self.config),
                 Event::Mail => self.read_mail().await?,
                 Event::Entries => {}
                 Event::Files => self.report_files().await?,
@@ -212,6 +233,10 @@ impl<'w, 'a> Worker<'w, 'a> {
             self.files.as_mut()?.wait().await;
             Some(())
         };
+        let quiet = async {
+            sleep_until(self.quiet_at?).await;
+            Some(())
+        };
         Ok(tokio::select! {
             biased;
             () = self.config.stopped() => Event::Stop,
@@ -226,11 +251,13 @@ impl<'w, 'a> Worker<'w, 'a> {
             Some(()) = files => Event::Files,
             Some(callback) = guest.requests.next() => Event::Callback(callback),
             call = guest.provider.next(&self.feed.state) => Event::Call(call),
+            Some(()) = quiet => Event::Quiet,
         })
     }
 
     /// Prepares the guest for a call.
     fn enter(&mut self) {
+        self.quiet_at = quiet_deadline(self.config);
         self.config.status.calls.fetch_add(1, Ordering::Relaxed);
         let guest = self.instance.guest();
         guest.state = Arc::clone(&self.feed.state);
@@ -570,7 +597,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         }
         let is_own = match HighlightJob::claimant(&jobs, self.feed.state.meta()) {
             Some(tool) => tool == &*config.tool.name,
-            None => config.tool.loaded.manifest.languages.is_empty(),
+            None => config.tool.code.manifest().languages.is_empty(),
         };
         for job in jobs.into_iter().filter(|_| is_own) {
             job.split(&self.instance.highlight(&job).await?, &mut styles);
@@ -676,15 +703,31 @@ impl<'w, 'a> Worker<'w, 'a> {
         let (guest, usage) = (self.instance.guest(), Usage::of(&self.config.status));
         let is_busy = self.pending.undecided_count() > 0;
         usage.needs_renewal(self.usage_at_start, guest.meter.len_max(), is_busy)
-            && self.execs.is_empty()
+            && self.has_no_work()
+    }
+
+    fn may_sleep(&mut self) -> bool {
+        self.has_no_work()
+            && holds_nothing(self.instance.guest())
+            && self.pending.offers_only_commands()
+            && Sleeper::of(self.config).is_some_and(|it| !it.is_needed(&self.feed.state))
+    }
+
+    fn has_no_work(&mut self) -> bool {
+        let guest = self.instance.guest();
+        self.execs.is_empty()
             && self.running.is_empty()
             && guest.children.count() == 0
             && guest.requests.is_idle()
             && guest.deferred.is_empty()
     }
 
-    /// Stops the instance, and returns its saved state.
-    pub(super) async fn retire(mut self) -> Option<Vec<u8>> {
+    /// Stops the instance, and returns its saved state. UIs learn of it if the port is dropped.
+    pub(super) async fn retire(mut self) -> (Option<Vec<u8>>, Port) {
+        (self.stop().await, self.port)
+    }
+
+    async fn stop(&mut self) -> Option<Vec<u8>> {
         let saved = self.instance.stop().await?;
         let (len, most) = (saved.len(), limits::KNOWN_LEN_MAX);
         if len > most {
@@ -694,6 +737,11 @@ impl<'w, 'a> Worker<'w, 'a> {
         }
         Some(saved)
     }
+}
+
+fn quiet_deadline(config: &Config) -> Option<Instant> {
+    let seconds = Sleeper::of(config)?.triggers.idle_seconds?;
+    Some(Instant::now() + Duration::from_secs(seconds.into()))
 }
 
 fn may_hook(guest: &Guest, put: HeldPut) -> bool {

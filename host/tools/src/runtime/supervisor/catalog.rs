@@ -10,12 +10,13 @@ use crate::log::ToolLog;
 use crate::packages::filters::{Scripts, is_filter};
 use crate::packages::owner::Owner;
 use crate::packages::package::Package;
+use crate::packages::receipts::Stamp;
 use crate::packages::script::is_script;
-use crate::packages::watch::{self, Contents, Found};
+use crate::packages::watch::{Contents, Found};
 use crate::permissions::grants::{GrantStatus, Grants};
 use crate::permissions::live::Permissions;
 use crate::runtime::actor::Tool;
-use crate::runtime::loader::Loaded;
+use crate::runtime::code::{Code, Source};
 use crate::runtime::starting::Starts;
 
 /// One path in a plugin directory.
@@ -39,16 +40,16 @@ pub(super) enum FileState {
         why: String,
         sha256: String,
     },
-    /// It is neither compiled nor in memory, because no session has shown one of its languages.
-    Idle(Arc<Package>),
+    /// It is not compiled, because no session has shown one of its languages.
+    Idle(Source),
     Compiling(Arc<Package>),
-    Ready(Arc<Package>, Arc<Loaded>),
+    Ready(Arc<Package>, Code),
     /// Two daemons in a row crashed while starting it.
-    Held(Arc<Package>, Arc<[u8]>),
+    Held(Source),
     /// It failed so soon that the previous version runs again.
     RolledBack {
         package: Arc<Package>,
-        loaded: Arc<Loaded>,
+        code: Code,
         why: String,
     },
     /// Commands run it. It has a package only if it requests permissions.
@@ -64,10 +65,9 @@ impl Slot {
         match &self.file {
             FileState::Invalid { .. } => None,
             FileState::Filter { package, .. } => package.as_ref(),
-            FileState::Idle(package)
-            | FileState::Compiling(package)
+            FileState::Idle(source) | FileState::Held(source) => Some(&source.package),
+            FileState::Compiling(package)
             | FileState::Ready(package, _)
-            | FileState::Held(package, _)
             | FileState::RolledBack { package, .. } => Some(package),
         }
     }
@@ -87,21 +87,14 @@ impl Slot {
         self.replace(FileState::Invalid { why, sha256 });
     }
 
-    fn compile(
-        &mut self,
-        package: Arc<Package>,
-        bytes: Arc<[u8]>,
-        compiler: &Compiler,
-        starts: &Starts,
-    ) {
-        self.replace(FileState::Compiling(Arc::clone(&package)));
-        let sha256 = package.sha256.clone();
+    fn compile(&mut self, source: Source, compiler: &Compiler, starts: &Starts) {
+        self.replace(FileState::Compiling(Arc::clone(&source.package)));
+        let sha256 = source.package.sha256.clone();
         let job = Job {
-            path: self.path.clone(),
+            source,
             generation: self.generation,
+            len: Stamp::of(&self.path).map_or(0, |it| it.len),
             start: starts.begin(&sha256),
-            bytes,
-            package,
         };
         if let Err(why) = compiler.submit(job) {
             self.reject(why, sha256);
@@ -110,7 +103,7 @@ impl Slot {
 
     /// Returns the file's version if it is compiled and granted.
     fn runnable(&self, data_dir: &Path, grants: &Grants) -> Option<Version> {
-        let FileState::Ready(package, loaded) = &self.file else {
+        let FileState::Ready(package, code) = &self.file else {
             return None;
         };
         self.status.is_granted().then(|| Version {
@@ -118,9 +111,9 @@ impl Slot {
             package: Arc::clone(package),
             tool: Tool {
                 name: Arc::clone(&self.name),
-                loaded: Arc::clone(loaded),
+                code: code.clone(),
                 permissions: Permissions::of(&package.wants(&self.path, grants), self.status)
-                    .with_advice(loaded.is_script()),
+                    .with_advice(is_script(&self.path)),
                 log: Arc::clone(&self.log),
                 owner: Some(Owner::new(data_dir, &self.path, Arc::clone(package)).into()),
             },
@@ -200,21 +193,40 @@ impl Catalog {
                     for warning in &package.manifest.clamped {
                         slot.log.push_host(warning);
                     }
+                    let source = Source {
+                        script: is_script(&path).then_some(contents.bytes),
+                        package: Arc::clone(&package),
+                        path,
+                    };
                     if let Some(running) = running.filter(|it| it.package == package) {
-                        slot.replace(FileState::Ready(package, Arc::clone(&running.tool.loaded)));
+                        slot.replace(FileState::Ready(package, running.tool.code.clone()));
                     } else if self.starts.is_held(&package.sha256) {
                         let why = "apexd crashed twice while starting this tool; it is disabled";
                         slot.log.push_host(why);
-                        slot.replace(FileState::Held(package, contents.bytes));
+                        slot.replace(FileState::Held(source));
                     } else if running.is_none() && !package.manifest.languages.is_empty() {
-                        slot.replace(FileState::Idle(package));
+                        slot.replace(FileState::Idle(source));
+                    } else if let Some(code) = self.compiler.deferred(&source) {
+                        slot.replace(FileState::Ready(package, code));
                     } else {
-                        slot.compile(package, contents.bytes, &self.compiler, &self.starts);
+                        slot.compile(source, &self.compiler, &self.starts);
                     }
                 }
             },
         }
         self.resolve(&name)
+    }
+
+    /// Returns the names of the granted tools that cannot start until they are compiled.
+    pub(super) fn compiling(&self) -> Vec<String> {
+        let is_slow = |slot: &&Slot| match (&slot.file, &self.compiler.loader) {
+            (FileState::Compiling(package), Ok(loader)) => {
+                slot.status.is_granted() && !loader.is_compiled(&slot.path, package)
+            }
+            _ => false,
+        };
+        let slots = self.slots().into_iter().filter(is_slow);
+        slots.map(|slot| slot.name.to_string()).collect()
     }
 
     /// Returns the languages in the manifests of granted tools.
@@ -227,15 +239,12 @@ impl Catalog {
     /// Compiles the idle tools that are granted and whose languages are needed.
     pub(super) fn wake(&mut self, is_needed: impl Fn(&[String]) -> bool) {
         for slot in self.slots.values_mut() {
-            // If the file has changed, the watcher is about to report that.
-            if let FileState::Idle(package) = &slot.file
+            if let FileState::Idle(source) = &slot.file
                 && slot.status.is_granted()
-                && is_needed(&package.manifest.languages)
-                && let Ok(contents) = watch::read(&slot.path)
-                && contents.sha256 == package.sha256
+                && is_needed(&source.package.manifest.languages)
             {
-                let package = Arc::clone(package);
-                slot.compile(package, contents.bytes, &self.compiler, &self.starts);
+                let source = source.clone();
+                slot.compile(source, &self.compiler, &self.starts);
             }
         }
     }
@@ -256,7 +265,7 @@ impl Catalog {
             _ => return Plan::default(),
         };
         match compiled.result {
-            Ok(loaded) => slot.file = FileState::Ready(package, Arc::new(loaded)),
+            Ok(code) => slot.file = FileState::Ready(package, code),
             Err(why) => slot.reject(why, package.sha256.clone()),
         }
         let name = Arc::clone(&slot.name);
@@ -267,7 +276,7 @@ impl Catalog {
         if let Some(slot) = self.slots.get_mut(&failed.path) {
             slot.file = FileState::RolledBack {
                 package: failed.package,
-                loaded: failed.tool.loaded,
+                code: failed.tool.code,
                 why,
             };
         }
@@ -279,15 +288,13 @@ impl Catalog {
             return;
         };
         match &slot.file {
-            FileState::RolledBack {
-                package, loaded, ..
-            } => {
-                slot.file = FileState::Ready(Arc::clone(package), Arc::clone(loaded));
+            FileState::RolledBack { package, code, .. } => {
+                slot.file = FileState::Ready(Arc::clone(package), code.clone());
             }
-            FileState::Held(package, bytes) => {
-                let (package, bytes) = (Arc::clone(package), Arc::clone(bytes));
-                self.starts.release(&package.sha256);
-                slot.compile(package, bytes, &self.compiler, &self.starts);
+            FileState::Held(source) => {
+                let source = source.clone();
+                self.starts.release(&source.package.sha256);
+                slot.compile(source, &self.compiler, &self.starts);
             }
             _ => {}
         }

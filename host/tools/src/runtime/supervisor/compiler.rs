@@ -4,27 +4,26 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use apex_daemon::lock::lock;
-use apex_sys::allocator;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 
-use crate::packages::package::Package;
 use crate::permissions::grants::Grants;
-use crate::runtime::loader::{LoadError, Loaded, Loader};
+use crate::runtime::code::{Code, Source};
+use crate::runtime::loader::{LoadError, Loader};
 use crate::runtime::starting::Start;
 
 pub(super) struct Job {
-    pub(super) path: PathBuf,
+    pub(super) source: Source,
     pub(super) generation: u64,
-    pub(super) bytes: Arc<[u8]>,
-    pub(super) package: Arc<Package>,
+    /// The size of its file.
+    pub(super) len: u64,
     pub(super) start: Start,
 }
 
 pub(super) struct Compiled {
     pub(super) path: PathBuf,
     pub(super) generation: u64,
-    pub(super) result: Result<Loaded, String>,
+    pub(super) result: Result<Code, String>,
 }
 
 pub(super) struct Compiler {
@@ -35,6 +34,13 @@ pub(super) struct Compiler {
 }
 
 impl Compiler {
+    /// Returns the code of a tool that needs no job.
+    pub(super) fn deferred(&self, source: &Source) -> Option<Code> {
+        let loader = self.loader.as_ref().ok()?;
+        let code = || Code::Deferred(source.clone(), Arc::clone(loader), Arc::default());
+        loader.is_checked(&source.path, &source.package).then(code)
+    }
+
     /// Queues a job. Fails if this machine cannot run WebAssembly.
     pub(super) fn submit(&self, job: Job) -> Result<(), String> {
         let loader = Arc::clone(self.loader.as_ref().map_err(ToString::to_string)?);
@@ -44,19 +50,12 @@ impl Compiler {
             // The semaphore is never closed.
             let permit = loader.permits().acquire_owned().await;
             let job = queue.pop().expect("each task has queued a job");
-            let path = job.path.clone();
-            let load = tokio::task::spawn_blocking(move || {
-                let result = loader.load_package(&path, &job.bytes, &job.package);
-                drop(job.bytes);
-                allocator::release_free_memory();
-                result
-            });
-            let panicked = |error| Err(format!("compilation failed: {error}"));
-            let result = load.await.unwrap_or_else(panicked);
+            let path = job.source.path.clone();
+            let result = job.source.load(loader).await.map(Code::Loaded);
             drop((permit, job.start));
             // The supervisor may have stopped.
             drop(results.send(Compiled {
-                path: job.path,
+                path,
                 generation: job.generation,
                 result,
             }));
@@ -85,8 +84,8 @@ impl Queue {
         let grants = Grants::read(path).unwrap_or_else(|_| Grants::none(path));
         let mut jobs = lock(&self.jobs);
         let (index, _) = jobs.iter().enumerate().min_by_key(|(_, job)| {
-            let status = grants.status(&job.path, &*job.package);
-            (!status.is_granted(), job.bytes.len())
+            let status = grants.status(&job.source.path, &*job.source.package);
+            (!status.is_granted(), job.len)
         })?;
         Some(jobs.remove(index))
     }

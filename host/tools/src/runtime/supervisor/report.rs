@@ -188,7 +188,7 @@ impl<'a> Report<'a> {
                     ("denied", format!("`apex tool grant {name}` lets it run"))
                 }
                 _ if !self.slot.status.is_granted() => ("waiting", self.advice()),
-                FileState::Idle(package) => idle(package),
+                FileState::Idle(source) => idle(&source.package),
                 FileState::Compiling(_) => ("compiling", "starts when it is compiled".to_owned()),
                 FileState::Held(..) => {
                     let name = &self.slot.name;

@@ -137,10 +137,9 @@ impl Spawner {
             trial_end: tool.fallback.as_ref().map(|(_, end)| *end),
             stop: stop_receiver,
         };
-        let (start, events) = (
-            self.starts.begin(&version.package.sha256),
-            self.events.clone(),
-        );
+        let starts = Arc::clone(&self.starts);
+        let sha256 = version.package.sha256.clone();
+        let events = self.events.clone();
         let is_upgrade = tool.is_upgrade;
         let task = self.workers.spawn(async move {
             let saved = match predecessor {
@@ -148,7 +147,8 @@ impl Spawner {
                 None => None,
             };
             let inherited = saved.filter(|_| is_upgrade);
-            let saved = actor::run(&config, inherited, Some(start)).await;
+            let mark_start = || Some(starts.begin(&sha256));
+            let saved = actor::run(&config, inherited, &mark_start).await;
             config.backlog.close();
             // The supervisor may have stopped.
             drop(events.send(RunnerEvent::ActorStopped(session)));

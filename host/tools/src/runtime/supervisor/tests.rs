@@ -2,6 +2,7 @@ use std::path::Path;
 
 use super::catalog::FileState;
 use super::*;
+use crate::hash::sha256;
 use crate::packages::watch::{Contents, Found};
 use crate::permissions::testing::MANIFEST;
 use crate::testing::TempDir;
@@ -36,13 +37,14 @@ fn catalog(
     (catalog, loader, queue, receiver)
 }
 
-fn found(path: &Path, bytes: &[u8], sha256: &str) -> Found {
+fn found(path: &Path, bytes: &[u8]) -> Found {
+    std::fs::write(path, bytes).unwrap();
     Found {
         path: path.to_owned(),
         rank: 0,
         contents: Ok(Contents {
             bytes: bytes.into(),
-            sha256: sha256.to_owned(),
+            sha256: sha256(bytes),
             manifest: Ok(MANIFEST.to_owned()),
         }),
     }
@@ -61,9 +63,9 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
         .await
         .unwrap();
     // A core module, then an empty component: the reasons tell them apart.
-    drop(catalog.found(found(&path, b"\0asm\x01\0\0\0", "old"), None));
+    drop(catalog.found(found(&path, b"\0asm\x01\0\0\0"), None));
     assert!(matches!(catalog.slots()[0].file, FileState::Compiling(_)));
-    drop(catalog.found(found(&path, b"\0asm\x0d\0\x01\0", "new"), None));
+    drop(catalog.found(found(&path, b"\0asm\x0d\0\x01\0"), None));
     drop(held);
     let mut ends = vec![
         load_ends.recv().await.unwrap(),
@@ -81,7 +83,7 @@ async fn a_file_that_is_replaced_while_it_compiles_counts_as_it_lies_there_last(
         .info();
         assert_eq!(
             (info.state.as_str(), info.sha256.as_str()),
-            ("invalid", "new")
+            ("invalid", &*sha256(b"\0asm\x0d\0\x01\0"))
         );
         assert!(info.note.contains("lifecycle"), "{}", info.note);
     }
@@ -97,14 +99,14 @@ async fn granted_tools_compile_first_and_then_small_ones() {
     let permits = loader.permits();
     permits.forget_permits(usize::MAX);
     for (name, len) in [("large", 200), ("small", 100), ("granted", 300)] {
-        drop(catalog.found(found(&temp.path().join(name), &vec![0; len], name), None));
+        drop(catalog.found(found(&temp.path().join(name), &vec![0; len]), None));
     }
     let grants = &temp.path().join("grants.toml");
     crate::permissions::grants::Grants::none(grants)
         .grant_dev(&temp.path().join("granted"))
         .unwrap();
     let order: Vec<_> = std::iter::from_fn(|| queue.pop())
-        .map(|job| job.package.sha256.clone())
+        .map(|job| job.source.path.file_name().unwrap().to_owned())
         .collect();
     assert_eq!(order, ["granted", "small", "large"]);
 }

@@ -1,10 +1,13 @@
-//! Copies the tool host's permission requests and default keys into the metalog, for UIs to read.
+//! Copies the tool host's permission requests, default keys and progress into the metalog.
 
+use apex_core::ids::SERVER;
 use apex_core::model::entry::MetaOp;
 use apex_core::model::records;
 
 use crate::channels::tool_host::ToolHandle;
-use crate::session::context::Context;
+use crate::session::context::{Context, Level};
+
+const COMPILING: &str = "compiling tools for their first use: ";
 
 pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     let Some(grants) = host.grants().borrow().clone() else {
@@ -54,5 +57,23 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     for op in ops.collect::<Vec<_>>() {
         ctx.append_meta(op);
     }
+    let compiling = host.compiling.borrow().clone();
+    show_compiling(ctx, &compiling);
     ctx.settle();
+}
+
+/// Keeps one notice that names these tools, or none.
+fn show_compiling(ctx: &mut Context, tools: &[String]) {
+    let text = format!("{COMPILING}{}", tools.join(", "));
+    let mut notices = ctx.state().meta().notices.iter();
+    match notices.find(|(_, it)| it.owner == SERVER && it.text.starts_with(COMPILING)) {
+        Some((_, shown)) if shown.text == text => return,
+        Some((&outdated, _)) => {
+            ctx.append_meta(MetaOp::NotifyClear(outdated));
+        }
+        None => {}
+    }
+    if !tools.is_empty() {
+        ctx.notify(Level::Info, text);
+    }
 }

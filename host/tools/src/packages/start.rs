@@ -1,0 +1,131 @@
+//! A manifest's `[start]` table: what wakes a tool that sleeps until it is needed.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+
+use crate::permissions::capability::Permission;
+
+const ITEM_COUNT_MAX: usize = 128;
+const WORD_LEN_MAX: usize = 64;
+const LINE_LEN_MAX: usize = 200;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+pub(crate) struct Triggers {
+    /// The commands that exist while it sleeps, with their summaries.
+    pub(crate) commands: BTreeMap<String, String>,
+    /// Those of them that open a prompt or a picker.
+    pub(crate) prompts: Vec<String>,
+    /// Names of languages, or `*` for any.
+    pub(crate) languages: Vec<String>,
+    /// Globs of buffers' names.
+    pub(crate) buffers: Vec<String>,
+    pub(crate) events: Vec<FileEvent>,
+    /// Capabilities that it requests as optional.
+    pub(crate) permissions: Vec<String>,
+    /// How long an instance stays without a call. By default it stays for good.
+    pub(crate) idle_seconds: Option<u32>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum FileEvent {
+    Open,
+    Edit,
+    Save,
+}
+
+impl Triggers {
+    /// Checks the table against the manifest's keys and permissions.
+    pub(super) fn check(
+        &self,
+        keys: &BTreeMap<String, String>,
+        wants: &[Permission],
+    ) -> Result<(), String> {
+        let lists = [&self.languages, &self.buffers, &self.permissions];
+        let count = self.commands.len() + self.events.len() + lists.into_iter().flatten().count();
+        if count == 0 {
+            return Err(
+                "[start] names nothing that starts the tool; add commands or events".into(),
+            );
+        }
+        if count + self.prompts.len() > ITEM_COUNT_MAX {
+            return Err(format!("[start] has more than {ITEM_COUNT_MAX} items"));
+        }
+        if self.idle_seconds == Some(0) {
+            return Err("[start] idle-seconds must be at least 1".into());
+        }
+        let is_line = |it: &str| it.len() <= LINE_LEN_MAX && !it.contains(char::is_control);
+        let is_word = |it: &str| {
+            is_line(it)
+                && (1..=WORD_LEN_MAX).contains(&it.len())
+                && !it.contains(char::is_whitespace)
+        };
+        let is_listed = |line: &str| {
+            let name = line.split_whitespace().next();
+            name.is_some_and(|name| self.commands.contains_key(name))
+        };
+        let is_optional = |cap: &str| {
+            wants
+                .iter()
+                .any(|it| it.is_optional && it.cap.name() == cap)
+        };
+        let words = self
+            .commands
+            .keys()
+            .chain(&self.prompts)
+            .chain(&self.languages);
+        require(words, is_word, "must be one short word")?;
+        let lines = self.commands.values().chain(&self.buffers);
+        require(lines, is_line, "must be one short line")?;
+        let used = self.prompts.iter().chain(keys.values());
+        require(
+            used,
+            is_listed,
+            "has a key or a prompt, so add it to start.commands",
+        )?;
+        let caps = self.permissions.iter();
+        require(
+            caps,
+            is_optional,
+            "must be one of the tool's optional permissions",
+        )
+    }
+}
+
+fn require<'a>(
+    mut items: impl Iterator<Item = &'a String>,
+    is_valid: impl Fn(&str) -> bool,
+    advice: &str,
+) -> Result<(), String> {
+    let invalid = items.find(|item| !is_valid(item));
+    invalid.map_or(Ok(()), |item| Err(format!("[start] {item:?} {advice}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::packages::manifest::Manifest;
+
+    #[test]
+    fn a_mistake_says_what_to_write() {
+        for (table, expected) in [
+            ("", "names nothing"),
+            ("event = ['open']", "unknown field `event`"),
+            ("events = ['close']", "`open`, `edit`, `save`"),
+            ("commands = { 'A B' = '' }", "one short word"),
+            ("commands = { A = \"\\u001b\" }", "one short line"),
+            ("commands = { A = '' }\nprompts = ['B']", "\"B\" has a key"),
+            (
+                "commands = { A = '' }\n[keys]\nF11 = 'B'",
+                "\"B\" has a key",
+            ),
+            ("permissions = ['file.put']", "optional permissions"),
+            ("events = ['edit']\nidle-seconds = 0", "at least 1"),
+        ] {
+            let text = format!("id = 'a.b'\nversion = '1'\nsummary = ''\n[start]\n{table}");
+            let error = Manifest::parse(&text).unwrap_err().to_string();
+            assert!(error.contains(expected), "{table}: {error}");
+        }
+    }
+}

@@ -1,0 +1,195 @@
+//! A tool without an instance, which waits for something that its `[start]` table names.
+//!
+//! The actor keeps its attachment, its place in the log and its port. It leaves the entries that
+//! wake it unread, so the instance gets them once and in order, and UIs notice nothing.
+
+use apex_core::editing::{BufferSettings, claims};
+use apex_core::ids::Shard;
+use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{BufferKind, Exec};
+use apex_core::model::records;
+use apex_core::model::state::State;
+use apex_core::text::wildcard;
+use apex_daemon::channels::tool_channel::Port;
+
+use super::config::{Config, End};
+use super::connection::Connection;
+use super::feed::{Feed, Step};
+use super::pending::PendingRequests;
+use crate::packages::start::{FileEvent, Triggers};
+use crate::permissions::capability::Cap;
+use crate::runtime::bindings::exports::commands::Command;
+use crate::runtime::events::ToolEvent;
+use crate::runtime::guest::Guest;
+
+#[derive(Clone, Copy)]
+pub(super) struct Sleeper<'a> {
+    config: &'a Config,
+    pub(super) triggers: &'a Triggers,
+}
+
+impl<'a> Sleeper<'a> {
+    /// Returns `None` for a tool that never sleeps.
+    pub(super) fn of(config: &'a Config) -> Option<Self> {
+        let triggers = config.tool.code.manifest().start.as_ref()?;
+        (!config.is_dry_run()).then_some(Self { config, triggers })
+    }
+
+    /// Registers the commands that exist before the first instance.
+    pub(super) fn register(self, pending: &mut PendingRequests, state: &State) {
+        // A UI that knows a command must also know whether it prompts.
+        if !self.triggers.prompts.is_empty() {
+            let names = self.triggers.prompts.iter().map(String::as_str).collect();
+            pending.set(
+                records::DIALOG_COMMANDS
+                    .at(&self.config.tool.name)
+                    .set(names),
+            );
+        }
+        let commands = self.triggers.commands.clone().into_iter();
+        let commands = Vec::from_iter(commands.map(|(name, summary)| Command { name, summary }));
+        let languages = &self.config.tool.code.manifest().languages;
+        pending.register_commands(&commands, languages, state);
+        pending.claim_languages(languages);
+    }
+
+    /// Returns when the tool is needed, with the command that needs it, if any.
+    pub(super) async fn sleep(
+        self,
+        connection: &mut Connection<'_>,
+        feed: &mut Feed<'_>,
+        pending: &mut PendingRequests,
+        port: &Port,
+    ) -> Result<Option<Exec>, End> {
+        loop {
+            while let Some(step) = feed.step() {
+                let Step::Apply(batch, _) = step else {
+                    pending.interrupt_commands(&feed.state);
+                    if !self.triggers.events.is_empty() || self.is_needed(&feed.state) {
+                        return Ok(None);
+                    }
+                    continue;
+                };
+                let state = &batch.state;
+                let command = batch.events().find_map(|it| self.command(it, state));
+                if command.is_some()
+                    || self.has_permission()
+                    || batch.events().any(|it| self.is_woken_by(it, state))
+                {
+                    feed.put_back();
+                    return Ok(command.cloned());
+                }
+                let ops = batch.events().filter_map(ToolEvent::meta_op);
+                ops.for_each(|op| pending.observe(op));
+                feed.commit(batch.state, batch.upto);
+            }
+            while let Some(mail) = connection.pop() {
+                pending.receive(mail)?;
+            }
+            connection.send(pending).await?;
+            tokio::select! {
+                biased;
+                () = self.config.stopped() => return Err(End::Stopped),
+                received = connection.receive() => received?,
+                () = self.config.backlog.wait() => {}
+                // These concern overlays, and it has none. The origins of commands stay queued.
+                _ = port.receive(&feed.state) => {}
+            }
+        }
+    }
+
+    /// Returns whether a lasting trigger applies, such as an open file.
+    pub(super) fn is_needed(self, state: &State) -> bool {
+        self.has_permission() || state.buffers().any(|(_, it)| self.is_needed_by(it, state))
+    }
+
+    fn command<'e>(self, event: &'e ToolEvent, state: &State) -> Option<&'e Exec> {
+        let (exec, _) = event.exec().filter(|(_, is_lookup)| !is_lookup)?;
+        let word = exec.text.split_whitespace().next()?;
+        let is_own = match claims::command_tool(state, word, exec.view) {
+            Some(owner) => owner == &*self.config.tool.name,
+            None => self.triggers.commands.contains_key(word),
+        };
+        is_own.then_some(exec)
+    }
+
+    fn is_woken_by(self, event: &ToolEvent, state: &State) -> bool {
+        let Shard::Buffer(id) = event.shard() else {
+            return event.changes_languages() && self.is_needed(state);
+        };
+        let is_awaited = event
+            .file_event()
+            .is_some_and(|it| self.triggers.events.contains(&it));
+        match state.buffer(id) {
+            // The file was closed since, and only the instance's subscription knows its name.
+            None => is_awaited && event.file_event() == Some(FileEvent::Save),
+            Some(buffer) if is_awaited && buffer.kind() == BufferKind::File => {
+                self.may_follow(buffer)
+            }
+            Some(buffer) => event.redetected().is_some() && self.is_needed_by(buffer, state),
+        }
+    }
+
+    fn is_needed_by(self, buffer: &Buffer, state: &State) -> bool {
+        let Triggers {
+            languages,
+            buffers,
+            events,
+            ..
+        } = self.triggers;
+        let is_listed = |name: &str| {
+            languages
+                .iter()
+                .any(|it| it == "*" || it.eq_ignore_ascii_case(name))
+        };
+        let has_language = || {
+            BufferSettings::new(state, buffer)
+                .language()
+                .is_some_and(is_listed)
+        };
+        let is_named = match buffer.kind() {
+            BufferKind::Tag => false,
+            BufferKind::File if events.contains(&FileEvent::Open) => true,
+            _ if buffers
+                .iter()
+                .any(|it| wildcard::matches(it, buffer.name())) =>
+            {
+                true
+            }
+            _ => !languages.is_empty() && has_language(),
+        };
+        is_named && self.may_follow(buffer)
+    }
+
+    /// Waking must not tell a tool about a buffer that it may not read.
+    fn may_follow(self, buffer: &Buffer) -> bool {
+        let subject = format!("buffer:{}", buffer.name());
+        self.config
+            .tool
+            .permissions
+            .check(Cap::Follow, &subject)
+            .is_ok()
+    }
+
+    fn has_permission(self) -> bool {
+        let mut caps = self
+            .triggers
+            .permissions
+            .iter()
+            .filter_map(|it| Cap::parse(it));
+        caps.any(|cap| !self.config.tool.permissions.granted(cap).is_empty())
+    }
+}
+
+/// Returns whether an instance that has no work could end without anybody noticing.
+pub(super) fn holds_nothing(guest: &Guest) -> bool {
+    guest.timers.is_empty()
+        && guest.requests.pending.is_empty()
+        && guest.requests.loaded.is_empty()
+        && guest.overlays.dialogs.is_empty()
+        && guest.panels.by_name.is_empty()
+        && guest.decorator.is_empty()
+        && guest.segments.is_empty()
+        && guest.repositories.is_empty()
+        && guest.provider.is_empty()
+}

@@ -1,0 +1,57 @@
+//! A tool's compiled code, which is loaded only when its first instance starts.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use tokio::sync::OnceCell;
+
+use super::loader::{Loaded, Loader};
+use crate::packages::manifest::Manifest;
+use crate::packages::package::Package;
+
+/// What one version of a tool is loaded from.
+#[derive(Clone)]
+pub(crate) struct Source {
+    pub(super) path: PathBuf,
+    pub(super) package: Arc<Package>,
+    /// The text of a one-file tool. A component comes from the cache, or else from its file.
+    pub(super) script: Option<Arc<[u8]>>,
+}
+
+impl Source {
+    /// Loads it on a thread that may block.
+    pub(super) async fn load(self, loader: Arc<Loader>) -> Result<Arc<Loaded>, String> {
+        let load = move || loader.load_package(&self.path, self.script.as_deref(), &self.package);
+        match tokio::task::spawn_blocking(load).await {
+            Ok(loaded) => loaded.map(Arc::new),
+            Err(error) => Err(format!("compilation failed: {error}")),
+        }
+    }
+}
+
+/// Clones share the loaded code.
+#[derive(Clone)]
+pub(crate) enum Code {
+    Loaded(Arc<Loaded>),
+    /// It is in the cache, and this program has loaded it before.
+    Deferred(Source, Arc<Loader>, Arc<OnceCell<Arc<Loaded>>>),
+}
+
+impl Code {
+    pub(super) fn manifest(&self) -> &Manifest {
+        match self {
+            Self::Loaded(loaded) => &loaded.manifest,
+            Self::Deferred(source, ..) => &source.package.manifest,
+        }
+    }
+
+    pub(super) async fn load(&self) -> Result<&Arc<Loaded>, String> {
+        match self {
+            Self::Loaded(loaded) => Ok(loaded),
+            Self::Deferred(source, loader, loaded) => {
+                let load = || source.clone().load(Arc::clone(loader));
+                loaded.get_or_try_init(load).await
+            }
+        }
+    }
+}
