@@ -24,6 +24,8 @@ pub enum Effect {
     Jump,
     /// It is the jump of a Ctrl-click.
     Definition,
+    /// It moves the cursor within its window, also for an operator of vim keys.
+    Motion,
 }
 
 /// One row of the table.
@@ -39,6 +41,8 @@ pub struct Declaration {
     pub file_label: Option<String>,
     /// Its label in the context menu of the tool's panel.
     pub panel_label: Option<String>,
+    /// Whether the palette and the help leave it out.
+    pub is_hidden: bool,
 }
 
 type Declarations = BTreeMap<String, Declaration>;
@@ -102,7 +106,12 @@ fn parse_row(name: &str, row: &Value) -> Result<Declaration, &'static str> {
                     Some("panel") => Effect::Panel,
                     Some("jump") => Effect::Jump,
                     Some("definition") => Effect::Definition,
-                    _ => return Err(r#"effect must be "menu", "panel", "jump" or "definition""#),
+                    Some("motion") => Effect::Motion,
+                    _ => {
+                        return Err(
+                            r#"effect must be "menu", "panel", "jump", "definition" or "motion""#,
+                        );
+                    }
                 });
             }
             "fallback-for" => {
@@ -114,11 +123,15 @@ fn parse_row(name: &str, row: &Value) -> Result<Declaration, &'static str> {
                 declaration.takes_lines =
                     value.as_bool().ok_or("takes-lines must be true or false")?;
             }
+            "hidden" => {
+                declaration.is_hidden = value.as_bool().ok_or("hidden must be true or false")?;
+            }
             "file-menu" => declaration.file_label = Some(parse_label(value)?),
             "panel-menu" => declaration.panel_label = Some(parse_label(value)?),
             _ => {
                 return Err(
-                    "unknown key; use effect, fallback-for, takes-lines, file-menu or panel-menu",
+                    "unknown key; use effect, fallback-for, takes-lines, hidden, file-menu or \
+                     panel-menu",
                 );
             }
         }
@@ -256,6 +269,7 @@ mod tests {
             "A.fallback-for = 'A'",
             "A.takes-lines = 1",
             "A.b = 1",
+            "A.hidden = 1",
             "A.file-menu = ''",
             "A.panel-menu = 1",
         ] {

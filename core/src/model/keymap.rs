@@ -16,6 +16,36 @@ pub enum Scope {
     Output(String),
     /// The tool's mode with this name.
     Mode(String),
+    /// Internal: every body.
+    #[doc(hidden)]
+    Everywhere,
+    /// Internal: every body, in a mode of vim keys.
+    #[doc(hidden)]
+    Vim(VimMode),
+}
+
+/// Internal: a mode of vim keys in which tools can bind keys.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum VimMode {
+    Normal,
+    Visual,
+    Operator,
+    Insert,
+}
+
+impl VimMode {
+    const ALL: [Self; 4] = [Self::Normal, Self::Visual, Self::Operator, Self::Insert];
+
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Normal => "normal",
+            Self::Visual => "visual",
+            Self::Operator => "operator",
+            Self::Insert => "insert",
+        }
+    }
 }
 
 /// A sequence of keys and its effect. `wit/1.2/keymaps.wit` documents the fields.
@@ -61,6 +91,8 @@ impl Keymap {
             Scope::Window(window) => format!("window\t{window}"),
             Scope::Output(name) => format!("output\t{name}"),
             Scope::Mode(name) => format!("mode\t{name}"),
+            Scope::Everywhere => "everywhere\t".into(),
+            Scope::Vim(mode) => format!("vim\t{}", mode.name()),
         };
         text.extend(self.readable.iter().map(|it| format!("\nread\t{it}")));
         text.extend(self.bindable.iter().map(|it| format!("\nbind\t{it}")));
@@ -78,6 +110,8 @@ impl Keymap {
             ("window", id) => Scope::Window(WindowId::new(id.parse().ok()?)),
             ("output", name) => Scope::Output(name.into()),
             ("mode", name) => Scope::Mode(name.into()),
+            ("everywhere", "") => Scope::Everywhere,
+            ("vim", name) => Scope::Vim(VimMode::ALL.into_iter().find(|it| it.name() == name)?),
             _ => return None,
         });
         for line in lines {

@@ -96,10 +96,13 @@ pub enum Feature {
     /// Internal: the UI decodes the kinds of decorations that interface 1.3 added.
     #[doc(hidden)]
     Drawing,
+    /// Internal: the UI gives keys to tools' commands, takes them back, and reports its mode.
+    #[doc(hidden)]
+    ToolInput,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 31] = [
+const NAMES: [(Feature, &str); 32] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -131,6 +134,7 @@ const NAMES: [(Feature, &str); 31] = [
     (Feature::Versions, "versions"),
     (Feature::Secrets, "secrets"),
     (Feature::Drawing, "drawing"),
+    (Feature::ToolInput, "tool-input"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -47,7 +47,14 @@ const ADDITIONS: &[(Version, &[&str])] = &[
     ),
     (
         (1, 3),
-        &["comparisons", "drawing", "history", "prompts", "status"],
+        &[
+            "comparisons",
+            "drawing",
+            "history",
+            "input",
+            "prompts",
+            "status",
+        ],
     ),
 ];
 
@@ -79,7 +86,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.0.0"), Some(0));
         assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
-        assert_eq!(count("apex:tool/desk@1.3.0"), Some(29));
+        assert_eq!(count("apex:tool/desk@1.3.0"), Some(30));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

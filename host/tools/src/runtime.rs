@@ -41,6 +41,8 @@ mod calls;
 
 mod keymaps;
 
+mod input;
+
 mod decorator;
 
 mod panels;

@@ -66,7 +66,7 @@ declare module "apex" {
     /** Describes a panel such as "+todo". Needs `shard.follow` and `shard.propose` for the name. */
     panel(name: string, options?: PanelOptions): Panel;
     /** Replaces the keymap of a scope. A string is one of the tool's commands. */
-    bind(scope: Scope, keymap: Record<string, string | Binding>): void;
+    bind(scope: Scope | Context, keymap: Record<string, string | Binding>): void;
     /** Has a click in the gutter run one of the tool's commands, with the line as `call.at`. */
     onGutterClick(command: string): void;
 
@@ -150,6 +150,8 @@ declare module "apex" {
     focus(window: Window): unknown;
     /** `Buffer.visible` has changed for some buffer. */
     scroll(): unknown;
+    /** A UI has left a mode that `bind` defines, or has lost its connection in it. */
+    leave(mode: string, ui: bigint): unknown;
     /**
      * Any event in the form of wit.d.ts, before the event above that it causes. This follows
      * nothing by itself, so name the sources with `apex.follow`.
@@ -160,6 +162,8 @@ declare module "apex" {
   /** One run of a command. */
   export interface Call {
     readonly id: bigint;
+    /** The UI or the shell script that ran it. */
+    readonly ui: bigint;
     /** The text after the command's name. */
     readonly args: string;
     /** The window in which it was run. */
@@ -197,6 +201,20 @@ declare module "apex" {
     action(name: string): void;
     /** Enters one of the tool's modes, or leaves it if the name is empty. */
     enterMode(mode: string): void;
+    /**
+     * Shows `[TOOL: mode]` and waits for a key. The result is its character, a name such as
+     * "Ctrl-A", or undefined if the user has left the mode. Needs `keys.bind`.
+     */
+    readKey(mode: string): Promise<string | undefined>;
+    /** Has the key that ran the command, or that it read last, act as usual once it finishes. */
+    passKey(): void;
+    /**
+     * Ends a command with `effect = "motion"` at the start of a range, unless that text has changed
+     * since its version. `reach` says what a vim operator takes. Needs `keys.bind`.
+     */
+    moveTo(target: Range, reach?: "exclusive" | "inclusive" | "lines"): void;
+    /** Returns the ranges that the command's UI shows in its window. */
+    visible(): Range[];
   }
 
   /**
@@ -431,6 +449,9 @@ declare module "apex" {
 
   /** One of the tool's panels or output windows; or a window or a mode, which need `keys.bind`. */
   export type Scope = { output: string } | { window: Window } | { mode: string };
+
+  /** All buffers that `keys.bind` covers, in a mode of vim keys or with any keys. */
+  export type Context = { vim: "normal" | "visual" | "operator" | "insert" } | { everywhere: true };
 
   export interface Binding {
     /** One of the tool's commands, with any arguments. */

@@ -2,14 +2,17 @@
 import * as comparisons from "apex:tool/comparisons@1.3.0";
 import * as desk from "apex:tool/desk@1.3.0";
 import * as editor from "apex:tool/editor@1.3.0";
+import * as input from "apex:tool/input@1.3.0";
 import * as keymaps from "apex:tool/keymaps@1.3.0";
 import * as overlays from "apex:tool/overlays@1.3.0";
 import * as panels from "apex:tool/panels@1.3.0";
 import * as selections from "apex:tool/selections@1.3.0";
+import * as viewports from "apex:tool/viewports@1.3.0";
 
 import { Window, baseOf, rangeOf, spanOf } from "./buffers.js";
 import { guarded, report, throwingRecord, toRecord } from "./errors.js";
-import { advice, checkFields, explainMissing } from "./names.js";
+import { giveKey, readKey } from "./input.js";
+import { advice, checkFields, codeOf, explainMissing } from "./names.js";
 import { askSecret, pick, prompt } from "./overlays.js";
 import { whenStarted } from "./requests.js";
 
@@ -32,6 +35,7 @@ class Call {
   constructor(executed) {
     this.#executed = executed;
     this.id = executed.call;
+    this.ui = executed.askedBy;
     this.args = executed.text.trim().replace(/^\S+\s*/, "") || executed.argument.trim();
     this.window = new Window(executed.window);
     this.selection = rangeOf(executed.bodySelection, versionIn(this.window));
@@ -108,6 +112,28 @@ class Call {
   enterMode(mode) {
     keymaps.enterMode(this.id, mode);
   }
+
+  /** @param {string} mode */
+  readKey(mode) {
+    return readKey(this.id, mode);
+  }
+
+  passKey() {
+    input.passKey(this.id);
+  }
+
+  /** @param {apex.Range} target */
+  moveTo(target, reach = "exclusive") {
+    const code = codeOf("the reach", reach, ["exclusive", "inclusive", "lines"]);
+    input.moveTo(this.id, baseOf(this.buffer, [target]), spanOf(target), code);
+  }
+
+  visible() {
+    const own = viewports.visible().filter(({ ui, window }) => {
+      return ui === this.ui && window === this.window.id;
+    });
+    return own.map(({ at }) => rangeOf(at, this.buffer.version));
+  }
 }
 
 explainMissing("call", Call.prototype);
@@ -178,7 +204,8 @@ export const commands = {
   run(name, executed) {
     const result = throwingRecord(() => declared.get(name)?.run(new Call(executed)));
     if (!(result instanceof Promise)) return true;
-    result.then(
+    const ended = result.finally(() => giveKey(executed.call));
+    ended.then(
       () => desk.done(executed.call, { tag: "ok" }),
       (error) => desk.done(executed.call, { tag: "err", val: toRecord(error) }),
     );

@@ -6,6 +6,7 @@ import * as viewports from "apex:tool/viewports@1.3.0";
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
 import { declarePrompts } from "./commands.js";
 import { guarded, report, throwingRecord } from "./errors.js";
+import { giveKey } from "./input.js";
 import { runDeferred, whenStarted } from "./requests.js";
 import { BUFFERS, followed, needSource } from "./sources.js";
 import { runTask } from "./tasks.js";
@@ -19,6 +20,7 @@ const SOURCES = new Map([
   ["start", ""],
   ["stop", ""],
   ["scroll", ""],
+  ["leave", ""],
   ["entry", ""],
   ["focus", "layout"],
   ...["open", "edit", "select", "save", "rename", "close"].map(
@@ -87,6 +89,8 @@ export const follower = {
       else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
       else if (tag === "focused") emitIfOpen("focus", val);
       else if (tag === "other" && val.kind === "viewports") emit("scroll");
+      else if (tag === "other" && val.kind === "key") onKey(JSON.parse(val.body));
+      else if (tag === "other" && val.kind === "mode-ended") onLeave(JSON.parse(val.body));
     }
     for (const [buffer, edits] of edited) emitEdit(buffer, edits);
     for (const id of closed) {
@@ -96,6 +100,16 @@ export const follower = {
     }
   },
 };
+
+/** @param {{call: number, key: string | null}} event */
+function onKey({ call, key }) {
+  giveKey(BigInt(call), key ?? undefined);
+}
+
+/** @param {{mode: string, ui: number}} event */
+function onLeave({ mode, ui }) {
+  emit("leave", mode, BigInt(ui));
+}
 
 /**
  * Brings the tracked ranges up to date before any handler runs. Returns each buffer's edits.

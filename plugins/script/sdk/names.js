@@ -62,3 +62,14 @@ function pairsOf(name) {
   const padded = ` ${name.toLowerCase()} `;
   return Array.from({ length: padded.length - 1 }, (_, index) => padded.slice(index, index + 2));
 }
+
+/**
+ * Returns the index of a name among the valid ones.
+ * @param {string} what
+ * @param {string} name
+ * @param {string[]} names
+ */
+export function codeOf(what, name, names) {
+  if (!names.includes(name)) throw new RangeError(`${what} must be one of: ${names.join(" ")}`);
+  return names.indexOf(name);
+}

@@ -1,16 +1,18 @@
 // Panels and keymaps.
 import * as comparisons from "apex:tool/comparisons@1.3.0";
+import * as input from "apex:tool/input@1.3.0";
 import * as keymaps from "apex:tool/keymaps@1.3.0";
 import * as panels from "apex:tool/panels@1.3.0";
 
 import { checkCommand } from "./commands.js";
-import { checkFields, explainMissing } from "./names.js";
+import { checkFields, codeOf, explainMissing } from "./names.js";
 import { whenStarted } from "./requests.js";
 
 /** @import * as apex from "apex" */
 
 /** The sides of the screen, in the order of their numbers. */
 const SIDES = ["left", "right", "bottom"];
+const VIM_MODES = ["normal", "visual", "operator", "insert"];
 const ROW_FIELDS = ["id", "text", "depth", "isExpanded"];
 
 /** @type {apex.Apex["panel"]} */
@@ -62,8 +64,11 @@ function rowOf(row) {
 
 /** @type {apex.Apex["bind"]} */
 export function bind(scope, keymap) {
-  if (!["window", "output", "mode"].some((kind) => kind in Object(scope))) {
-    throw new TypeError('a scope is { output: "+NAME" }, { window } or { mode: "NAME" }');
+  if (!["window", "output", "mode", "vim", "everywhere"].some((kind) => kind in Object(scope))) {
+    throw new TypeError(
+      'a scope is { output: "+NAME" }, { window }, { mode: "NAME" }, { vim: "normal" } or ' +
+        "{ everywhere: true }",
+    );
   }
   const bindings = Object.entries(keymap).map(([keys, effect]) => {
     /** @type {apex.Binding} */
@@ -72,7 +77,11 @@ export function bind(scope, keymap) {
     const { command = "", action = "", mode = null } = binding;
     return { keys, command, action, mode };
   });
-  whenStarted(() => keymaps.bind(scopeOf(scope), bindings));
+  whenStarted(() => {
+    if ("vim" in scope) input.bind(1 + codeOf("a mode of vim", scope.vim, VIM_MODES), bindings);
+    else if ("everywhere" in scope) input.bind(0, bindings);
+    else keymaps.bind(scopeOf(scope), bindings);
+  });
 }
 
 /**

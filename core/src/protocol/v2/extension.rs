@@ -206,6 +206,9 @@ impl Request {
             Self::WatchTerminals => Feature::TerminalActivity,
             Self::RestartShell(_) => Feature::RestartShell,
             Self::ToTool(channel::ToTool::Origin(..)) => Feature::CommandSteps,
+            Self::ToTool(channel::ToTool::Key(..) | channel::ToTool::Mode(..)) => {
+                Feature::ToolInput
+            }
             Self::SetFileAccess { .. } => Feature::FileAccess,
             Self::Share | Self::Active(_) => Feature::Sharing,
             Self::Restrict(_) => Feature::ReadOnly,

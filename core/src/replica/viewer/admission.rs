@@ -113,7 +113,12 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
             Some(ViewerRequest::Presence(request.clone()))
         }
         R::ToTool(
-            ToTool::Disconnected | ToTool::Overlay(..) | ToTool::Origin(..) | ToTool::Secret(..),
+            ToTool::Disconnected
+            | ToTool::Overlay(..)
+            | ToTool::Origin(..)
+            | ToTool::Secret(..)
+            | ToTool::Key(..)
+            | ToTool::Mode(..),
         )
         | R::Unknown
         | R::ListTrust

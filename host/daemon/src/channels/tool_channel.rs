@@ -203,12 +203,14 @@ impl Channel {
             && !members.tools.contains_key(tool)
             && let Some(subscriber) = members.uis.get(&ui)
         {
-            let finished = ToUi::Step {
-                request: origin.request,
-                after: None,
-                step: Step::Finish,
-            };
-            subscriber.send(finished.encode().into());
+            for step in [Step::Missed, Step::Finish] {
+                let message = ToUi::Step {
+                    request: origin.request,
+                    after: None,
+                    step,
+                };
+                subscriber.send(message.encode().into());
+            }
         }
     }
 
@@ -372,6 +374,15 @@ impl Port {
             _ => true,
         });
         Some(origin)
+    }
+
+    /// Takes a UI's next change of mode, which must not be overtaken by its later commands.
+    pub fn take_mode(&self, ui: AttachmentId) -> Option<ToTool> {
+        let mut messages = lock(&self.inbox.messages);
+        let index = messages
+            .iter()
+            .position(|it| it.0 == ui && matches!(it.1, ToTool::Mode(..)))?;
+        Some(messages.remove(index)?.1)
     }
 
     fn take(&self, state: &State) -> Option<(AttachmentId, ToTool)> {

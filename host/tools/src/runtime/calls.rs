@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apex_core::ids::{ViewId, WindowId};
+use apex_core::ids::{AttachmentId, ViewId, WindowId};
 use apex_core::model::comparison::Comparison;
 use apex_core::model::entry::Exec;
 use apex_core::model::state::State;
@@ -21,6 +21,7 @@ pub(super) struct Calls(BTreeMap<u64, Call>);
 
 #[derive(Debug)]
 pub(super) struct Call {
+    pub(super) asked_by: AttachmentId,
     pub(super) window: Option<WindowId>,
     /// `None` if there are too many, or the window has none that a tool may see.
     pub(super) selections: Option<SelectionList>,
@@ -43,6 +44,7 @@ impl Calls {
             .as_ref()
             .and_then(|it| primary(it.selections.as_ref()?, state));
         let call = Call {
+            asked_by: exec.asked_by,
             window,
             place: window.and_then(|it| place(it, seen, state)),
             has_origin: origin.is_some(),

@@ -30,6 +30,7 @@ use super::decorator::Decorator;
 use super::effects::{Action, Effect};
 use super::engine::Meter;
 use super::exports::Callback;
+use super::input::Input;
 use super::keymaps::Keymaps;
 use super::overlays::Overlays;
 use super::panels::Panels;
@@ -102,6 +103,7 @@ pub struct Guest {
     pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
     pub(super) calls: Calls,
     pub(super) keymaps: Keymaps,
+    pub(super) input: Input,
     pub(super) children: Children,
     pub(super) provider: Arc<Provider>,
     pub(super) deferred: Deferred,
@@ -129,6 +131,7 @@ impl Guest {
             line_ends: BTreeMap::new(),
             calls: Calls::default(),
             keymaps: Keymaps::default(),
+            input: Input::default(),
             children: Children::new(),
             provider: Arc::default(),
             deferred: Deferred::default(),
@@ -286,6 +289,7 @@ impl Guest {
         });
         self.overlays.end_command(call);
         self.calls.end(call);
+        self.input.readers.remove(&call);
         self.askpass.end_command(call);
         error
     }

@@ -12,6 +12,7 @@ mod files;
 mod highlighting;
 mod history;
 mod http;
+mod input;
 mod keymaps;
 mod overlays;
 mod panels;
@@ -28,6 +29,7 @@ mod storage;
 mod terminal;
 
 pub(super) use self::highlighting::Job as HighlightJob;
+pub(super) use self::input::events as input_events;
 pub(super) use self::overlays::event as overlay_event;
 pub(super) use self::panels::follow as follow_panels;
 pub(super) use self::services::{answering_identity, check_call};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use apex_config::keys::{KeyName, RESERVED, TOOL_ACTIONS};
 use apex_config::spelling::nearest;
 use apex_core::ids::AttachmentId;
-use apex_core::model::keymap::{Binding, Keymap, Scope};
+use apex_core::model::keymap::{Binding, Keymap, Scope, VimMode};
 use apex_core::model::records::{Setting, TOOL_KEYMAP};
 
 use super::bindings::{Code, Result, check_limit};
@@ -189,11 +189,18 @@ fn check_keys(scope: &Scope, names: &str) -> Result<Vec<KeyName>> {
     let keys = KeyName::parse_sequence(names).map_err(|why| Code::OutOfRange.error(why))?;
     check_limit(keys.len(), SEQUENCE_COUNT_MAX, "keys in a sequence")?;
     let is_used = |name: &&&str| KeyName::parse(name).is_some_and(|key| keys.contains(&key));
-    if let Some(name) = RESERVED.iter().find(is_used) {
+    // Debuggers use F9. The request that it answers comes from a terminal, where Shift-F9 works.
+    let mut reserved = RESERVED
+        .iter()
+        .filter(|it| **it != "F9" || *scope != Scope::Everywhere);
+    if let Some(name) = reserved.find(is_used) {
         return Err(Code::NotGranted.error(format!("tools cannot bind {name}; choose another key")));
     }
     // The first character would be lost whenever another one follows.
-    if matches!((scope, &keys[..]), (Scope::Window(_), [first, _, ..]) if first.is_text()) {
+    if let (Scope::Window(_) | Scope::Vim(VimMode::Insert), [first, _, ..])
+    | (Scope::Everywhere, [first, ..]) = (scope, &keys[..])
+        && first.is_text()
+    {
         return Err(Code::OutOfRange.error(format!(
             "the sequence {names:?} starts with a key that types; bind it in a mode"
         )));

@@ -3,6 +3,7 @@
 pub(super) mod call;
 pub(super) mod command_list;
 pub(super) mod help;
+pub(super) mod interaction;
 pub(super) mod key_help;
 pub(super) mod obstacles;
 pub(super) mod running;

@@ -5,6 +5,7 @@ mod comparing;
 mod events;
 mod functions;
 mod held;
+mod interacting;
 mod messages;
 mod parts;
 mod playing;
@@ -25,6 +26,7 @@ use super::browser::buttons::CloseButtons;
 use super::browser::menu::ContextMenu;
 use super::commands::Commands;
 use super::commands::help::{Configuration, Help};
+use super::commands::interaction::{Interaction, Readers};
 use super::commands::obstacles::Obstacles;
 use super::commands::running::{Goal, Running};
 use super::comparison::bars::Bars;
@@ -115,6 +117,8 @@ pub(super) struct Router {
     themes: Themes,
     pub(super) gate: Gate,
     pub(super) running: Running,
+    interaction: Option<Interaction>,
+    readers: Readers,
     pub(super) startup: Startup,
     recovery: Recovery,
     pub(super) panel: Panel,
@@ -212,6 +216,9 @@ impl Router {
             Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
             _ => (input, true),
         };
+        if let Some(result) = self.give_key(ws, input) {
+            return result;
+        }
         if let Some(inputs) = self.in_vim_line(ws, input) {
             self.gate.queue.cause(inputs);
             return Ok(());
@@ -246,6 +253,7 @@ impl Router {
         let was_modal = self.overlays.is_modal();
         let view = ws.focus.filter(|_| !self.overlays.search.is_open());
         let result = self.dispatch(ws, input, bound.clone());
+        self.bindings.offer = None;
         let used = self.overlays.assist.used.take();
         if let Some(used) = &used {
             self.note_assist(ws, used);
@@ -271,6 +279,7 @@ impl Router {
     fn continue_sequence(&mut self, press: Press) {
         match press {
             Press::Prefix(Some(popup)) => self.overlays.push(popup),
+            Press::Passed(offer) => self.gate.queue.pass_on(offer.keys, &offer.tools),
             Press::Used(inputs) => self.gate.queue.cause(inputs),
             Press::Single(_) | Press::Prefix(None) => {}
         }
@@ -329,6 +338,9 @@ impl Router {
         }
         if was_searching {
             self.observe_jumps(ws);
+        }
+        if let Some(result) = self.offer_to_tool(ws, &input) {
+            return result;
         }
         if let Some(parsed) = self.interpret_for_vim(ws, &input) {
             return self.route_parsed(ws, parsed);

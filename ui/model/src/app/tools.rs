@@ -189,6 +189,10 @@ impl ToolCommand {
         self.effect(ws).is_some() && !self.is_bare(ws, Effect::Menu)
     }
 
+    pub(super) fn is_motion(&self, ws: &Workspace) -> bool {
+        self.effect(ws) == Some(Effect::Motion)
+    }
+
     fn effect(&self, ws: &Workspace) -> Option<Effect> {
         commands::effect(ws.state().meta(), &self.tool, self.name())
     }

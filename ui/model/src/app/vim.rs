@@ -23,9 +23,10 @@ mod window;
 
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
-use apex_core::editing::vi::region::Region;
+use apex_core::editing::vi::region::{Reach, Region};
 use apex_core::editing::word::is_word;
 use apex_core::ids::{GroupId, ViewId};
+use apex_core::replica::anchor::Gravity;
 use apex_core::text::Span;
 
 use self::archive::Archive;
@@ -118,6 +119,11 @@ impl Vim {
     /// Returns the operator that waits for its motion.
     pub(super) fn operator(&self) -> Option<Operator> {
         self.grammar.operator()
+    }
+
+    /// Returns the count of the incomplete command.
+    pub(super) fn count(&self) -> Option<u64> {
+        self.grammar.count()
     }
 
     pub(super) const fn is_inserting(&self) -> bool {
@@ -352,6 +358,11 @@ impl Vim {
     pub(super) fn set_arguments(&mut self, opening: &Opening) {
         self.memory.arguments.paths = opening.files.iter().map(|it| it.path.clone()).collect();
         self.memory.arguments.is_private = opening.is_private;
+    }
+
+    /// Notes where the next [`Move::ByTool`] goes.
+    pub(super) fn set_destination(&mut self, ws: &Workspace, view: ViewId, q: u64, reach: Reach) {
+        self.memory.destination = ws.anchor(view, q, Gravity::Right).map(|at| (at, reach));
     }
 
     pub(super) fn on_captured(&mut self, output: String) {
@@ -605,6 +616,7 @@ fn step(scene: &mut Scene<'_>, way: Way, count: u64) -> Next {
 
 /// Plays the last change again, with a new count if one is given.
 fn repeat(scene: &mut Scene<'_>, command: &Command) -> Result<Next> {
+    scene.memory.destination = None;
     let mut steps = scene.memory.last_change.clone();
     let Some(Step::Input(Input::Vim(first))) = steps.first_mut() else {
         return miss("there is no change to repeat");

@@ -92,6 +92,14 @@ impl Input {
         }
     }
 
+    /// Returns whether the input runs the text at the cursor as a command.
+    pub(crate) fn executes_text(&self) -> bool {
+        matches!(
+            self,
+            Self::Action(Action("execute" | "execute-with-argument"))
+        )
+    }
+
     /// Returns whether the input types a character, a line break or a tab.
     pub(crate) const fn is_typing(&self) -> bool {
         matches!(self, Self::Edit(Edit::Type(_) | Edit::Newline | Edit::Tab))
@@ -116,6 +124,7 @@ impl From<Token> for Input {
 pub struct Action(pub(crate) &'static str);
 
 impl Action {
+    pub(crate) const ALLOW_COPY: Self = Self("allow-copy");
     pub(crate) const COMMAND_LINE: Self = Self("command-line");
     pub(crate) const COMPLETE: Self = Self("complete");
     pub(crate) const FIND: Self = Self("find");

@@ -165,6 +165,29 @@ impl Keymap {
             .collect()
     }
 
+    /// Returns whether a key starts one of [`Self::reserved`].
+    pub(crate) fn is_reserved(&self, key: Key) -> bool {
+        let starts = |it: &&Binding| key.forms().any(|key| it.keys[0] == key);
+        key.text().is_none() && self.reserved().iter().any(starts)
+    }
+
+    /// Returns the key that the user has chosen beside Space for the menu of vim keys.
+    pub(crate) const fn leader(&self) -> Option<Key> {
+        self.user.leader
+    }
+
+    pub(crate) fn is_mapped_by_user(&self, mode: word::Mode, binding: &Binding) -> bool {
+        self.user.vim.get(&mode).is_some_and(|it| it.hides(binding))
+    }
+
+    /// Returns apex's own bindings in a mode of vim keys.
+    pub(crate) fn built_in(&self, mode: word::Mode) -> impl Iterator<Item = &Binding> {
+        let layers = self.vim.layer(mode, &self.actions).into_iter();
+        layers
+            .chain([&self.defaults().editor])
+            .flat_map(Layer::iter)
+    }
+
     /// Returns whether the user has given a binding's keys a meaning outside modes and terminals.
     pub(crate) fn is_bound_by_user(&self, binding: &Binding) -> bool {
         self.user.editor.hides(binding)

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::editing::{Selection, Selections};
-use crate::ids::{BufferId, RequestId, Version, ViewId};
+use crate::ids::{AttachmentId, BufferId, ExecId, RequestId, Version, ViewId};
 use crate::model::entry::Exec;
 use crate::text::Span;
 use crate::text::edit::{Bias, Mapping};
@@ -120,4 +120,43 @@ pub enum Step {
     /// Internal: the command continues in the background, so later keys need not wait for it.
     #[doc(hidden)]
     Background,
+    /// Internal: the tool has no instance to take the command now. `Finish` follows.
+    #[doc(hidden)]
+    Missed,
+    /// Internal: the command waits for a key, in a mode with this name.
+    #[doc(hidden)]
+    ReadKey(Reader, String),
+    /// Internal: the command declines its key.
+    #[doc(hidden)]
+    PassKey,
+    /// Internal: completes a motion.
+    #[doc(hidden)]
+    Move(Destination),
+}
+
+/// Internal: a command that waits for a key.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reader {
+    pub tool: AttachmentId,
+    pub call: ExecId,
+}
+
+/// Internal: the end of a motion. `wit/1.3/input.wit` documents the fields.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Destination {
+    pub buffer: BufferId,
+    pub version: Version,
+    pub target: Span,
+    pub reach: Reach,
+}
+
+/// Internal: the text that an operator takes up to a [`Destination`].
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Reach {
+    Exclusive,
+    Inclusive,
+    Lines,
 }

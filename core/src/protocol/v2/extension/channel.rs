@@ -71,6 +71,12 @@ pub enum ToTool {
     /// Internal: answers the [`overlay::SecretQuestion`] with this id. `Debug` does not show it.
     #[doc(hidden)]
     Secret(AttachmentId, u64, Bytes),
+    /// Internal: answers [`call::Step::ReadKey`] with a key's name, or with none if the mode ended.
+    #[doc(hidden)]
+    Key(call::Reader, Option<String>),
+    /// Internal: the mode of this tool's keymaps that the UI is in now.
+    #[doc(hidden)]
+    Mode(AttachmentId, Option<String>),
 }
 
 impl ToUi {
@@ -94,7 +100,12 @@ impl ToTool {
     /// Returns the tool that the message is for, or `None` if it is for all of them.
     #[must_use]
     pub const fn recipient(&self) -> Option<AttachmentId> {
-        if let Self::Overlay(tool, _) | Self::Origin(tool, _) | Self::Secret(tool, ..) = self {
+        if let Self::Overlay(tool, _)
+        | Self::Origin(tool, _)
+        | Self::Secret(tool, ..)
+        | Self::Key(call::Reader { tool, .. }, _)
+        | Self::Mode(tool, _) = self
+        {
             Some(*tool)
         } else {
             None

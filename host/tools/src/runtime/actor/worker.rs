@@ -194,6 +194,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                     self.highlight(ui, id, &source).await?;
                 }
                 Event::Ui(ui, message) => {
+                    self.report_input(ui, &message).await?;
                     let guest = self.instance.guest();
                     guest.state.clone_from(&self.feed.state);
                     let opener = guest.overlays.dialogs.get(&ui).map(|it| it.call);
@@ -453,6 +454,18 @@ impl<'w, 'a> Worker<'w, 'a> {
         self.commit().await
     }
 
+    /// Reports a key that a command has waited for, or the end of a mode.
+    async fn report_input(&mut self, ui: AttachmentId, message: &ToTool) -> Result<(), End> {
+        let guest = self.instance.guest();
+        guest.state.clone_from(&self.feed.state);
+        for (call, event) in imports::input_events(guest, ui, message) {
+            let served = std::mem::replace(&mut self.pending.command, call);
+            self.apply(vec![event]).await?;
+            self.pending.command = served;
+        }
+        Ok(())
+    }
+
     /// Reports the open files that other programs have changed.
     async fn report_files(&mut self) -> Result<(), End> {
         // The events for apex's own writes must come first.
@@ -627,6 +640,9 @@ impl<'w, 'a> Worker<'w, 'a> {
     }
 
     async fn run_command(&mut self, name: &str, exec: &Exec) -> Result<(), End> {
+        while let Some(change) = self.port.take_mode(exec.asked_by) {
+            self.report_input(exec.asked_by, &change).await?;
+        }
         let call = exec.id.raw();
         self.enter();
         let (origin, state) = (self.port.take_origin(exec), &self.feed.state);

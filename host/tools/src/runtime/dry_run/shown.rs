@@ -74,6 +74,9 @@ fn step(step: &Step) -> Option<String> {
         }
         Step::Action(name) => format!("action {name}"),
         Step::Mode(name) => format!("mode {name:?}"),
+        Step::ReadKey(_, mode) => format!("read-key {mode:?}"),
+        Step::PassKey => "pass-key".into(),
+        Step::Move(to) => format!("move-to #{},#{}", to.target.q0, to.target.q1),
         _ => return None,
     })
 }

@@ -19,21 +19,7 @@ const CHANGES_PER_CALL_MAX: usize = 256;
 impl wit::Host for Guest {
     fn bind(&mut self, scope: wit::Scope, bindings: Vec<wit::Binding>) -> Result {
         self.check_not_answering()?;
-        let count = self.count_effects(|it| matches!(it, Effect::Bind(_)));
-        check_limit(count + 1, CHANGES_PER_CALL_MAX, "keymaps in one call")?;
-        let mut keymap = permitted(checked_scope(self, scope)?, &self.identity.permissions);
-        keymap.bindings = bindings.into_iter().map(binding).collect();
-        let is_closed = |scope: &&Scope| match scope {
-            Scope::Window(window) => self.state.window(*window).is_none(),
-            _ => false,
-        };
-        let closed: Vec<_> = self.keymaps.scopes().filter(is_closed).cloned().collect();
-        for scope in closed {
-            publish(self, Keymap::new(scope));
-        }
-        self.keymaps.check(&keymap.scope, &keymap.bindings)?;
-        publish(self, keymap);
-        Ok(())
+        replace(self, checked_scope(self, scope)?, bindings)
     }
 
     fn enter_mode(&mut self, call: u64, mode: String) -> Result {
@@ -48,6 +34,25 @@ impl wit::Host for Guest {
         }
         self.take_step(call, Step::Mode(mode))
     }
+}
+
+/// Replaces the keymap of a scope in which the tool may bind keys.
+pub(super) fn replace(guest: &mut Guest, scope: Scope, bindings: Vec<wit::Binding>) -> Result {
+    let count = guest.count_effects(|it| matches!(it, Effect::Bind(_)));
+    check_limit(count + 1, CHANGES_PER_CALL_MAX, "keymaps in one call")?;
+    let mut keymap = permitted(scope, &guest.identity.permissions);
+    keymap.bindings = bindings.into_iter().map(binding).collect();
+    let is_closed = |scope: &&Scope| match scope {
+        Scope::Window(window) => guest.state.window(*window).is_none(),
+        _ => false,
+    };
+    let closed: Vec<_> = guest.keymaps.scopes().filter(is_closed).cloned().collect();
+    for scope in closed {
+        publish(guest, Keymap::new(scope));
+    }
+    guest.keymaps.check(&keymap.scope, &keymap.bindings)?;
+    publish(guest, keymap);
+    Ok(())
 }
 
 fn publish(guest: &mut Guest, keymap: Keymap) {

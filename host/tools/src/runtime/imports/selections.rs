@@ -33,16 +33,9 @@ impl wit::Host for Guest {
         let (id, buffer) = body(self, call)?;
         self.check_buffer(Cap::Propose, buffer.name())?;
         check_limit(ranges.len(), SELECTION_COUNT_MAX, "selections")?;
-        let (base, now, primary) = (Version::new(base), buffer.version(), primary as usize);
-        if base > now {
-            let message = format!("buffer {id} is at version {now}, not {base}");
-            return Err(Code::OutOfRange.error(message));
-        }
-        // An older version may have been longer than this one, so only absurd ranges are known bad.
-        let len = match base == now {
-            true => buffer.text().len(),
-            false => u64::MAX >> 2,
-        };
+        let base = Version::new(base);
+        let primary = primary as usize;
+        let len = len_at(id, buffer, base)?;
         if ranges
             .iter()
             .any(|range| range.anchor.max(range.head) > len)
@@ -65,7 +58,7 @@ impl wit::Host for Guest {
 }
 
 /// Returns the body of a command's window, if the tool may read it.
-fn body(guest: &Guest, call: u64) -> Result<(BufferId, &Buffer)> {
+pub(super) fn body(guest: &Guest, call: u64) -> Result<(BufferId, &Buffer)> {
     let Some(window) = guest.calls.get(call)?.window else {
         return Err(Code::NotFound.error("the command was not run in a window"));
     };
@@ -83,6 +76,20 @@ fn body(guest: &Guest, call: u64) -> Result<(BufferId, &Buffer)> {
         return Err(Code::NotGranted.error("the window is another tool's panel"));
     }
     Ok((id, buffer))
+}
+
+/// Returns a bound for the positions in a version of a buffer.
+pub(super) fn len_at(id: BufferId, buffer: &Buffer, base: Version) -> Result<u64> {
+    let now = buffer.version();
+    if base > now {
+        let message = format!("buffer {id} is at version {now}, not {base}");
+        return Err(Code::OutOfRange.error(message));
+    }
+    // An older version may have been longer than this one, so only absurd ranges are known bad.
+    Ok(match base == now {
+        true => buffer.text().len(),
+        false => u64::MAX >> 2,
+    })
 }
 
 fn too_many() -> Error {

@@ -37,7 +37,7 @@ pub(crate) struct Call {
     pub(crate) before: Selections,
 
     pub(super) progress: Progress,
-    request: RequestId,
+    pub(crate) request: RequestId,
     /// Each with the proposal that it waits for.
     steps: VecDeque<(Option<ProposalId>, Step)>,
     /// The last of the tool's proposals that is known to have taken effect.

@@ -9,7 +9,7 @@ use apex_core::ids::{Millis, ViewId};
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 
-use self::tool_keymaps::ToolKeymaps;
+use self::tool_keymaps::{Offer, ToolKeymaps};
 use super::intent::is_listing;
 use crate::app::comparison::keys::ComparisonKeys;
 use crate::app::overlay::next_keys::NextKeys;
@@ -45,8 +45,10 @@ pub(crate) struct Bindings {
     is_quoting: bool,
     /// Whether the next key is meant for a tool's menu, even if that has failed to open.
     pub(crate) expects_menu_key: bool,
-    /// The last key, if a tool's keymap has bound it to a command.
+    /// The last key, if a tool's keymap has bound it to a command and gives it up when hung.
     pub(crate) tool_key: Option<Key>,
+    /// The keys that are being pressed, if a tool's keymap has bound them to a command.
+    pub(crate) offer: Option<Offer>,
 }
 
 /// The receiver of a key, apart from a program in a terminal.
@@ -61,6 +63,15 @@ pub(crate) enum Keyboard {
     Literal,
 }
 
+impl Keyboard {
+    const fn vim_mode(self) -> Option<Mode> {
+        match self {
+            Self::Vim(mode) => Some(mode),
+            _ => None,
+        }
+    }
+}
+
 /// The result of an input.
 #[derive(Debug)]
 pub(crate) enum Press {
@@ -70,6 +81,8 @@ pub(crate) enum Press {
     Prefix(Option<NextKeys>),
     /// It is used up, and stands for these inputs.
     Used(Vec<Input>),
+    /// It is bound by a tool that cannot be asked, and has its usual meaning.
+    Passed(Offer),
 }
 
 impl Bindings {
@@ -123,6 +136,7 @@ impl Bindings {
     }
 
     pub(crate) fn cancel_sequence(&mut self) {
+        self.tools.declined = None;
         self.typed = Sequence::default();
         self.paused_at = None;
     }
@@ -157,6 +171,20 @@ impl Bindings {
 
     /// Applies the keymap to an input, which may continue a sequence or change the mode.
     pub(crate) fn press(
+        &mut self,
+        ws: &mut Workspace,
+        input: &Input,
+        to: Keyboard,
+        is_mapped: bool,
+    ) -> Press {
+        let press = self.interpret(ws, input, to, is_mapped);
+        if !self.is_in_sequence() {
+            self.tools.declined = None;
+        }
+        press
+    }
+
+    fn interpret(
         &mut self,
         ws: &mut Workspace,
         input: &Input,
@@ -212,6 +240,22 @@ impl Bindings {
                 *input = input.as_clipboard_key().unwrap_or_else(|| input.clone());
             }
         }
+        // The tool could have put any text at the cursor.
+        if self.tools.declined.is_some() && target.inputs.iter().any(Input::executes_text) {
+            ws.error(&"a key that a tool passes on cannot execute text");
+            return Press::Used(Vec::new());
+        }
+        if let (None, [Input::Tool { .. }]) = (&target.switch, &target.inputs[..])
+            && let Some((offer, yields)) =
+                self.tools.offer(ws, to.vim_mode(), is_mapped, &typed, key)
+        {
+            if offer.is_typing && ws.session.is_offline() {
+                return Press::Passed(offer);
+            }
+            self.tool_key = yields.then_some(key);
+            self.offer = Some(offer);
+            return Press::Single(target.inputs.pop());
+        }
         match target.switch {
             Some(Switch::Enter(mode)) => self.mode = Some(mode),
             Some(Switch::Leave) if self.tools.mode_label(ws).is_some() => self.tools.set_mode(None),
@@ -222,7 +266,6 @@ impl Bindings {
                 [Input::Vim(VimInput(Token::Unmapped(_)))]
             ) => {}
             None if typed.is_empty() && target.inputs.len() <= 1 => {
-                self.tool_key = matches!(target.inputs[..], [Input::Tool { .. }]).then_some(key);
                 return Press::Single(target.inputs.pop());
             }
             None => {}
@@ -244,6 +287,18 @@ impl Bindings {
             if self.keymap.is_ambiguous(mode, typed) {
                 return Press::Used(unmapped(&keys));
             }
+            // A tool's `d x` leaves `d w` as it is.
+            if self.tools.continues_in_vim(ws, mode, typed)
+                && self
+                    .keymap
+                    .built_in(mode)
+                    .any(|it| typed.starts_with(&it.keys))
+            {
+                let start = notation::as_typed(typed)
+                    .into_iter()
+                    .map(|it| Input::from(Token::Unmapped(it)));
+                return Press::Used(start.chain([key.into()]).collect());
+            }
             if key.code != Code::Esc {
                 ws.info(format!("{} is not bound", notation::label(&keys)));
             }
@@ -256,7 +311,7 @@ impl Bindings {
     }
 
     fn next_keys(&self, ws: &Workspace, to: Keyboard) -> NextKeys {
-        let layers = self.tool_layers(ws, to);
+        let layers = self.tool_layers(ws, to, true);
         let scope = self.scope(ws, to, &layers, true);
         let mut tools = Layer::default();
         if !matches!(scope, Scope::Terminal) {
@@ -347,17 +402,9 @@ impl Bindings {
         }
     }
 
-    fn tool_layers(&self, ws: &Workspace, to: Keyboard) -> ToolLayers<'_> {
-        let mut found = match to {
-            Keyboard::Vim(Mode::Operator) => ToolLayers::default(),
-            Keyboard::Vim(Mode::Normal | Mode::Visual) => self.tools.layers(ws, true),
-            _ => self.tools.layers(ws, false),
-        };
-        let mode = if let Keyboard::Vim(mode) = to {
-            Some(mode)
-        } else {
-            None
-        };
+    fn tool_layers(&self, ws: &Workspace, to: Keyboard, is_mapped: bool) -> ToolLayers<'_> {
+        let mode = to.vim_mode();
+        let mut found = self.tools.layers(ws, mode, is_mapped);
         found.layers.extend(self.comparison.layers(ws, mode));
         found
     }
@@ -372,7 +419,7 @@ impl Bindings {
     ) -> Option<Lookup> {
         key.is_control_character |= (key.is_ctrl('a') || key.is_ctrl('h'))
             && (ws.has_vim_keys() || win::has_program(ws, ws.command_view()));
-        let tools = self.tool_layers(ws, to);
+        let tools = self.tool_layers(ws, to, is_mapped);
         let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();
         let for_program = || Lookup::of(key);
@@ -429,6 +476,10 @@ impl Bindings {
 }
 
 impl Part for Bindings {
+    fn settle(&mut self, ws: &mut Workspace) {
+        self.tools.report_clashes(ws, &self.keymap);
+    }
+
     fn deadline(&self, _now: Millis) -> Option<Millis> {
         self.paused_at
     }
@@ -437,9 +488,7 @@ impl Part for Bindings {
 /// Returns the inputs for keys that have turned out not to be a mapping. Only the first is certain
 /// not to start one.
 fn unmapped(keys: &[Key]) -> Vec<Input> {
-    let keys = notation::parse(&notation::print(keys))
-        .into_iter()
-        .enumerate();
+    let keys = notation::as_typed(keys).into_iter().enumerate();
     keys.map(|(index, key)| {
         if index == 0 {
             Token::Unmapped(key).into()

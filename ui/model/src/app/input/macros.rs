@@ -110,6 +110,13 @@ impl Macros {
         }
     }
 
+    /// Removes the last step from the recording.
+    pub(crate) fn retract(&mut self) {
+        if let Some(new) = &mut self.recording {
+            new.steps.pop();
+        }
+    }
+
     /// Notes input that cannot be played again, such as a click. `what` names it.
     pub(crate) fn skip(&mut self, ws: &mut Workspace, what: Option<&str>) {
         self.is_typing = false;

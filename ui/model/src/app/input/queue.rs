@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use apex_core::exec::{self, Invocation};
+use apex_core::ids::AttachmentId;
 
 use super::intent::Intent;
 use crate::app::failure::{Result, fail};
@@ -26,8 +27,8 @@ pub(crate) struct Queue(VecDeque<Item>);
 #[derive(Debug)]
 enum Item {
     Paste(Paste),
-    /// A part of a binding or a mapping, or a choice in the palette.
-    Caused(Input),
+    /// A part of a binding or a mapping, a choice in the palette, or a key that a tool has passed.
+    Caused(Step),
     /// The steps of a macro from `next` on, and then all of them another `count - 1` times.
     Played {
         steps: Rc<[Step]>,
@@ -87,7 +88,18 @@ impl Queue {
 
     pub(crate) fn cause(&mut self, inputs: Vec<Input>) {
         for input in inputs.into_iter().rev() {
-            self.0.insert(self.steps_start(), Item::Caused(input));
+            self.0
+                .insert(self.steps_start(), Item::Caused(Step::Input(input)));
+        }
+    }
+
+    /// Puts back keys that some tools have declined.
+    pub(crate) fn pass_on(&mut self, keys: Vec<Key>, tools: &[AttachmentId]) {
+        for key in keys.into_iter().rev() {
+            self.0.insert(
+                self.steps_start(),
+                Item::Caused(Step::Passed(key, tools.into())),
+            );
         }
     }
 
@@ -142,7 +154,7 @@ impl Queue {
                         step => return Some(step),
                     }
                 }
-                Item::Caused(input) => return Some(Step::Input(input)),
+                Item::Caused(step) => return Some(step),
                 Item::Paste(_) | Item::Typed(_) => return None,
             }
         }
@@ -188,6 +200,8 @@ pub(crate) enum Step {
         key: Key,
         is_mapped: bool,
     },
+    /// A key to which the keymaps of these tools do not apply.
+    Passed(Key, Vec<AttachmentId>),
     /// Some steps, a number of times.
     Repeat(Rc<[Self]>, u64),
     /// Input to a dialog that could not be recorded. Later steps would go astray without it.

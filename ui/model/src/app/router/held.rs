@@ -155,6 +155,7 @@ impl Router {
         ws.awaits_lead = false;
         ws.session.awaited = None;
         self.running.move_on(false);
+        self.abandon_interaction(ws);
         self.running.stop_following();
         self.rows.moved = None;
         ws.causes.keyboard.note_input(ws.now, false);
@@ -268,7 +269,7 @@ impl Router {
         }
         let pasted = self.clipboard.take_result(ws);
         self.conclude_late(ws, pasted, self.macros.has_begun());
-        if self.take_step(ws) || self.play_steps(ws) {
+        if self.take_step(ws) || self.update_interaction(ws) || self.play_steps(ws) {
             return true;
         }
         let wait = self

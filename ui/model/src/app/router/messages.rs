@@ -4,6 +4,7 @@ use apex_core::exec::Engine;
 use apex_core::ids::{AttachmentId, Shard, ViewId};
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::protocol::v2::ServerMessage;
+use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::channel::ToUi;
 use apex_core::protocol::v2::extension::overlay::{Event, Update};
 use apex_core::replica::client::ClientEvent;
@@ -202,6 +203,14 @@ impl Router {
                 return;
             }
             Received::Message(message) => {
+                if let ToUi::Step {
+                    request,
+                    step: Step::ReadKey(reader, _),
+                    ..
+                } = &message
+                {
+                    self.readers.add(*request, *reader);
+                }
                 let calls = self.running.calls.iter_mut();
                 return calls.for_each(|row| row.command.on_channel(&message));
             }

@@ -87,6 +87,10 @@ impl Router {
                 self.macros.record(ws, step, ws.focus);
                 Ok(())
             }
+            Step::Passed(key, tools) => {
+                self.bindings.tools.declined = Some(tools);
+                self.press(ws, &key.into())
+            }
             Step::Named(name) => self.run_named(ws, &name),
             Step::NormalKey { key, is_mapped } => self.play_normal_key(ws, key, is_mapped),
             Step::Run(invocation) => self.route(ws, Some(Intent::Run(invocation))),

@@ -39,6 +39,7 @@ impl Router {
         self.is_binding_waiting = self.gate.queue.has_steps() && !self.macros.is_playing();
         self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
         let invocation = self.obstacles.admit(ws, invocation);
+        self.begin_interaction(ws, &invocation);
         if let Some(picker) = dialog::built_in(ws, &invocation) {
             return self.route_ui_command(ws, ws.command_view(), picker);
         }

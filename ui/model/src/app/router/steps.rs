@@ -12,6 +12,7 @@ use apex_core::text::edit::Bias;
 
 use super::Router;
 use crate::app::commands::call::{Call, IfHung};
+use crate::app::commands::interaction::Outcome;
 use crate::app::commands::running::{Goal, Interest, Row};
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::gate::Target;
@@ -34,6 +35,12 @@ impl Router {
                 row.interest = Interest::Following;
             } else {
                 self.overlays.dialogs.on_sent(*request);
+                if let Some(it) = self.interaction.as_mut().filter(|it| it.request.is_none()) {
+                    it.request = Some(*request);
+                    if it.is_motion && row.command.if_hung != IfHung::Wait {
+                        row.command.if_hung = IfHung::Refuse;
+                    }
+                }
             }
             self.running.calls.push(row);
         }
@@ -49,13 +56,21 @@ impl Router {
             self.report_hung(ws);
             return false;
         };
+        let is_played = self.running.calls[index].is_played;
+        let result = self.interact(ws, index, &step);
+        self.conclude_late(ws, result, is_played);
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
         self.bindings.tools.hung.retain(|tool| *tool != call.tool);
         if matches!(row.interest, Interest::Abandoned | Interest::Following) {
             return true;
         }
-        let is_played = row.is_played;
+        if matches!(
+            step,
+            Step::Missed | Step::ReadKey(..) | Step::PassKey | Step::Move(_)
+        ) {
+            return true;
+        }
         let target = call.target(ws);
         let before = call.before.clone();
         // After a plain edit at one selection, Undo shows the text that it has restored instead.
@@ -103,12 +118,16 @@ impl Router {
     pub(super) fn interrupt_calls(&mut self, ws: &mut Workspace, stopped: Option<AttachmentId>) {
         let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
         self.bindings.tools.hung.retain(|tool| !is_gone(*tool));
+        self.bindings.tools.reported.take_if(|it| is_gone(it.0));
         self.running.openers.retain(|tool, _| !is_gone(*tool));
         let rows = self
             .running
             .calls
             .extract_if(.., |row| is_gone(row.command.tool));
         for row in rows.collect::<Vec<_>>() {
+            if let Some(it) = self.interaction_of(row.command.request) {
+                it.outcome = Outcome::Interrupted;
+            }
             if row.is_played {
                 self.gate.queue.unwind();
             }
@@ -136,6 +155,9 @@ impl Router {
             call.command.name()
         );
         self.gate.queue.drop_steps();
+        if let Some(it) = &mut self.interaction {
+            it.outcome = Outcome::Failed;
+        }
         match call.if_hung {
             IfHung::Type(Some(key)) => {
                 ws.error(&format!("{cause}; its keys are off until it does"));

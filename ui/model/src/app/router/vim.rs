@@ -36,8 +36,15 @@ impl Router {
     /// the keys that type it. Most keys first accept the completion that was chosen.
     pub(super) fn keys_in(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
         let has_overlay = self.overlays.has_keyboard();
+        let is_read = self.bindings.tools.reading.is_some();
+        let is_plain = !ws.has_vim_keys() || terminal::has_focus(ws) && !has_overlay;
         match input {
-            _ if !ws.has_vim_keys() || terminal::has_focus(ws) && !has_overlay => None,
+            Input::Edit(Edit::Type(text)) if is_read || !is_plain => Some(
+                text.chars()
+                    .map(|c| notation::of_character(c).into())
+                    .collect(),
+            ),
+            _ if is_plain => None,
             Input::Key(key) if key.may_follow_escape => {
                 let is_busy = !self.vim.is_idle() || self.bindings.is_in_sequence() || has_overlay;
                 let mode = self
@@ -54,7 +61,7 @@ impl Router {
                     .prefers_escape(*key, is_busy, mode)
                     .then(|| keys.into())
             }
-            Input::Key(key) if !has_overlay && self.has_completion_to_accept() => {
+            Input::Key(key) if !has_overlay && !is_read && self.has_completion_to_accept() => {
                 let accept = Input::Edit(Edit::Newline);
                 let accepts = match key.code {
                     Code::Char('y') if key.ctrl => return Some(vec![accept]),
@@ -66,11 +73,6 @@ impl Router {
                 };
                 accepts.then(|| vec![accept, input.clone()])
             }
-            Input::Edit(Edit::Type(text)) => Some(
-                text.chars()
-                    .map(|c| notation::of_character(c).into())
-                    .collect(),
-            ),
             _ => None,
         }
     }
@@ -340,7 +342,9 @@ impl Router {
         key: Key,
         is_mapped: bool,
     ) -> Result {
-        let is_first = !self.bindings.is_in_sequence() && !self.overlays.has_keyboard();
+        let is_first = !self.bindings.is_in_sequence()
+            && !self.overlays.has_keyboard()
+            && self.bindings.tools.reading.is_none();
         let keyboard = self.vim.keyboard(ws).filter(|_| is_first);
         let is_typed = |c| !is_mapped || self.peek(ws, key.into()) == Some(Input::typed(c));
         let input = match (keyboard, key.text()) {

@@ -107,6 +107,11 @@ impl Grammar {
             )
     }
 
+    pub(super) fn count(&self) -> Option<u64> {
+        let counts = self.factor.into_iter().chain(self.digits);
+        counts.reduce(|factor, count| (factor * count).min(COUNT_MAX))
+    }
+
     /// Drops the words so far, and returns their count.
     pub(super) fn reset(&mut self) -> Option<u64> {
         self.end_count();
@@ -276,9 +281,8 @@ impl Grammar {
     }
 
     fn end_count(&mut self) {
-        if let Some(count) = self.digits.take() {
-            self.factor = Some((self.factor.unwrap_or(1) * count).min(COUNT_MAX));
-        }
+        self.factor = self.count();
+        self.digits = None;
     }
 
     fn finish(&mut self, verb: Verb, character: Option<char>) -> Parsed {

@@ -115,6 +115,7 @@ pub(super) fn land(
             let start = scene.search.take_word(scene.ws, &cx, way, is_whole)?;
             search(scene, (Way::Forward, count), Some(start), purpose)
         }
+        Move::ByTool => by_tool(scene, purpose),
         Move::Row(way) => by_rows(scene, way, count, purpose),
         Move::InRow(motion) => in_own_row(scene, motion, purpose),
         Move::Window(edge) => {
@@ -160,6 +161,19 @@ fn to_position(cx: &Context<'_>, q: u64, shape: Shape, purpose: Purpose) -> Vec<
         Shape::Lines => to_line(cx, lines::number(cx.text(), q)),
         _ => vec![Landing::new(placed(cx, q, purpose), Reach::Exclusive); cx.selections().len()],
     }
+}
+
+fn by_tool(scene: &Scene<'_>, purpose: Purpose) -> Result<Vec<Landing>> {
+    let destination = scene.memory.destination.as_ref();
+    let (at, reach) = destination.ok_or("a tool's motion cannot be repeated; type it again")?;
+    let q = at
+        .exact(scene.ws.node())
+        .ok_or("the text has changed; try again")?;
+    let cx = scene.cx()?;
+    Ok(vec![
+        Landing::new(placed(&cx, q, purpose), *reach);
+        cx.selections().len()
+    ])
 }
 
 /// Returns a later or an earlier mark with a small letter, or the cursor if there is none.

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::Motion;
+use apex_core::editing::vi::region::Reach;
 use apex_core::editing::{Context, Plan, Selection, Selections};
 use apex_core::ids::{BufferId, GroupId, ViewId};
 use apex_core::replica::anchor::Anchor;
@@ -53,6 +54,8 @@ pub(super) struct Memory {
     /// The output of the last [`Next::Capture`].
     pub(super) captured: String,
     pub(super) last_find: Option<(Motion, char)>,
+    /// The end of the motion of a tool.
+    pub(super) destination: Option<(Anchor<u64>, Reach)>,
     pub(super) last_visual: Option<LastVisual>,
     /// The view whose file was empty when the typing began.
     pub(super) filling: Option<ViewId>,

@@ -86,7 +86,7 @@ impl Binding {
     }
 
     /// Returns whether some keys would mean both this binding and one for `keys`.
-    pub(super) fn conflicts_with(&self, keys: &[Key]) -> bool {
+    pub(crate) fn conflicts_with(&self, keys: &[Key]) -> bool {
         keys.starts_with(&self.keys) || self.continues(keys)
     }
 }

@@ -55,6 +55,8 @@ pub(crate) enum Move {
     InRow(Motion),
     Window(Edge),
     Scroll(Way, Distance),
+    /// The destination that a tool has just named.
+    ByTool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -318,6 +320,7 @@ impl Move {
             Self::ToMark(_)
             | Self::NextMark(..)
             | Self::Searched
+            | Self::ByTool
             | Self::SearchAgain(_)
             | Self::SearchWord { .. }
             | Self::Window(_) => true,

@@ -122,6 +122,11 @@ pub(crate) fn print(keys: &[Key]) -> String {
     parts.into_iter().rev().collect()
 }
 
+/// Returns canonical keys as they are typed, with capitals in place of Shift.
+pub(crate) fn as_typed(keys: &[Key]) -> Vec<Key> {
+    parse(&print(keys))
+}
+
 /// Like [`print`], with a visible name for the space bar.
 pub(crate) fn label(keys: &[Key]) -> String {
     print(keys).replace(' ', "<Space>")

@@ -47,7 +47,9 @@ impl<'a> Configuration<'a> {
     /// Returns the lines and entries of the user's files that were ignored.
     pub(crate) fn problems(self) -> Vec<&'a str> {
         let all = self.bindings.problems.iter().chain(self.snippet_problems);
-        all.map(String::as_str).collect()
+        all.chain(self.bindings.tools.clashes())
+            .map(String::as_str)
+            .collect()
     }
 }
 

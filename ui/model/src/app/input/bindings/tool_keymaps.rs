@@ -3,18 +3,22 @@
 use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
-use apex_core::model::keymap::{self, Scope};
+use apex_core::model::keymap::{self, Scope, VimMode};
 use apex_core::model::preset;
 use apex_core::model::records::TOOL_KEYMAP;
 use apex_core::model::state::State;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::text::wildcard;
 
-use crate::app::tools;
+use crate::app::tools::{self, channel};
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
-use crate::input::Input;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Switch, Target, ToolLayers};
+use crate::input::vim::notation;
+use crate::input::vim::word::Mode;
+use crate::input::{Action, Input};
 
 #[derive(Debug, Default)]
 pub(crate) struct ToolKeymaps {
@@ -23,6 +27,25 @@ pub(crate) struct ToolKeymaps {
     mode: Option<(AttachmentId, String)>,
     /// The tools whose keymaps for windows do not apply, because they have stopped answering.
     pub(crate) hung: Vec<AttachmentId>,
+    /// The mode that its tool has been told of.
+    pub(crate) reported: Option<(AttachmentId, String)>,
+    /// The tool and the mode of a command that waits for any key.
+    pub(crate) reading: Option<(AttachmentId, String)>,
+    /// The tools to skip, while keys that were passed on are pressed again.
+    pub(crate) declined: Option<Vec<AttachmentId>>,
+    /// A message for each vim key that hides another.
+    clashes: Vec<String>,
+    are_clashes_current: bool,
+}
+
+/// Keys that a tool may decline.
+#[derive(Debug)]
+pub(crate) struct Offer {
+    pub(crate) keys: Vec<Key>,
+    /// The tools whose keymaps have had their turn.
+    pub(crate) tools: Vec<AttachmentId>,
+    /// Whether it is one key that would otherwise type or erase in the user's text.
+    pub(crate) is_typing: bool,
 }
 
 #[derive(Debug)]
@@ -49,21 +72,21 @@ impl ToolKeymaps {
     /// Reads the session's keymaps. A mode ends with its keymap.
     pub(super) fn load(&mut self, state: &State, keymap: &Keymap) {
         self.all.clear();
+        self.are_clashes_current = false;
         let reserved = keymap.reserved();
         for ((tool, _), mut published) in TOOL_KEYMAP.members(state.meta()) {
             let Some(attached) = state.meta().attachments.get(&tool) else {
                 continue;
             };
-            let is_output = matches!(published.scope, Scope::Output(_));
-            let mut layer = Layer::default();
-            for it in std::mem::take(&mut published.bindings) {
-                if let Some(binding) = convert((tool, &attached.name), &it, keymap)
-                    && !reserved.iter().any(|other| binding.takes_keys_of(other))
-                    && (is_output || !keymap.is_bound_by_user(&binding))
-                {
-                    layer.extend([binding]);
-                }
-            }
+            let bindings = std::mem::take(&mut published.bindings);
+            let scope = &published.scope;
+            let layer: Layer = bindings
+                .iter()
+                .filter_map(|it| convert((tool, &attached.name), it, keymap))
+                .flat_map(|it| [with_leader(&it, scope, keymap), Some(it)])
+                .flatten()
+                .filter(|it| is_permitted(it, scope, keymap, &reserved))
+                .collect();
             let shortcuts = layer.iter().filter(|it| !is_typing_key(it.keys[0]));
             self.all.push(ToolKeymap {
                 tool,
@@ -72,6 +95,9 @@ impl ToolKeymaps {
                 layer,
             });
         }
+        // Of two tools, the same one comes first in every session.
+        self.all
+            .sort_by_key(|it| (it.rank(), &state.meta().attachments[&it.tool].name));
         let mode = self.mode.take();
         self.set_mode(mode);
     }
@@ -92,8 +118,50 @@ impl ToolKeymaps {
         self.mode = self.mode.take().or(old);
     }
 
-    /// Returns the keymaps that apply in a view, the current mode's first.
+    /// Tells a tool that its mode has begun or ended. The end waits while the UI `is_busy`, because
+    /// the key that leaves a mode may also run a command that needs the mode's state.
+    pub(crate) fn report_mode(&mut self, ws: &mut Workspace, is_busy: bool) {
+        if self.reported == self.mode
+            || is_busy && self.reported.is_some()
+            || ws.session.is_offline()
+            || !ws.session.client.daemon_features().has(Feature::ToolInput)
+        {
+            return;
+        }
+        if let Some((tool, _)) = std::mem::replace(&mut self.reported, self.mode.clone()) {
+            channel::send_ahead(ws, ToTool::Mode(tool, None));
+        }
+        if let Some((tool, name)) = self.mode.clone() {
+            channel::send_ahead(ws, ToTool::Mode(tool, Some(name)));
+        }
+    }
+
+    pub(crate) fn clashes(&self) -> &[String] {
+        &self.clashes
+    }
+
+    /// Tells a user of vim keys about a tool's key that has come to hide another.
+    pub(super) fn report_clashes(&mut self, ws: &mut Workspace, keymap: &Keymap) {
+        if self.are_clashes_current || !ws.has_vim_keys() {
+            return;
+        }
+        self.are_clashes_current = true;
+        let all = self.all.iter().enumerate();
+        let found: Vec<_> = all
+            .flat_map(|(index, it)| it.clashes(ws, &self.all[index + 1..], keymap))
+            .collect();
+        if let Some(new) = found.iter().find(|it| !self.clashes.contains(it)) {
+            ws.mention(new.clone());
+        }
+        self.clashes = found;
+    }
+
+    /// Returns the keymaps that apply in a view without vim keys, the highest first.
     pub(crate) fn at(&self, ws: &Workspace, view: ViewId) -> Vec<&ToolKeymap> {
+        self.in_mode(ws, view, None)
+    }
+
+    fn in_mode(&self, ws: &Workspace, view: ViewId, vim: Option<Mode>) -> Vec<&ToolKeymap> {
         let Some((_, buffer, _)) = (!self.all.is_empty()).then(|| ws.text(view)).flatten() else {
             return Vec::new();
         };
@@ -109,39 +177,127 @@ impl ToolKeymaps {
             }
             Scope::Window(_) if self.hung.contains(&it.tool) => false,
             Scope::Window(window) => view == ViewId::Body(*window) && it.covers(buffer),
+            Scope::Everywhere => is_panel || it.covers(buffer),
+            Scope::Vim(mode) => vim == Some(layer_of(*mode)) && it.covers(buffer),
             _ => self.mode.as_ref().is_some_and(|mode| it.is_mode(mode)) && it.covers(buffer),
         };
         let mut found: Vec<_> = self.all.iter().filter(applies).collect();
         found.retain(|it| tools::is_open_to(ws, view, it.tool));
-        found.sort_by_key(|it| it.mode().is_none());
         found
     }
 
-    fn at_focus(&self, ws: &Workspace) -> Vec<&ToolKeymap> {
-        ws.focus.map(|view| self.at(ws, view)).unwrap_or_default()
+    /// Returns the keymaps that apply to the next key, each with the part of it that does. Where
+    /// typing keys are vim's commands, a tool has them only in its vim keymaps, modes and windows.
+    fn active(
+        &self,
+        ws: &Workspace,
+        vim: Option<Mode>,
+        is_mapped: bool,
+    ) -> Vec<(&ToolKeymap, &Layer)> {
+        let found = ws
+            .focus
+            .map(|view| self.in_mode(ws, view, vim.filter(|_| is_mapped)));
+        let mut found = found.unwrap_or_default();
+        found.retain(|it| !self.declined.iter().flatten().any(|tool| *tool == it.tool));
+        let is_modal = found.iter().any(|it| it.mode().is_some());
+        let has_commands = vim.is_some_and(|it| it != Mode::Insert);
+        let parts = found.into_iter().filter_map(|it| {
+            let is_hung = self.hung.contains(&it.tool);
+            let has_all_keys = match it.published.scope {
+                Scope::Vim(_) if is_modal => return None,
+                Scope::Vim(_) => has_commands || !is_hung,
+                _ if vim == Some(Mode::Operator) => return None,
+                Scope::Everywhere => {
+                    !(has_commands || is_hung || is_modal)
+                        && ws.state().dock_of(ws.command_view()).is_none()
+                }
+                _ => {
+                    !(matches!(vim, Some(Mode::Normal | Mode::Visual)) && it.is_for_users_text(ws))
+                }
+            };
+            Some((
+                it,
+                if has_all_keys {
+                    &it.layer
+                } else {
+                    &it.shortcuts
+                },
+            ))
+        });
+        parts.collect()
     }
 
-    /// Returns the layers that apply in the focused view. Where typing keys are vim's commands, a
-    /// tool has them only in its own modes and windows.
-    pub(super) fn layers(&self, ws: &Workspace, has_vim_commands: bool) -> ToolLayers<'_> {
-        let found = self.at_focus(ws);
-        let layers = found.iter().map(|it| {
-            if has_vim_commands && it.is_for_users_text(ws) {
-                &it.shortcuts
-            } else {
-                &it.layer
-            }
-        });
+    pub(super) fn layers(
+        &self,
+        ws: &Workspace,
+        vim: Option<Mode>,
+        is_mapped: bool,
+    ) -> ToolLayers<'_> {
+        let active = self.active(ws, vim, is_mapped);
         ToolLayers {
-            is_modal: found.iter().any(|it| it.mode().is_some()),
-            layers: layers.collect(),
+            is_modal: active.iter().any(|(it, _)| it.mode().is_some()),
+            layers: active.into_iter().map(|(_, layer)| layer).collect(),
         }
+    }
+
+    /// Describes the keys of a tool's binding, and says whether the tool gives them up when hung.
+    pub(super) fn offer(
+        &self,
+        ws: &Workspace,
+        vim: Option<Mode>,
+        is_mapped: bool,
+        typed: &[Key],
+        key: Key,
+    ) -> Option<(Offer, bool)> {
+        let active = self.active(ws, vim, is_mapped);
+        let (owner, _) = key.forms().find_map(|key| {
+            let keys = [typed, &[key]].concat();
+            active
+                .iter()
+                .find(|(_, layer)| layer.lookup(&keys).is_some())
+        })?;
+        let scope = &owner.published.scope;
+        let is_typing = typed.is_empty()
+            && is_typing_key(key)
+            && vim.is_none_or(|it| it == Mode::Insert)
+            && (matches!(scope, Scope::Everywhere | Scope::Vim(_)) || owner.is_for_users_text(ws));
+        let offer = Offer {
+            keys: [notation::as_typed(typed), vec![key]].concat(),
+            tools: self
+                .declined
+                .iter()
+                .flatten()
+                .copied()
+                .chain([owner.tool])
+                .collect(),
+            is_typing,
+        };
+        Some((
+            offer,
+            is_typing || typed.is_empty() && matches!(scope, Scope::Window(_)),
+        ))
+    }
+
+    /// Returns whether keys start a sequence in tools' keymaps, and only in those for vim keys.
+    pub(super) fn continues_in_vim(&self, ws: &Workspace, mode: Mode, keys: &[Key]) -> bool {
+        let continues = |is_mapped| {
+            let active = self.active(ws, Some(mode), is_mapped);
+            active
+                .iter()
+                .any(|(_, layer)| layer.iter().any(|it| it.continues(keys)))
+        };
+        continues(true) && !continues(false)
     }
 
     /// Names the tool and its mode, if one applies in the focused view.
     pub(crate) fn mode_label(&self, ws: &Workspace) -> Option<String> {
-        let (tool, _) = self.mode.as_ref()?;
-        let mode = self.at_focus(ws).into_iter().find_map(ToolKeymap::mode)?;
+        let (tool, mode) = self.reading.as_ref().or(self.mode.as_ref())?;
+        let mode = mode.as_str();
+        if self.reading.is_none() {
+            self.at(ws, ws.focus?)
+                .into_iter()
+                .find_map(ToolKeymap::mode)?;
+        }
         Some(match tools::name(ws, *tool) {
             name if name == mode => name.into(),
             name => format!("{name}: {mode}"),
@@ -151,7 +307,8 @@ impl ToolKeymaps {
     /// Returns the input that a tool binds to the key for saving in a view.
     pub(crate) fn in_place_of_saving(&self, ws: &Workspace, view: ViewId) -> Option<Input> {
         let keys = [Key::parse("Ctrl-S").ok()?];
-        let mut found = self.at(ws, view).into_iter();
+        let all = self.at(ws, view).into_iter();
+        let mut found = all.filter(|it| it.published.scope != Scope::Everywhere);
         found.find_map(|it| it.layer.lookup(&keys))?.into_input()
     }
 }
@@ -166,6 +323,8 @@ impl ToolKeymap {
                 last_component(body.map_or("a closed window", |(_, buffer, _)| buffer.name()))
                     .into()
             }
+            Scope::Everywhere => "every window".into(),
+            Scope::Vim(mode) => format!("vim's {} mode", mode.name()),
             _ => format!("the mode {}", self.mode().unwrap_or_default()),
         };
         format!("{} in {place}", tools::name(ws, self.tool))
@@ -176,6 +335,43 @@ impl ToolKeymap {
             Scope::Mode(name) => Some(name),
             _ => None,
         }
+    }
+
+    /// The keymap with the narrower scope comes first.
+    const fn rank(&self) -> u8 {
+        match self.published.scope {
+            Scope::Mode(_) => 0,
+            Scope::Vim(_) => 2,
+            Scope::Everywhere => 3,
+            _ => 1,
+        }
+    }
+
+    /// Describes each of its vim keys that hides a key of a `lower` keymap, or a built-in one.
+    fn clashes(&self, ws: &Workspace, lower: &[Self], keymap: &Keymap) -> Vec<String> {
+        let Scope::Vim(mode) = self.published.scope else {
+            return Vec::new();
+        };
+        let rivals = lower
+            .iter()
+            .filter(|it| it.published.scope == self.published.scope);
+        let others: Vec<_> = rivals
+            .flat_map(|it| {
+                it.layer
+                    .iter()
+                    .map(move |other| (tools::name(ws, it.tool), other))
+            })
+            .chain(keymap.built_in(layer_of(mode)).map(|other| ("apex", other)))
+            .collect();
+        let describe = |own: &Binding| {
+            let (owner, other) = others.iter().find(|(_, it)| own.conflicts_with(&it.keys))?;
+            let [own, other] = [&own.keys, &other.keys].map(|keys| notation::label(keys));
+            Some(format!(
+                "{}: {own} clashes with {owner}'s {other}",
+                self.title(ws)
+            ))
+        };
+        self.layer.iter().filter_map(describe).collect()
     }
 
     fn is_mode(&self, (tool, name): &(AttachmentId, String)) -> bool {
@@ -211,6 +407,42 @@ fn is_output_of(ws: &Workspace, buffer: &Buffer, tool: AttachmentId) -> bool {
         && !is_errors_name(buffer.name())
         && !buffer.is_unsaved()
         && (has_written(tool) || !tools.any(|(other, _)| has_written(*other)))
+}
+
+const fn layer_of(mode: VimMode) -> Mode {
+    match mode {
+        VimMode::Normal => Mode::Normal,
+        VimMode::Visual => Mode::Visual,
+        VimMode::Operator => Mode::Operator,
+        VimMode::Insert => Mode::Insert,
+    }
+}
+
+/// Returns whether a tool's binding leaves the reserved keys and the user's own alone.
+fn is_permitted(binding: &Binding, scope: &Scope, keymap: &Keymap, reserved: &[&Binding]) -> bool {
+    let is_users = match scope {
+        Scope::Output(_) => false,
+        Scope::Vim(mode) if keymap.is_mapped_by_user(layer_of(*mode), binding) => true,
+        _ => keymap.is_bound_by_user(binding),
+    };
+    let is_lent = |it: &Binding| {
+        *scope == Scope::Everywhere && it.target.inputs == [Input::Action(Action::ALLOW_COPY)]
+    };
+    !is_users
+        && reserved
+            .iter()
+            .all(|it| !binding.takes_keys_of(it) || is_lent(it))
+}
+
+/// Returns a sequence of vim keys with the user's leader in place of the Space that starts it.
+fn with_leader(binding: &Binding, scope: &Scope, keymap: &Keymap) -> Option<Binding> {
+    let rest = binding.keys.strip_prefix(&[Key::new(Code::Char(' '))])?;
+    let has_menu = matches!(scope, Scope::Vim(VimMode::Normal | VimMode::Visual));
+    let leader = keymap.leader().filter(|_| has_menu && !rest.is_empty())?;
+    Some(Binding {
+        keys: [&[leader.canonical()][..], rest].concat().into(),
+        ..binding.clone()
+    })
 }
 
 const fn is_typing_key(key: Key) -> bool {
