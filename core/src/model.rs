@@ -14,6 +14,9 @@ pub mod rule;
 pub mod panel;
 
 #[doc(hidden)]
+pub mod console;
+
+#[doc(hidden)]
 pub mod comparison;
 
 pub mod keymap;

@@ -58,6 +58,12 @@ registry! {
     ANSWERS_OFFERS: Family<AttachmentId, str> = "answers-offers.*", Session, Tool, Attachment;
     /// The tool that offers a command, and its summary.
     COMMAND: Family<str, Offer> = "command.*", Session, Tool, Attachment;
+    /// Internal: exists for the field of each console that its tool has closed.
+    #[doc(hidden)]
+    CONSOLE_CLOSED: Family<BufferId, str> = "console-closed.*", Session, Tool, Permanent;
+    /// Internal: the ids of the last messages that a tool has received, by their field.
+    #[doc(hidden)]
+    CONSOLE_DELIVERED: Family<BufferId, Words> = "console-delivered.*", Session, Tool, Permanent;
     /// Internal: the directory that `~` stands for.
     #[doc(hidden)]
     HOME_DIRECTORY: Record<str> = "directory.home", Session, Daemon, Mirror;
@@ -130,6 +136,12 @@ registry! {
     /// The root of the project that contains the user's directory, ending in a slash. It is stored
     /// in the top row's buffer.
     USER_PROJECT: Record<str> = "directory.project", Buffer, Leader, Permanent;
+    /// Internal: makes a scratch buffer the field of a console.
+    #[doc(hidden)]
+    CONSOLE_FIELD: Record<Dock<'static>> = "console.field", Buffer, Leader, Permanent;
+    /// Internal: makes a scratch buffer the transcript of a console.
+    #[doc(hidden)]
+    CONSOLE_TRANSCRIPT: Record<Dock<'static>> = "console.transcript", Buffer, Leader, Permanent;
     /// Makes a scratch buffer a tool's panel.
     DOCK: Record<Dock<'static>> = "dock", Buffer, Leader, Permanent;
     /// The file's EditorConfig properties.

@@ -11,6 +11,7 @@
 
 mod apply;
 mod comparisons;
+mod consoles;
 mod directory;
 mod error;
 mod excerpt;

@@ -99,10 +99,13 @@ pub enum Feature {
     /// Internal: the UI gives keys to tools' commands, takes them back, and reports its mode.
     #[doc(hidden)]
     ToolInput,
+    /// Internal: as a leader, the peer opens consoles.
+    #[doc(hidden)]
+    Consoles,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 32] = [
+const NAMES: [(Feature, &str); 33] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -135,6 +138,7 @@ const NAMES: [(Feature, &str); 32] = [
     (Feature::Secrets, "secrets"),
     (Feature::Drawing, "drawing"),
     (Feature::ToolInput, "tool-input"),
+    (Feature::Consoles, "consoles"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -23,7 +23,7 @@ use crate::protocol::v2::change::Operation;
 use crate::replica::node::refusals::refused;
 use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::{self, Direction, formats};
-use crate::replica::windows::{self, Placement, comparisons, panels, sides, tags};
+use crate::replica::windows::{self, Placement, comparisons, consoles, panels, sides, tags};
 use crate::replica::{buffers, rewriting, transcripts};
 use crate::text::Span;
 use crate::text::edit::{self, Composition};
@@ -270,6 +270,10 @@ fn apply_changes(
                 let (buffer, window) = panels::dockable(node, docking.name)?;
                 panels::dock(node, (buffer, window), docking).map_err(refused)?;
                 result_for(node, Some(buffer), Some(window))
+            }
+            Operation::OpenConsole(docking) => {
+                consoles::open(node, docking)?;
+                Landed::default()
             }
             Operation::Compare(comparing) => {
                 // The user may have closed the list while its row was on the way.
@@ -578,6 +582,10 @@ fn check_close(node: &Node, change: &Change) -> Result<(), Refusal> {
     };
     windows::check_closing(node, *window).map_err(refused)?;
     let body = node.state().buffer_of(ViewId::Body(*window));
+    if body.is_some_and(|id| node.state().console(id).is_some()) {
+        // Somebody may be typing in it.
+        return Err(Refusal::Refused("only `Del` deletes a console".into()));
+    }
     let is_shared = body.is_some_and(|body| node.state().own_windows_of(body).nth(1).is_some());
     let body = body.and_then(|body| node.state().buffer(body));
     if body.is_some_and(Buffer::is_unsaved) && !is_shared && !node.state().is_side(*window) {

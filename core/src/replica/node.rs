@@ -42,8 +42,10 @@ use crate::limits;
 use crate::log::{Log, LogError, Record, Role, SharedRecord};
 use crate::model::buffer::{Buffer, Effect, View};
 use crate::model::entry::{BufferKind, BufferOp, Entry, LayoutOp, MetaOp, Op, Origin, WindowOp};
+use crate::model::meta::Attachment;
 use crate::model::mru::MruMap;
 use crate::model::proposal::{Change, Proposal, Refusal};
+use crate::model::records::CONSOLE_FIELD;
 use crate::model::role;
 use crate::model::state::{ApplyError, State};
 use crate::protocol::features::Features;
@@ -53,6 +55,8 @@ use crate::text::edit::Splices;
 
 /// Missing for every author but a panel's tool. The released [`NodeError`] has no such variant.
 pub(super) const WRITE_ACCESS: &str = "write access to the panel";
+/// Missing for every author but a console's tool, and in its field the user.
+pub(super) const CONSOLE_ACCESS: &str = "write access to the console";
 /// Missing for every author.
 pub(super) const FIXED_ACCESS: &str = "write access to the text";
 
@@ -89,6 +93,9 @@ fn describe_missing(what: &str) -> String {
     match what {
         private::DAEMON_SUPPORT => crate::replica::private::unsupported().message,
         WRITE_ACCESS => crate::model::panel::READ_ONLY.into(),
+        CONSOLE_ACCESS => {
+            "only its tool can change a transcript, and no other tool its field".into()
+        }
         FIXED_ACCESS => "this text is read-only; edit its file instead".into(),
         _ => alloc::format!("{what} does not exist"),
     }
@@ -377,19 +384,40 @@ impl Node {
         self.append(Shard::Buffer(id), Op::Buffer(op))
     }
 
-    /// Checks that a buffer is not fixed, and that only its own tool's proposal changes a panel.
+    /// Checks that a buffer is not fixed, and that only its own tool's proposal changes a panel or
+    /// a transcript. No other tool or agent may write messages in a field.
     pub(super) fn check_writable(&self, id: BufferId) -> Result<(), NodeError> {
         if self.state.is_fixed(id) {
             return Err(NodeError::Missing(FIXED_ACCESS));
         }
-        let Some(dock) = self.state.dock(id) else {
+        let console = self.state.console(id);
+        let Some(dock) = console.or_else(|| self.state.dock(id)) else {
             return Ok(());
         };
-        let author = self.transaction.as_ref().map(|open| open.origin.author);
-        match author.and_then(|author| self.state.meta().attachments.get(&author)) {
+        match self.proposer() {
             Some(author) if author.name == dock.tool => Ok(()),
-            _ => Err(NodeError::Missing(WRITE_ACCESS)),
+            _ if console.is_none() => Err(NodeError::Missing(WRITE_ACCESS)),
+            author => {
+                let is_user = author.is_none_or(|it| {
+                    matches!(
+                        role::Role::of(it.kind, &it.name),
+                        role::Role::Editor | role::Role::Command
+                    )
+                });
+                let field = self.state.buffer(id).and_then(|it| CONSOLE_FIELD.get(it));
+                (is_user && field.is_some())
+                    .then_some(())
+                    .ok_or(NodeError::Missing(CONSOLE_ACCESS))
+            }
         }
+    }
+
+    /// Returns the author of the proposal that is being applied.
+    pub(super) fn proposer(&self) -> Option<&Attachment> {
+        self.state
+            .meta()
+            .attachments
+            .get(&self.transaction.as_ref()?.origin.author)
     }
 
     /// Appends an edit that sets no selection.

@@ -136,8 +136,12 @@ pub(super) fn append_proposed(
     }
     let kind = node.state().buffer(id).map(Buffer::kind);
     let group = (kind != Some(BufferKind::Tag)).then_some(group);
-    // Nobody can undo the rows of a panel.
-    let group = group.filter(|_| node.state().dock(id).is_none());
+    // Nobody can undo the rows of a panel, a transcript or the delivery of a message.
+    let dock = node.state().dock(id).or(node.state().console(id));
+    let is_of_tool = dock
+        .zip(node.proposer())
+        .is_some_and(|(dock, author)| author.name == dock.tool);
+    let group = group.filter(|_| !is_of_tool);
     panels::hold_rows(node, id).map_err(refused)?;
     node.append_edit(id, splices, group).map_err(refused)?;
     Ok(())

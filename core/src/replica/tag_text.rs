@@ -86,7 +86,7 @@ pub(super) fn body_buffer(state: &State, window: WindowId) -> Option<(BufferId, 
 pub(super) fn nameable(state: &State, window: WindowId) -> Option<(BufferId, &Buffer)> {
     let body = body_buffer(state, window);
     body.filter(|(id, _)| state.term(id.term()).is_none() && state.dock(*id).is_none())
-        .filter(|(_, buffer)| !buffer.is_fixed())
+        .filter(|(id, buffer)| !buffer.is_fixed() && state.console(*id).is_none())
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Internal: creates, places and closes windows and columns.
 
 pub mod comparisons;
+pub(super) mod consoles;
 pub(super) mod panels;
 pub(crate) mod repair;
 pub(crate) mod sides;

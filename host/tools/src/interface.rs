@@ -49,10 +49,12 @@ const ADDITIONS: &[(Version, &[&str])] = &[
         (1, 3),
         &[
             "comparisons",
+            "consoles",
             "drawing",
             "history",
             "input",
             "prompts",
+            "questions",
             "status",
         ],
     ),
@@ -86,7 +88,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.0.0"), Some(0));
         assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
-        assert_eq!(count("apex:tool/desk@1.3.0"), Some(30));
+        assert_eq!(count("apex:tool/desk@1.3.0"), Some(32));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

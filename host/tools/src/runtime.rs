@@ -26,6 +26,10 @@ mod files;
 
 mod exports;
 
+mod transcript;
+
+mod consoles;
+
 mod effects;
 
 mod requests;
@@ -36,6 +40,8 @@ mod overlays;
 pub mod askpass;
 
 mod segments;
+
+mod questions;
 
 mod calls;
 

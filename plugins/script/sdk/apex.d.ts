@@ -65,6 +65,10 @@ declare module "apex" {
 
     /** Describes a panel such as "+todo". Needs `shard.follow` and `shard.propose` for the name. */
     panel(name: string, options?: PanelOptions): Panel;
+    /** Describes a transcript with an input field, such as "+chat". Needs what a panel needs. */
+    console(name: string, options?: ConsoleOptions): ToolConsole;
+    /** Asks the user to choose, at any time. Typing cannot answer. Needs `notify`. */
+    question(title: string, choices: string[], options?: { detail?: string }): Question;
     /** Replaces the keymap of a scope. A string is one of the tool's commands. */
     bind(scope: Scope | Context, keymap: Record<string, string | Binding>): void;
     /** Has a click in the gutter run one of the tool's commands, with the line as `call.at`. */
@@ -150,6 +154,8 @@ declare module "apex" {
     focus(window: Window): unknown;
     /** `Buffer.visible` has changed for some buffer. */
     scroll(): unknown;
+    /** The user sent a message in one of the tool's consoles, even one from before a restart. */
+    input(name: string, text: string): unknown;
     /** A UI has left a mode that `bind` defines, or has lost its connection in it. */
     leave(mode: string, ui: bigint): unknown;
     /**
@@ -437,10 +443,37 @@ declare module "apex" {
     close(): void;
   }
 
+  export type TextPart = string | { text: string; style: string };
+
+  export interface ConsoleOptions extends Pick<PanelOptions, "side" | "size"> {
+    /** Receives each message once, in order. It is not copied to the transcript. */
+    onInput?(text: string): unknown;
+  }
+
+  /** All methods but `show` throw unless it exists. */
+  export interface ToolConsole {
+    /** Whether it was shown, and the user has not deleted it. */
+    readonly exists: boolean;
+    /** Creates it, or shows it again. With `focus` its field takes the keyboard. */
+    show(options?: { focus?: Call }): void;
+    append(text: TextPart | TextPart[]): void;
+    clear(): void;
+    /** Sets the line above the field. */
+    setStatus(text: string): void;
+    /** Hides it, once its field is empty and the user has left it. */
+    close(): void;
+  }
+
+  export interface Question {
+    /** The index of the user's choice, or undefined after `withdraw`. */
+    readonly answer: Promise<number | undefined>;
+    withdraw(): void;
+  }
+
   export interface Row {
     /** Unique in the panel. */
     id: string;
-    text: string | Array<string | { text: string; style: string }>;
+    text: string | TextPart[];
     /** The number of its ancestors in a tree. */
     depth?: number;
     /** Set only for a branch. */

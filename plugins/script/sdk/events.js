@@ -5,6 +5,7 @@ import * as viewports from "apex:tool/viewports@1.3.0";
 
 import { Window, bufferOf, forgetBuffer } from "./buffers.js";
 import { declarePrompts } from "./commands.js";
+import { receiveAnswer, receiveInput } from "./consoles.js";
 import { guarded, report, throwingRecord } from "./errors.js";
 import { giveKey } from "./input.js";
 import { runDeferred, whenStarted } from "./requests.js";
@@ -20,6 +21,7 @@ const SOURCES = new Map([
   ["start", ""],
   ["stop", ""],
   ["scroll", ""],
+  ["input", ""],
   ["leave", ""],
   ["entry", ""],
   ["focus", "layout"],
@@ -89,6 +91,8 @@ export const follower = {
       else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
       else if (tag === "focused") emitIfOpen("focus", val);
       else if (tag === "other" && val.kind === "viewports") emit("scroll");
+      else if (tag === "other" && val.kind === "console-input") emitInput(JSON.parse(val.body));
+      else if (tag === "other" && val.kind === "question-answered") receiveAnswer(val.body);
       else if (tag === "other" && val.kind === "key") onKey(JSON.parse(val.body));
       else if (tag === "other" && val.kind === "mode-ended") onLeave(JSON.parse(val.body));
     }
@@ -109,6 +113,12 @@ function onKey({ call, key }) {
 /** @param {{mode: string, ui: number}} event */
 function onLeave({ mode, ui }) {
   emit("leave", mode, BigInt(ui));
+}
+
+/** @param {{name: string, text: string}} input */
+function emitInput({ name, text }) {
+  emit("input", name, text);
+  receiveInput(name, text);
 }
 
 /**

@@ -9,6 +9,7 @@ import * as status from "apex:tool/status@1.3.0";
 import { Window, bufferOf } from "./buffers.js";
 import { checkCommand, command, onLook } from "./commands.js";
 import { comparison } from "./comparisons.js";
+import { consoleOf, question } from "./consoles.js";
 import { Code, Level, fail, payloadOf } from "./errors.js";
 import { beforeSave, on } from "./events.js";
 import { files } from "./files.js";
@@ -35,6 +36,7 @@ const apex = {
   ...{ command, fail, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
   ...{ on, follow, beforeSave, files, run, spawn, isInstalled, fetch, provide, ask },
   ...{ encode, decode, propose, finished, comparison, history },
+  ...{ console: consoleOf, question },
   storage: storageOf(null),
   projectStorage: storageOf,
   buffers: () => session.buffers().map(({ id }) => bufferOf(id)),

@@ -22,8 +22,7 @@ export function panel(name, given = {}) {
   checkCommand("a panel's activate", activate);
   checkCommand("a panel's toggle", toggle);
   checkCommand("a panel's follow", follow);
-  if (!SIDES.includes(side)) throw new RangeError(`the side must be one of: ${SIDES.join(" ")}`);
-  const options = { name, side: SIDES.indexOf(side), size, activate, toggle };
+  const options = { name, side: sideOf(side), size, activate, toggle };
   if (follow) whenStarted(() => comparisons.followRows(name, follow));
   const isOpen = () => panels.windowOf(name) !== null;
   /** @type {apex.Panel} */
@@ -34,10 +33,7 @@ export function panel(name, given = {}) {
     show(rows, how = {}) {
       checkFields("the options of show", how, ["current", "focus"]);
       const { current, focus } = how;
-      if (focus && typeof focus.id !== "bigint") {
-        throw new TypeError("focus takes the running command's call, as in { focus: call }");
-      }
-      panels.show(options, rows.map(rowOf), current ?? null, focus?.id ?? null);
+      panels.show(options, rows.map(rowOf), current ?? null, callOf(focus));
     },
     update(rows, current) {
       if (isOpen()) panels.update(name, rows.map(rowOf), current ?? null);
@@ -45,6 +41,25 @@ export function panel(name, given = {}) {
     close: () => panels.close(name),
   };
   return explainMissing("panel", result);
+}
+
+/** @param {string} side */
+export function sideOf(side) {
+  if (!SIDES.includes(side)) throw new RangeError(`the side must be one of: ${SIDES.join(" ")}`);
+  return SIDES.indexOf(side);
+}
+
+/** @param {apex.Call | undefined} focus */
+export function callOf(focus) {
+  if (focus && typeof focus.id !== "bigint") {
+    throw new TypeError("focus takes the running command's call, as in { focus: call }");
+  }
+  return focus?.id ?? null;
+}
+
+/** @param {apex.TextPart | apex.TextPart[]} text */
+export function segmentsOf(text) {
+  return [text].flat().map((part) => (typeof part === "string" ? { text: part, style: "" } : part));
 }
 
 /** @param {apex.Row} row */
@@ -55,11 +70,8 @@ function rowOf(row) {
   if (typeof text !== "string" && !Array.isArray(text)) {
     throw new TypeError(`the row "${id}" needs a text, which is a string or an array of parts`);
   }
-  const segments = [text].flat().map((part) => {
-    return typeof part === "string" ? { text: part, style: "" } : part;
-  });
   const state = isExpanded === undefined ? 0 : 1 + Number(isExpanded);
-  return { id, depth, state, segments };
+  return { id, depth, state, segments: segmentsOf(text) };
 }
 
 /** @type {apex.Apex["bind"]} */

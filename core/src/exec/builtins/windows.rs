@@ -58,12 +58,19 @@ fn with_window(
 ) -> Result {
     cx.env.require_lead()?;
     let window = cx.env.window(call.view)?;
-    cx.with_lead(buffers_of(&cx.env, &[window]), move |cx| {
+    cx.with_lead(buffers_of(&cx.env, &parts_of(&cx.env, window)), move |cx| {
         if cx.env.terminal(ViewId::Body(window)).is_some() {
             return then(cx, window);
         }
         cx.with_lease(ViewId::Body(window), move |cx| then(cx, window))
     })
+}
+
+/// Returns a window, or both windows of its console.
+fn parts_of(env: &Env<'_>, window: WindowId) -> Vec<WindowId> {
+    env.state()
+        .console_windows(window)
+        .map_or_else(|| vec![window], Vec::from)
 }
 
 /// Returns the shards of the windows' bodies and tags.
@@ -77,6 +84,9 @@ pub(crate) fn zerox(cx: &mut Context<'_>, call: &Call) -> Result {
     with_window(cx, call, |cx, window| {
         if cx.env.buffer(ViewId::Body(window))?.1.kind() == BufferKind::Directory {
             return Err(Error::alert("Zerox does not work on a directory"));
+        }
+        if cx.env.state().console_windows(window).is_some() {
+            return Err(Error::alert("Zerox does not work on a console"));
         }
         add_clone(cx, window)
     })
@@ -114,7 +124,8 @@ pub(crate) fn del(cx: &mut Context<'_>, call: &Call) -> Result {
             if cx.runtime.warned.get(&id).copied() != warned {
                 cx.runtime.warned.remove(&id);
             }
-            confirm(cx, "Del", vec![window], move |cx| close(cx, window))
+            let parts = parts_of(&cx.env, window);
+            confirm(cx, "Del", parts, move |cx| close(cx, window))
         };
         // A Put that is still running may make the warning unnecessary.
         if buffer.is_unsaved() {
@@ -247,6 +258,11 @@ fn warn_of_losses(
         } else if buffer.is_unsaved() && cx.runtime.warn_once(id, buffer.version()) {
             warnings +=
                 &format!("{name} modified; Put to save it, or {command} again to discard it\n");
+        } else if cx.env.state().is_field(view)
+            && !buffer.text().is_empty()
+            && cx.runtime.warn_once(id, buffer.version())
+        {
+            warnings += &format!("{name} has unsent text; {command} again to discard it\n");
         } else if file_of(buffer).is_some_and(|file| deleted.iter().any(|path| path == file))
             && cx.runtime.warn_once(id, buffer.version())
         {

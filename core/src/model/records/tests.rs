@@ -64,6 +64,12 @@ fn the_records_of_panels_keep_their_encoding() {
     let stored = BTreeMap::from([DOCK.entry(dock)]);
     assert_eq!(stored["dock"], "tree\tright\t30\tOpen it\t");
     assert_eq!(DOCK.get(&stored), Some(dock));
+    let keys = [CONSOLE_TRANSCRIPT.key(), CONSOLE_FIELD.key()];
+    assert_eq!(keys, ["console.transcript", "console.field"]);
+    let delivered = CONSOLE_DELIVERED
+        .at(BufferId::new(5))
+        .entry(vec!["3.7", "3.9"]);
+    assert_eq!(delivered, ("console-delivered.5".into(), "3.7 3.9".into()));
     let click = GUTTER_CLICK.at("a").entry(("B c", vec!["*.c", "*.h"]));
     assert_eq!(click, ("gutter-click.a".into(), "B c\n*.c\n*.h".into()));
 }

@@ -20,6 +20,7 @@ const UNLOAD: &str = "unload:";
 const GROUP_PREFIX: &str = "undo-group:";
 const CONTINUED_PREFIX: &str = "continued-undo-group:";
 const DOCK_PREFIX: &str = "dock:";
+const CONSOLE_PREFIX: &str = "console:";
 const COMPARE_PREFIX: &str = "compare:\t";
 const END_PREFIX: &str = "end-comparison:";
 
@@ -35,6 +36,8 @@ pub(crate) enum Operation<'a> {
     JoinGroup(BufferId, Joining),
     /// Made by [`Change::dock`]. An older leader ignores it, and shows ordinary output.
     Dock(Docking<'a>),
+    /// Made by [`Change::open_console`].
+    OpenConsole(Docking<'a>),
     /// Made by [`Change::compare`].
     Compare(Box<Comparing>),
     /// Made by [`Change::end_comparison`].
@@ -67,7 +70,12 @@ impl<'a> Operation<'a> {
             return Self::JoinGroup(*buffer, joining);
         }
         if let Some(docking) = change.docking() {
-            return Self::Dock(docking);
+            return match change {
+                Change::Annotate { layer, .. } if layer.starts_with(CONSOLE_PREFIX) => {
+                    Self::OpenConsole(docking)
+                }
+                _ => Self::Dock(docking),
+            };
         }
         let (SERVER, Change::Annotate { buffer, layer, .. }) = (author, change) else {
             return Self::Plain(change);
@@ -103,6 +111,7 @@ impl<'a> Operation<'a> {
                 (!is_optional).then_some(Feature::BufferSettings)
             }
             Self::Unload(_) => Some(Feature::Unload),
+            Self::OpenConsole(_) => Some(Feature::Consoles),
             Self::Compare(_) | Self::EndComparison(..) => Some(Feature::Comparisons),
             Self::JoinGroup(..) | Self::Dock(_) | Self::Plain(_) => None,
         }
@@ -145,22 +154,30 @@ impl Change {
     /// hosted tool's own layer cannot have its tabs.
     #[must_use]
     pub fn dock(top: BufferId, base: Version, docking: Docking<'_>) -> Self {
-        let current = docking
-            .current
-            .map_or_else(String::new, |it| it.to_string());
-        let (name, focus) = (docking.name, docking.takes_focus);
-        let dock = Dock::encode(docking.dock);
-        let layer = format!("{DOCK_PREFIX}{name}\t{current}\t{focus}\t{dock}");
-        empty_layer(top, base, layer)
+        empty_layer(top, base, encode_docking(DOCK_PREFIX, docking))
     }
 
-    /// Decodes a change that [`Self::dock`] has made.
+    /// Internal: returns a change that opens the console whose field a docking names.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn open_console(top: BufferId, docking: Docking<'_>) -> Self {
+        empty_layer(
+            top,
+            Version::default(),
+            encode_docking(CONSOLE_PREFIX, docking),
+        )
+    }
+
+    /// Decodes a change that [`Self::dock`] has made, or one that opens a console.
     #[must_use]
     pub fn docking(&self) -> Option<Docking<'_>> {
         let Self::Annotate { layer, .. } = self else {
             return None;
         };
-        let mut fields = layer.strip_prefix(DOCK_PREFIX)?.splitn(4, '\t');
+        let encoded = layer
+            .strip_prefix(DOCK_PREFIX)
+            .or(layer.strip_prefix(CONSOLE_PREFIX));
+        let mut fields = encoded?.splitn(4, '\t');
         Some(Docking {
             name: fields.next()?,
             current: fields.next()?.parse().ok(),
@@ -207,6 +224,17 @@ impl Change {
         };
         empty_layer(buffer, base, format!("{prefix}{}", joining.group.raw()))
     }
+}
+
+fn encode_docking(prefix: &str, docking: Docking<'_>) -> String {
+    let current = docking
+        .current
+        .map_or_else(String::new, |it| it.to_string());
+    let dock = Dock::encode(docking.dock);
+    format!(
+        "{prefix}{}\t{current}\t{}\t{dock}",
+        docking.name, docking.takes_focus
+    )
 }
 
 const fn empty_layer(buffer: BufferId, base: Version, layer: String) -> Change {

@@ -182,7 +182,7 @@ impl Authority {
         let is_docked = |name| {
             state
                 .buffer_named(name)
-                .and_then(|id| state.dock(id))
+                .and_then(|id| state.dock(id).or(state.console(id)))
                 .is_some()
         };
         proposal.changes.iter().any(|change| match change {

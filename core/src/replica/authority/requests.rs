@@ -11,7 +11,7 @@ use crate::limits;
 use crate::model::entry::{Exec, MetaOp};
 use crate::model::meta::Meta;
 use crate::model::plumb;
-use crate::model::records::{FROM_FILE, RETURNED_AS, WIN_INPUT};
+use crate::model::records::{CONSOLE_CLOSED, CONSOLE_DELIVERED, FROM_FILE, RETURNED_AS, WIN_INPUT};
 use crate::protocol::features::Feature;
 use crate::protocol::request::{
     CommandRequest, FileRequest, ProcessRequest, Request, TerminalRequest,
@@ -202,10 +202,13 @@ impl Authority {
                 let cleared = self.node.append_meta(mark.clear().into());
                 debug_assert!(cleared.is_ok(), "a setting can always be removed");
             }
-            // A tool's settings leave with it, but those of a UI or a script are the user's. The
-            // entry names no owner, so the attachment has to remember them.
-            let is_owned =
-                is_tool && !self.node.is_command(from) || RETURNED_AS.parameter(&key).is_some();
+            // A tool's settings leave with it, but those of a UI or a script are the user's, and
+            // a console's stay with it. The entry names no owner, so the attachment remembers them.
+            let console = CONSOLE_CLOSED
+                .parameter(&key)
+                .or(CONSOLE_DELIVERED.parameter(&key));
+            let is_owned = is_tool && console.is_none() && !self.node.is_command(from)
+                || RETURNED_AS.parameter(&key).is_some();
             let owner = value.filter(|_| is_owned).map(|value| (from, value));
             for changed in self.attachments.set_owner(key, owner) {
                 self.journal_attachment(changed);

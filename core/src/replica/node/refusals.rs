@@ -2,13 +2,15 @@
 
 use alloc::string::{String, ToString};
 
-use super::{FIXED_ACCESS, NodeError, WRITE_ACCESS};
+use super::{CONSOLE_ACCESS, FIXED_ACCESS, NodeError, WRITE_ACCESS};
 use crate::model::proposal::Refusal;
 
 /// Converts a node's error into the refusal for the proposal's author.
 pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
     match error {
-        NodeError::Missing(WRITE_ACCESS | FIXED_ACCESS) => Refusal::Refused(error.to_string()),
+        NodeError::Missing(WRITE_ACCESS | FIXED_ACCESS | CONSOLE_ACCESS) => {
+            Refusal::Refused(error.to_string())
+        }
         NodeError::Missing(what) => Refusal::NotFound(what.into()),
         NodeError::Log(crate::log::LogError::NotLeader { .. }) => {
             Refusal::Retry(String::from("the leader is changing"))

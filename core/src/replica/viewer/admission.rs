@@ -117,6 +117,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
             | ToTool::Overlay(..)
             | ToTool::Origin(..)
             | ToTool::Secret(..)
+            | ToTool::Choice(..)
             | ToTool::Key(..)
             | ToTool::Mode(..),
         )

@@ -23,7 +23,9 @@ const SETTINGS: [&str; 16] = [
     "wrap-indent",
 ];
 
-const BUFFER_RECORDS: [&str; 10] = [
+const BUFFER_RECORDS: [&str; 12] = [
+    records::CONSOLE_FIELD.key(),
+    records::CONSOLE_TRANSCRIPT.key(),
     records::DOCK.key(),
     records::ENCODING.key(),
     records::EOL.key(),

@@ -29,6 +29,13 @@ pub(crate) fn end(
 /// have checked for unsaved text as if those did not exist.
 pub(crate) fn close_with_dependents(node: &mut Node, window: WindowId) -> Result<(), NodeError> {
     windows::check_closing(node, window)?;
+    if let Some(both) = node.state().console_windows(window) {
+        both.iter()
+            .try_for_each(|it| windows::check_closing(node, *it))?;
+        return both
+            .iter()
+            .try_for_each(|it| windows::close_window(node, *it));
+    }
     let state = node.state().clone();
     let body = node.buffer_of(ViewId::Body(window))?;
     let list = state.list_of(window);

@@ -13,7 +13,7 @@ use apex_core::model::state::State;
 use apex_core::protocol::event::Event;
 use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::call::{Origin, Step};
-use apex_core::protocol::v2::extension::channel::{StatusSegment, ToTool, ToUi};
+use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{ServerMessage, adapter};
 use tokio::sync::Notify;
 
@@ -43,8 +43,8 @@ struct Members {
     uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
     tools: BTreeMap<AttachmentId, Arc<Inbox>>,
     decorations: Arc<Exchange>,
-    /// Each tool's latest [`ToUi::Segments`], for the UIs that subscribe later.
-    segments: BTreeMap<AttachmentId, Bytes>,
+    /// Each tool's latest message on each topic, for the UIs that subscribe later.
+    published: BTreeMap<(AttachmentId, &'static str), Bytes>,
     /// The buffers whose decorations viewers do not get. They get no other message at all.
     withheld: BTreeSet<BufferId>,
     /// Takes the messages in place of the UIs, in a dry run.
@@ -184,11 +184,12 @@ impl Channel {
         }
     }
 
-    /// Replaces a tool's segments in all UIs, until its instance ends.
-    pub fn set_segments(&self, tool: AttachmentId, segments: Vec<StatusSegment>) {
-        let message = ToUi::Segments(tool, segments);
-        lock(&self.0).segments.insert(tool, message.encode().into());
-        self.send_to_ui(None, &message);
+    /// Sends a message to all UIs, and to later ones until it is replaced or the instance ends.
+    pub fn publish(&self, tool: AttachmentId, topic: &'static str, message: &ToUi) {
+        lock(&self.0)
+            .published
+            .insert((tool, topic), message.encode().into());
+        self.send_to_ui(None, message);
     }
 
     pub fn decorations(&self) -> Arc<Exchange> {
@@ -249,7 +250,7 @@ fn encode(message: &ToUi) -> Option<Bytes> {
 impl Members {
     fn add_ui(&mut self, ui: AttachmentId, subscriber: &Arc<Subscriber>) {
         self.uis.insert(ui, Arc::clone(subscriber));
-        for message in self.segments.values().filter(|_| !ui.is_viewer()) {
+        for message in self.published.values().filter(|_| !ui.is_viewer()) {
             subscriber.send(message.clone());
         }
     }
@@ -403,7 +404,9 @@ impl Port {
 impl Drop for Port {
     fn drop(&mut self) {
         lock(&self.channel.0).tools.remove(&self.tool);
-        lock(&self.channel.0).segments.remove(&self.tool);
+        lock(&self.channel.0)
+            .published
+            .retain(|(tool, _), _| *tool != self.tool);
         self.channel.send_to_ui(None, &ToUi::ToolStopped(self.tool));
     }
 }

@@ -8,6 +8,7 @@
 mod commands;
 mod config;
 mod connection;
+mod consoles;
 mod execs;
 mod feed;
 mod pace;

@@ -57,6 +57,8 @@ const NEEDS: [(&str, &str, &[Cap]); 41] = [
     ("history", "changed-texts", &[Cap::ReadHistory]),
     ("history", "revert", &[Cap::ReadHistory]),
     ("programs", "apex-client", &[Cap::Run]),
+    ("consoles", "show", &[Cap::Propose]),
+    ("questions", "ask", &[Cap::Notify]),
     ("status", "set-segment", &[Cap::Notify]),
     ("prompts", "authenticate", &[Cap::Authenticate]),
 ];

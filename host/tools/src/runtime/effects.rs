@@ -10,6 +10,7 @@ use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
 use apex_core::protocol::v2::extension::call::Step;
 
+use super::consoles;
 use crate::permissions::follow::Patterns;
 use crate::permissions::trust_gate::{Need, Topic};
 
@@ -23,6 +24,8 @@ pub(super) enum Effect {
     AddRule(u64, MetaOp),
     RemoveRule(u64),
     Set(Setting),
+    /// Changes the console with this name.
+    Console(String, consoles::Request),
     /// Changes the record of a keymap.
     Bind(Setting),
     /// Takes a step in the UI that ran a command.
@@ -59,6 +62,7 @@ impl Effect {
             self,
             Self::Propose(..)
                 | Self::Bind(_)
+                | Self::Console(..)
                 | Self::Step(..)
                 | Self::Print(..)
                 | Self::Serve(_)
@@ -85,6 +89,7 @@ impl Effect {
             Self::Propose(..)
                 | Self::Step(..)
                 | Self::Type(..)
+                | Self::Console(..)
                 | Self::StartChild(_)
                 | Self::Run(_)
                 | Self::Defer(_)

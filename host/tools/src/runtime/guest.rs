@@ -26,6 +26,7 @@ use super::askpass::Askpass;
 use super::bindings::{Code, Error, Result, check_limit, missing};
 use super::calls::Calls;
 use super::children::Children;
+use super::consoles::ConsoleCalls;
 use super::decorator::Decorator;
 use super::effects::{Action, Effect};
 use super::engine::Meter;
@@ -34,6 +35,7 @@ use super::input::Input;
 use super::keymaps::Keymaps;
 use super::overlays::Overlays;
 use super::panels::Panels;
+use super::questions::Questions;
 use super::repositories::RepositoryWatches;
 use super::requests::{Pending, REQUEST_COUNT_MAX, Requests, Task};
 use super::segments::Segments;
@@ -78,6 +80,7 @@ pub(super) struct Counters {
     pub(super) proposals: Counter,
     pub(super) notices: Counter,
     pub(super) rules: Counter,
+    pub(super) questions: Counter,
     pub(super) children: Counter,
 }
 
@@ -111,6 +114,8 @@ pub struct Guest {
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
     pub(super) panels: Panels,
+    pub(super) consoles: ConsoleCalls,
+    pub(super) questions: Questions,
     pub(super) repositories: RepositoryWatches,
     pub(super) overlays: Overlays,
     pub(super) askpass: Askpass,
@@ -139,6 +144,8 @@ impl Guest {
             requests: Requests::new(identity.port.clone()),
             decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
             panels: Panels::default(),
+            consoles: ConsoleCalls::default(),
+            questions: Questions::default(),
             repositories: RepositoryWatches::default(),
             overlays: Overlays::default(),
             askpass: Askpass::default(),
@@ -167,6 +174,8 @@ impl Guest {
 
     pub(super) fn begin_call(&mut self) {
         self.effects.clear();
+        self.consoles.count = 0;
+        self.consoles.len = 0;
         self.warning = None;
         self.lack_of_trust = None;
         self.identity.log.begin_call();

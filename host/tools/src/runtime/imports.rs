@@ -5,6 +5,7 @@
 
 mod comparisons;
 mod config;
+mod consoles;
 mod decorations;
 mod desk;
 mod editor;
@@ -20,6 +21,7 @@ mod permissions;
 mod process;
 mod project;
 mod prompts;
+mod questions;
 mod repository;
 mod selections;
 mod services;
@@ -28,6 +30,7 @@ mod status;
 mod storage;
 mod terminal;
 
+pub(super) use self::consoles::may_use as may_use_console;
 pub(super) use self::highlighting::Job as HighlightJob;
 pub(super) use self::input::events as input_events;
 pub(super) use self::overlays::event as overlay_event;

@@ -23,7 +23,7 @@ use apex_core::model::proposal::Change;
 use apex_core::model::records::Codec as _;
 use apex_core::model::state::State;
 
-pub(super) use self::rows::Rows;
+pub(super) use self::rows::{Rows, STYLE_LEN_MAX, plain};
 
 /// The most bytes of earlier rows that are kept for commands on their way.
 const HISTORY_LEN_MAX: usize = 16 << 20;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apex_core::ids::AttachmentId;
-use apex_core::protocol::v2::extension::channel::StatusSegment;
+use apex_core::protocol::v2::extension::channel::{StatusSegment, ToUi};
 use apex_daemon::channels::tool_channel::Channel;
 
 use super::bindings::{Result, check_limit};
@@ -32,7 +32,8 @@ impl Segments {
 
     pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
         if std::mem::take(&mut self.has_changed) {
-            channel.set_segments(tool, self.by_directory.values().cloned().collect());
+            let all = self.by_directory.values().cloned().collect();
+            channel.publish(tool, "segments", &ToUi::Segments(tool, all));
         }
     }
 

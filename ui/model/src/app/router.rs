@@ -67,6 +67,7 @@ use super::sync::recovery::Recovery;
 use super::sync::startup::Startup;
 use super::terminal::views::TerminalViews;
 use super::terminal::{TerminalInput, win};
+use super::tools::consoles::{self, Consoles};
 use super::tools::rows::Rows;
 use super::tools::{gutter, rows};
 use super::vim::Vim;
@@ -123,6 +124,7 @@ pub(super) struct Router {
     recovery: Recovery,
     pub(super) panel: Panel,
     pub(super) rows: Rows,
+    consoles: Consoles,
     link: Link,
     bars: Bars,
     colours: Colours,
@@ -212,6 +214,8 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
+        let line_break = consoles::line_break(ws, input).filter(|_| !self.overlays.has_keyboard());
+        let input = line_break.as_ref().unwrap_or(input);
         let (input, is_mapped) = match input {
             Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
             _ => (input, true),
@@ -434,6 +438,10 @@ impl Router {
         }
         if self.pointer.is_idle() && mouse.y == 0 && mouse.is_press() {
             let line = self.status_line(ws, None);
+            let question = self.overlays.announcement(ws);
+            if question.is_some_and(|it| status::is_at(ws, &line, &it, mouse.x)) {
+                return self.open_question(ws);
+            }
             let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
             if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
                 return self.route(ws, Some(kill));
@@ -480,6 +488,7 @@ impl Router {
                 self.await_clipboard(ws, Paste::Chord(intent));
             }
             Intent::Edit(view, edit) => {
+                let view = consoles::aim(ws, view, &edit);
                 let edit = match rows::on_edit(ws, view, edit)? {
                     rows::Outcome::Used(next) => return self.route(ws, next),
                     rows::Outcome::Left(edit) => edit,
@@ -544,6 +553,10 @@ impl Router {
     }
 
     fn apply_edit(&mut self, ws: &mut Workspace, view: ViewId, edit: Edit) -> Result {
+        if self.consoles.on_edit(ws, view, &edit)? {
+            self.editor.reset();
+            return Ok(());
+        }
         let Some(edit) = self.vim.adapt(ws, view, edit) else {
             return Ok(());
         };

@@ -1,6 +1,7 @@
 //! What the session's settings say about tools' overlays, and how to reach them.
 
 pub(super) mod channel;
+pub(super) mod consoles;
 pub(super) mod gutter;
 pub(super) mod highlighting;
 pub(super) mod pins;
@@ -51,7 +52,7 @@ pub(super) fn badge(ws: &Workspace, name: &str) -> String {
 /// Returns whether a tool's keymaps and actions may apply in a view: a body that is neither private
 /// nor reserved, and whose input goes to no program and to no other tool.
 pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bool {
-    let dock = ws.state().dock_of(view);
+    let dock = ws.state().any_dock_of(view);
     matches!(view, ViewId::Body(_))
         && dock.is_none_or(|dock| dock.tool == name(ws, tool))
         && ws.terminal(view).is_none()

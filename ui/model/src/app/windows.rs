@@ -143,7 +143,7 @@ pub(super) fn show_previous(ws: &mut Workspace) -> Result {
     let panes = &ws.geometry.panes;
     let previous = ws.recent.find(|window| {
         let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
-        let is_panel = ws.state().dock_of(ViewId::Body(window)).is_some();
+        let is_panel = ws.state().any_dock_of(ViewId::Body(window)).is_some();
         buffer(window).is_some_and(|buffer| Some(buffer) != current)
             && !is_output
             && !is_panel

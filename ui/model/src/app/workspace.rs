@@ -12,7 +12,8 @@ use apex_core::exec;
 use apex_core::exec::causes::Causes;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
-use apex_core::model::records::{Record, Setting};
+use apex_core::model::console;
+use apex_core::model::records::{CONSOLE_TRANSCRIPT, Record, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::protocol::v2::Hello;
@@ -359,9 +360,23 @@ impl Workspace {
 
     /// Applies a plan as part of an undo group. If another attachment leads the buffer, the plan
     /// goes into its draft.
-    pub(super) fn apply(&mut self, view: ViewId, plan: Plan, group: GroupId) -> Result {
+    pub(super) fn apply(&mut self, view: ViewId, mut plan: Plan, group: GroupId) -> Result {
         if !plan.splices.is_empty() {
             self.require_writable(view)?;
+        }
+        if self.state().is_field(view) {
+            let sent = self
+                .buffer(view)
+                .and_then(|it| console::messages(it.text()).last());
+            if sent
+                .zip(plan.splices.first())
+                .is_some_and(|(sent, first)| first.at.q0 < sent.mark.q1)
+            {
+                return miss("that message is sent already; write after it");
+            }
+            for splice in &mut plan.splices {
+                splice.text = console::without_marks(&splice.text).into();
+            }
         }
         let client = &mut self.session.client;
         self.pending.apply(client, view, plan, group).or_else(fail)
@@ -506,6 +521,12 @@ impl Workspace {
             .is_some_and(|id| self.state().is_fixed(id))
         {
             return miss("this side of the comparison is read-only");
+        }
+        if self
+            .buffer(view)
+            .is_some_and(|it| CONSOLE_TRANSCRIPT.get(it).is_some())
+        {
+            return miss("the transcript is read-only; write in the field below it");
         }
         Ok(())
     }

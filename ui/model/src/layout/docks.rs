@@ -18,6 +18,8 @@ const HEIGHT_DEFAULT: u16 = 11;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Docked {
     pub(crate) window: WindowId,
+    /// The window below it, if it is the transcript of a console.
+    pub(crate) field: Option<WindowId>,
     pub(crate) side: Side,
     /// The size that the tool prefers, or 0.
     pub(crate) size: u16,
@@ -48,8 +50,17 @@ impl Docks {
     }
 
     pub(crate) fn side_of(&self, window: WindowId) -> Option<Side> {
-        let docked = self.panels.iter().find(|it| it.window == window);
-        docked.map(|it| it.side)
+        self.find(window).map(|it| it.side)
+    }
+
+    pub(crate) fn find(&self, window: WindowId) -> Option<&Docked> {
+        self.panels
+            .iter()
+            .find(|it| it.window == window || it.field == Some(window))
+    }
+
+    pub(crate) fn fields(&self) -> impl Iterator<Item = WindowId> {
+        self.panels.iter().filter_map(|it| it.field)
     }
 
     pub(crate) fn at(&self, side: Side) -> impl Iterator<Item = &Docked> {
@@ -147,6 +158,7 @@ mod tests {
         let mut docks = Docks::decode("40 0");
         let panels = [Side::Left, Side::Right].map(|side| Docked {
             window: WindowId::new(1),
+            field: None,
             side,
             size: 25,
         });

@@ -1,5 +1,6 @@
 //! Framed boxes on top of the windows. Text is always clipped to its box and never interpreted.
 
+pub(crate) mod choice;
 pub(crate) mod cursor;
 pub(crate) mod dialog;
 pub(crate) mod keys;
@@ -79,7 +80,7 @@ const fn inside(area: Rect) -> Rect {
 }
 
 /// Writes one line, highlighting the given grapheme clusters. Returns the rest of the row.
-fn write(grid: &mut Grid, area: Rect, text: &str, role: Role, matches: &[u32]) -> Rect {
+pub(super) fn write(grid: &mut Grid, area: Rect, text: &str, role: Role, matches: &[u32]) -> Rect {
     write_styled(grid, area, text, role, matches, Styles::default())
 }
 

@@ -8,7 +8,7 @@ use super::grid::Grid;
 use super::metrics::{CLOSE_BUTTON, close_button, shape, text_of};
 use super::scene::{Extras, Scene, is_dirty, selections_of, status_width, view_of};
 use super::text::{Key, Painted, TextView};
-use super::{file_row, indicators, overlays, panels};
+use super::{file_row, floating, indicators, overlays, panels};
 use crate::layout::{ColumnArea, Rect, WindowArea};
 use crate::theme::{Role, Surface};
 
@@ -101,7 +101,12 @@ impl Painter<'_> {
         self.grid.fill(window.tag.first_column(), role);
         self.grid
             .words(window.tag.first_column(), handle, Role::plain(surface));
-        if let Some(tag) = self.text(ViewId::Tag(window.id), window.tag, role.surface) {
+        if let Some(status) = panels::console_status(scene, self.extras, window.id) {
+            let row = window.tag.after_first_column();
+            self.grid.fill(row, role);
+            let free = floating::write(&mut self.grid, row, &status, role, &[]);
+            indicators::window(&mut self.grid, scene, self.extras, window.id, free, role);
+        } else if let Some(tag) = self.text(ViewId::Tag(window.id), window.tag, role.surface) {
             let mut free = tag.free;
             if self.extras.options.has_buttons {
                 let button = close_button(window.tag);

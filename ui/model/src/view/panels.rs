@@ -1,11 +1,14 @@
 //! Paints what a tool's panel has besides its text: the current row, or that the tool has stopped.
 
-use apex_core::ids::ViewId;
+use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::console::STATUS_SEGMENT;
 use apex_core::model::panel;
+use apex_core::model::records::TAG_SEGMENT;
 use apex_core::text::Text;
 
 use super::grid::{Content, Grid};
-use super::scene::Scene;
+use super::metrics::Layout;
+use super::scene::{Extras, Scene};
 use super::text::Key;
 use crate::layout::Rect;
 
@@ -31,6 +34,35 @@ pub(super) fn paint(grid: &mut Grid, scene: &Scene<'_>, key: &Key, text: &Text) 
         };
         add_style(grid, key.area.lowered(row).first_rows(1), style);
     }
+}
+
+/// Returns the line that takes the place of a field's tag.
+pub(super) fn console_status(
+    scene: &Scene<'_>,
+    extras: &Extras<'_>,
+    window: WindowId,
+) -> Option<String> {
+    let state = scene.state;
+    let is_covered =
+        extras.options.layout == Layout::Panes && scene.focus != Some(ViewId::Tag(window));
+    let body = Some(ViewId::Body(window)).filter(|it| is_covered && state.is_field(*it))?;
+    let tool = state.any_dock_of(body)?.tool;
+    if !state.meta().has_tool(tool) {
+        return Some(format!(" {tool} is not running; messages wait"));
+    }
+    let is_own = |id| {
+        state
+            .meta()
+            .attachments
+            .get(&id)
+            .is_some_and(|it| it.name == tool)
+    };
+    let mut segments = TAG_SEGMENT.members(state.window(window)?);
+    let status = segments.find(|((author, name), _)| *name == STATUS_SEGMENT && is_own(*author));
+    Some(format!(
+        " {}",
+        status.map_or("Enter sends", |(_, text)| text)
+    ))
 }
 
 fn is_stale(scene: &Scene<'_>, view: ViewId) -> bool {

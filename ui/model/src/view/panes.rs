@@ -8,6 +8,8 @@ use crate::layout::pair::Pair;
 use crate::layout::panes::Arrangement;
 use crate::layout::{ColumnArea, Rect, Screen, Size, WindowArea, arrange};
 
+const FIELD_ROWS_MIN: u16 = 2;
+
 pub(crate) fn below_top_row(size: Size) -> Rect {
     size.rows(0, size.height).lowered(1)
 }
@@ -26,7 +28,10 @@ pub(crate) fn lay_out_panes(
             ..pair
         }
         .areas(below_top_row(size)),
-        (Some(window), _) => vec![(window, below_top_row(size))],
+        (Some(window), _) => {
+            let window = shown.docks.find(window).map_or(window, |it| it.window);
+            with_fields(state, options, shown, vec![(window, below_top_row(size))])
+        }
         (None, _) => pane_areas(state, size, options, shown),
     };
     let column = |(window, area): (WindowId, Rect)| {
@@ -61,10 +66,35 @@ pub(crate) fn pane_areas(
     shown: &Arrangement,
 ) -> Vec<(WindowId, Rect)> {
     let area = below_top_row(size);
-    shown.areas(area, |window, width, limit| {
+    let areas = shown.areas(area, |window, width, limit| {
         let area = Rect { width, ..area }.after_first_column();
         needed_rows(state, options, window, area, limit).unwrap_or(limit)
-    })
+    });
+    with_fields(state, options, shown, areas)
+}
+
+/// Gives the bottom of each console's area to its field, which grows with its text to half of it.
+fn with_fields(
+    state: &State,
+    options: &Options,
+    shown: &Arrangement,
+    areas: Vec<(WindowId, Rect)>,
+) -> Vec<(WindowId, Rect)> {
+    let mut divided = Vec::new();
+    for (window, area) in areas {
+        let Some(field) = shown.docks.find(window).and_then(|it| it.field) else {
+            divided.push((window, area));
+            continue;
+        };
+        let limit = area.height.div_ceil(2);
+        let needed = body_rows(state, options, field, area.after_first_column(), limit);
+        let above = area.height - (needed.unwrap_or(0).max(FIELD_ROWS_MIN) + 1).min(limit);
+        divided.extend([
+            (window, area.first_rows(above)),
+            (field, area.lowered(above)),
+        ]);
+    }
+    divided
 }
 
 /// Returns the height that shows a window's tag and up to `limit` rows of its body.
@@ -80,12 +110,26 @@ fn needed_rows(
     if state.term(buffer.term()).is_some() {
         return Some(limit);
     }
-    let text = state.buffer(buffer)?.text();
+    let rows = body_rows(state, options, window, area, limit)?;
+    Some(rows + options.tag_rows(state, ViewId::Tag(window), area.width)?)
+}
+
+fn body_rows(
+    state: &State,
+    options: &Options,
+    window: WindowId,
+    area: Rect,
+    limit: u16,
+) -> Option<u16> {
+    let view = ViewId::Body(window);
+    let text = state
+        .buffer(state.buffer_of(view)?)
+        .filter(|_| limit > 0)?
+        .text();
     let flow = options.flow(
         state,
         view,
         area.indented(options.gutter(state, view, area.width)),
     )?;
-    let rows = u16::try_from(flow.rows(text, 0, limit.into()).len()).ok()?;
-    Some(rows + options.tag_rows(state, ViewId::Tag(window), area.width)?)
+    u16::try_from(flow.rows(text, 0, limit.into()).len()).ok()
 }

@@ -60,6 +60,7 @@ impl Writer {
         // Load would open any of these as an ordinary file.
         if buffer.is_private()
             || env.state().dock(id).is_some()
+            || env.state().console(id).is_some()
             || env.state().is_spare_side(window)
         {
             return Ok(());

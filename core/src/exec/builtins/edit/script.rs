@@ -124,7 +124,7 @@ impl Script {
             .filter(|it| Some(ViewId::Body(*it)) == body || !state.is_spare_side(*it))
             .map(ViewId::Body)
             // A loop over files would otherwise fail at a panel, which is read-only.
-            .filter(|view| Some(*view) == body || state.dock_of(*view).is_none())
+            .filter(|view| Some(*view) == body || state.any_dock_of(*view).is_none())
             .filter(|view| seen.insert(state.buffer_of(*view)))
             .map(|view| {
                 body.filter(|body| state.buffer_of(*body) == state.buffer_of(view))

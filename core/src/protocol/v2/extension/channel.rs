@@ -44,6 +44,19 @@ pub enum ToUi {
     /// Internal: replaces all of a tool's segments.
     #[doc(hidden)]
     Segments(AttachmentId, Vec<StatusSegment>),
+    /// Internal: replaces all of a tool's open questions.
+    #[doc(hidden)]
+    Questions(AttachmentId, Vec<ToolQuestion>),
+}
+
+/// Internal: a question with choices. `wit/1.3/questions.wit` documents the fields.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ToolQuestion {
+    pub id: u64,
+    pub title: String,
+    pub detail: String,
+    pub choices: Vec<String>,
 }
 
 /// Internal: a text in the top row. `wit/1.3/status.wit` documents the fields.
@@ -77,6 +90,9 @@ pub enum ToTool {
     /// Internal: the mode of this tool's keymaps that the UI is in now.
     #[doc(hidden)]
     Mode(AttachmentId, Option<String>),
+    /// Internal: answers the [`ToolQuestion`] with this id by the index of a choice.
+    #[doc(hidden)]
+    Choice(AttachmentId, u64, usize),
 }
 
 impl ToUi {
@@ -103,6 +119,7 @@ impl ToTool {
         if let Self::Overlay(tool, _)
         | Self::Origin(tool, _)
         | Self::Secret(tool, ..)
+        | Self::Choice(tool, ..)
         | Self::Key(call::Reader { tool, .. }, _)
         | Self::Mode(tool, _) = self
         {

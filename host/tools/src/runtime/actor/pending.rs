@@ -26,6 +26,7 @@ use crate::permissions::trust_gate::{Need, Topic, TrustGate};
 use crate::runtime::bindings::exports::commands::Command;
 use crate::runtime::bindings::{Entry, Event};
 use crate::runtime::changes;
+use crate::runtime::consoles::Consoles;
 use crate::runtime::effects::Action;
 use crate::runtime::guest::Identity;
 
@@ -53,6 +54,7 @@ pub(super) struct PendingRequests {
     /// with its command.
     deferred: VecDeque<(Option<ProposalId>, Option<u64>, Action)>,
     pub(super) steps: Steps,
+    pub(super) consoles: Consoles,
     notices: Registrations<NoticeId>,
     rules: Registrations<RuleId>,
     /// The keys to remove when the tool stops.
@@ -65,6 +67,7 @@ impl PendingRequests {
     pub(super) fn new(identity: Identity) -> Self {
         Self {
             trust: TrustGate::new(identity.trust.clone(), Arc::clone(&identity.tool)),
+            consoles: Consoles::new(Arc::clone(&identity.tool), identity.me),
             identity: Arc::new(identity),
             outgoing: Vec::new(),
             command: None,
@@ -88,7 +91,12 @@ impl PendingRequests {
                 let why = format!("the session closed its connection: {}", why.message);
                 return Err(End::Failed(why));
             }
-            Delivery::Message(ServerMessage::ProposeResult { id, .. }) => drop(self.decided(id)),
+            Delivery::Message(ServerMessage::ProposeResult { id, outcome }) => {
+                self.decided(id);
+                if let Some(warning) = self.consoles.decided(id, &outcome) {
+                    self.warn(format!("{}: {warning}", self.identity.tool));
+                }
+            }
             Delivery::Message(ServerMessage::Reply { request, answer }) => {
                 self.steps.keymap_requests.remove(&request);
                 self.notices.replied(request, answer.is_ok());
@@ -286,6 +294,11 @@ impl PendingRequests {
         self.request(setting.into());
     }
 
+    /// Writes a record that stays when the tool stops.
+    pub(super) fn set_lasting(&mut self, setting: Setting) {
+        self.request(setting.into());
+    }
+
     pub(super) fn set_keymap(&mut self, setting: Setting) {
         self.set(setting);
         self.steps.keymap_requests.insert(self.last_request);
@@ -415,7 +428,7 @@ impl PendingRequests {
         self.clear_notice(notice);
     }
 
-    fn send_proposal(&mut self, id: ProposalId, changes: Vec<Change>) {
+    pub(super) fn send_proposal(&mut self, id: ProposalId, changes: Vec<Change>) {
         self.proposed_for
             .extend(self.command.map(|call| (id, call)));
         self.outgoing.push(ClientMessage::Propose(Proposal {

@@ -147,8 +147,10 @@ impl<'a> Sleeper<'a> {
                 .language()
                 .is_some_and(is_listed)
         };
+        let console = records::CONSOLE_TRANSCRIPT.get(buffer);
         let is_named = match buffer.kind() {
             BufferKind::Tag => false,
+            _ if console.is_some_and(|it| it.tool == &*self.config.tool.name) => true,
             BufferKind::File if events.contains(&FileEvent::Open) => true,
             _ if buffers
                 .iter()
@@ -188,6 +190,8 @@ pub(super) fn holds_nothing(guest: &Guest) -> bool {
         && guest.requests.loaded.is_empty()
         && guest.overlays.dialogs.is_empty()
         && guest.panels.by_name.is_empty()
+        && guest.consoles.names.is_empty()
+        && guest.questions.is_empty()
         && guest.decorator.is_empty()
         && guest.segments.is_empty()
         && guest.repositories.is_empty()

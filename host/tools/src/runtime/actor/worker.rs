@@ -21,6 +21,7 @@ use tokio::time::{Instant, sleep_until};
 use super::commands::{RunningCommands, errors_window};
 use super::config::{Config, End};
 use super::connection::Connection;
+use super::consoles;
 use super::execs::Execs;
 use super::feed::{Attempt, Feed, Step};
 use super::pending::PendingRequests;
@@ -105,7 +106,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         let memory_len = Arc::clone(&status.memory_len);
         let meter = Meter::new(manifest.memory_len, memory_len, Arc::clone(&tool.log));
         let identity = Arc::clone(&pending.identity);
-        let guest = Guest::new(identity, Arc::clone(&feed.state), meter);
+        let mut guest = Guest::new(identity, Arc::clone(&feed.state), meter);
+        pending.consoles.adopt(&feed.state);
+        consoles::follow(pending, &mut guest, &feed.state);
         let data = guest.into_store_data().map_err(End::Failed)?;
         let prefix = format!("tool.{name}.");
         let settings = feed.state.meta().settings.iter();
@@ -175,6 +178,7 @@ impl<'w, 'a> Worker<'w, 'a> {
     pub(super) async fn run(&mut self) -> Result<End, End> {
         loop {
             self.catch_up().await?;
+            self.serve_consoles().await?;
             self.refresh_keymaps();
             self.connection.send(self.pending).await?;
             if self.needs_renewal() {
@@ -192,6 +196,11 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Event::Call(call) => self.answer(call).await?,
                 Event::Ui(ui, ToTool::Overlay(_, overlay::Event::Highlight(id, source))) => {
                     self.highlight(ui, id, &source).await?;
+                }
+                Event::Ui(_, ToTool::Choice(_, id, choice)) => {
+                    let answer = self.instance.guest().questions.answer(id, choice);
+                    self.flush_overlays();
+                    self.apply(Vec::from_iter(answer)).await?;
                 }
                 Event::Ui(ui, message) => {
                     self.report_input(ui, &message).await?;
@@ -263,6 +272,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         let guest = self.instance.guest();
         guest.state = Arc::clone(&self.feed.state);
         guest.undecided = self.pending.undecided_count();
+        consoles::follow(self.pending, guest, &self.feed.state);
     }
 
     /// Performs the effects of the call that returned. Its messages wait in `pending`.
@@ -293,6 +303,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::AddRule(number, op) => pending.add_rule(number, op),
                 Effect::RemoveRule(number) => pending.remove_rule(number),
                 Effect::Set(setting) => pending.set(setting),
+                Effect::Console(name, request) => pending.consoles.request(name, request),
                 Effect::Bind(setting) => pending.set_keymap(setting),
                 Effect::Step(call, step) => self.running.step(call, step, pending),
                 Effect::AskTrust(topic, need) => pending.ask_trust(topic, &need),
@@ -352,6 +363,29 @@ impl<'w, 'a> Worker<'w, 'a> {
     fn flush_overlays(&mut self) {
         let overlays = &mut self.instance.guest().overlays;
         overlays.flush(&self.config.link.channel, self.pending.identity.me);
+        let questions = &mut self.instance.guest().questions;
+        questions.flush(&self.config.link.channel, self.pending.identity.me);
+    }
+
+    /// Delivers the user's messages, and sends what the calls so far have written.
+    async fn serve_consoles(&mut self) -> Result<(), End> {
+        consoles::follow(self.pending, self.instance.guest(), &self.feed.state);
+        for name in self.pending.consoles.names() {
+            if !imports::may_use_console(self.instance.guest(), &name) {
+                continue;
+            }
+            while self.instance.is_follower()
+                && let Some(input) = self.pending.consoles.take_input(&self.feed.state, &name)
+            {
+                self.pending.set_lasting(input.receipt);
+                let applied = self.apply(vec![consoles::event(&name, &input.text)]).await;
+                applied.inspect_err(|_| {
+                    consoles::keep_unhandled(self.pending, name.clone(), &input.text)
+                })?;
+            }
+            consoles::update(self.pending, self.instance.guest(), &self.feed.state, &name);
+        }
+        Ok(())
     }
 
     async fn follow_panels(&mut self) -> Result<(), End> {
@@ -419,6 +453,8 @@ impl<'w, 'a> Worker<'w, 'a> {
         applied.inspect_err(|_| self.feed.state = before)?;
         self.feed.commit(batch.state, batch.upto);
         self.follow_panels().await?;
+        // A command such as "cancel" must not overtake the message before it.
+        self.serve_consoles().await?;
         while let Some(exec) = self.execs.next_command(&self.feed.state) {
             self.pending.command = Some(exec.id.raw());
             self.dispatch_command(&exec).await?;
@@ -489,7 +525,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         let mut sent = Instant::now();
         while let Some(delivery) = self.connection.pop() {
             match delivery {
-                Delivery::Message(ServerMessage::ProposeResult { id, outcome }) => {
+                Delivery::Message(ServerMessage::ProposeResult { id, outcome })
+                    if !self.pending.consoles.has_proposed(id) =>
+                {
                     let (kinds, guest) = (self.pending.decided(id), self.instance.guest());
                     if guest.panels.decided(&self.feed.state, id, outcome.is_ok()) {
                         self.follow_panels().await?;
@@ -736,6 +774,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             && guest.children.count() == 0
             && guest.requests.is_idle()
             && guest.deferred.is_empty()
+            && guest.questions.is_empty()
     }
 
     /// Stops the instance, and returns its saved state. UIs learn of it if the port is dropped.

@@ -60,6 +60,12 @@ pub(super) fn message(message: &ToUi) -> Vec<String> {
                 .map(|it| format!("  {} {:?} {:?}", it.directory, it.text, it.command));
             std::iter::once("segments".into()).chain(each).collect()
         }
+        ToUi::Questions(_, all) => {
+            let each = all
+                .iter()
+                .map(|it| format!("  {:?} {:?}", it.title, it.choices));
+            std::iter::once("questions".into()).chain(each).collect()
+        }
         ToUi::Step { step: taken, .. } => Vec::from_iter(step(taken)),
         _ => Vec::new(),
     }

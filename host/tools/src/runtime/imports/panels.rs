@@ -36,9 +36,7 @@ impl panels::Host for Guest {
         check_access(self, "panel", name)?;
         check_free(self, name)?;
         let dock = dock(&tool, &options)?;
-        if let Some(call) = focus.filter(|call| !self.requests.output_lens.contains_key(call)) {
-            return Err(Code::NotFound.error(format!("command {call} is not running")));
-        }
+        check_focus(self, focus)?;
         self.check_proposal()?;
         let rows = Rows::new(rows)?;
         let new = || Panel::new(name.clone(), dock);
@@ -163,6 +161,13 @@ pub(super) fn check_access(guest: &Guest, kind: &str, name: &str) -> Result {
     guest.check_buffer(Cap::Follow, name)
 }
 
+pub(super) fn check_focus(guest: &Guest, focus: Option<u64>) -> Result {
+    if let Some(call) = focus.filter(|call| !guest.requests.output_lens.contains_key(call)) {
+        return Err(Code::NotFound.error(format!("command {call} is not running")));
+    }
+    Ok(())
+}
+
 pub(super) fn check_output_name(kind: &str, name: &str) -> Result {
     let last = name.rsplit('/').next().unwrap_or_default();
     if !last.starts_with('+') || is_errors_name(name) || is_recovered_name(name) {
@@ -182,6 +187,7 @@ fn check_free(guest: &Guest, name: &str) -> Result {
     let is_taken = state.buffer_named(name).is_some_and(|id| {
         state.buffer(id).map(Buffer::kind) != Some(BufferKind::Scratch)
             || state.dock(id).is_some_and(|dock| dock.tool != tool)
+            || state.console(id).is_some()
     });
     if is_taken {
         let message = format!("{name} is a file or another tool's panel; choose another name");
@@ -197,13 +203,17 @@ fn check_free(guest: &Guest, name: &str) -> Result {
 }
 
 fn dock<'a>(tool: &'a str, options: &'a panels::Panel) -> Result<Dock<'a>> {
-    let unknown = || Code::Unsupported.error(format!("unknown side {}", options.side));
-    let side = Side::ALL.get(options.side as usize).ok_or_else(unknown)?;
+    let mut dock = placed(tool, options.side, options.size)?;
     check_command(&options.activate)?;
     check_command(&options.toggle)?;
-    let mut dock = Dock::new(tool, *side);
-    dock.size = u16::try_from(options.size).unwrap_or(u16::MAX);
     (dock.activate, dock.toggle) = (&options.activate, &options.toggle);
+    Ok(dock)
+}
+
+pub(super) fn placed(tool: &str, side: u32, size: u32) -> Result<Dock<'_>> {
+    let unknown = || Code::Unsupported.error(format!("unknown side {side}"));
+    let mut dock = Dock::new(tool, *Side::ALL.get(side as usize).ok_or_else(unknown)?);
+    dock.size = u16::try_from(size).unwrap_or(u16::MAX);
     Ok(dock)
 }
 

@@ -19,7 +19,7 @@ const DEPTH_MAX: usize = 256;
 const TEXT_LEN_MAX: usize = 2 << 20;
 const IDS_LEN_MAX: usize = 4 << 20;
 const STYLE_COUNT_MAX: usize = 128;
-const STYLE_LEN_MAX: usize = 64;
+pub(in crate::runtime) const STYLE_LEN_MAX: usize = 64;
 
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct Rows {
@@ -219,7 +219,7 @@ fn check_text(len: usize) -> Result {
 }
 
 /// Replaces a character that would break the line or control a terminal.
-fn plain(c: char) -> char {
+pub(in crate::runtime) fn plain(c: char) -> char {
     const CONTROL_PICTURES: u32 = 0x2400;
     match c {
         '\t' => ' ',

@@ -76,7 +76,7 @@ impl Jumps {
         for mark in self.back.iter_mut().chain(&mut self.forward) {
             mark.at.update(ws.node());
         }
-        let is_in_panel = ws.state().dock_of(ws.command_view()).is_some();
+        let is_in_panel = ws.state().any_dock_of(ws.command_view()).is_some();
         let Some(now) = Mark::at_cursor(ws).filter(|_| !is_in_panel) else {
             return;
         };

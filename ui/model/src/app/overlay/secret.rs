@@ -13,16 +13,12 @@ use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion};
 
 use super::hidden::{Ending, HiddenLine};
 use super::{Context, Overlay, Presence, Response};
-use crate::app::failure::{Result, miss};
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::Key;
 use crate::view::floating::secret::{self, Contents};
 use crate::view::grid::Grid;
 
-/// Opens an announced question. It is read before the keymap, so it works in every mode and window.
-const OPEN: &str = "Alt-Shift-Z";
 /// Access tokens can be far longer than passwords.
 const ANSWER_LEN_MAX: usize = 8192;
 
@@ -58,20 +54,13 @@ impl SecretPrompt {
 
     pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
         let asker = self.announced.front()?.asker(ws);
-        Some(format!("{asker} has a question ({OPEN})"))
+        Some(format!("{asker} has a question"))
     }
 
-    pub(crate) fn is_opened_by(&self, input: &Input) -> bool {
-        !self.announced.is_empty()
-            && matches!(input, Input::Key(key) if Key::parse(OPEN) == Ok(key.canonical()))
-    }
-
-    pub(crate) fn open_announced(&mut self) -> Result {
+    /// Returns whether there was a question to open.
+    pub(crate) fn open_announced(&mut self) -> bool {
         self.open = self.announced.pop_front();
-        if !self.is_open() {
-            return miss("no tool or program is waiting for an answer");
-        }
-        Ok(())
+        self.is_open()
     }
 
     pub(crate) fn ask(

@@ -5,19 +5,24 @@ use std::rc::Rc;
 use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
+use super::choice::ChoicePrompt;
 use super::dialog::Dialogs;
 use super::secret::SecretPrompt;
 use super::sudo::SudoPrompt;
 use super::trust::TrustPrompt;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::search::Search;
-use crate::app::failure::Result;
+use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::part::{Part, Reply};
 use crate::app::terminal::copy::CopyMode;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
+use crate::input::key::Key;
 use crate::view::grid::Grid;
+
+/// It is read before the keymap, so it works in every mode and window.
+const OPEN_QUESTION: &str = "Alt-Shift-Z";
 
 /// The layers, from the bottom up. The named ones remember things while they are closed, such as
 /// the last query, and so are never removed.
@@ -28,6 +33,7 @@ pub(crate) struct Overlays {
     pub(crate) search: Search,
     pub(crate) dialogs: Dialogs,
     pub(crate) trust: TrustPrompt,
+    pub(crate) choice: ChoicePrompt,
     pub(crate) sudo: SudoPrompt,
     pub(crate) secret: SecretPrompt,
     pushed: Vec<Box<dyn Overlay>>,
@@ -49,6 +55,7 @@ impl Overlays {
             &self.search,
             &self.dialogs,
             &self.trust,
+            &self.choice,
             &self.sudo,
             &self.secret,
         ];
@@ -70,6 +77,30 @@ impl Overlays {
         self.search.dismiss(ws);
     }
 
+    /// Describes the question that waits for the user to open it.
+    pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
+        let text = self
+            .secret
+            .announcement(ws)
+            .or_else(|| self.choice.announcement(ws))?;
+        Some(format!("{text} ({OPEN_QUESTION})"))
+    }
+
+    pub(crate) fn is_question_opened_by(&self, ws: &Workspace, input: &Input) -> bool {
+        self.announcement(ws).is_some()
+            && matches!(input, Input::Key(key) if Key::parse(OPEN_QUESTION) == Ok(key.canonical()))
+    }
+
+    pub(crate) fn open_question(&mut self) -> Result {
+        if self.secret.open_announced() {
+            return Ok(());
+        }
+        if !self.pushed.is_empty() {
+            return miss("close the command line or the menu first, with Esc");
+        }
+        self.choice.open_announced()
+    }
+
     pub(crate) fn has_keyboard(&self) -> bool {
         self.layers()
             .any(|layer| layer.presence() == Presence::Focused)
@@ -85,7 +116,9 @@ impl Overlays {
 
     /// Returns whether the keyboard is with an overlay that does not act on the focused window.
     pub(crate) fn is_modal(&self) -> bool {
-        !self.pushed.is_empty() || self.dialogs.is_open()
+        !self.pushed.is_empty()
+            || self.dialogs.is_open()
+            || self.choice.presence() == Presence::Focused
     }
 
     pub(crate) fn handle(
@@ -100,6 +133,7 @@ impl Overlays {
             &mut self.search,
             &mut self.dialogs,
             &mut self.trust,
+            &mut self.choice,
             &mut self.sudo,
             &mut self.secret,
         ];

@@ -187,8 +187,8 @@ impl Router {
             let attempt = self.overlays.sudo.on_arrival(&input);
             return self.route(ws, attempt);
         }
-        if self.gate.is_empty() && self.overlays.secret.is_opened_by(&input) {
-            return self.overlays.secret.open_announced();
+        if self.gate.is_empty() && self.overlays.is_question_opened_by(ws, &input) {
+            return self.open_question(ws);
         }
         // Esc and a letter must not answer the question, whatever the mode is by their turn.
         let may_be_two = matches!(input, Input::Key(key) if key.may_follow_escape)

@@ -198,6 +198,9 @@ impl Router {
                 self.running.openers.insert(tool, command);
                 return;
             }
+            Received::Message(ToUi::Questions(tool, questions)) => {
+                return self.overlays.choice.set(tool, questions);
+            }
             Received::Message(ToUi::Segments(tool, segments)) => {
                 ws.segments.insert(tool, segments);
                 return;
@@ -219,6 +222,7 @@ impl Router {
         let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
         ws.segments.retain(|tool, _| !is_gone(*tool));
         self.overlays.secret.withdraw(|tool, _| is_gone(tool));
+        self.overlays.choice.withdraw(is_gone);
         self.overlays.assist.disconnect(stopped);
         self.overlays.dialogs.disconnect(ws, stopped);
     }

@@ -5,6 +5,7 @@ use apex_core::ids::AttachmentId;
 use apex_core::protocol::v2::extension::overlay::SecretQuestion;
 
 use super::Router;
+use crate::app::failure::{Result, miss};
 use crate::app::input::queue::{Paste, Step};
 use crate::app::overlay::hidden::Ending;
 use crate::app::tools;
@@ -12,6 +13,14 @@ use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
 
 impl Router {
+    pub(crate) fn open_question(&mut self, ws: &mut Workspace) -> Result {
+        if self.macros.is_playing() {
+            return miss("a macro cannot answer a question");
+        }
+        ws.clear_message();
+        self.overlays.open_question()
+    }
+
     pub(super) fn ask_secret(
         &mut self,
         ws: &mut Workspace,

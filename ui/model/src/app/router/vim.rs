@@ -176,7 +176,10 @@ impl Router {
                 let intent = self.interpret_edit(ws, Edit::Escape)?;
                 return self.route(ws, intent);
             }
-            Word::Enter if is_idle && kind == Some(BufferKind::Directory) => {
+            Word::Enter
+                if is_idle
+                    && (kind == Some(BufferKind::Directory) || ws.state().is_field(view)) =>
+            {
                 let intent = self.interpret_edit(ws, Edit::Newline)?;
                 return self.route(ws, intent);
             }

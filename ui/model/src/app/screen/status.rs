@@ -209,6 +209,13 @@ pub(crate) fn running_commands(ws: &Workspace) -> String {
     names.join(" ")
 }
 
+/// Returns whether the status starts with a text, and column `x` of the top row is in the status.
+pub(crate) fn is_at(ws: &Workspace, line: &StatusLine, text: &str, x: u16) -> bool {
+    let shown = &line.status.text;
+    shown.starts_with(text)
+        && usize::from(x) + shown.width() + 1 >= usize::from(ws.geometry.size.width)
+}
+
 /// Returns `Kill` if column `x` of the top row is on the name of a running command.
 pub(crate) fn kill_at(ws: &Workspace, line: &StatusLine, x: u16) -> Option<Intent> {
     let StatusLine { status, commands } = line;

@@ -301,10 +301,10 @@ fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
 }
 
 /// Returns the focus to the text that had it last.
-fn leave(ws: &mut Workspace) -> Result {
+pub(super) fn leave(ws: &mut Workspace) -> Result {
     let is_text = |window| {
         let view = ViewId::Body(window);
-        ws.text(view).is_some() && ws.state().dock_of(view).is_none()
+        ws.text(view).is_some() && ws.state().any_dock_of(view).is_none()
     };
     let window = if ws.has_panes() {
         let side = ws.comparisons.pair().map(|it| it.windows[it.side]);

@@ -95,10 +95,10 @@ impl Geometry {
                 .window(id)
                 .map_or(Shard::Window(id), |window| Shard::Buffer(window.tag))
         });
-        let panel = self.arranged.panel.map(ViewId::Body);
-        let panel = panel.and_then(|view| state.buffer_of(view));
+        let fitted = self.arranged.docks.fields().chain(self.arranged.panel);
+        let fitted = fitted.filter_map(|window| state.buffer_of(ViewId::Body(window)));
         // The top row's buffer holds the project, to which the tags are relative.
-        let buffers = panel.into_iter().chain(state.buffer_of(ViewId::Top));
+        let buffers = fitted.chain(state.buffer_of(ViewId::Top));
         self.sources = tags
             .chain(buffers.map(Shard::Buffer))
             .chain([Shard::Layout])
@@ -136,6 +136,12 @@ impl Geometry {
     pub(crate) fn target(&self, x: u16, y: u16) -> Target {
         match self.visible.target(x, y) {
             Target::Text(ViewId::Top) => self.top.map_or(Target::Nothing, Target::Text),
+            // A console's status covers this tag.
+            Target::Text(ViewId::Tag(window))
+                if self.arranged.docks.fields().any(|it| it == window) =>
+            {
+                Target::Nothing
+            }
             target => target,
         }
     }

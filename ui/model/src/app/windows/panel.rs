@@ -16,7 +16,7 @@ use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::geometry::catalog::last_component;
-use super::panes;
+use super::{panes, scroll};
 use crate::app::failure::{Result, miss};
 use crate::app::part::Part;
 use crate::app::screen::status;
@@ -157,17 +157,11 @@ impl Panel {
         if std::mem::replace(&mut self.shown, shown) == shown {
             return;
         }
-        let Some((window, height)) = shown.filter(|(id, _)| !is_terminal(ws, *id)) else {
+        let Some((window, _)) = shown.filter(|(id, _)| !is_terminal(ws, *id)) else {
             return;
         };
         self.latest = Some(window);
-        let view = ViewId::Body(window);
-        if let Some(((flow, _), (_, buffer, old))) = ws.flow(view).zip(ws.text(view)) {
-            let text = buffer.text();
-            let rows = 1 - i64::from(height.max(1));
-            let last_page = flow.scroll(text, flow.row_start(text, text.len()), rows);
-            ws.set_origin(view, old.origin.min(last_page));
-        }
+        scroll::fill_last_page(ws, ViewId::Body(window));
     }
 }
 
@@ -236,7 +230,7 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
             ws.focus_active_pane();
             true
         }
-        Some(view) if ws.state().dock_of(view).is_some() => false,
+        Some(view) if ws.state().any_dock_of(view).is_some() => false,
         Some(view @ ViewId::Body(_)) if ws.selections(view).len() == 1 => {
             // A terminal stays in view while the user edits.
             let panel = ws.geometry.panes.shown.panel;

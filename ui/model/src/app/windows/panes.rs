@@ -56,7 +56,7 @@ pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Result<Option<Intent>> {
 /// tool's panel.
 pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
     let body = ws.focused_body();
-    if let Some(body) = body.filter(|body| ws.state().dock_of(*body).is_some()) {
+    if let Some(body) = body.filter(|body| ws.state().any_dock_of(*body).is_some()) {
         return Ok((!hide_shared_dock(ws)).then(|| Intent::command(body, "Del")));
     }
     let window = focused(ws)?;
@@ -75,16 +75,21 @@ pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
     Ok(None)
 }
 
-/// Hides the focused panel of a tool, if closing it would take it from another UI. Returns whether
-/// it did.
+/// Hides the focused panel of a tool, if closing it would take it from another UI, or the
+/// focused console. Returns whether it did.
 pub(crate) fn hide_shared_dock(ws: &mut Workspace) -> bool {
     let is_shared_dock = |window: &WindowId| {
         ws.geometry.panes.catalog.docked.contains(window) && ws.is_shown_elsewhere(*window)
+            || ws.state().console_windows(*window).is_some()
     };
     let window = ws.focused_window().filter(is_shared_dock);
     let Some(window) = window.filter(|_| ws.has_panes()) else {
         return false;
     };
+    let window = ws
+        .state()
+        .console_windows(window)
+        .map_or(window, |[transcript, _]| transcript);
     ws.geometry.panes.hide_dock(window);
     ws.focus_active_pane();
     true

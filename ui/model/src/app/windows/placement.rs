@@ -165,7 +165,7 @@ fn remember(history: &mut History, ws: &Workspace) {
             let known = Known {
                 column: column.id,
                 rows,
-                is_panel: ws.state().dock_of(ViewId::Body(id)).is_some(),
+                is_panel: ws.state().any_dock_of(ViewId::Body(id)).is_some(),
                 content: history
                     .still_hidden(id, rows)
                     .unwrap_or_else(|| content(ws, id)),

@@ -97,6 +97,9 @@ impl AutoScroll {
         if has_changed && !is_scrolled_back && ws.dot(view) == Span::at(len) {
             reveal(ws, view, len, Reveal::Near);
         }
+        if has_changed && ws.state().console_windows(view.window()?).is_some() {
+            fill_last_page(ws, view);
+        }
         let origin = ws.text(view)?.2.origin;
         self.seen.insert(
             view,
@@ -185,6 +188,16 @@ fn follows_output(ws: &Workspace, view: ViewId) -> bool {
         && view
             .window()
             .is_some_and(|window| !is_help(ws.state(), window))
+}
+
+/// Scrolls back, if there are empty rows below the text and hidden ones above.
+pub(super) fn fill_last_page(ws: &mut Workspace, view: ViewId) {
+    if let Some(((flow, height), (_, buffer, old))) = ws.flow(view).zip(ws.text(view)) {
+        let text = buffer.text();
+        let rows = 1 - i64::from(height.max(1));
+        let last_page = flow.scroll(text, flow.row_start(text, text.len()), rows);
+        ws.set_origin(view, old.origin.min(last_page));
+    }
 }
 
 pub(crate) fn scroll_page(ws: &mut Workspace, view: ViewId, is_down: bool) {

@@ -2,6 +2,7 @@
 
 use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
+use apex_core::model::console::FIELD_SUFFIX;
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::keymap::{self, Scope, VimMode};
 use apex_core::model::preset;
@@ -165,12 +166,15 @@ impl ToolKeymaps {
         let Some((_, buffer, _)) = (!self.all.is_empty()).then(|| ws.text(view)).flatten() else {
             return Vec::new();
         };
-        let is_panel = ws.state().dock_of(view).is_some();
+        let is_panel = ws.state().any_dock_of(view).is_some();
         let comparison = view.window().and_then(|it| ws.state().comparison_of(it));
         let owner = comparison.as_ref().map(|it| it.description.tool.as_str());
         let applies = |it: &&ToolKeymap| match &it.published.scope {
             Scope::Output(_) if owner.is_some_and(|owner| owner != tools::name(ws, it.tool)) => {
                 false
+            }
+            Scope::Output(name) if ws.state().is_field(view) => {
+                buffer.name().strip_suffix(FIELD_SUFFIX) == Some(name.as_str())
             }
             Scope::Output(name) => {
                 name == buffer.name() && (is_panel || is_output_of(ws, buffer, it.tool))
@@ -207,6 +211,7 @@ impl ToolKeymaps {
                 Scope::Vim(_) if is_modal => return None,
                 Scope::Vim(_) => has_commands || !is_hung,
                 _ if vim == Some(Mode::Operator) => return None,
+                Scope::Output(_) if ws.state().is_field(ws.command_view()) => false,
                 Scope::Everywhere => {
                     !(has_commands || is_hung || is_modal)
                         && ws.state().dock_of(ws.command_view()).is_none()

@@ -51,7 +51,7 @@ pub(crate) struct Catalog {
 impl Catalog {
     pub(super) fn update(&mut self, state: &State, elsewhere: &BTreeSet<WindowId>) {
         let layout = state.applied(Shard::Layout);
-        let is_docked = |window: &WindowId| state.dock_of(ViewId::Body(*window)).is_some();
+        let is_docked = |window: &WindowId| state.any_dock_of(ViewId::Body(*window)).is_some();
         // An output window can become a panel without a change of the layout.
         let has_docked = self.outputs.iter().any(is_docked);
         if std::mem::replace(&mut self.layout, layout) == layout && !has_docked {
@@ -134,7 +134,7 @@ pub(crate) fn terminal_project(state: &State, window: WindowId) -> Option<&str> 
 pub(crate) fn is_document(state: &State, window: WindowId) -> bool {
     state.window(window).is_some()
         && !state.is_side(window)
-        && state.dock_of(ViewId::Body(window)).is_none()
+        && state.any_dock_of(ViewId::Body(window)).is_none()
         && !is_output(state, window)
 }
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
-use apex_core::model::records::{PANEL_WIDTHS, PANES, USER_PROJECT};
+use apex_core::model::records::{CONSOLE_CLOSED, PANEL_WIDTHS, PANES, USER_PROJECT};
 use apex_core::model::state::State;
 
 use super::catalog::{Catalog, is_help, last_component};
@@ -144,21 +144,40 @@ impl Panes {
     }
 
     fn update_docks(&mut self, state: &State, focus: Option<WindowId>, shows_new: bool) {
+        // A console is shown and hidden as its transcript.
+        let whole = |window| {
+            state
+                .console_windows(window)
+                .map_or(window, |[transcript, _]| transcript)
+        };
+        let focus = focus.map(whole);
         let all = &self.catalog.docked;
         self.docks.retain(|window, _| all.contains(window));
         // The panel of another root, such as a library's tree, replaces its counterpart.
         let name = |window| body(state, window).map(|it| last_component(it.name()));
         let focused = focus.filter(|it| all.contains(it)).and_then(name);
-        let docked = all.iter().filter_map(|&window| {
-            let is_shown = self.docks.entry(window).or_insert(shows_new);
-            if focused.is_some() && focused == name(window) {
-                *is_shown = focus == Some(window);
-            }
-            let dock = state.dock_of(ViewId::Body(window)).filter(|_| *is_shown)?;
-            let side = dock.side;
-            let size = dock.size;
-            Some(Docked { window, side, size })
-        });
+        let docked = all
+            .iter()
+            .filter(|it| whole(**it) == **it)
+            .filter_map(|&window| {
+                let is_shown = self.docks.entry(window).or_insert(shows_new);
+                if focused.is_some() && focused == name(window) {
+                    *is_shown = focus == Some(window);
+                }
+                let dock = state
+                    .any_dock_of(ViewId::Body(window))
+                    .filter(|_| *is_shown)?;
+                let side = dock.side;
+                let size = dock.size;
+                let field = state.console_windows(window).map(|[_, field]| field);
+                let is_done = focus != Some(window) && field.is_some_and(|it| is_closed(state, it));
+                (!is_done).then_some(Docked {
+                    window,
+                    field,
+                    side,
+                    size,
+                })
+            });
         self.shown.docks.panels = docked.collect();
     }
 
@@ -267,6 +286,13 @@ impl Panes {
             (None, tree) => *tree = None,
         }
     }
+}
+
+/// Returns whether a console's tool has closed it, and its field is empty.
+fn is_closed(state: &State, field: WindowId) -> bool {
+    let id = state.buffer_of(ViewId::Body(field));
+    id.is_some_and(|id| CONSOLE_CLOSED.at(id).get(state.meta()).is_some())
+        && body(state, field).is_some_and(|it| it.text().is_empty())
 }
 
 /// Returns how a window wants to be shown beside the active one, if `Zerox` or `Newcol` made it.

@@ -85,7 +85,7 @@ pub(super) fn choose(
 
 /// Returns the side and size of a panel that belongs at the left or the right.
 fn dock(ws: &Workspace, window: WindowId) -> Option<(Side, u16)> {
-    let dock = ws.state().dock_of(ViewId::Body(window))?;
+    let dock = ws.state().any_dock_of(ViewId::Body(window))?;
     (dock.side != Side::Bottom).then_some((dock.side, dock.size))
 }
 

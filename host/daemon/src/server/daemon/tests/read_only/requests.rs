@@ -179,6 +179,7 @@ fn denied_to_tools(editor: &Editor) -> Vec<ToTool> {
         ToTool::Overlay(SERVER, overlay::Event::Cancelled(1)),
         ToTool::Origin(SERVER, call::Origin::new(ID, &exec, None)),
         ToTool::Secret(SERVER, 1, Bytes::from(b"x".to_vec())),
+        ToTool::Choice(SERVER, 1, 0),
     ]
 }
 

@@ -1,0 +1,73 @@
+//! An instance's open questions.
+
+use std::sync::Arc;
+
+use apex_core::ids::{AttachmentId, Shard};
+use apex_core::protocol::v2::extension::channel::{ToUi, ToolQuestion};
+use apex_daemon::channels::tool_channel::Channel;
+use serde_json::json;
+
+use super::bindings::{Entry, Event, Result, check_limit};
+
+const QUESTION_COUNT_MAX: usize = 16;
+
+#[derive(Debug, Default)]
+pub(super) struct Questions {
+    open: Vec<ToolQuestion>,
+    has_changed: bool,
+}
+
+impl Questions {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.open.is_empty()
+    }
+
+    pub(super) fn ask(&mut self, question: ToolQuestion) -> Result {
+        check_limit(self.open.len() + 1, QUESTION_COUNT_MAX, "open questions")?;
+        self.open.push(question);
+        self.has_changed = true;
+        Ok(())
+    }
+
+    pub(super) fn withdraw(&mut self, id: u64) {
+        self.has_changed |= self.open.extract_if(.., |it| it.id == id).count() > 0;
+    }
+
+    /// Returns the event for an answer, if it is the first valid one.
+    pub(super) fn answer(&mut self, id: u64, choice: usize) -> Option<Arc<Entry>> {
+        self.open
+            .iter()
+            .find(|it| it.id == id)?
+            .choices
+            .get(choice)?;
+        self.withdraw(id);
+        let event = Event::other("question-answered", &json!({ "id": id, "choice": choice }));
+        Some(Entry::unlogged(Shard::Meta, event))
+    }
+
+    pub(super) fn flush(&mut self, channel: &Channel, tool: AttachmentId) {
+        if std::mem::take(&mut self.has_changed) {
+            channel.publish(tool, "questions", &ToUi::Questions(tool, self.open.clone()));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_first_valid_answer_counts() {
+        let mut questions = Questions::default();
+        let question = ToolQuestion {
+            id: 7,
+            title: "Run?".into(),
+            detail: String::new(),
+            choices: vec!["yes".into(), "no".into()],
+        };
+        questions.ask(question).unwrap();
+        let counted = [(8, 0), (7, 2), (7, 1), (7, 0)]
+            .map(|(id, choice)| questions.answer(id, choice).is_some());
+        assert_eq!(counted, [false, false, true, false]);
+    }
+}

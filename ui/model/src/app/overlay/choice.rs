@@ -1,0 +1,177 @@
+//! The questions that tools ask at any time.
+//!
+//! 1. A question is only announced until the user opens it.
+//! 2. No choice is selected at first, and no key that types selects one.
+//! 3. The box stays when its question ends, so the keys that were meant for it go nowhere else.
+
+use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
+
+use super::{Context, Overlay, Presence, Response};
+use crate::app::failure::{Result, miss};
+use crate::app::tools::{self, channel};
+use crate::app::workspace::Workspace;
+use crate::input::key::Code;
+use crate::input::{Button, Input, MouseKind};
+use crate::view::file_row::shortened;
+use crate::view::floating::choice::Page;
+use crate::view::grid::Grid;
+
+#[derive(Debug, Default)]
+pub(crate) struct ChoicePrompt {
+    /// Oldest first.
+    waiting: Vec<(AttachmentId, ToolQuestion)>,
+    open: Option<Open>,
+}
+
+#[derive(Debug)]
+struct Open {
+    asked: (AttachmentId, ToolQuestion),
+    /// The first visible line.
+    top: usize,
+    selected: Option<usize>,
+}
+
+impl ChoicePrompt {
+    /// Replaces a tool's questions.
+    pub(crate) fn set(&mut self, tool: AttachmentId, questions: Vec<ToolQuestion>) {
+        self.waiting
+            .retain(|it| it.0 != tool || questions.contains(&it.1));
+        for asked in questions.into_iter().map(|it| (tool, it)) {
+            if !self.waiting.contains(&asked) {
+                self.waiting.push(asked);
+            }
+        }
+    }
+
+    pub(crate) fn withdraw(&mut self, is_gone: impl Fn(AttachmentId) -> bool) {
+        self.waiting.retain(|it| !is_gone(it.0));
+    }
+
+    pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
+        let (tool, question) = self.waiting.first().filter(|_| self.open.is_none())?;
+        let title = shortened(
+            &question.title,
+            usize::from(ws.geometry.size.width / 3).max(8),
+        );
+        let more = match self.waiting.len() - 1 {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        Some(format!("{} asks: {title}{more}", tools::name(ws, *tool)))
+    }
+
+    pub(crate) fn open_announced(&mut self) -> Result {
+        let Some(asked) = self.waiting.first().cloned() else {
+            return miss("no tool or program is waiting for an answer");
+        };
+        // If the user leaves it for later, the others come first.
+        self.waiting.rotate_left(1);
+        self.open = Some(Open {
+            asked,
+            top: 0,
+            selected: None,
+        });
+        Ok(())
+    }
+
+    fn answer(&mut self, ws: &mut Workspace, choice: Option<usize>) -> Result {
+        let open = self.open.as_ref().map(|it| &it.asked);
+        let Some(index) = self.waiting.iter().position(|it| Some(it) == open) else {
+            self.open = None;
+            return miss("that question was answered elsewhere or withdrawn");
+        };
+        let Some(choice) = choice else {
+            return miss("choose an answer with Down, or leave it for later with Esc");
+        };
+        ws.require_connection()?;
+        ws.require_full_ui()?;
+        // If the link loses the answer, the question returns with the next subscription.
+        let (tool, question) = self.waiting.remove(index);
+        channel::send(&mut ws.session, ToTool::Choice(tool, question.id, choice));
+        self.open = None;
+        Ok(())
+    }
+
+    fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result {
+        let Some(open) = &mut self.open else {
+            return Ok(());
+        };
+        let page = Page::new(&open.asked.1, ws.geometry.size);
+        let height = page.height().cast_signed();
+        let selected = open.selected;
+        match input {
+            Input::Key(key) => match key.code {
+                Code::Esc => self.open = None,
+                Code::Enter => return self.answer(ws, selected),
+                Code::Down => open.step(&page, 1),
+                Code::Up => open.step(&page, -1),
+                Code::PageDown => open.scroll(&page, height),
+                Code::PageUp => open.scroll(&page, -height),
+                Code::End => open.scroll(&page, isize::MAX),
+                Code::Home => open.scroll(&page, isize::MIN),
+                _ => {
+                    open.selected = None;
+                    return miss("typing does not answer a question; use Down and Enter, or Esc");
+                }
+            },
+            Input::Mouse(mouse) => match (mouse.kind, page.choice_at(open.top, mouse.x, mouse.y)) {
+                (MouseKind::Wheel(rows), _) => open.scroll(&page, rows.into()),
+                (MouseKind::Down(Button::First), choice @ Some(_)) => {
+                    return self.answer(ws, choice);
+                }
+                _ => {}
+            },
+            _ => open.selected = None,
+        }
+        Ok(())
+    }
+}
+
+impl Open {
+    fn scroll(&mut self, page: &Page, rows: isize) {
+        self.top = self.top.saturating_add_signed(rows).min(page.last_top());
+        self.selected = None;
+    }
+
+    /// Moves among the choices. Down reaches them only at the end of the text.
+    fn step(&mut self, page: &Page, rows: isize) {
+        let next = match self.selected {
+            Some(choice) => choice.checked_add_signed(rows),
+            None => (rows > 0 && self.top >= page.last_top()).then_some(0),
+        };
+        let Some(next) = next else {
+            return self.scroll(page, rows);
+        };
+        let choice = next.min(self.asked.1.choices.len().saturating_sub(1));
+        self.selected = Some(choice);
+        self.top = page.top_for(choice);
+    }
+}
+
+impl Overlay for ChoicePrompt {
+    fn presence(&self) -> Presence {
+        Presence::Focused.when(self.open.is_some())
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
+        if self.open.is_none() {
+            return Response::Pass;
+        }
+        self.take(cx.ws, raw)
+            .map_or_else(Response::Fail, |()| Response::Keep(None))
+    }
+
+    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+        let Some(open) = &self.open else { return };
+        let page = Page::new(&open.asked.1, grid.size);
+        let keys = match open.selected {
+            _ if !self.waiting.contains(&open.asked) => "Answered or withdrawn  Enter: close",
+            None if open.top < page.last_top() => "PageDown: read on  End: choices  Esc: later",
+            None => "Down: choose  Esc: later",
+            Some(_) => "Enter: answer  Esc: later",
+        };
+        let title = format!("{} asks", tools::name(ws, open.asked.0));
+        page.paint(grid, [&title, keys], open.top, open.selected);
+    }
+}
