@@ -52,6 +52,11 @@ declare module "apex" {
 
     /** Returns the buffers that the tool may read. */
     buffers(): Buffer[];
+    /**
+     * Returns the parts of files that any UI shows, with up to `margin` characters on each side.
+     * Each part begins at the start of a line, and may end inside one. They do not overlap.
+     */
+    visibleText(margin: number): Map<Buffer, Snapshot[]>;
     /** Returns all windows. */
     windows(): Window[];
     /** Returns the window with the keyboard. */

@@ -22,6 +22,7 @@ import { finished, propose, whenStarted } from "./requests.js";
 import { ask, fetch, onHighlight, provide, storageOf } from "./services.js";
 import { follow } from "./sources.js";
 import { decode, encode } from "./text.js";
+import { visibleText } from "./visible.js";
 
 export { commands, plumber } from "./commands.js";
 export { follower, lifecycle, saveHook, transfer } from "./events.js";
@@ -37,6 +38,7 @@ const apex = {
   ...{ on, follow, beforeSave, files, run, spawn, isInstalled, fetch, provide, ask },
   ...{ encode, decode, propose, finished, comparison, history },
   ...{ console: consoleOf, question },
+  visibleText,
   storage: storageOf(null),
   projectStorage: storageOf,
   buffers: () => session.buffers().map(({ id }) => bufferOf(id)),

@@ -85,7 +85,7 @@ fn the_newer_kinds_and_literal_styles_are_checked() {
     workspace.check(&[
         ("decorate,12,#000 on #ff8800 bold,x", "ok"),
         ("decorate,12,#ff88,x", "error 4"),
-        ("decorate,13,keyword,x", "error 7"),
+        ("decorate,18,keyword,x", "error 7"),
         ("decorate,7,keyword,*4097", "error 6"),
         ("decorate,rows,20", "ok"),
         ("decorate,rows,21", "error 6"),
@@ -93,4 +93,21 @@ fn the_newer_kinds_and_literal_styles_are_checked() {
         ("decorate,colours,256", "ok"),
         ("decorate,buffer,999999", "error 3"),
     ]);
+}
+
+#[test]
+fn the_drawing_tools_of_the_catalogue_pass_their_tests() {
+    let home = Home::new();
+    for name in ["guides", "sticky", "rendered"] {
+        let path = format!(
+            "{}/../plugins/script/examples/{name}",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        home.ok(&[
+            "tool",
+            "test",
+            &format!("{path}.js"),
+            &format!("{path}.test"),
+        ]);
+    }
 }

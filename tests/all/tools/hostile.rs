@@ -1,6 +1,8 @@
 //! A tool that does what no tool should, deed after deed: the user types on, `tidy` works on, and
 //! `apex tools` or the tool's log says what came of it.
 
+mod drawing;
+
 use std::net::TcpListener;
 use std::os::unix::fs::symlink;
 

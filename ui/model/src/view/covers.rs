@@ -33,7 +33,6 @@ pub(super) fn paint(
     let labels = decor.texts(&[Kind::Label], within).take(ITEM_COUNT_MAX);
     for (item, content) in covers.chain(labels.filter(|_| decor.shows_labels)) {
         let q = item.at.q0;
-        let glyphs = || virtual_glyphs(content.text, flow.shape.tab);
         let mut x = if flow.left == 0 || q > q0 {
             i64::from(row.column_of(q))
         } else {
@@ -41,18 +40,48 @@ pub(super) fn paint(
         };
         if item.kind == Kind::Label {
             // Half a label cannot be typed.
-            let width = glyphs().last().map_or(0, |it| it.column + it.width);
+            let width = virtual_glyphs(content.text, flow.shape.tab)
+                .last()
+                .map_or(0, |it| it.column + it.width);
             x = x.min(place.width.saturating_sub(width).into());
         }
         let spares_text = item.kind == Kind::Cover && decor.is_active(q);
-        let fits = |it: &Glyph| x + i64::from(it.column + it.width) <= i64::from(place.width);
-        for glyph in glyphs().take_while(fits) {
-            if let Ok(column) = u16::try_from(x + i64::from(glyph.column))
-                && !matches!(glyph.shown, Shown::Char(' ') | Shown::Tab)
-            {
-                let at = Rect::row(place.x + column, place.y, glyph.width);
-                put(grid, at, &glyph, content, spares_text);
-            }
+        write(grid, (place, x), content, flow.shape.tab, spares_text);
+    }
+    // A cover at a line's start is repeated in the indentation of its further rows.
+    let width = row.glyphs.first().map_or(0, |glyph| glyph.column);
+    if flow.keeps_indent && width > 0 && row.inlays.iter().all(|it| it.column >= width) {
+        let start = text.line_start(text.line_of(row.start));
+        let first = decor
+            .texts(&[Kind::Cover], Span::new(start, start + 1))
+            .next();
+        if let Some((_, content)) = first {
+            write(
+                grid,
+                (Rect { width, ..place }, 0),
+                content,
+                flow.shape.tab,
+                true,
+            );
+        }
+    }
+}
+
+/// Paints a text from column `x` of a row, which may be left of it.
+fn write(
+    grid: &mut Grid,
+    (place, x): (Rect, i64),
+    content: Virtual<'_>,
+    tab: u16,
+    spares_text: bool,
+) {
+    let fits = |it: &Glyph| x + i64::from(it.column + it.width) <= i64::from(place.width);
+    for glyph in virtual_glyphs(content.text, tab).take_while(fits) {
+        if let Ok(column) = u16::try_from(x + i64::from(glyph.column))
+            && !matches!(glyph.shown, Shown::Char(' ') | Shown::Tab)
+        {
+            let at = Rect::row(place.x + column, place.y, glyph.width);
+            put(grid, at, &glyph, content, spares_text);
         }
     }
 }

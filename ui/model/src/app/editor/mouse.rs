@@ -17,7 +17,9 @@ use crate::app::input::intent::Intent;
 
 use crate::app::part::Part;
 use crate::app::tools::{definition_command, starting_tool};
-use crate::app::windows::scroll::{is_below, scroll_rows, scroll_to_part, sideways};
+use crate::app::windows::scroll::{
+    Reveal, is_below, reveal, scroll_rows, scroll_to_part, sideways,
+};
 use crate::app::windows::{self, columns, panes};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Edit, Mouse, MouseKind};
@@ -276,7 +278,7 @@ impl Pointer {
 
     fn select(&mut self, ws: &mut Workspace, view: ViewId, at: u64, cell: (u16, u16)) -> Gesture {
         // The first click may have revealed concealed text, which moves the rest of the line.
-        let may_have_moved = ws.decor(view).layers(&[Kind::Conceal]).next().is_some();
+        let may_have_moved = has_concealed(ws, view);
         let is_repeated = |last: &Click| {
             (last.view, last.selected) == (view, ws.dot(view))
                 && (last.at == at || may_have_moved && last.cell == cell)
@@ -385,7 +387,14 @@ impl Pointer {
             Gesture::Select { view, .. } if self.is_ctrl_click && ws.dot(view).is_empty() => {
                 return follow(ws, view);
             }
-            Gesture::Select { view, .. } => clipboard::set_primary(ws, view),
+            Gesture::Select { view, .. } => {
+                // Revealed text may have pushed the cursor out of view.
+                if has_concealed(ws, view) && ws.dot(view).is_empty() {
+                    let q = ws.dot(view).q0;
+                    reveal(ws, view, q, Reveal::Near);
+                }
+                clipboard::set_primary(ws, view);
+            }
             _ => {}
         }
         Ok(None)
@@ -534,6 +543,10 @@ fn corner(ws: &Workspace, view: ViewId, x: u16, y: u16) -> Option<Corner> {
         0
     };
     Some(Corner::at(&cx, q, beyond))
+}
+
+fn has_concealed(ws: &Workspace, view: ViewId) -> bool {
+    ws.decor(view).layers(&[Kind::Conceal]).next().is_some()
 }
 
 fn drag_thumb(ws: &mut Workspace, view: ViewId, y: u16) {

@@ -1,5 +1,6 @@
 //! Inline text, virtual lines, row styles and end-of-line text.
 
+mod drawing;
 mod folds;
 mod random;
 

@@ -413,3 +413,20 @@ fn a_click_in_the_gutter_runs_the_command_and_leaves_the_selection() {
     let second = format!("Toggle {}", wrapped.trim());
     assert_eq!(commands(&world), [&second, "Toggle three"]);
 }
+
+#[test]
+fn a_gutter_click_that_two_tools_want_offers_both_commands() {
+    let mut world = project(80, 24, &[]);
+    Tool::start(&mut world);
+    for (tool, line) in [("marks", "Bookmark"), ("tree", "Toggle")] {
+        set(
+            &mut world,
+            GUTTER_CLICK.at(tool).set((line, vec!["buffer:*"])),
+        );
+    }
+    world.open("/t/a.c", "|one\ntwo\n");
+    world.act(0, "b1 @3,3");
+    assert!(world.uis[0].app.grid().to_text().contains("Bookmark"));
+    world.keys("Down Enter");
+    assert_eq!(commands(&world), ["Toggle two"]);
+}
