@@ -760,7 +760,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with comparisons", read("with comparisons")),
         ("with versions", read("with versions")),
         ("with secrets", read("with secrets")),
-        ("with drawing", Features::ALL),
+        ("with drawing", read("with drawing")),
+        ("with tool-terminals", Features::ALL),
     ];
     check_lines(
         file,

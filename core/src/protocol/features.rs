@@ -102,10 +102,13 @@ pub enum Feature {
     /// Internal: as a leader, the peer opens consoles.
     #[doc(hidden)]
     Consoles,
+    /// Internal: as a leader, it gives a tool's terminal a window without moving the focus.
+    #[doc(hidden)]
+    ToolTerminals,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 33] = [
+const NAMES: [(Feature, &str); 34] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -139,6 +142,7 @@ const NAMES: [(Feature, &str); 33] = [
     (Feature::Drawing, "drawing"),
     (Feature::ToolInput, "tool-input"),
     (Feature::Consoles, "consoles"),
+    (Feature::ToolTerminals, "tool-terminals"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -3,6 +3,8 @@
 //! Requests are grouped by the part of the daemon that serves them. They have no encoding:
 //! [`super::v2::adapter`] makes them from the messages on the wire, so they can change freely.
 
+use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -283,6 +285,35 @@ pub enum TerminalRequest {
     WindowInput(WindowId, Bytes),
     /// Starts a terminal that continues one whose shell has exited. Replies with `Opened`.
     RestartShell(TermId),
+    /// Internal: from a hosted tool. Replies with each [`ToolTerminalReply`], and with `Done` once
+    /// the terminal has a window.
+    #[doc(hidden)]
+    OpenForTool(Box<ToolTerminal>),
+    /// Internal: kills the programs in one or all of the sending tool's terminals, without a reply.
+    #[doc(hidden)]
+    Terminate(Option<TermId>),
+}
+
+/// Internal: a program that a tool runs in a terminal.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ToolTerminal {
+    /// Its command is only the terminal's name.
+    pub run: Run,
+    pub argv: Vec<String>,
+    /// The environment, before the variables of a terminal and of `run` are added.
+    pub inherited: Vec<(String, String)>,
+    pub takes_focus: bool,
+}
+
+/// Internal: the progress of a [`ToolTerminal`].
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
+pub enum ToolTerminalReply {
+    /// The terminal, and the id of its first process.
+    Started(TermId, i32),
+    /// The exit code, once no process is left.
+    Exited(i32),
 }
 
 /// A request about the editor commands of scripts and tools.
@@ -321,4 +352,8 @@ pub enum ToolRequest {
     ReleaseLease(BufferId),
     /// Releases the leases, loaded buffers and subscriptions of an instance that has stopped.
     Reset,
+    /// Internal: replies with the diagnostics of the buffers that still have these names, each with
+    /// its buffer's version.
+    #[doc(hidden)]
+    DiagnosticsOf(BTreeMap<BufferId, String>),
 }

@@ -283,6 +283,13 @@ fn apply_changes(
                 }
                 Landed::default()
             }
+            Operation::AddTerminal(term) => {
+                if windows::window_of_buffer(node, term.text()).is_none() {
+                    windows::new_window(node, term.text(), Placement::LastColumn)
+                        .map_err(refused)?;
+                }
+                Landed::default()
+            }
             Operation::EndComparison(ui, name) => {
                 comparisons::close(node, name, ui).map_err(refused)?;
                 Landed::default()

@@ -40,6 +40,7 @@ use self::activity::{Foreground, Throttle};
 pub use self::error::TerminalError;
 pub use self::holder::{HOLDER_NAME, run_holder};
 pub(crate) use self::holders::{Held, Holders};
+pub(crate) use self::jobs::terminate;
 pub use self::keys::Keys;
 pub(crate) use self::palette::Palette;
 pub(crate) use self::parent::LOST_STATUS;
@@ -286,6 +287,10 @@ impl Terminal {
         self.screen.flush_update();
         self.answer();
         report(TerminalEvent::Frame(self.frame()), oneshot::channel().0).await;
+    }
+
+    pub(crate) const fn pid(&self) -> rustix::process::Pid {
+        self.program.pid
     }
 
     /// Returns where it is typed.

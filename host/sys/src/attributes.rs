@@ -69,6 +69,18 @@ impl Attributes {
     }
 }
 
+/// Internal: returns one extended attribute, if the file has it.
+#[doc(hidden)]
+pub fn read_extended(file: &File, name: &str) -> io::Result<Option<Vec<u8>>> {
+    Ok(extended(file)?.remove(name.as_bytes()))
+}
+
+/// Internal: sets one extended attribute.
+#[doc(hidden)]
+pub fn write_extended(file: &File, name: &str, value: &[u8]) -> io::Result<()> {
+    Ok(fs::fsetxattr(file, name, value, XattrFlags::empty())?)
+}
+
 fn extended(file: &File) -> io::Result<BTreeMap<Vec<u8>, Vec<u8>>> {
     let mut scratch = vec![0_u8; XATTR_LEN_MAX];
     let names = match fs::flistxattr(file, scratch.as_mut_slice()) {

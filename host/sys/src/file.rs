@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
+use std::os::fd::AsRawFd as _;
 use std::path::Path;
 
 use rustix::fs::{CWD, MemfdFlags, Mode, OFlags, RenameFlags, memfd_create, renameat_with};
@@ -47,6 +48,15 @@ pub(crate) fn read_opened(file: File, len_max: u64) -> io::Result<Vec<u8>> {
         _ => format!("{len_max} bytes"),
     };
     Err(io::Error::other(format!("the file is larger than {limit}")))
+}
+
+/// Internal: returns whether an open file is the memory of a process or of the kernel.
+#[doc(hidden)]
+#[must_use]
+pub fn is_process_memory(file: &File) -> bool {
+    let path = || fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).ok();
+    rustix::fs::fstatfs(file).is_ok_and(|it| it.f_type == rustix::fs::PROC_SUPER_MAGIC)
+        && path().is_none_or(|path| path.ends_with("mem") || path.ends_with("kcore"))
 }
 
 /// Renames a file without replacing another.

@@ -22,6 +22,9 @@ pub mod private;
 
 pub mod process;
 
+#[doc(hidden)]
+pub mod listeners;
+
 pub mod project;
 
 pub mod socket;

@@ -170,9 +170,13 @@ impl Process {
     /// Returns whether the process has the master side of a pty open.
     #[must_use]
     pub fn has_pty(&self) -> bool {
+        self.open_files().any(|path| path.ends_with("ptmx"))
+    }
+
+    pub(crate) fn open_files(&self) -> impl Iterator<Item = PathBuf> {
         let files = fs::read_dir(self.directory.join("fd"));
-        let mut files = files.into_iter().flatten().flatten();
-        files.any(|file| fs::read_link(file.path()).is_ok_and(|path| path.ends_with("ptmx")))
+        let files = files.into_iter().flatten().flatten();
+        files.filter_map(|file| fs::read_link(file.path()).ok())
     }
 
     /// Returns a path that leads to an open file.

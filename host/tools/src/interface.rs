@@ -50,12 +50,16 @@ const ADDITIONS: &[(Version, &[&str])] = &[
         &[
             "comparisons",
             "consoles",
+            "diagnostics",
             "drawing",
             "history",
             "input",
+            "machine",
             "prompts",
             "questions",
+            "secrets",
             "status",
+            "streams",
         ],
     ),
 ];
@@ -88,7 +92,7 @@ mod tests {
         assert_eq!(count("apex:tool/desk@1.0.0"), Some(0));
         assert_eq!(count("apex:tool/desk@1.1.0"), Some(10));
         assert_eq!(count("apex:tool/desk@1.2.0"), Some(24));
-        assert_eq!(count("apex:tool/desk@1.3.0"), Some(32));
+        assert_eq!(count("apex:tool/desk@1.3.0"), Some(36));
         assert_eq!(count("wasi:cli/run@0.2.3"), None);
     }
 }

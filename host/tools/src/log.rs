@@ -23,8 +23,13 @@ struct Ring {
     lines: VecDeque<String>,
     /// Lines of the tool since the call began, dropped ones included.
     in_call: usize,
+    /// The latest secrets that the tool has used.
+    secrets: VecDeque<String>,
 }
 
+const SECRET_COUNT_MAX: usize = 256;
+/// Masking a shorter secret would garble ordinary words and numbers.
+const SECRET_LEN_MIN: usize = 6;
 /// The names of the levels of `desk.log`.
 const LEVELS: [&str; 5] = ["trace", "debug", "info", "warning", "error"];
 
@@ -47,6 +52,23 @@ impl ToolLog {
             .and_then(|level| LEVELS.get(level));
         let level = level.unwrap_or(&"error");
         lock(&self.inner).push_limited(&format!("{level}: {text}"));
+    }
+
+    /// Masks a value from now on.
+    pub(crate) fn add_secret(&self, value: &str) {
+        let value = value.trim();
+        if value.len() < SECRET_LEN_MIN {
+            return;
+        }
+        let secrets = &mut lock(&self.inner).secrets;
+        secrets.retain(|it| it != value);
+        secrets.push_front(value.into());
+        secrets.truncate(SECRET_COUNT_MAX);
+    }
+
+    /// Returns a text without the tool's secrets.
+    pub(crate) fn mask(&self, text: &str) -> String {
+        lock(&self.inner).mask(text)
     }
 
     /// Adds what the tool printed.
@@ -75,6 +97,15 @@ impl ToolLog {
 }
 
 impl Ring {
+    fn mask(&self, text: &str) -> String {
+        // One secret may contain another.
+        let mut secrets: Vec<&str> = self.secrets.iter().map(String::as_str).collect();
+        secrets.sort_by_key(|it| std::cmp::Reverse(it.len()));
+        secrets
+            .into_iter()
+            .fold(text.to_owned(), |text, it| text.replace(it, "*****"))
+    }
+
     fn push_limited(&mut self, line: &str) {
         self.in_call += 1;
         if self.in_call <= limits::LOG_PER_CALL_MAX {
@@ -87,8 +118,8 @@ impl Ring {
         if self.lines.len() >= limits::LOG_COUNT_MAX {
             self.lines.pop_front();
         }
-        self.lines
-            .push_back(visible(line, limits::LOG_LINE_LEN_MAX));
+        let line = visible(&self.mask(line), limits::LOG_LINE_LEN_MAX);
+        self.lines.push_back(line);
     }
 }
 

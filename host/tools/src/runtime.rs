@@ -20,6 +20,8 @@ mod changes;
 #[doc(hidden)]
 pub mod reaper;
 
+mod stream;
+
 mod children;
 
 mod files;

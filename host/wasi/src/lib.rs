@@ -6,6 +6,8 @@
 
 pub mod network;
 
+mod filesystem;
+
 pub mod http;
 
 pub mod data;

@@ -161,7 +161,7 @@ fn the_command_line_reference_is_current() {
 /// Returns a permission's name, an example scope, and the grant prompt for that example.
 fn permission(name: &str) -> [String; 3] {
     let scope = match name {
-        "notify" | "process.authenticate" => "",
+        "notify" | "process.authenticate" | "process.connect" | "terminal.open" => "",
         "file.open" => "/usr/include/*",
         "process.run" => "gofmt",
         "dir.read" | "dir.write" | "history.read" | "history.write" => "/srv/notes",

@@ -1,14 +1,14 @@
 //! The changes that protocol 2 has no variant for.
 //!
 //! They travel as empty annotation layers with reserved names, which only this module knows. Only
-//! the daemon may set, unload and compare: from any other author those are ordinary layers.
+//! the daemon may set, unload, compare and add terminals: from others those are ordinary layers.
 
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use crate::ids::{AttachmentId, BufferId, GroupId, SERVER, Version};
+use crate::ids::{AttachmentId, BufferId, GroupId, SERVER, TermId, Version};
 use crate::model::comparison::{Comparing, Mode};
 use crate::model::panel::{Dock, Docking};
 use crate::model::proposal::{Change, Proposal, Refusal};
@@ -22,6 +22,7 @@ const CONTINUED_PREFIX: &str = "continued-undo-group:";
 const DOCK_PREFIX: &str = "dock:";
 const CONSOLE_PREFIX: &str = "console:";
 const COMPARE_PREFIX: &str = "compare:\t";
+const TERMINAL_PREFIX: &str = "add-terminal:";
 const END_PREFIX: &str = "end-comparison:";
 
 /// A proposed change as the leader sees it.
@@ -42,6 +43,8 @@ pub(crate) enum Operation<'a> {
     Compare(Box<Comparing>),
     /// Made by [`Change::end_comparison`].
     EndComparison(AttachmentId, &'a str),
+    /// Made by [`Change::add_terminal`].
+    AddTerminal(TermId),
     /// A change that means what its variant says.
     Plain(&'a Change),
 }
@@ -89,6 +92,9 @@ impl<'a> Operation<'a> {
         {
             return Self::EndComparison(ui, name);
         }
+        if let Some(Ok(term)) = layer.strip_prefix(TERMINAL_PREFIX).map(str::parse) {
+            return Self::AddTerminal(TermId::new(term));
+        }
         match layer.strip_prefix(SETTING_PREFIX) {
             Some(assignment) => {
                 let setting = match assignment.split_once('=') {
@@ -110,6 +116,7 @@ impl<'a> Operation<'a> {
                 let is_optional = record.is_some_and(|record| record.is_optional);
                 (!is_optional).then_some(Feature::BufferSettings)
             }
+            Self::AddTerminal(_) => Some(Feature::ToolTerminals),
             Self::Unload(_) => Some(Feature::Unload),
             Self::OpenConsole(_) => Some(Feature::Consoles),
             Self::Compare(_) | Self::EndComparison(..) => Some(Feature::Comparisons),
@@ -202,6 +209,17 @@ impl Change {
             return None;
         };
         Comparing::decode(layer.strip_prefix(COMPARE_PREFIX)?)
+    }
+
+    /// Internal: returns a change that gives a terminal a window, without moving the focus.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn add_terminal(top: BufferId, term: TermId) -> Self {
+        empty_layer(
+            top,
+            Version::default(),
+            format!("{TERMINAL_PREFIX}{}", term.raw()),
+        )
     }
 
     /// Internal: returns a change that closes a UI's comparison, or for `SERVER` all of a name.

@@ -47,12 +47,15 @@ pub struct Exchange {
     /// `None` in a dry run, which has no session.
     session: Option<Mailbox<Update>>,
     viewports: watch::Sender<Viewports>,
+    diagnostics: watch::Sender<()>,
 }
 
 impl Exchange {
     pub(crate) fn new(session: Mailbox<Update>) -> Self {
-        let (session, viewports) = (Some(session), watch::Sender::default());
-        Self { session, viewports }
+        Self {
+            session: Some(session),
+            ..Self::default()
+        }
     }
 
     pub fn push(&self, update: Update) {
@@ -80,5 +83,16 @@ impl Exchange {
 
     pub fn watch_viewports(&self) -> watch::Receiver<Viewports> {
         self.viewports.subscribe()
+    }
+
+    /// Wakes the tools that watch diagnostics. Without any, `have_changed` is not called.
+    pub(crate) fn note_diagnostics(&self, have_changed: impl FnOnce() -> bool) {
+        if !self.diagnostics.is_closed() && have_changed() {
+            self.diagnostics.send_replace(());
+        }
+    }
+
+    pub fn watch_diagnostics(&self) -> watch::Receiver<()> {
+        self.diagnostics.subscribe()
     }
 }

@@ -44,7 +44,7 @@ pub(super) async fn wait(pid: Pid) {
 }
 
 /// Sends SIGHUP to a session, kills what remains after a grace period, and waits for all of it.
-pub(super) async fn terminate(session: Pid) {
+pub(crate) async fn terminate(session: Pid) {
     escalate(session, |signal| signal_groups(members(session), signal)).await;
 }
 

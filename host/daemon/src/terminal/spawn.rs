@@ -8,6 +8,7 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 use std::path::PathBuf;
 use std::process::Child;
 
+use apex_core::protocol::request::ToolTerminal;
 use apex_core::protocol::v2::Run;
 use portable_pty::{CommandBuilder, PtySize, native_pty_system};
 use rustix::process::Pid;
@@ -90,6 +91,19 @@ impl Launch {
             launch.name = launch.command().get_shell();
             launch.run_directly();
         }
+        Ok(launch)
+    }
+
+    /// Prepares a tool's program, which runs without a shell.
+    pub(crate) fn for_tool(
+        program: &ToolTerminal,
+        (columns, rows): (u16, u16),
+    ) -> Result<Self, TerminalError> {
+        let decode = |text: &String| OsString::from(files::path_of(text));
+        let inherited = program.inherited.iter();
+        let variables = inherited.map(|(name, value)| (decode(name), decode(value)));
+        let mut launch = Self::new(&program.run, variables.collect(), columns, rows)?;
+        launch.arguments = program.argv.iter().map(decode).collect();
         Ok(launch)
     }
 

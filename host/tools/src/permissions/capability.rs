@@ -54,9 +54,15 @@ pub enum Cap {
     WriteHistory,
     /// Lets its programs ask the user for passwords, and use the ssh agent.
     Authenticate,
+    /// Connects to the loopback ports of its own programs.
+    ConnectProgram,
+    /// Runs its programs in terminal windows.
+    OpenTerminal,
+    /// Reads the diagnostics of buffers.
+    Diagnostics,
 }
 
-const NAMES: [(Cap, &str); 17] = [
+const NAMES: [(Cap, &str); 20] = [
     (Cap::Follow, "shard.follow"),
     (Cap::Propose, "shard.propose"),
     (Cap::Put, "file.put"),
@@ -74,6 +80,9 @@ const NAMES: [(Cap, &str); 17] = [
     (Cap::ReadHistory, "history.read"),
     (Cap::WriteHistory, "history.write"),
     (Cap::Authenticate, "process.authenticate"),
+    (Cap::ConnectProgram, "process.connect"),
+    (Cap::OpenTerminal, "terminal.open"),
+    (Cap::Diagnostics, "diagnostics.read"),
 ];
 
 impl Cap {
@@ -101,7 +110,9 @@ impl Cap {
                 matches!(scope, "meta" | "layout") || is_buffer || is_term,
                 "\"meta\", \"layout\", \"buffer:GLOB\" or \"term:GLOB\"",
             ),
-            Self::Propose | Self::Put | Self::Get | Self::Bind => (is_buffer, "\"buffer:GLOB\""),
+            Self::Propose | Self::Put | Self::Get | Self::Bind | Self::Diagnostics => {
+                (is_buffer, "\"buffer:GLOB\"")
+            }
             Self::Open => (
                 scope.starts_with(['/', '*']),
                 "a glob of absolute paths such as \"/home/*\", or \"*\"",
@@ -128,7 +139,9 @@ impl Cap {
                 scope.starts_with('/') || matches!(scope, OPEN_PROJECT | TRUSTED_PROJECT),
                 "an absolute path, \"open-project\" or \"trusted-project\"",
             ),
-            Self::Notify | Self::Authenticate => (scope.is_empty(), "no scope"),
+            Self::Notify | Self::Authenticate | Self::ConnectProgram | Self::OpenTerminal => {
+                (scope.is_empty(), "no scope")
+            }
         };
         is_valid.then_some(()).ok_or(expected)
     }

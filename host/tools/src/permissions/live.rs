@@ -30,6 +30,8 @@ struct Answers {
     granted: Vec<Permission>,
     pending: Vec<Permission>,
     denied: Vec<Permission>,
+    /// Those that a replay does not use.
+    withheld: Vec<Permission>,
 }
 
 impl Answers {
@@ -51,6 +53,7 @@ impl Answers {
             granted,
             pending,
             denied,
+            withheld: Vec::new(),
         })
     }
 }
@@ -72,6 +75,16 @@ impl Permissions {
             caller: None,
             has_advice: false,
         }
+    }
+
+    /// Grants all but programs and servers, which have effects and depend on the machine.
+    pub(crate) fn for_replay(requested: &[Permission]) -> Self {
+        let permissions = Self::of(requested, GrantStatus::GrantedDev);
+        if let Some(answers) = &mut *lock(&permissions.answers) {
+            let has_effects = |it: &mut Permission| matches!(it.cap, Cap::Run | Cap::Connect);
+            answers.withheld = answers.granted.extract_if(.., has_effects).collect();
+        }
+        permissions
     }
 
     /// Sets whether a denial says which permission to request.
@@ -248,6 +261,8 @@ impl Permissions {
             format!("the user has not yet granted the permission {cap}{on}")
         } else if answers.denied.iter().any(is_covered) {
             format!("the user denied the permission {cap}{on}")
+        } else if answers.withheld.iter().any(is_covered) {
+            format!("a replay does not use the permission {cap}{on}; write a .test file instead")
         } else if self.has_advice {
             format!("the tool lacks the permission {cap}{on}; add {want} to `want` in its header")
         } else {
@@ -332,7 +347,9 @@ pub(crate) fn check_unreserved(name: &str) -> Result<(), Denial> {
 fn example_want(cap: Cap, subject: &str) -> String {
     let name = cap.name();
     let scope = match cap {
-        Cap::Notify | Cap::Authenticate => return format!("{{ cap = {name:?} }}"),
+        Cap::Notify | Cap::Authenticate | Cap::ConnectProgram | Cap::OpenTerminal => {
+            return format!("{{ cap = {name:?} }}");
+        }
         Cap::Run => {
             return format!("{{ cap = {name:?}, scope = \"PROGRAM ...\", directory = \"*\" }}");
         }

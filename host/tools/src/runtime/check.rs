@@ -13,7 +13,7 @@ use crate::permissions::capability::Cap;
 use crate::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 41] = [
+const NEEDS: [(&str, &str, &[Cap]); 47] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
@@ -61,10 +61,16 @@ const NEEDS: [(&str, &str, &[Cap]); 41] = [
     ("questions", "ask", &[Cap::Notify]),
     ("status", "set-segment", &[Cap::Notify]),
     ("prompts", "authenticate", &[Cap::Authenticate]),
+    ("streams", "connect", &[Cap::ConnectProgram]),
+    ("terminal", "open", &[Cap::OpenTerminal]),
+    ("terminal", "open", &[Cap::Run]),
+    ("diagnostics", "read", &[Cap::Diagnostics]),
+    ("diagnostics", "watch", &[Cap::Diagnostics]),
+    ("machine", "variable", &[Cap::Variable]),
 ];
 
 /// The capabilities that have no use besides their functions in [`NEEDS`].
-const FULLY_LISTED: [Cap; 7] = [
+const FULLY_LISTED: [Cap; 10] = [
     Cap::Notify,
     Cap::Run,
     Cap::Type,
@@ -72,6 +78,9 @@ const FULLY_LISTED: [Cap; 7] = [
     Cap::ReadHistory,
     Cap::WriteHistory,
     Cap::Authenticate,
+    Cap::ConnectProgram,
+    Cap::OpenTerminal,
+    Cap::Diagnostics,
 ];
 
 /// Returns what a component is, and what in its manifest does not fit it, one line each.

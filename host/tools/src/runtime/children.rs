@@ -1,9 +1,6 @@
-//! The child processes of one instance. They start without a shell, and are killed with it.
-//!
-//! Both directions are bounded: output stays in its pipe until the tool has taken the earlier
-//! pieces, and a write reports how much of the input was accepted.
+//! The programs and streams of one instance, which end with it. Programs start without a shell.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::io;
 use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
@@ -15,17 +12,18 @@ use apex_daemon::environment::Environment;
 use apex_daemon::lock::lock;
 use apex_daemon::process::Group;
 use apex_daemon::storage::files::path_of;
-use tokio::io::AsyncWriteExt as _;
+use rustix::process::Pid;
 use tokio::net::unix::pipe;
-use tokio::process::{self, ChildStdin};
-use tokio::sync::{Notify, mpsc};
+use tokio::process;
+use tokio::sync::mpsc;
 
 use super::reaper;
+use super::stream::{ChildEvent, Flow, Source, Stream};
 use crate::limits;
 use crate::permissions::programs::Program;
 
 /// A shell's exit code for a program that could not be started.
-const NOT_STARTED: i32 = 127;
+pub(super) const NOT_STARTED: i32 = 127;
 /// The time between SIGTERM and SIGKILL.
 const CLEAN_UP: Duration = Duration::from_millis(500);
 
@@ -43,20 +41,12 @@ pub(super) struct Launch {
     pub(super) is_contained: bool,
 }
 
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum ChildEvent {
-    /// Bytes from standard output (1) or standard error (2).
-    Output(u32, Vec<u8>),
-    /// It accepts input again after a short write.
-    Writable,
-    /// The exit code or -1, and the signal or 0.
-    Exited(i32, i32),
-}
-
 #[derive(Debug)]
 pub(super) struct Children {
     /// Each child is here from [`Self::add`] until its exit has been delivered.
     children: BTreeMap<u64, Arc<Child>>,
+    /// Likewise their streams, and those of responses, connections and terminals.
+    streams: BTreeMap<u64, Arc<Stream>>,
     sender: mpsc::Sender<(u64, ChildEvent)>,
     events: mpsc::Receiver<(u64, ChildEvent)>,
 }
@@ -66,12 +56,17 @@ impl Children {
         let (sender, events) = mpsc::channel(limits::CHILD_OUTPUT_COUNT_MAX);
         Self {
             children: BTreeMap::new(),
+            streams: BTreeMap::new(),
             sender,
             events,
         }
     }
 
     pub(super) fn count(&self) -> usize {
+        self.streams.len()
+    }
+
+    pub(super) fn program_count(&self) -> usize {
         self.children.len()
     }
 
@@ -79,15 +74,22 @@ impl Children {
         self.children.get(&id)
     }
 
+    pub(super) fn stream(&self, id: u64) -> Option<&Arc<Stream>> {
+        self.streams.get(&id)
+    }
+
+    pub(super) fn add_stream(&mut self, id: u64, trusted_root: Option<PathBuf>) -> Arc<Stream> {
+        let stream = Arc::new(Stream::new(id, trusted_root, self.sender.clone()));
+        self.streams.insert(id, Arc::clone(&stream));
+        stream
+    }
+
     /// Adds a child that accepts input, but has not started yet.
     pub(super) fn add(&mut self, id: u64, launch: Launch) {
         let child = Child {
-            id,
+            stream: self.add_stream(id, launch.trusted_root.clone()),
             launch,
-            events: self.sender.clone(),
             group: Mutex::default(),
-            input: Mutex::default(),
-            input_changed: Notify::new(),
         };
         self.children.insert(id, Arc::new(child));
     }
@@ -98,8 +100,16 @@ impl Children {
             Some(child) if child.launch.is_authenticated && !child.launch.is_contained => {
                 child.terminate()
             }
-            Some(child) => child.kill(),
-            None => {}
+            _ => self.kill_at_once(id),
+        }
+    }
+
+    fn kill_at_once(&self, id: u64) {
+        if let Some(stream) = self.stream(id) {
+            stream.set_flow(Flow::Ended);
+        }
+        if let Some(child) = self.get(id) {
+            child.kill();
         }
     }
 
@@ -109,9 +119,9 @@ impl Children {
     }
 
     pub(super) fn kill_untrusted(&self, is_trusted: impl Fn(&Path) -> bool) {
-        for child in self.children.values() {
-            if !child.launch.trusted_root.as_deref().is_none_or(&is_trusted) {
-                child.kill();
+        for (id, stream) in &self.streams {
+            if !stream.trusted_root.as_deref().is_none_or(&is_trusted) {
+                self.kill_at_once(*id);
             }
         }
     }
@@ -121,6 +131,9 @@ impl Children {
         let (id, event) = self.events.recv().await.expect("it holds a sender");
         if matches!(event, ChildEvent::Exited(..)) {
             self.children.remove(&id);
+            if let Some(stream) = self.streams.remove(&id) {
+                stream.set_flow(Flow::Ended);
+            }
         }
         (id, event)
     }
@@ -128,30 +141,17 @@ impl Children {
 
 impl Drop for Children {
     fn drop(&mut self) {
-        self.children.values().for_each(|child| child.kill());
+        self.streams.keys().for_each(|id| self.kill_at_once(*id));
     }
 }
 
 /// One process, shared by the instance and the task that serves its pipes.
 #[derive(Debug)]
 pub(super) struct Child {
-    id: u64,
     pub(super) launch: Launch,
-    events: mpsc::Sender<(u64, ChildEvent)>,
+    stream: Arc<Stream>,
     /// Present only while it runs, because the id may be reused afterwards.
     group: Mutex<Option<Group>>,
-    input: Mutex<Input>,
-    input_changed: Notify,
-}
-
-/// The bytes that were accepted but not yet written to the pipe.
-#[derive(Debug, Default)]
-struct Input {
-    pieces: VecDeque<Vec<u8>>,
-    len: usize,
-    is_closed: bool,
-    /// A write was short, so the tool waits for [`ChildEvent::Writable`].
-    is_blocked: bool,
 }
 
 impl Child {
@@ -163,11 +163,14 @@ impl Child {
                 Ok((process, outputs)) => child.serve(process, &outputs).await,
                 Err(error) => {
                     let message = format!("cannot run {}: {error}\n", child.launch.program);
-                    child.send(ChildEvent::Output(2, message.into())).await;
+                    child
+                        .stream
+                        .send(ChildEvent::Output(2, message.into()))
+                        .await;
                     ChildEvent::Exited(NOT_STARTED, 0)
                 }
             };
-            child.send(exit).await;
+            child.stream.send(exit).await;
         });
     }
 
@@ -188,28 +191,6 @@ impl Child {
                 group.kill();
             });
         }
-    }
-
-    /// Queues as much input as fits, and returns its length.
-    pub(super) fn write(&self, bytes: &[u8]) -> usize {
-        let mut input = lock(&self.input);
-        if input.is_closed {
-            return 0;
-        }
-        let len = bytes.len().min(limits::CHILD_INPUT_LEN_MAX - input.len);
-        input.is_blocked |= len < bytes.len();
-        if len > 0 {
-            input.len += len;
-            input.pieces.push_back(bytes[..len].to_vec());
-            self.input_changed.notify_one();
-        }
-        len
-    }
-
-    /// Closes standard input after the queued bytes.
-    pub(super) fn close_input(&self) {
-        lock(&self.input).is_closed = true;
-        self.input_changed.notify_one();
     }
 
     fn spawn(
@@ -240,18 +221,22 @@ impl Child {
         let stderr = process.stderr.take().ok_or_else(gone)?.into_owned_fd()?;
         let [stdout, stderr] = [stdout, stderr].map(pipe::Receiver::from_owned_fd);
         let outputs = [stdout?, stderr?];
+        let pid = process.id().and_then(|id| Pid::from_raw(id.cast_signed()));
+        let pid = pid.ok_or_else(gone)?;
+        self.stream.source.get_or_init(|| Source::Program(pid));
         *lock(&self.group) = Some(group);
         Ok((process, outputs))
     }
 
     /// Serves the pipes until the process exits, and returns that event.
     async fn serve(&self, mut process: process::Child, pipes: &[pipe::Receiver; 2]) -> ChildEvent {
-        let mut feeding = Box::pin(self.feed(process.stdin.take()));
+        let stdin = process.stdin.take().expect("it is piped");
+        let mut feeding = Box::pin(self.stream.feed(stdin));
         let (mut is_feeding, mut is_open) = (true, [true; 2]);
         let status = loop {
             let index = tokio::select! {
-                _ = pipes[0].readable(), if is_open[0] => 0,
-                _ = pipes[1].readable(), if is_open[1] => 1,
+                () = self.readable(&pipes[0]), if is_open[0] => 0,
+                () = self.readable(&pipes[1]), if is_open[1] => 1,
                 status = process.wait() => break status.ok(),
                 () = &mut feeding, if is_feeding => {
                     is_feeding = false;
@@ -265,7 +250,7 @@ impl Child {
             };
         };
         drop(feeding);
-        self.close_input();
+        self.stream.close_input();
         // Its descendants would have no reader, and might never exit.
         let group = lock(&self.group).take();
         if let Some(group) = group.filter(|_| !self.launch.is_authenticated) {
@@ -280,6 +265,12 @@ impl Child {
         ChildEvent::Exited(code, status.and_then(|it| it.signal()).unwrap_or(0))
     }
 
+    async fn readable(&self, pipe: &pipe::Receiver) {
+        // The read that follows reports an error.
+        drop(pipe.readable().await);
+        self.stream.unpaused().await;
+    }
+
     /// Sends one piece of output to the tool, and returns its length.
     async fn forward(
         &self,
@@ -290,45 +281,11 @@ impl Child {
         let len = read(&mut bytes)?;
         if len > 0 {
             bytes.truncate(len);
-            self.send(ChildEvent::Output([1, 2][index], bytes)).await;
+            self.stream
+                .send(ChildEvent::Output([1, 2][index], bytes))
+                .await;
         }
         Ok(len)
-    }
-
-    /// Writes the input. It is not an error if the process stops reading.
-    async fn feed(&self, stdin: Option<ChildStdin>) {
-        let Some(mut stdin) = stdin else { return };
-        while let Some(piece) = self.next_input().await {
-            if stdin.write_all(&piece).await.is_err() {
-                return self.close_input();
-            }
-            let is_unblocked = {
-                let mut input = lock(&self.input);
-                input.len <= limits::CHILD_INPUT_LEN_MAX / 2
-                    && std::mem::take(&mut input.is_blocked)
-            };
-            if is_unblocked {
-                self.send(ChildEvent::Writable).await;
-            }
-        }
-    }
-
-    async fn next_input(&self) -> Option<Vec<u8>> {
-        loop {
-            {
-                let mut input = lock(&self.input);
-                let piece = input.pieces.pop_front();
-                if piece.is_some() || input.is_closed {
-                    return piece.inspect(|piece| input.len -= piece.len());
-                }
-            }
-            self.input_changed.notified().await;
-        }
-    }
-
-    /// Waits for room in the instance's queue. After the instance has stopped, drops the event.
-    async fn send(&self, event: ChildEvent) {
-        drop(self.events.send((self.id, event)).await);
     }
 }
 
@@ -373,8 +330,8 @@ mod tests {
     #[tokio::test]
     async fn a_child_reads_prints_and_exits_with_only_its_own_environment() {
         let (children, child) = start(&["sh", "-c", "cat; echo $SET $NOTHING >&2; pwd; exit 3"]);
-        assert_eq!(child.write(b"read "), 5);
-        child.close_input();
+        assert_eq!(child.stream.write(b"read "), 5);
+        child.stream.close_input();
         let expected = ("read /\n".into(), "it\n".into(), Exited(3, 0));
         assert_eq!(finish(children).await, expected);
     }
@@ -398,12 +355,12 @@ mod tests {
     async fn a_short_write_is_followed_by_writable() {
         let (mut children, child) = start(&["wc", "-c"]);
         let most = limits::CHILD_INPUT_LEN_MAX;
-        assert_eq!(child.write(&vec![b'x'; most + 1]), most);
-        assert_eq!(child.write(b"x"), 0);
+        assert_eq!(child.stream.write(&vec![b'x'; most + 1]), most);
+        assert_eq!(child.stream.write(b"x"), 0);
         assert_eq!(children.next().await, (1, Writable));
-        assert_eq!(child.write(b"x"), 1);
-        child.close_input();
-        assert_eq!(child.write(b"x"), 0);
+        assert_eq!(child.stream.write(b"x"), 1);
+        child.stream.close_input();
+        assert_eq!(child.stream.write(b"x"), 0);
         let (output, _, exit) = finish(children).await;
         assert_eq!((output.trim().parse(), exit), (Ok(most + 1), Exited(0, 0)));
     }

@@ -1,4 +1,4 @@
-//! One tool instance's quota of decorations and its subscription to viewports.
+//! One tool instance's quota of decorations and its subscriptions to viewports and diagnostics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -32,6 +32,7 @@ pub(super) struct Decorator {
     sizes: BTreeMap<LayerId, usize>,
     styles: BTreeSet<String>,
     viewports: Option<watch::Receiver<Viewports>>,
+    diagnostics: Option<watch::Receiver<()>>,
 }
 
 pub(super) fn check_limit(count: usize, max: usize, what: &str) -> Result {
@@ -50,6 +51,7 @@ impl Decorator {
             sizes: BTreeMap::new(),
             styles: BTreeSet::new(),
             viewports: None,
+            diagnostics: None,
         }
     }
 
@@ -93,18 +95,29 @@ impl Decorator {
             .clone()
     }
 
-    /// Waits until the viewports change, and returns the event for the tool.
-    pub(super) async fn viewport_event(&mut self) -> Arc<Entry> {
-        let Some(viewports) = &mut self.viewports else {
-            return std::future::pending().await;
-        };
-        let changed = viewports.changed().await;
-        changed.expect("the exchange holds the sender");
-        Entry::unlogged(Shard::Meta, Event::other("viewports", &json!({})))
+    pub(super) fn is_empty(&self) -> bool {
+        self.sizes.is_empty() && self.diagnostics.is_none()
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.sizes.is_empty()
+    pub(super) fn watch_diagnostics(&mut self) {
+        self.diagnostics
+            .get_or_insert_with(|| self.exchange.watch_diagnostics());
+    }
+
+    /// Waits for a change to which the tool has subscribed, and returns its event.
+    pub(super) async fn event(&mut self) -> Arc<Entry> {
+        let kind = tokio::select! {
+            () = changed(self.viewports.as_mut()) => "viewports",
+            () = changed(self.diagnostics.as_mut()) => "diagnostics",
+        };
+        Entry::unlogged(Shard::Meta, Event::other(kind, &json!({})))
+    }
+}
+
+async fn changed<T>(subscription: Option<&mut watch::Receiver<T>>) {
+    match subscription {
+        Some(it) => it.changed().await.expect("the exchange holds the sender"),
+        None => std::future::pending().await,
     }
 }
 

@@ -51,8 +51,6 @@ use super::loader::Loader;
 use super::replica::Replica;
 use super::services;
 use super::status::Phase;
-use crate::permissions::capability::Cap;
-use crate::permissions::grants::GrantStatus;
 use crate::permissions::live::Permissions;
 
 /// How long each step of the session takes.
@@ -86,10 +84,7 @@ fn replay(
     session: &Path,
     is_simulated: bool,
 ) -> Result<String, String> {
-    let (_loader, mut loaded) = Loader::load_file(cache_dir, component)?;
-    // Programs and servers have effects, and their answers depend on the machine.
-    let wants = &mut loaded.manifest.wants;
-    wants.retain(|want| !matches!(want.cap, Cap::Run | Cap::Connect));
+    let (_loader, loaded) = Loader::load_file(cache_dir, component)?;
     let name = component.file_stem().unwrap_or_default().to_string_lossy();
     let (mut link, inputs) = SessionLink::detached();
     let (recorder, outputs) = Mailbox::channel();
@@ -102,7 +97,7 @@ fn replay(
     let config = Config {
         tool: Tool {
             name: name.as_ref().into(),
-            permissions: Permissions::of(&loaded.manifest.wants, GrantStatus::GrantedDev),
+            permissions: Permissions::for_replay(&loaded.manifest.wants),
             code: Code::Loaded(Arc::new(loaded)),
             log: Arc::default(),
             owner: None,

@@ -44,6 +44,8 @@ pub(super) enum Effect {
     StartTimer(u64, Duration),
     Type(TermId, Vec<u8>),
     StartChild(u64),
+    /// Notes that the stream with this id will lead to callbacks.
+    OpenStream(u64),
     KillChild(u64),
     /// Asks the user whether the tool may run a project's code, or access its files.
     AskTrust(Topic, Need),

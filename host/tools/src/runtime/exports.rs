@@ -15,7 +15,7 @@ use super::bindings::exports::{
     service_provider, transfer,
 };
 use super::bindings::{Entry, Result};
-use super::children::ChildEvent;
+use super::stream::ChildEvent;
 use crate::interface;
 
 /// A call that reports an event. It is skipped if the component lacks the export.

@@ -41,12 +41,16 @@ use super::requests::{Pending, REQUEST_COUNT_MAX, Requests, Task};
 use super::segments::Segments;
 use super::services::{Deferred, Directory, Provider};
 use super::storage::Storage;
+use super::stream::{ChildEvent, Stream};
 use crate::log::{Printed, ToolLog, visible};
 use crate::packages::owner::Owner;
 use crate::permissions::capability::Cap;
 use crate::permissions::live::{Permissions, check_unreserved};
 use crate::permissions::trust_gate::{self, Cause, Need, TrustError};
 use crate::{interface, limits};
+
+/// The most responses, connections and terminals of one instance.
+const STREAM_COUNT_MAX: usize = 32;
 
 /// Hands out the numbers from 1.
 #[derive(Debug, Default)]
@@ -111,6 +115,7 @@ pub struct Guest {
     pub(super) provider: Arc<Provider>,
     pub(super) deferred: Deferred,
     pub(super) storage: Storage,
+    pub(super) secrets: Storage,
     pub(super) requests: Requests,
     pub(super) decorator: Decorator,
     pub(super) panels: Panels,
@@ -141,6 +146,7 @@ impl Guest {
             provider: Arc::default(),
             deferred: Deferred::default(),
             storage: Storage::new(identity.owner.clone()),
+            secrets: Storage::for_secrets(identity.owner.clone()),
             requests: Requests::new(identity.port.clone()),
             decorator: Decorator::new(identity.me, identity.link.channel.decorations()),
             panels: Panels::default(),
@@ -287,6 +293,7 @@ impl Guest {
         let error = error.and_then(|error| {
             // It may quote a program, such as a hook of git.
             let message = Overwriter::default().apply(&Stripper::default().strip(&error.message));
+            let message = self.identity.log.mask(&message);
             let message = visible(&message.replace('\r', ""), MESSAGE_LEN_MAX);
             let obstacle = if error.is(Code::NotGranted) || error.is(Code::PendingGrant) {
                 self.lack_of_trust.clone()
@@ -395,6 +402,38 @@ impl Guest {
         let start = Action::new(move || drop(tokio::spawn(run)));
         self.effects.push(Effect::Run(start));
         Ok(id)
+    }
+
+    /// Checks that this call may open another stream.
+    pub(super) fn check_stream(&self) -> Result {
+        self.check_not_answering()?;
+        self.check_request()?;
+        let count = self.children.count() - self.children.program_count();
+        check_limit(count + 1, STREAM_COUNT_MAX, "open streams").map_err(Error::retryable)
+    }
+
+    /// Opens a stream, whose work starts after the call and returns its exit.
+    pub(super) fn start_stream<F: Future<Output = ChildEvent> + Send + 'static>(
+        &mut self,
+        trusted_root: Option<PathBuf>,
+        work: impl FnOnce(Arc<Stream>) -> F,
+    ) -> Result<u64> {
+        self.check_stream()?;
+        let id = self.identity.counters.children.next();
+        let stream = self.children.add_stream(id, trusted_root);
+        let work = work(Arc::clone(&stream));
+        let run = async move { stream.send(work.await).await };
+        let start = Action::new(move || drop(tokio::spawn(run)));
+        self.effects
+            .extend([Effect::OpenStream(id), Effect::Run(start)]);
+        Ok(id)
+    }
+
+    /// Writes the changed values and secrets to the disk, and returns warnings for the user.
+    pub(super) async fn save_values(&mut self) -> Vec<String> {
+        let mut warnings = self.storage.save().await;
+        warnings.extend(self.secrets.save().await);
+        warnings
     }
 
     /// Sends a request to the session once the tool's earlier proposals are decided.

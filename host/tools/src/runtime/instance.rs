@@ -108,7 +108,7 @@ impl Instance {
         };
         if call!(sandbox, exports.lifecycle, call_stop(), limits::STOP_MS).is_ok() {
             let guest = self.guest();
-            for warning in guest.storage.save().await {
+            for warning in guest.save_values().await {
                 guest.identity.log.push_host(&warning);
             }
         }

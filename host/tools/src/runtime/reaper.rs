@@ -4,13 +4,14 @@
 //! daemon is killed. So `apexd` runs once more, between the daemon and the program.
 
 use std::env;
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 use std::time::Duration;
 
 use apex_daemon::environment::Environment;
+use apex_daemon::storage::files::name_of;
 use apex_sys::process::{Descendants, Process};
 use rustix::process::{Pid, WaitOptions, getppid, wait};
 use tokio::signal::unix::{SignalKind, signal};
@@ -18,6 +19,7 @@ use tokio::signal::unix::{SignalKind, signal};
 const FLAG: &str = "--reap-for";
 /// How often the reaper checks that the daemon is still running.
 const CHECK: Duration = Duration::from_millis(500);
+const START_POLL: Duration = Duration::from_millis(2);
 /// A shell's exit code for a program that was killed.
 const KILLED: u8 = 128 + 9;
 
@@ -29,6 +31,25 @@ pub(super) fn command(environment: &Environment, file: &Path) -> tokio::process:
     command
 }
 
+/// Like [`command`], as the first words of a command line.
+pub(super) fn words(file: &Path) -> Vec<String> {
+    let daemon = std::process::id();
+    let reaper = name_of(&Process::from(daemon).executable());
+    vec![reaper, FLAG.into(), daemon.to_string(), name_of(file)]
+}
+
+/// Waits until a reaper has started its program. Returns `None` if that has exited already.
+pub(super) async fn program_of(reaper: Pid) -> Option<Pid> {
+    let reaper = Process::from(reaper);
+    while reaper.status().is_some() {
+        if let Some(program) = reaper.children().first() {
+            return program.status().map(|it| it.pid);
+        }
+        tokio::time::sleep(START_POLL).await;
+    }
+    None
+}
+
 /// Runs this process as a reaper, if it was started as one. SIGTERM ends it.
 #[must_use]
 pub fn run_if_invoked() -> Option<ExitCode> {
@@ -36,8 +57,12 @@ pub fn run_if_invoked() -> Option<ExitCode> {
     arguments.next().filter(|it| it == FLAG)?;
     let daemon = Pid::from_raw(arguments.next()?.to_str()?.parse().ok()?)?;
     let mut program = Command::new(arguments.next()?);
-    // In its own group, the program cannot take the reaper along with `kill -9 0`.
-    program.args(arguments).process_group(0);
+    program.args(arguments);
+    // In its own group, the program cannot take the reaper along with `kill -9 0`. In a terminal it
+    // must stay in the foreground.
+    if !io::stdin().is_terminal() {
+        program.process_group(0);
+    }
     apex_sys::process::set_name("apex-reaper");
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.enable_all().build();
@@ -50,6 +75,12 @@ pub fn run_if_invoked() -> Option<ExitCode> {
 
 async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
     let mut terminated = signal(SignalKind::terminate())?;
+    let mut hung_up = signal(SignalKind::hangup())?;
+    // These come from keys in a terminal, and are meant for the program.
+    let _ignored = [
+        signal(SignalKind::interrupt())?,
+        signal(SignalKind::quit())?,
+    ];
     let mut exited = signal(SignalKind::child())?;
     let _descendants = Descendants::adopt()?;
     let child = Pid::from_child(&program.spawn()?);
@@ -63,6 +94,7 @@ async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
         }
         tokio::select! {
             _ = terminated.recv() => break,
+            _ = hung_up.recv() => break,
             _ = exited.recv() => {}
             () = tokio::time::sleep(CHECK) => {}
         }

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use apex_core::exec::ToolAccess;
-use apex_core::ids::RequestId;
-use apex_core::protocol::request::{Request, ToolRequest};
+use apex_core::ids::{RequestId, TermId, Version};
+use apex_core::model::decoration::{Diagnostic, Severity};
+use apex_core::protocol::request::{Request, TerminalRequest, ToolRequest, ToolTerminalReply};
 use apex_core::protocol::v2::extension::exec::Packet;
 use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::extension::snapshots::{ChangedFile, ChangedTexts, SnapshotSummary};
@@ -22,11 +23,13 @@ use tokio::sync::{Notify, Semaphore, mpsc, oneshot};
 use super::bindings::exports::responses::Response;
 use super::bindings::{Code, Error, Result};
 use super::exports::Callback;
+use super::stream::ChildEvent;
 
 /// The most unfinished requests, and the most that one call can make.
 pub(super) const REQUEST_COUNT_MAX: usize = 1024;
 /// How many callbacks can wait for one instance before their senders have to wait.
 const QUEUE_COUNT_MAX: usize = 64;
+pub(super) const TERMINAL_COUNT_MAX: usize = 16;
 const LOADED_COUNT_MAX: usize = 4096;
 /// How many lists and searches of one instance run at once. The others wait.
 const WALK_COUNT_MAX: usize = 2;
@@ -74,6 +77,9 @@ pub(super) enum Pending {
     History(HistoryAnswer),
     Snapshot(HistoryAnswer),
     Comparison(ComparisonChange),
+    Diagnostics,
+    /// A program in a terminal. The task of its stream takes the replies.
+    Terminal(mpsc::Sender<reply::Response>),
 }
 
 /// A request that opens, updates or closes a comparison. It has no callback.
@@ -112,6 +118,7 @@ impl Pending {
                 | Self::FileOperation
                 | Self::Command(_)
                 | Self::Setting
+                | Self::Diagnostics
                 | Self::History(_)
                 | Self::Comparison(_)
         )
@@ -128,6 +135,8 @@ impl Pending {
             Self::Command(_) => (16, "built-in commands"),
             Self::Setting => (64, "setting changes"),
             Self::Lease(..) => (16, "leases"),
+            Self::Diagnostics => (16, "requests for diagnostics"),
+            Self::Terminal(_) => (TERMINAL_COUNT_MAX, "terminals"),
             Self::Hook => (1, "save hook"),
             Self::History(_) => (64, "requests to the history"),
             Self::Snapshot(_) => (8, "requests for snapshots"),
@@ -144,6 +153,8 @@ pub(super) struct Requests {
     pub(super) pending: BTreeMap<u64, Pending>,
     pub(super) walks: Arc<Semaphore>,
     pub(super) loaded: BTreeSet<u64>,
+    /// The terminals that the instance has opened. They may have been closed since.
+    pub(super) terminals: BTreeSet<TermId>,
     /// The Puts that the tool has not continued.
     pub(super) puts: BTreeSet<u64>,
     /// The bytes printed by each unfinished command.
@@ -160,6 +171,7 @@ impl Requests {
             pending: BTreeMap::new(),
             walks: Arc::new(Semaphore::new(WALK_COUNT_MAX)),
             loaded: BTreeSet::new(),
+            terminals: BTreeSet::new(),
             puts: BTreeSet::new(),
             output_lens: BTreeMap::new(),
         }
@@ -225,6 +237,16 @@ impl Requests {
     pub(super) fn replied(&mut self, id: RequestId, answer: reply::Response) -> Option<Callback> {
         let id = ToolPort::number(id);
         match self.pending.get_mut(&id)? {
+            Pending::Diagnostics => return Some(Callback::Finished(id, diagnostics(answer))),
+            Pending::Terminal(task) => {
+                if let Ok(Ok(ToolTerminalReply::Started(term, _))) =
+                    answer.as_ref().map(payload::decode)
+                {
+                    self.terminals.insert(term);
+                }
+                drop(task.try_send(answer));
+                return None;
+            }
             Pending::Hook => return payload::decode(&answer.ok()?).ok().map(Callback::BeforePut),
             &mut (Pending::History(kind) | Pending::Snapshot(kind)) => {
                 return Some(Callback::Finished(id, history_response(kind, answer)));
@@ -257,6 +279,11 @@ impl Requests {
                 Some(Pending::Lease(_, lease)) if lease.is_held => true,
                 _ => self.pending.remove(id).is_some(),
             },
+            Callback::Child(_, ChildEvent::Exited(..)) => {
+                self.pending
+                    .retain(|_, it| !matches!(it, Pending::Terminal(task) if task.is_closed()));
+                true
+            }
             Callback::Received(id, _) => self.pending.remove(id).is_some(),
             Callback::BeforePut(put) => {
                 if self.puts.len() >= REQUEST_COUNT_MAX {
@@ -271,6 +298,8 @@ impl Requests {
 
 impl Drop for Requests {
     fn drop(&mut self) {
+        self.port
+            .notify(Request::Terminal(TerminalRequest::Terminate(None)));
         self.port.notify(Request::Tool(ToolRequest::Reset));
     }
 }
@@ -287,6 +316,29 @@ fn response(answer: &Answer) -> Result<Response> {
         response.output = report.error.map(convert).map_or(Ok(report.output), Err)?;
     }
     Ok(response)
+}
+
+fn diagnostics(answer: reply::Response) -> Result<Response> {
+    // A replay has none, and answers without a list.
+    let found: Vec<(Diagnostic, Version)> =
+        payload::decode(&answer.map_err(convert)?).unwrap_or_default();
+    let items = found.into_iter().map(|(it, version)| {
+        let severity = if it.severity == Severity::Information {
+            "information"
+        } else {
+            it.severity.name()
+        };
+        serde_json::json!({
+            "buffer": it.buffer.raw().to_string(), "name": it.name, "version": version.raw(),
+            "start": it.at.q0, "end": it.at.q1, "line": it.line, "column": it.column,
+            "severity": severity, "message": it.message, "tool": it.tool,
+        })
+    });
+    Ok(Response {
+        buffer: 0,
+        output: items.collect::<serde_json::Value>().to_string(),
+        truncated: false,
+    })
 }
 
 fn history_response(kind: HistoryAnswer, answer: reply::Response) -> Result<Response> {

@@ -1,16 +1,17 @@
-//! One instance's view of its tool's stored values.
+//! One instance's view of its tool's stored values, or of its secrets.
 //!
 //! The file is all that instances share. A call's changes stay here until it has returned, so one
 //! that traps stores nothing. They are then merged into the file key by key.
 
 mod file;
+mod seal;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use self::file::{Changes, Name, Snapshot};
+use self::file::{Changes, Kind, Name, Snapshot};
 use super::bindings::{Code, Result, check_limit};
 use crate::packages::owner::Owner;
 
@@ -21,6 +22,7 @@ const OVERHEAD_LEN: usize = 64;
 
 #[derive(Debug)]
 pub(super) struct Storage {
+    kind: Kind,
     /// `None` in a dry run, whose values stay in memory.
     owner: Option<Arc<Owner>>,
     /// Found on first use.
@@ -36,6 +38,7 @@ pub(super) struct Storage {
 impl Storage {
     pub(super) fn new(owner: Option<Arc<Owner>>) -> Self {
         Self {
+            kind: Kind::Values,
             owner,
             directory: None,
             snapshot: Snapshot::default(),
@@ -43,6 +46,13 @@ impl Storage {
             unsaved: BTreeSet::new(),
             unsaved_names_len: 0,
             warnings: Vec::new(),
+        }
+    }
+
+    pub(super) fn for_secrets(owner: Option<Arc<Owner>>) -> Self {
+        Self {
+            kind: Kind::Secrets,
+            ..Self::new(owner)
         }
     }
 
@@ -91,11 +101,13 @@ impl Storage {
         if !changes.is_empty()
             && let Some(directory) = self.directory.clone()
         {
+            let kind = self.kind;
             let shown = directory.display().to_string();
-            let write = tokio::task::spawn_blocking(move || Snapshot::write(&directory, changes));
+            let write =
+                tokio::task::spawn_blocking(move || Snapshot::write(&directory, kind, changes));
             let written = write.await.unwrap_or_else(|why| Err(io::Error::other(why)));
             let snapshot = written.unwrap_or_else(|why| {
-                let warning = format!("cannot save its values in {shown}: {why}");
+                let warning = format!("cannot save its {} in {shown}: {why}", kind.name());
                 self.warnings.push(warning);
                 Snapshot::default()
             });
@@ -110,11 +122,11 @@ impl Storage {
             return Ok(());
         };
         let directory = self.directory.get_or_insert_with(|| owner.directory());
-        if self.snapshot.is_current(directory) {
+        if self.snapshot.is_current(directory, self.kind) {
             return Ok(());
         }
         let failed = |why| Code::Failed.error(format!("cannot read the stored values: {why}"));
-        let mut snapshot = Snapshot::read(directory).map_err(failed)?;
+        let mut snapshot = Snapshot::read(directory, self.kind).map_err(failed)?;
         snapshot.apply(self.changes());
         self.replace(snapshot);
         Ok(())
@@ -123,7 +135,8 @@ impl Storage {
     fn replace(&mut self, mut snapshot: Snapshot) {
         self.warnings.extend(snapshot.set_aside.take().map(|path| {
             format!(
-                "its stored values were damaged, and are now in {}",
+                "its stored {} were damaged, and are now in {}",
+                self.kind.name(),
                 path.display()
             )
         }));

@@ -3,6 +3,7 @@
 
 mod access;
 mod activity;
+mod owned;
 mod relay;
 mod restart;
 mod seats;
@@ -18,10 +19,10 @@ use apex_core::ids::{
 };
 use apex_core::model::entry::{MetaOp, TermOp};
 use apex_core::model::term::Frame;
-use apex_core::protocol::request::TerminalRequest;
+use apex_core::protocol::request::{TerminalRequest, ToolTerminal, ToolTerminalReply};
 use apex_core::protocol::v2::extension::cause::Cause;
 use apex_core::protocol::v2::extension::terminal::{Activity, Input};
-use apex_core::protocol::v2::extension::unsupported;
+use apex_core::protocol::v2::extension::{payload, unsupported};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessage};
 use apex_core::replica::authority::Output;
 use apex_core::replica::private::COMMAND_PLACEHOLDER;
@@ -31,6 +32,7 @@ use tokio::task::JoinSet;
 
 use self::access::{is_ui, may_type};
 use self::activity::Activities;
+use self::owned::OwnedTerminals;
 pub(in crate::session) use self::relay::subscribe;
 use self::seats::Seats;
 use super::launcher::{Launcher, Slot, is_from_private_window};
@@ -48,6 +50,8 @@ use crate::terminal::{
 const FIRST_WINDOW_MS: u64 = 60_000;
 /// How long a slow typist may delay the next frame. Other clients may be faster.
 const FRAME_DELAY_MAX: Duration = Duration::from_secs(1);
+/// The size of a tool's terminal until a UI shows it.
+const TOOL_SIZE: (u16, u16) = (80, 24);
 /// The exit code of a program whose terminal was closed: 128 plus SIGHUP.
 const HUNG_UP_CODE: i32 = 128 + 1;
 
@@ -61,6 +65,8 @@ pub(in crate::session) enum Event {
         resume: oneshot::Sender<()>,
     },
     Activity(TermId, Activity),
+    /// Nothing is left of a tool's program, which had this exit code.
+    Cleared(Reply, i32),
 }
 
 impl Event {
@@ -97,6 +103,7 @@ pub(in crate::session) struct Terminals {
     holders: Option<Holders>,
     routes: Routes,
     activities: Activities,
+    owned: OwnedTerminals,
 }
 
 /// The service's end of a terminal's task. Dropping it closes the terminal.
@@ -156,6 +163,7 @@ impl Terminals {
             holders,
             routes,
             activities: Activities::default(),
+            owned: OwnedTerminals::default(),
         }
     }
 
@@ -196,6 +204,14 @@ impl Terminals {
                 Err(ErrorMessage::new(ErrorCode::Denied, message))
             }
             TerminalRequest::Open(run, size) => self.open(ctx, reply, &run, size, None),
+            TerminalRequest::OpenForTool(program) => match self.open_for_tool(ctx, reply, &program)
+            {
+                Ok(()) => return,
+                Err(error) => Err(error),
+            },
+            TerminalRequest::Terminate(term) => {
+                return self.owned.terminate(reply.attachment, term);
+            }
             TerminalRequest::RestartShell(term) => restart::prepare(ctx.state(), term)
                 .and_then(|it| self.open(ctx, reply, &it.run, it.size, Some(&it.text))),
             _ if !may_type(ctx, reply.attachment) => {
@@ -256,17 +272,7 @@ impl Terminals {
         if !run.command.is_empty() && is_from_private_window(ctx.state(), &run.environment) {
             launch.name = COMMAND_PLACEHOLDER.into();
         }
-        let (term, process) = terminals::new_term(
-            ctx.authority.node_mut(),
-            size,
-            launch.name.clone(),
-            run.directory.clone(),
-        )
-        .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
-        let parent = Parent::Terminal(term).encode(ctx.authority.session());
-        launch
-            .variables
-            .insert(caller::VARIABLE.into(), parent.into());
+        let term = create(ctx, &mut launch, size, &run.directory)?;
         if let Some(frame) = old_text {
             launch.run_directly();
             record_frame(ctx, term, frame);
@@ -274,22 +280,61 @@ impl Terminals {
         // After a failure, the terminal is deleted like any other that has no window.
         let terminal = self.launch(ctx, term, &launch).map_err(failed)?;
         let keys = terminal.keys();
-        ctx.append_meta(MetaOp::ProcStart {
-            process,
-            owner: reply.attachment,
-            command: launch.name,
-        });
-        self.spawn_task(ctx, term, terminal);
-        ctx.settle();
-        if let Some(handle) = self.open.get_mut(&term) {
-            handle.opener = ctx.cause_of(reply);
-        }
+        self.register(ctx, reply, term, terminal);
         self.on_typing(ctx, reply.attachment, term);
         keys.put(run.input.as_bytes()).map_err(failed)?;
         Ok(Answer::Opened {
             buffer: term.text(),
             is_new: false,
         })
+    }
+
+    /// A tool's terminal has no holder, because it must not outlive the daemon.
+    fn open_for_tool(
+        &mut self,
+        ctx: &mut Context,
+        tool: &Reply,
+        program: &ToolTerminal,
+    ) -> Result<(), ErrorMessage> {
+        self.launcher.check_limit()?;
+        let failed = |error: TerminalError| ErrorMessage::new(ErrorCode::System, error.to_string());
+        let directory = &program.run.directory;
+        let mut launch = Launch::for_tool(program, TOOL_SIZE).map_err(failed)?;
+        launch.umask = self.launcher.environment(ctx, tool, directory).umask;
+        launch
+            .variables
+            .insert("APEX_SESSION".into(), ctx.label().into());
+        let term = create(ctx, &mut launch, TOOL_SIZE, directory)?;
+        let terminal = spawn(ctx, term, &launch).map_err(failed)?;
+        let pid = terminal.pid();
+        self.register(ctx, tool, term, terminal);
+        self.owned.add(ctx, tool, term, pid, program.takes_focus);
+        Ok(())
+    }
+
+    /// Records that a new terminal's program has started, and begins to serve it.
+    fn register(&mut self, ctx: &mut Context, opener: &Reply, term: TermId, terminal: Terminal) {
+        ctx.append_meta(MetaOp::ProcStart {
+            process: ProcessId::new(term.raw()),
+            owner: opener.attachment,
+            command: terminal.command().into(),
+        });
+        self.spawn_task(ctx, term, terminal);
+        ctx.settle();
+        if let Some(handle) = self.open.get_mut(&term) {
+            handle.opener = ctx.cause_of(opener);
+        }
+    }
+
+    /// Terminates what is left in a terminal, if it is a tool's, and then reports the exit.
+    fn clear(&mut self, term: TermId, code: i32) {
+        if let Some(cleared) = self.owned.remove(term) {
+            let mailbox = self.mailbox.clone();
+            self.tasks.spawn(async move {
+                let tool = cleared.await;
+                mailbox.post(Event::Cleared(tool, code));
+            });
+        }
     }
 
     /// Starts a terminal's program, under a holder if possible.
@@ -397,6 +442,9 @@ impl Terminals {
     pub(in crate::session) fn event(&mut self, ctx: &mut Context, event: Event) {
         let (term, kind, resume) = match event {
             Event::Report { term, kind, resume } => (term, kind, resume),
+            Event::Cleared(tool, code) => {
+                return ctx.answer(&tool, payload::encode(&ToolTerminalReply::Exited(code)));
+            }
             Event::Activity(term, activity) => return self.activities.publish(ctx, term, activity),
         };
         match kind {
@@ -418,6 +466,7 @@ impl Terminals {
                 }
                 record_exit(ctx, term, code);
                 ctx.settle();
+                self.clear(term, code);
                 self.exits.push((None, resume));
             }
         }
@@ -447,6 +496,7 @@ impl Terminals {
             return;
         }
         self.shared.palette.update(ctx.state().meta());
+        self.owned.advance(ctx);
         let windowless = terminals::unseen_terms(ctx.authority.node());
         self.open.retain(|term, handle| {
             if handle.follow_typist(ctx) {
@@ -468,6 +518,7 @@ impl Terminals {
                 let (process, code) = (ProcessId::new(term.raw()), HUNG_UP_CODE);
                 ctx.append_meta(MetaOp::ProcExit { process, code });
             }
+            self.clear(term, HUNG_UP_CODE);
             has_deleted |= ctx
                 .authority
                 .node_mut()
@@ -553,6 +604,23 @@ impl Terminals {
             holders.close(Some(ctx.authority.session())).await;
         }
     }
+}
+
+/// Creates a terminal's shard, and names the terminal in its program's environment.
+fn create(
+    ctx: &mut Context,
+    launch: &mut Launch,
+    size: (u16, u16),
+    directory: &str,
+) -> Result<TermId, ErrorMessage> {
+    let node = ctx.authority.node_mut();
+    let (term, _) = terminals::new_term(node, size, launch.name.clone(), directory.into())
+        .map_err(|error| ErrorMessage::new(ErrorCode::BadOp, error.to_string()))?;
+    let parent = Parent::Terminal(term).encode(ctx.authority.session());
+    launch
+        .variables
+        .insert(caller::VARIABLE.into(), parent.into());
+    Ok(term)
 }
 
 /// Refuses a request that has no reply.

@@ -125,6 +125,12 @@ impl Tools {
                 let answer = self.decorations.diagnostics(ctx.authority.node());
                 ctx.answer(&reply, answer);
             }
+            ToolRequest::DiagnosticsOf(buffers) => {
+                let answer = self
+                    .decorations
+                    .diagnostics_of(ctx.authority.node(), &buffers);
+                ctx.answer(&reply, answer);
+            }
             ToolRequest::Set(id, key, value) => {
                 let version = ctx.state().buffer(id).map(Buffer::version);
                 let change = Change::set(id, version.unwrap_or_default(), Setting::new(key, value));

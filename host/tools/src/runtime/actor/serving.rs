@@ -85,7 +85,7 @@ impl Serving {
             Effect::Propose(id, _) => Work::Proposal(id.raw()),
             Effect::Await(id) => Work::Request(id),
             Effect::StartTimer(tag, _) => Work::Timer(tag),
-            Effect::StartChild(id) => Work::Child(id),
+            Effect::StartChild(id) | Effect::OpenStream(id) => Work::Child(id),
             Effect::Finish(call, _) => return self.end(call),
             _ => return,
         };

@@ -33,7 +33,6 @@ use crate::packages::keys;
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::wit::editor::Host as _;
 use crate::runtime::bindings::{Entry, Error};
-use crate::runtime::children::ChildEvent;
 use crate::runtime::effects::{Action, CommandResult, Effect};
 use crate::runtime::engine::Meter;
 use crate::runtime::events::{self, ToolEvent};
@@ -44,6 +43,7 @@ use crate::runtime::imports::HighlightJob;
 use crate::runtime::instance::Instance;
 use crate::runtime::replica::Batch;
 use crate::runtime::requests::Pending;
+use crate::runtime::stream::ChildEvent;
 use crate::runtime::subscription::Subscription;
 use crate::runtime::{changes, imports, services};
 use crate::{interface, limits};
@@ -122,7 +122,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         status.calls.fetch_add(1, Ordering::Relaxed);
         let mut instance = Instance::new(loaded, data, Arc::clone(&status.busy_ns)).await?;
         let refused = |error: Error| {
-            let why = visible(&error.message, 500);
+            let why = visible(&config.tool.log.mask(&error.message), 500);
             End::Failed(match loaded.is_script() {
                 true => format!("failed to start: {why}"),
                 false => format!("failed to start: {why}; retry with `apex tool reload {name}`"),
@@ -254,7 +254,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             received = self.connection.receive() => received.map(|()| Event::Mail)?,
             () = self.config.backlog.wait() => Event::Entries,
             (ui, message) = self.port.receive(&self.feed.state) => Event::Ui(ui, message),
-            event = guest.decorator.viewport_event() => Event::Unlogged(vec![event]),
+            event = guest.decorator.event() => Event::Unlogged(vec![event]),
             events = guest.repositories.events() => Event::Unlogged(events),
             Some(tag) = timer => Event::Callback(Callback::Timer(tag)),
             (id, event) = guest.children.next() => Event::Callback(Callback::Child(id, event)),
@@ -333,7 +333,10 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Effect::KillChild(id) => guest.children.kill(id),
                 Effect::Run(action) => action.run(),
                 Effect::Defer(action) => pending.defer(action),
-                Effect::Serve(_) | Effect::Await(_) | Effect::AddressPopup(_) => {}
+                Effect::Serve(_)
+                | Effect::Await(_)
+                | Effect::OpenStream(_)
+                | Effect::AddressPopup(_) => {}
             }
         }
         pending.command = served;
@@ -353,7 +356,7 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     /// Comes before a call's other effects, so that a finished command has stored its values.
     async fn save_values(&mut self) {
-        for warning in self.instance.guest().storage.save().await {
+        for warning in self.instance.guest().save_values().await {
             self.config.log(&warning);
             self.pending
                 .warn(format!("{}: {warning}", self.config.tool.name));
@@ -483,7 +486,10 @@ impl<'w, 'a> Worker<'w, 'a> {
         let answer = self.instance.apply(entries).await?;
         config.status.entries.fetch_add(count, Ordering::Relaxed);
         if let Err(error) = answer {
-            let (name, message) = (&config.tool.name, visible(&error.message, 500));
+            let (name, message) = (
+                &config.tool.name,
+                visible(&config.tool.log.mask(&error.message), 500),
+            );
             config.log(&format!("failed to process events: {message}"));
             self.pending.warn(format!("{name}: {message}"));
         }

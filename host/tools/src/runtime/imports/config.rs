@@ -18,6 +18,32 @@ impl Host for Guest {
     fn read(&mut self) -> Result<UserFile> {
         read(&self.identity)
     }
+
+    fn read_json(&mut self) -> Result<String> {
+        let UserFile { path, text } = read(&self.identity)?;
+        // The error's own text would quote the line, which may hold a token.
+        let table = text.parse::<toml::Table>().map_err(|error| {
+            let before = text.bytes().take(error.span().map_or(0, |it| it.start));
+            let line = before.filter(|it| *it == b'\n').count() + 1;
+            Code::Failed.error(format!("{path}:{line}: {}", error.message()))
+        })?;
+        Ok(to_json(Value::Table(table)).to_string())
+    }
+}
+
+fn to_json(value: Value) -> serde_json::Value {
+    match value {
+        Value::String(it) => it.into(),
+        Value::Integer(it) => it.into(),
+        Value::Float(it) => it.into(),
+        Value::Boolean(it) => it.into(),
+        Value::Datetime(it) => it.to_string().into(),
+        Value::Array(items) => items.into_iter().map(to_json).collect(),
+        Value::Table(table) => table
+            .into_iter()
+            .map(|(key, it)| (key, to_json(it)))
+            .collect(),
+    }
 }
 
 fn read(identity: &Identity) -> Result<UserFile> {

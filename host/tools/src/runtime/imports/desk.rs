@@ -25,7 +25,7 @@ impl wit::desk::Host for Guest {
         const WARNING: u32 = 3;
         self.identity.log.push_tool(level, &text);
         if level == WARNING {
-            self.warning = Some(visible(&text, MESSAGE_LEN_MAX / 2));
+            self.warning = Some(visible(&self.identity.log.mask(&text), MESSAGE_LEN_MAX / 2));
         }
     }
 
@@ -35,7 +35,7 @@ impl wit::desk::Host for Guest {
         let number = self.identity.counters.notices.next();
         // The model has one level for both trace and debug.
         let level = u8::try_from(level.saturating_sub(1).min(3)).unwrap_or(3);
-        let text = visible(&text, MESSAGE_LEN_MAX / 2);
+        let text = visible(&self.identity.log.mask(&text), MESSAGE_LEN_MAX / 2);
         self.effects.push(Effect::Notify(number, level, text));
         Ok(number)
     }

@@ -37,6 +37,7 @@ impl wit::editor::Host for Guest {
         }
         check_limit(*len + text.len(), OUTPUT_LEN_MAX, "bytes of output")?;
         *len += text.len();
+        let text = self.identity.log.mask(&text);
         let earlier = self.effects.iter_mut().find_map(|effect| match effect {
             Effect::Print(other, earlier) if *other == call => Some(earlier),
             _ => None,

@@ -5,6 +5,7 @@ use std::time::Duration;
 use apex_wasi::http::Gate;
 use apex_wasi::network::{Endpoint, Endpoints};
 use http_body_util::{BodyExt as _, Full};
+use hyper::body::Bytes;
 use hyper::header::{CONTENT_LENGTH, HOST, HeaderName, HeaderValue, USER_AGENT};
 use hyper::{HeaderMap, Method, Request, Uri};
 use wasmtime::component::ResourceTable;
@@ -14,6 +15,7 @@ use crate::log::visible;
 use crate::permissions::capability::Cap;
 use crate::runtime::bindings::exports::http_responses::HttpResponse;
 use crate::runtime::bindings::wit::http::{Host, HttpRequest};
+use crate::runtime::bindings::wit::streams::ResponseHead;
 use crate::runtime::bindings::{Code, Error, Result, check_limit, duration};
 use crate::runtime::exports::Callback;
 use crate::runtime::guest::Guest;
@@ -26,29 +28,107 @@ const HEADER_COUNT_MAX: usize = 100;
 const BODY_LEN_MAX: usize = 8 << 20;
 const DEADLINE_MS_MAX: u32 = 600_000;
 
+pub(super) type Outgoing = Request<WasiBody>;
+
 impl Host for Guest {
     fn fetch(&mut self, request: HttpRequest) -> Result<u64> {
-        let deadline_ms = duration(request.deadline_ms, DEADLINE_MS_MAX)?;
-        let request = convert(request)?;
-        let (host, port) = destination(request.uri())?;
-        let (permissions, place) = (&self.identity.permissions, format!("{host}:{port}"));
-        permissions.check_by(Cap::Connect, &place, |want| {
-            let host = host.trim_matches(['[', ']']);
-            want.cap == Cap::Connect
-                && Endpoint::parse(&want.scope).is_some_and(|it| it.is(host, port))
-        })?;
-        let exchange = exchange(permissions.live_endpoints(), request);
-        let work = async move {
-            let late = || Code::Limit.error(format!("no answer within {deadline_ms} ms"));
-            let result = tokio::time::timeout(Duration::from_millis(deadline_ms), exchange).await;
-            let result = result.unwrap_or_else(|_| Err(late().retryable()));
-            result.map_err(|error| Error {
-                message: format!("{place}: {}", error.message),
-                ..error
-            })
-        };
+        let (exchange, request) = authorize(self, request)?;
+        let work = async move { exchange.in_time(exchange.complete(request)).await };
         self.spawn(Pending::Fetch, work, Callback::Received)
     }
+}
+
+/// The conditions of a permitted request.
+pub(super) struct Exchange {
+    endpoints: Endpoints,
+    /// The host and the port.
+    place: String,
+    deadline_ms: u64,
+}
+
+impl Exchange {
+    /// Applies the deadline to a part of the exchange, and names the server in its error.
+    pub(super) async fn in_time<T>(&self, work: impl Future<Output = Result<T>>) -> Result<T> {
+        let late = || Code::Limit.error(format!("no answer within {} ms", self.deadline_ms));
+        let result = tokio::time::timeout(Duration::from_millis(self.deadline_ms), work).await;
+        let result = result.unwrap_or_else(|_| Err(late().retryable()));
+        result.map_err(|error| Error {
+            message: format!("{}: {}", self.place, error.message),
+            ..error
+        })
+    }
+
+    async fn complete(&self, request: Outgoing) -> Result<HttpResponse> {
+        let (ResponseHead { status, headers }, mut pieces) = self.send(request).await?;
+        let mut body = Vec::new();
+        while let Some(piece) = pieces.next().await? {
+            check_limit(body.len() + piece.len(), BODY_LEN_MAX, "bytes in a body")?;
+            body.extend_from_slice(&piece);
+        }
+        Ok(HttpResponse {
+            status,
+            headers,
+            body,
+        })
+    }
+
+    pub(super) async fn send(&self, request: Outgoing) -> Result<(ResponseHead, Body)> {
+        let sent = {
+            let mut gate = Gate::new(self.endpoints.clone());
+            let mut table = ResourceTable::new();
+            let hooks = gate.view(&mut table).hooks;
+            hooks.send_request(request, None, Box::new(std::future::pending()))
+        };
+        let (response, driver) = Box::into_pin(sent).await.map_err(failed)?;
+        let (head, frames) = response.into_parts();
+        let header = |(name, value): (&HeaderName, &HeaderValue)| {
+            let value = String::from_utf8_lossy(value.as_bytes());
+            (name.to_string(), value.into_owned())
+        };
+        let head = ResponseHead {
+            status: head.status.as_u16().into(),
+            headers: head.headers.iter().map(header).collect(),
+        };
+        Ok((
+            head,
+            Body {
+                frames,
+                _driver: Box::new(driver),
+            },
+        ))
+    }
+}
+
+/// The rest of a response. Dropping it closes the connection.
+pub(super) struct Body {
+    frames: WasiBody,
+    _driver: Box<dyn Send>,
+}
+
+impl Body {
+    pub(super) async fn next(&mut self) -> Result<Option<Bytes>> {
+        let frame = self.frames.frame().await.transpose().map_err(failed)?;
+        Ok(frame.map(|it| it.into_data().unwrap_or_default()))
+    }
+}
+
+/// Checks that a request is valid and permitted.
+pub(super) fn authorize(guest: &Guest, request: HttpRequest) -> Result<(Exchange, Outgoing)> {
+    let deadline_ms = duration(request.deadline_ms, DEADLINE_MS_MAX)?;
+    let request = convert(request)?;
+    let (host, port) = destination(request.uri())?;
+    let permissions = &guest.identity.permissions;
+    let place = format!("{host}:{port}");
+    permissions.check_by(Cap::Connect, &place, |want| {
+        let host = host.trim_matches(['[', ']']);
+        want.cap == Cap::Connect && Endpoint::parse(&want.scope).is_some_and(|it| it.is(host, port))
+    })?;
+    let exchange = Exchange {
+        endpoints: permissions.live_endpoints(),
+        place,
+        deadline_ms,
+    };
+    Ok((exchange, request))
 }
 
 fn convert(given: HttpRequest) -> Result<Request<WasiBody>> {
@@ -110,32 +190,6 @@ fn destination(uri: &Uri) -> Result<(&str, u16)> {
         None if authority.as_str() == host => Ok((host, default)),
         None => Err(invalid_url()),
     }
-}
-
-async fn exchange(endpoints: Endpoints, request: Request<WasiBody>) -> Result<HttpResponse> {
-    let sent = {
-        let (mut gate, mut table) = (Gate::new(endpoints), ResourceTable::new());
-        let hooks = gate.view(&mut table).hooks;
-        hooks.send_request(request, None, Box::new(std::future::pending()))
-    };
-    // Dropping the driver closes the connection.
-    let (response, _driver) = Box::into_pin(sent).await.map_err(failed)?;
-    let (head, mut frames) = response.into_parts();
-    let mut body = Vec::new();
-    while let Some(frame) = frames.frame().await {
-        let data = frame.map_err(failed)?.into_data().unwrap_or_default();
-        check_limit(body.len() + data.len(), BODY_LEN_MAX, "bytes in a body")?;
-        body.extend_from_slice(&data);
-    }
-    let header = |(name, value): (&HeaderName, &HeaderValue)| {
-        let value = String::from_utf8_lossy(value.as_bytes());
-        (name.to_string(), value.into_owned())
-    };
-    Ok(HttpResponse {
-        status: head.status.as_u16().into(),
-        headers: head.headers.iter().map(header).collect(),
-        body,
-    })
 }
 
 fn failed(error: wasmtime_wasi_http::Error) -> Error {

@@ -52,7 +52,7 @@ impl wit::programs::Host for Guest {
 impl wit::process::Host for Guest {
     fn start(&mut self, argv: Vec<String>, directory: String, set: Variables) -> Result<u64> {
         let most = limits::CHILD_COUNT_MAX;
-        if self.children.count() >= most {
+        if self.children.program_count() >= most {
             let message = format!("{most} programs are already running; wait for one to exit");
             return Err(Code::Limit.error(message).retryable());
         }
@@ -66,12 +66,12 @@ impl wit::process::Host for Guest {
     fn write(&mut self, id: u64, bytes: Vec<u8>) -> Result<u64> {
         self.check_not_answering()?;
         let missing = || Code::NotFound.error(format!("no program {id} runs"));
-        Ok(self.children.get(id).ok_or_else(missing)?.write(&bytes) as u64)
+        Ok(self.children.stream(id).ok_or_else(missing)?.write(&bytes) as u64)
     }
 
     fn close_stdin(&mut self, id: u64) {
-        if let Some(child) = self.children.get(id) {
-            child.close_input();
+        if let Some(stream) = self.children.stream(id) {
+            stream.close_input();
         }
     }
 

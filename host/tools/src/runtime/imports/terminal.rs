@@ -1,15 +1,21 @@
 //! The `terminal` interface.
 
+mod program;
+
 use apex_core::ids::TermId;
+use apex_core::model::proposal::Change;
 use apex_core::model::term::Term;
 use apex_core::text::{Span, Text};
 
+use super::process::authorize;
 use super::session::read;
 use crate::limits;
 use crate::permissions::capability::Cap;
-use crate::runtime::bindings::{Code, Result, missing, wit};
+use crate::runtime::bindings::{Code, Result, check_limit, missing, wit};
 use crate::runtime::effects::Effect;
 use crate::runtime::guest::Guest;
+use crate::runtime::requests::TERMINAL_COUNT_MAX;
+use crate::runtime::stream::Source;
 
 impl wit::terminal::Host for Guest {
     fn read(&mut self, id: u64, lines: u32) -> Result<String> {
@@ -25,6 +31,52 @@ impl wit::terminal::Host for Guest {
             return Err(Code::Limit.error(format!("at most {most} bytes at once")));
         }
         self.request(Effect::Type(TermId::new(id), bytes))
+    }
+
+    fn open(
+        &mut self,
+        argv: Vec<String>,
+        directory: String,
+        variables: Vec<(String, String)>,
+        focus: Option<u64>,
+    ) -> Result<u64> {
+        self.check(Cap::OpenTerminal, "")?;
+        let own = &mut self.requests.terminals;
+        own.retain(|id| self.state.term(*id).is_some());
+        check_limit(own.len() + 1, TERMINAL_COUNT_MAX, "terminals; close some")?;
+        let launch = authorize(self, argv, &directory, variables)?;
+        if let Some(call) = focus {
+            self.calls.get(call)?;
+            self.serve(call);
+        }
+        program::start(self, launch, focus.is_some())
+    }
+
+    fn started(&mut self, process: u64) -> Option<wit::terminal::OpenedTerminal> {
+        let Source::Terminal(term, _, program) = self.children.stream(process)?.source.get()?
+        else {
+            return None;
+        };
+        Some(wit::terminal::OpenedTerminal {
+            term: term.raw(),
+            pid: program.map_or(0, |it| it.as_raw_pid().cast_unsigned()),
+        })
+    }
+
+    fn close(&mut self, id: u64) -> Result<u64> {
+        self.check(Cap::OpenTerminal, "")?;
+        self.check_not_answering()?;
+        self.check_proposal()?;
+        let term = TermId::new(id);
+        let changes: Vec<_> = self
+            .state
+            .windows_of(term.text())
+            .map(Change::Close)
+            .collect();
+        if changes.is_empty() || !self.requests.terminals.contains(&term) {
+            return Err(Code::NotFound.error(format!("the tool has no terminal {id}")));
+        }
+        Ok(self.queue_proposal(changes).raw())
     }
 }
 

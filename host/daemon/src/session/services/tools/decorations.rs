@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use apex_core::ids::AttachmentId;
-use apex_core::model::decoration::{Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
+use apex_core::ids::{AttachmentId, BufferId};
+use apex_core::model::decoration::{Kind, Layer, LayerId, VIEWPORT_COUNT_MAX, Viewport};
 use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::node::Node;
@@ -114,6 +114,12 @@ impl Decorations {
         }
         // After most keys, the UIs have already moved the old layer to the same result.
         if self.store.get(&id) != layer.as_ref() {
+            let layers = self.store.get(&id).into_iter().chain(&layer);
+            self.exchange.note_diagnostics(|| {
+                layers
+                    .flat_map(Layer::items)
+                    .any(|it| matches!(it.kind, Kind::Diagnostic(_)))
+            });
             self.channel.send_layer(ui, &id, layer.as_ref());
             self.store.set(id, layer);
         }
@@ -149,11 +155,25 @@ impl Decorations {
 
     pub(super) fn diagnostics(&mut self, node: &Node) -> Result<Answer, ErrorMessage> {
         self.advance(node);
-        payload::encode(&self.store.diagnostics(node)).map_err(|_| {
-            ErrorMessage::new(
-                ErrorCode::Limit,
-                "the diagnostics exceed 4 MiB; close some files and try again",
-            )
-        })
+        encode_diagnostics(&self.store.diagnostics(node))
     }
+
+    pub(super) fn diagnostics_of(
+        &mut self,
+        node: &Node,
+        names: &BTreeMap<BufferId, String>,
+    ) -> Result<Answer, ErrorMessage> {
+        self.advance(node);
+        let found = self.store.diagnostics(node).into_iter().filter_map(|it| {
+            let buffer = node.state().buffer(it.buffer)?;
+            let is_wanted = names.get(&it.buffer) == Some(&it.name) && !buffer.is_private();
+            is_wanted.then(|| (it, buffer.version()))
+        });
+        encode_diagnostics(&found.collect::<Vec<_>>())
+    }
+}
+
+fn encode_diagnostics(all: &impl serde::Serialize) -> Result<Answer, ErrorMessage> {
+    let message = "the diagnostics exceed 4 MiB; close some files and try again";
+    payload::encode(all).map_err(|_| ErrorMessage::new(ErrorCode::Limit, message))
 }
