@@ -244,7 +244,9 @@ impl Text {
         if !span.is_empty() {
             self.rope.remove(index(span.q0)..index(span.q1));
         }
-        if !text.is_empty() {
+        if text.len() > builder::BLOCK_LEN && span.q1 == self.len {
+            builder::append(&mut self.rope, text);
+        } else if !text.is_empty() {
             self.rope.insert(index(span.q0), text);
         }
         let count = count(text);
@@ -447,7 +449,7 @@ impl TextBuilder {
             return Err(NotUtf8);
         }
         Ok(Text {
-            rope: self.rope.finish(),
+            rope: self.rope,
             len: self.len,
         })
     }

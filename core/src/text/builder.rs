@@ -2,14 +2,17 @@
 
 use alloc::vec::Vec;
 
-use ropey::RopeBuilder;
+use ropey::Rope;
 
 use super::code_points::count;
+
+/// The most bytes that ropey puts under one node, if each leaf ends early for a code point.
+pub(super) const BLOCK_LEN: usize = (ropey::MAX_CHILDREN - 1) * (ropey::MAX_BYTES - 3);
 
 /// Makes a text of pieces of bytes that may be cut anywhere.
 #[derive(Clone, Debug, Default)]
 pub struct TextBuilder {
-    pub(super) rope: RopeBuilder,
+    pub(super) rope: Rope,
     /// Code points so far.
     pub(super) len: u64,
     /// The start of a code point that the last piece cut in two; at most 3 bytes.
@@ -35,7 +38,7 @@ impl TextBuilder {
             match core::str::from_utf8(&self.cut) {
                 Ok(whole) => {
                     self.len += count(whole);
-                    self.rope.append(whole);
+                    append(&mut self.rope, whole);
                     self.cut.clear();
                 }
                 Err(error) if error.error_len().is_none() => {}
@@ -46,8 +49,18 @@ impl TextBuilder {
         self.cut.extend_from_slice(cut);
         let valid = core::str::from_utf8(whole).map_err(|_| NotUtf8)?;
         self.len += count(valid);
-        self.rope.append(valid);
+        append(&mut self.rope, valid);
         Ok(())
+    }
+}
+
+/// Appends a text one full node at a time. Ropey's own builder leaves its nodes half empty, which
+/// costs 4% of the text's size.
+pub(super) fn append(rope: &mut Rope, mut text: &str) {
+    while !text.is_empty() {
+        let (block, rest) = text.split_at(text.floor_char_boundary(BLOCK_LEN));
+        rope.append(Rope::from_str(block));
+        text = rest;
     }
 }
 
@@ -88,6 +101,18 @@ mod tests {
             assert_eq!(text.to_string(), source);
         }
         assert_eq!(TextBuilder::default().finish(), Ok(Text::new()));
+    }
+
+    #[test]
+    fn blocks_may_end_anywhere_in_a_line() {
+        for shift in 0..8 {
+            let source = "x".repeat(shift) + &"é漢\r\n".repeat(BLOCK_LEN / 2);
+            let mut text = Text::from("first");
+            text.replace(crate::text::Span::at(5), &source);
+            assert_eq!(text.to_string(), "first".to_string() + &source);
+            assert_eq!(text.line_count(), BLOCK_LEN as u64 / 2 + 1);
+            text.rope.assert_invariants();
+        }
     }
 
     #[test]

@@ -236,6 +236,7 @@ fn serve(
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .thread_name("apexd")
+        .on_thread_park(apex_sys::allocator::free_empty_pages)
         // A session that loads a large file is always ready to run. The default of 61 task polls
         // between two polls of the sockets would delay every other client.
         .event_interval(4)

@@ -93,6 +93,7 @@ impl Workers {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(WORKER_COUNT)
             .thread_name("apex-tool")
+            .on_thread_park(allocator::free_empty_pages)
             .enable_all()
             .build()?;
         Ok(Self {
