@@ -72,6 +72,10 @@ pub enum Event {
     CompletionAccepted { request: u64, index: u32 },
     /// The tool can now work on the call for which [`crate::services::defer`] returned this id.
     Deferred(u64),
+    /// The answer to [`crate::input::read_key`]. It has no key if the user has left the mode.
+    Key { call: u64, key: Option<String> },
+    /// A UI has left one of the tool's modes, or has lost its connection in it.
+    ModeEnded { mode: String, ui: u64 },
 }
 
 /// An event of a child process.
@@ -162,6 +166,14 @@ pub(crate) fn translate(entry: types::Entry, mut emit: impl FnMut(Event)) {
                 request: number(&other, "request"),
                 index: number(&other, "index"),
             },
+            ("key", _) => Event::Key {
+                call: number(&other, "call"),
+                key: string(&other, "key"),
+            },
+            ("mode-ended", _) => Event::ModeEnded {
+                mode: string(&other, "mode").unwrap_or_default(),
+                ui: number(&other, "ui"),
+            },
             ("deferred", _) => Event::Deferred(number(&other, "id")),
             ("buffer-setting", Some(buffer)) => Event::BufferSetting(buffer),
             ("repository", Some(buffer)) => Event::Repository(buffer),
@@ -180,10 +192,29 @@ fn buffer_of(shard: &str) -> Option<BufferId> {
     shard.strip_prefix("buffer/")?.parse().ok()
 }
 
-/// Reads a field of a body that has only numbers, which spares every tool a JSON parser.
+/// Returns a flat body from the value of a field on, which spares every tool a JSON parser.
+fn value<'a>(event: &'a Other, field: &str) -> Option<&'a str> {
+    Some(
+        event
+            .body
+            .split_once(&format!("\"{field}\":"))?
+            .1
+            .trim_start(),
+    )
+}
+
 fn number<T: FromStr + Default>(event: &Other, field: &str) -> T {
-    let tokens = event.body.split(|c: char| !c.is_ascii_alphanumeric());
-    let mut tokens = tokens.filter(|token| !token.is_empty());
-    let value = tokens.find(|token| *token == field).and(tokens.next());
-    value.and_then(|it| it.parse().ok()).unwrap_or_default()
+    let digits = value(event, field).and_then(|it| it.split(|c: char| !c.is_ascii_digit()).next());
+    digits.and_then(|it| it.parse().ok()).unwrap_or_default()
+}
+
+/// Reads a string that has no control characters.
+fn string(event: &Other, field: &str) -> Option<String> {
+    let mut rest = value(event, field)?.strip_prefix('"')?.chars();
+    let text = std::iter::from_fn(|| match rest.next()? {
+        '"' => None,
+        '\\' => rest.next(),
+        c => Some(c),
+    });
+    Some(text.collect())
 }

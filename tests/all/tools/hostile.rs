@@ -2,6 +2,7 @@
 //! `apex tools` or the tool's log says what came of it.
 
 mod drawing;
+mod input;
 
 use std::net::TcpListener;
 use std::os::unix::fs::symlink;

@@ -1,6 +1,7 @@
 //! Tools' keymaps, and the keys and steps that follow a tool's command. The test plays the tool.
 
 mod comparisons;
+mod input;
 mod results;
 mod secrets;
 mod segments;

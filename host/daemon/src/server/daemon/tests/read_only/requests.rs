@@ -179,6 +179,14 @@ fn denied_to_tools(editor: &Editor) -> Vec<ToTool> {
         ToTool::Overlay(SERVER, overlay::Event::Cancelled(1)),
         ToTool::Origin(SERVER, call::Origin::new(ID, &exec, None)),
         ToTool::Secret(SERVER, 1, Bytes::from(b"x".to_vec())),
+        ToTool::Key(
+            call::Reader {
+                tool: SERVER,
+                call: exec.id,
+            },
+            None,
+        ),
+        ToTool::Mode(SERVER, None),
         ToTool::Choice(SERVER, 1, 0),
     ]
 }
