@@ -85,6 +85,8 @@ declare module "apex" {
     spawn(argv: string[], options?: SpawnOptions): Child;
     /** Returns whether `run` would find the program. Needs `process.run` for this command line. */
     isInstalled(argv: string[], directory?: string): boolean;
+    /** Returns how another program runs `apex` for this session. Needs `process.run`. */
+    client(): { program: string; env: Record<string, string> };
     /** Makes an HTTP request. Needs `net.connect` for the host and port. */
     fetch(url: string, options?: FetchOptions): Promise<Response>;
     /** The files of a project. Reading needs `dir.read`, and changing needs `dir.write`. */
@@ -546,6 +548,35 @@ declare module "apex" {
     versions(path: string): Promise<FileVersion[]>;
     /** Returns the text of one of them. Needs `history.read`. */
     read(path: string, id: number): Promise<string>;
+    /** Stores a directory's files that are not ignored, under a mark. Needs both permissions. */
+    snapshot(
+      directory: string,
+      name: string,
+    ): Promise<{ stored_count: number; skipped_count: number; skipped: [string, string][] }>;
+    /** Lists the names of its snapshots, newest first. Needs `history.read`. */
+    snapshots(directory: string): Promise<string[]>;
+    /** Lists the files that agents or other programs changed. Needs `history.read`. */
+    changes(during: Interval): Promise<ChangedFile[]>;
+    /** Returns one of them without and with that change. Needs `history.read`. */
+    changedTexts(during: Interval, path: string): Promise<{ before: string; after: string }>;
+    /** Takes that change back. Also needs `dir.write` and `shard.propose`. */
+    revert(during: Interval, path: string, options?: { force?: boolean }): Promise<void>;
+  }
+
+  /** The time between two snapshots of a directory. */
+  export interface Interval {
+    directory: string;
+    first: string;
+    last: string;
+  }
+
+  export interface ChangedFile {
+    /** Relative to the directory. */
+    path: string;
+    status: "new" | "changed" | "deleted";
+    reverted: boolean;
+    /** Why it can be neither shown nor taken back. */
+    problem: string | null;
   }
 
   /** An item of `apex history --json`. */
@@ -567,6 +598,8 @@ declare module "apex" {
      * background. Needs `process.authenticate`.
      */
     authenticate?: Call;
+    /** Ends all its descendants with it, even detached ones. */
+    contain?: boolean;
   }
 
   export interface RunOptions extends ProgramOptions {

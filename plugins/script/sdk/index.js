@@ -17,7 +17,7 @@ import { history } from "./history.js";
 import { explainMissing } from "./names.js";
 import { onComplete } from "./overlays.js";
 import { bind, onGutterClick, panel } from "./panels.js";
-import { isInstalled, run, spawn } from "./programs.js";
+import { client, isInstalled, run, spawn } from "./programs.js";
 import { finished, propose, whenStarted } from "./requests.js";
 import { ask, fetch, onHighlight, provide, storageOf } from "./services.js";
 import { follow } from "./sources.js";
@@ -35,7 +35,7 @@ export { highlighter, httpResponses, serviceProvider } from "./services.js";
 /** @type {import("apex").Apex} */
 const apex = {
   ...{ command, fail, bind, panel, onGutterClick, onLook, onComplete, onHighlight },
-  ...{ on, follow, beforeSave, files, run, spawn, isInstalled, fetch, provide, ask },
+  ...{ on, follow, beforeSave, files, run, spawn, isInstalled, client, fetch, provide, ask },
   ...{ encode, decode, propose, finished, comparison, history },
   ...{ console: consoleOf, question },
   visibleText,

@@ -28,9 +28,10 @@ class Child {
    * @param {string[]} argv
    * @param {apex.SpawnOptions} options
    */
-  constructor(argv, { directory = "/", env = {}, authenticate, onStdout, onStderr }) {
+  constructor(argv, { directory = "/", env = {}, authenticate, contain, onStdout, onStderr }) {
     this.#id = process.start(argv, directory, Object.entries(env));
     try {
+      if (contain) programs.contain(this.#id);
       if (authenticate) prompts.authenticate(this.#id, authenticate.id);
     } catch (error) {
       this.kill();
@@ -106,6 +107,12 @@ export async function run(argv, { input = "", ...options } = {}) {
   child.write(bytes);
   child.end();
   return { ...(await child.exited), ...output };
+}
+
+/** @type {apex.Apex["client"]} */
+export function client() {
+  const { program, environment } = programs.apexClient();
+  return { program, env: Object.fromEntries(environment) };
 }
 
 /** @type {apex.Apex["isInstalled"]} */

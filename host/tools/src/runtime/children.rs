@@ -98,7 +98,7 @@ impl Children {
     pub(super) fn kill(&self, id: u64) {
         match self.get(id) {
             Some(child) if child.launch.is_authenticated && !child.launch.is_contained => {
-                child.terminate()
+                child.terminate();
             }
             _ => self.kill_at_once(id),
         }

@@ -56,6 +56,7 @@ pub fn run_if_invoked() -> Option<ExitCode> {
     let mut arguments = env::args_os().skip(1);
     arguments.next().filter(|it| it == FLAG)?;
     let daemon = Pid::from_raw(arguments.next()?.to_str()?.parse().ok()?)?;
+    #[expect(clippy::disallowed_methods, reason = "this is a process of its own")]
     let mut program = Command::new(arguments.next()?);
     program.args(arguments);
     // In its own group, the program cannot take the reaper along with `kill -9 0`. In a terminal it
