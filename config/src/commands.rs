@@ -53,8 +53,9 @@ struct Bundled {
     keys: Table,
 }
 
-static BUNDLED: LazyLock<[Bundled; 6]> = LazyLock::new(|| {
+static BUNDLED: LazyLock<[Bundled; 7]> = LazyLock::new(|| {
     [
+        ("agent", include_str!("../../plugins/agent/agent.toml")),
         ("find", include_str!("../../plugins/find/find.toml")),
         ("fmt", include_str!("../../plugins/fmt/fmt.toml")),
         ("git", include_str!("../../plugins/git/git.toml")),

@@ -11,6 +11,7 @@ const PATHS: &[&str] = &[
     "LICENSE-MIT",
     "plugins/Cargo.lock",
     "plugins/Cargo.toml",
+    "plugins/agent",
     "plugins/find",
     "plugins/fmt",
     "plugins/formatting",

@@ -31,6 +31,7 @@ const PROSE: Places = &[
 const CORE: Places = &[
     "core",
     "config",
+    "plugins/agent/agent.toml",
     "plugins/find/find.toml",
     "plugins/fmt/fmt.toml",
     "plugins/git/git.toml",

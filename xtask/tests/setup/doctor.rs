@@ -81,7 +81,7 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "fix: export LC_ALL=C.UTF-8",
         "fix: install the package wl-clipboard",
         "`apex tool grant tidy`",
-        "missing: find, fmt, git, lsp, syntax, tree, watch fix: unset APEX_PLUGINS",
+        "missing: agent, find, fmt, git, lsp, syntax, tree, watch fix: unset APEX_PLUGINS",
         "fix: rustup component add rustfmt",
         "black: /",
         "gopls does not run: it exited without an answer",

@@ -17,8 +17,8 @@ use std::process::Command;
 use apex_tests::harness::{Ended, Home};
 
 /// The bundled components.
-const TOOLS: [&str; 8] = [
-    "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
+const TOOLS: [&str; 9] = [
+    "agent", "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
 ];
 
 fn root() -> PathBuf {

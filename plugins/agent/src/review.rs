@@ -1,0 +1,212 @@
+//! The list of a turn's files, their comparison, and taking them back.
+//!
+//! The list's first line names its turn, which is all the state that a review has.
+
+use apex_sdk::comparisons::{self, Comparison, Content, Side};
+use apex_sdk::keymaps::{self, Binding, Scope};
+use apex_sdk::panels::{self, Panel, Row};
+use apex_sdk::{Call, Error, ErrorKind, Result, files, history, session, tasks};
+
+use crate::transcript::{Transcript, Voice, file_count, one_line};
+use crate::turns::{ChangedFile, Texts, Turn};
+
+pub const LIST_SUFFIX: &str = "/+Turn";
+pub const DIFF_SUFFIX: &str = "/+TurnDiff";
+const BOTTOM: u32 = 2;
+const UNDO_MARK: &str = "agent-revert";
+
+/// What to take back.
+pub struct Reversal {
+    pub number: Option<u64>,
+    /// One file, or else all.
+    pub path: Option<String>,
+    pub is_forced: bool,
+}
+
+/// Returns the turn in the project's list, if that is open.
+pub fn shown_turn(root: &str) -> Option<Turn> {
+    let window = panels::window_of(&format!("{root}{LIST_SUFFIX}"))?;
+    let body = session::windows().iter().find(|it| it.id == window)?.body;
+    let title = session::lines(body, 0, 1).ok()?.pop()?;
+    let number = title.split_whitespace().find_map(|it| it.parse().ok())?;
+    Some(Turn {
+        root: root.into(),
+        number,
+    })
+}
+
+/// Returns the file of the row or the comparison in which a command ran.
+pub fn chosen_file(root: &str, call: &Call) -> Option<(Turn, String)> {
+    if let Some(place) = comparisons::place_of(call.call) {
+        let path = place.path.strip_prefix(root)?.strip_prefix('/')?;
+        return Some((shown_turn(root)?, path.into()));
+    }
+    let row = panels::row_of(call.call)?;
+    let (number, path) = row.split_once(' ')?;
+    let turn = Turn {
+        root: root.into(),
+        number: number.parse().ok()?,
+    };
+    Some((turn, path.into()))
+}
+
+pub async fn open(root: &str, number: Option<u64>, call: &Call) -> Result {
+    let turn = Turn::find(root, number).await?;
+    let files = turn.changes().await?;
+    if !call.is_interactive() {
+        return call.print(&String::from_iter(files.iter().map(ChangedFile::line)));
+    }
+    let number = turn.number;
+    let Some(first) = files.first() else {
+        let message = format!("turn {number} changed no file; `Agent review N` shows another");
+        return Err(Error::failed(message));
+    };
+    bind_keys(root)?;
+    let options = Panel {
+        name: format!("{root}{LIST_SUFFIX}"),
+        side: BOTTOM,
+        size: 0,
+        activate: "Agent diff".into(),
+        toggle: String::new(),
+    };
+    let current = format!("{number} {}", first.path);
+    panels::show(
+        &options,
+        &rows(&turn, &files),
+        Some(&current),
+        Some(call.call),
+    )?;
+    compare(&turn, &first.path, call, false).await
+}
+
+/// Brings an open list up to date, also one from an earlier instance.
+pub async fn refresh(root: &str) -> Result {
+    let Some(turn) = shown_turn(root) else {
+        return Ok(());
+    };
+    bind_keys(root)?;
+    let rows = rows(&turn, &turn.changes().await?);
+    if shown_turn(root).is_none_or(|it| it.number != turn.number) {
+        return Ok(());
+    }
+    panels::update(&format!("{root}{LIST_SUFFIX}"), &rows, None)
+}
+
+pub fn close(root: &str) -> Result {
+    comparisons::close(&format!("{root}{DIFF_SUFFIX}"))?;
+    panels::close(&format!("{root}{LIST_SUFFIX}"))
+}
+
+pub async fn compare(turn: &Turn, file: &str, call: &Call, takes_focus: bool) -> Result {
+    let Turn { root, number } = turn;
+    let path = format!("{root}/{file}");
+    let texts = turn.texts(file).await;
+    // In the file's own buffer the user can take back single changes. But if that has other text
+    // by now, the comparison would mix in what the agent did not do.
+    let mut loaded = None;
+    if texts.is_ok()
+        && let Ok(request) = files::load(&path)
+    {
+        loaded = tasks::finished(request).await.ok().map(|it| it.buffer);
+    }
+    let Texts { before, after } = texts.unwrap_or_else(|error| Texts {
+        before: String::new(),
+        after: format!("This change cannot be shown: {}\n", error.message),
+    });
+    let is_same = |id: &u64| session::buffer(*id).and_then(|it| it.text()).as_ref() == Ok(&after);
+    let after = match loaded.filter(is_same) {
+        Some(buffer) => Side {
+            label: "now".into(),
+            content: Content::Buffer(buffer),
+        },
+        None => Side {
+            label: format!("after turn {number}"),
+            content: Content::Text(after),
+        },
+    };
+    let options = Comparison {
+        name: format!("{root}{DIFF_SUFFIX}"),
+        path,
+        before: Side {
+            label: format!("without turn {number}"),
+            content: Content::Text(before),
+        },
+        after,
+        line: 0,
+        panel: format!("{root}{LIST_SUFFIX}"),
+        commands: vec!["Agent revert".into()],
+    };
+    let shown = comparisons::show(call.call, &options, takes_focus);
+    loaded.into_iter().for_each(files::unload);
+    shown
+}
+
+/// A file that cannot be taken back is named, and does not stop the others.
+pub async fn revert(root: &str, what: &Reversal, out: &Transcript) -> Result {
+    let turn = Turn::find(root, what.number).await?;
+    let number = turn.number;
+    let mut files = turn.changes().await?;
+    files.retain(|it| !it.reverted && what.path.as_ref().is_none_or(|path| *path == it.path));
+    if files.is_empty() {
+        let subject = what.path.as_deref().unwrap_or("the project");
+        let message = format!("{subject} has no change of turn {number}; see `Agent review`");
+        return Err(Error::failed(message));
+    }
+    // A new file can be in the way of an old directory, or the reverse.
+    files.sort_by_key(|it| it.status != "new");
+    tasks::finished(history::mark(root, UNDO_MARK)?).await?;
+    let mut problems = Vec::new();
+    for ChangedFile { path, .. } in &files {
+        if let Err(error) = turn.revert(path, what.is_forced).await {
+            let path = one_line(path);
+            let mut problem = format!("{path} was not taken back: {}", error.message);
+            if error.kind() == ErrorKind::Conflict {
+                problem += &format!("; `Agent revert! {number} {path}` drops them too");
+            }
+            problems.push(problem);
+        }
+    }
+    if problems.len() < files.len() {
+        let count = file_count(files.len() - problems.len());
+        let undo = format!("`History since {UNDO_MARK}` has what that replaced");
+        out.line(
+            Voice::Note,
+            &format!("Took back turn {number} in {count}. {undo}."),
+        );
+    }
+    refresh(root).await?;
+    match problems.is_empty() {
+        true => Ok(()),
+        false => Err(Error::failed(problems.join("\n"))),
+    }
+}
+
+fn rows(turn: &Turn, files: &[ChangedFile]) -> Vec<Row> {
+    let title = Row::new("title", 0)
+        .branch(true)
+        .text(format!("Turn {}", turn.number), "keyword")
+        .text(
+            "  r take back  R take back all  Enter compare  q close",
+            "ui.virtual",
+        );
+    let row = |file: &ChangedFile| {
+        let (mark, style) = file.mark();
+        Row::new(format!("{} {}", turn.number, file.path), 1)
+            .text(format!("{mark} "), style)
+            .text(&file.path, "")
+            .text(file.remark(), "ui.virtual")
+    };
+    [title].into_iter().chain(files.iter().map(row)).collect()
+}
+
+fn bind_keys(root: &str) -> Result {
+    let keys = [
+        Binding::to_command("r", "Agent revert"),
+        Binding::to_command("Shift-R", "Agent revert all"),
+        Binding::to_command("q", "Agent done"),
+    ];
+    for suffix in [LIST_SUFFIX, DIFF_SUFFIX] {
+        keymaps::bind(&Scope::Output(format!("{root}{suffix}")), &keys)?;
+    }
+    comparisons::follow_rows(&format!("{root}{LIST_SUFFIX}"), "Agent row")
+}

@@ -1,0 +1,229 @@
+//! The command, and the routing of events.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
+
+use apex_sdk::tasks::Task;
+use apex_sdk::{Call, Error, Event, Progress, Result, Tool, comparisons, session};
+
+use crate::ask;
+use crate::context::Attachment;
+use crate::conversation::Conversation;
+use crate::review::{self, DIFF_SUFFIX, LIST_SUFFIX, Reversal};
+use crate::transcript::{SUFFIX, Voice};
+use crate::turns::Turn;
+use crate::updates::text;
+
+const USAGE: &str = "use Agent alone, or with ask TEXT, add [FILE], drop, cancel, stop, hide, \
+    new [NAME], review [TURN] or revert [TURN] FILE|all";
+
+#[derive(Default)]
+pub struct Agent {
+    /// By project root.
+    conversations: BTreeMap<String, Conversation>,
+    /// They run in order, so that the comparison ends up with the current row.
+    views: VecDeque<(Call, View)>,
+    viewing: Task<()>,
+}
+
+/// A command that changes only what a review shows.
+enum View {
+    List(String, Option<u64>),
+    File {
+        turn: Turn,
+        path: String,
+        takes_focus: bool,
+    },
+    Close(String),
+}
+
+impl Tool for Agent {
+    const FOLLOW: &[&str] = &["buffer:*/+Agent"];
+    const COMMANDS: &[(&str, &str)] = &[("Agent", "talk to a coding agent, or review its changes")];
+
+    fn start(&mut self) -> Result {
+        let buffers = session::buffers();
+        let own = buffers.iter().filter(|it| !it.is_file());
+        for root in BTreeSet::from_iter(own.filter_map(|it| root_of(&it.name))) {
+            self.conversation(root).resume()?;
+        }
+        Ok(())
+    }
+
+    fn command(&mut self, call: Call) -> Result<Progress> {
+        let window = window_name(&call);
+        let root = root_of(&window).map_or_else(|| call.project(), |it| Ok(it.into()))?;
+        let (verb, rest) = first_word(call.arguments());
+        let view = match (verb, rest) {
+            ("review", "") => View::List(root, None),
+            ("review", _) => View::List(root, Some(rest.parse().or(Err(Error::failed(USAGE)))?)),
+            ("done", "") => View::Close(root),
+            ("row" | "diff", "") => match review::chosen_file(&root, &call) {
+                Some((turn, path)) => View::File {
+                    turn,
+                    path,
+                    takes_focus: verb == "diff",
+                },
+                None => return Ok(Progress::Done),
+            },
+            ("revert" | "revert!", _) => {
+                let what = reversal(&root, &call)?;
+                self.conversation(&root).revert(call, what)?;
+                return Ok(Progress::Pending);
+            }
+            _ => return self.converse(&root, &call).map(|()| Progress::Done),
+        };
+        self.views.push_back((call, view));
+        Ok(Progress::Pending)
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        if let Some(input) = ask::body_of(&event, "console-input")
+            && let Some(root) = root_of(text(&input["name"]))
+            && !text(&input["text"]).trim().is_empty()
+        {
+            self.conversation(root).send(text(&input["text"]));
+        }
+        let event = Rc::new(event);
+        self.conversations
+            .values_mut()
+            .for_each(|it| it.handle(&event));
+        self.viewing.handle(&event);
+        Ok(())
+    }
+
+    fn flush(&mut self) -> Result {
+        while !self.viewing.is_running()
+            && let Some((call, view)) = self.views.pop_front()
+        {
+            self.viewing.start(show(call, view));
+        }
+        let results = Vec::from_iter(self.conversations.values_mut().map(Conversation::flush));
+        results.into_iter().collect()
+    }
+}
+
+impl Agent {
+    fn conversation(&mut self, root: &str) -> &mut Conversation {
+        let entry = self.conversations.entry(root.into());
+        entry.or_insert_with(|| Conversation::new(root))
+    }
+
+    fn converse(&mut self, root: &str, call: &Call) -> Result {
+        let conversation = self.conversation(root);
+        let focus = Some(call).filter(|it| it.is_interactive());
+        match first_word(call.arguments()) {
+            ("", _) => {
+                // The keys that follow are for the field, so it opens even if attaching fails.
+                conversation.show(focus)?;
+                if !call.body_selection.is_empty() && call.body().is_ok_and(|it| it.is_file()) {
+                    let added = Attachment::of_window(call)
+                        .and_then(|it| it.add_to(&mut conversation.attachments));
+                    if let Err(error) = added {
+                        conversation
+                            .transcript()
+                            .line(Voice::Problem, &error.message);
+                    }
+                }
+            }
+            ("add", path) => {
+                let attachment = match path {
+                    "" if root_of(&window_name(call)).is_some()
+                        && call.body_selection.is_empty() =>
+                    {
+                        return Err(Error::failed("name a file, or run this in its window"));
+                    }
+                    "" => Attachment::of_window(call)?,
+                    _ if path.starts_with('/') => Attachment::of_file(path.into())?,
+                    _ => Attachment::of_file(format!("{root}/{}", relative(root, path)))?,
+                };
+                attachment.add_to(&mut conversation.attachments)?;
+                conversation.show(None)?;
+            }
+            ("ask", message) if !message.is_empty() => {
+                conversation.show(None)?;
+                conversation.send(message);
+            }
+            ("new", name) => conversation.restart(Some(name).filter(|it| !it.is_empty()), focus)?,
+            ("drop", "") => conversation.attachments.clear(),
+            ("cancel", "") => conversation.cancel(),
+            ("stop", "") => conversation.stop(),
+            ("hide", "") => conversation.transcript().hide()?,
+            _ => return Err(Error::failed(USAGE)),
+        }
+        Ok(())
+    }
+}
+
+async fn show(call: Call, view: View) {
+    call.finish(match view {
+        View::List(root, number) => review::open(&root, number, &call).await,
+        View::File {
+            turn,
+            path,
+            takes_focus,
+        } => review::compare(&turn, &path, &call, takes_focus).await,
+        View::Close(root) => review::close(&root),
+    });
+}
+
+fn reversal(root: &str, call: &Call) -> Result<Reversal> {
+    let (verb, mut file) = first_word(call.arguments());
+    let window = window_name(call);
+    let is_in_review = window.ends_with(LIST_SUFFIX) || window.ends_with(DIFF_SUFFIX);
+    let mut number = None;
+    if let (word, rest) = first_word(file)
+        && let Ok(given) = word.parse()
+        && !rest.is_empty()
+    {
+        number = Some(given);
+        file = rest;
+    } else if is_in_review {
+        let closed = || Error::failed("the list of this turn is closed; run `Agent review` again");
+        number = Some(review::shown_turn(root).ok_or_else(closed)?.number);
+    }
+    let path = match file {
+        "all" => None,
+        "" => {
+            let missing =
+                || Error::failed("choose a file in `Agent review`, or add a name or `all`");
+            let (turn, path) = review::chosen_file(root, call).ok_or_else(missing)?;
+            number = Some(turn.number);
+            Some(path)
+        }
+        _ => Some(relative(root, file).into()),
+    };
+    Ok(Reversal {
+        number,
+        path,
+        is_forced: verb.ends_with('!'),
+    })
+}
+
+/// Returns the name of the comparison or the buffer in which a command ran.
+fn window_name(call: &Call) -> String {
+    if let Some(place) = comparisons::place_of(call.call) {
+        return place.name;
+    }
+    let name = call.body().map(|it| it.name).unwrap_or_default();
+    // The read-only sides of a comparison are numbered.
+    name.trim_end_matches(|it: char| it.is_ascii_digit()).into()
+}
+
+/// Returns the project of one of the tool's windows.
+fn root_of(name: &str) -> Option<&str> {
+    let name = name.trim_end_matches(".input");
+    [SUFFIX, LIST_SUFFIX, DIFF_SUFFIX]
+        .iter()
+        .find_map(|it| name.strip_suffix(it))
+}
+
+fn relative<'a>(root: &str, path: &'a str) -> &'a str {
+    let inside = path.strip_prefix(root).and_then(|it| it.strip_prefix('/'));
+    inside.unwrap_or(path).trim_start_matches("./")
+}
+
+fn first_word(text: &str) -> (&str, &str) {
+    let (word, rest) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
+    (word, rest.trim_start())
+}
