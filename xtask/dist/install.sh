@@ -68,6 +68,12 @@ remove_files() {
   done
 }
 
+# Spares the first start this work. Under sudo, it would fill the wrong user's cache.
+compile_tools() {
+  [ -z "${SUDO_USER-}${APEX_SKIP_COMPILE-}" ] || return 0
+  "$prefix/bin/apexd" compile || echo 'apex will try to compile these tools when it starts.' >&2
+}
+
 install_apex() {
   [ -f "$here/apexd" ] || fail "apexd is not in $here; run the install.sh of an unpacked archive"
   stage=$prefix/lib/apex/.installing
@@ -88,6 +94,7 @@ install_apex() {
   while IFS= read -r file; do mv -f "$stage/files/$file" "$prefix/$file"; done <"$stage/new"
   grep -vxFf "$stage/new" "$list" | remove_files
   mv -f "$stage/new" "$list"
+  compile_tools
 
   printf 'Installed apex in %s.\n' "$prefix"
   case :$PATH: in *:"$prefix/bin":*) ;; *) printf 'Add %s/bin to your PATH.\n' "$prefix" ;; esac

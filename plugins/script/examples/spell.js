@@ -12,6 +12,17 @@
 //   { cap = "process.run", directory = "/", scope = "hunspell -a -i utf-8 -d *" },
 // ]
 // keys = { "Shift-F7" = "SpellFix" }
+// [start]
+// buffers = [
+//   "*.md", "*.markdown", "*.txt", "*.rst", "*.adoc", "*/README", "*/COMMIT_EDITMSG",
+//   "*.MD", "*.TXT", "*/readme",
+// ]
+// prompts = ["SpellFix"]
+// [start.commands]
+// Spell = "turns spell checking on or off in this buffer"
+// SpellFix = "fixes or learns the word at the cursor"
+// SpellLearn = "accepts a word, or the word at the cursor"
+// SpellForget = "stops accepting a learned word"
 
 import apex from "apex";
 

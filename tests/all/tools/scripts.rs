@@ -6,6 +6,7 @@ mod docs;
 mod history;
 mod passwords;
 mod safety;
+mod sleep;
 
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};

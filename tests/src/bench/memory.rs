@@ -18,7 +18,7 @@ const TOOLS: [&str; 8] = [
 /// How long the screen must be unchanged before an editor counts as started.
 const SILENCE: Duration = Duration::from_secs(3);
 
-/// Measures both editors with one committed Rust file open.
+/// Measures both editors with one committed Rust file open, before and after typing in it.
 ///
 /// # Errors
 /// An editor does not show the file.
@@ -40,31 +40,53 @@ pub fn run() -> Result<Table, BenchError> {
         Ok::<_, BenchError>(terminal)
     };
     let daemon = home.daemon();
-    let ui = open(CommandBuilder::from_argv(vec![
+    let mut ui = open(CommandBuilder::from_argv(vec![
         built("apex")?.into(),
         path.clone().into(),
     ]))?;
     for tool in TOOLS {
         home.wait_tool(tool, |tool| tool["state"] == "running");
     }
-    let (daemon_mib, ui_mib) = (memory(daemon.pid())?, memory(ui.pid()?)?);
-    let mut table = Table::new("memory: with all bundled tools", &["process", "resident"]);
-    table.row(["apexd, MiB".into(), figure(daemon_mib)]);
-    table.row(["apex, MiB".into(), figure(ui_mib)]);
+    let pids = [daemon.pid(), ui.pid()?];
+    let idle = [memory(pids[0])?, memory(pids[1])?];
+    type_statements(&mut ui)?;
+    let used = [memory(pids[0])?, memory(pids[1])?];
+    let mut table = Table::new(
+        "memory: resident, with all bundled tools",
+        &["process", "idle", "after typing"],
+    );
+    table.row(["apexd, MiB".into(), figure(idle[0]), figure(used[0])]);
+    table.row(["apex, MiB".into(), figure(idle[1]), figure(used[1])]);
     if helix::program().is_some() {
-        let peer = open(helix::command(
+        let mut peer = open(helix::command(
             &home,
             "[editor]\nlsp.enable = false\n",
             &path,
         )?)?;
-        let peer_mib = memory(peer.pid()?)?;
-        table.row(["Helix, MiB".into(), figure(peer_mib)]);
-        table.row(["both/Helix".into(), ratio(daemon_mib + ui_mib, peer_mib)]);
+        let peer_idle = memory(peer.pid()?)?;
+        peer.press(b"i")?;
+        type_statements(&mut peer)?;
+        let peer_used = memory(peer.pid()?)?;
+        table.row(["Helix, MiB".into(), figure(peer_idle), figure(peer_used)]);
+        table.row([
+            "both/Helix".into(),
+            ratio(idle[0] + idle[1], peer_idle),
+            ratio(used[0] + used[1], peer_used),
+        ]);
     } else {
         table.remark("Helix is not installed");
     }
     table.remark(
-        "target: 2x; compiled tools are in the cache, and language servers are not counted",
+        "target: 1.5x; compiled tools are in the cache, and language servers are not counted",
     );
     Ok(table)
+}
+
+fn type_statements(editor: &mut Terminal) -> Result<(), BenchError> {
+    for key in b"const TYPED: u32 = 12345;\r".repeat(8) {
+        editor.press(&[key])?;
+        editor.pause(Duration::from_millis(20))?;
+    }
+    editor.until(|screen| screen.find("= 12345;").is_some())?;
+    editor.settle(SILENCE)
 }

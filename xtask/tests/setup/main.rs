@@ -59,7 +59,10 @@ fn scratch() -> Home {
 
 #[expect(clippy::disallowed_methods, reason = "builds need the real home")]
 fn command(program: impl AsRef<OsStr>) -> Command {
-    Command::new(program)
+    let mut command = Command::new(program);
+    // Installers must not fill the cache of whoever runs the tests.
+    command.env("APEX_SKIP_COMPILE", "1");
+    command
 }
 
 /// Returns the sorted relative paths of all files below a directory.

@@ -19,6 +19,9 @@ use wasmtime::{Engine, Module};
 use super::receipts::{MAC_LEN, Receipts, Stamp};
 use crate::limits;
 
+/// Linux caches a file in pieces as large as its writes, and maps a whole piece at the first touch.
+const WRITE_LEN: usize = 64 << 10;
+
 /// Compiled code: a component or a core module.
 pub trait Image: Sized {
     /// Compiles it.
@@ -172,7 +175,9 @@ impl Cache {
     fn store(&self, path: &Path, image: &[u8], mac: &[u8]) -> io::Result<()> {
         private::create_dir(&self.dir)?;
         let draft = Draft::create(path)?;
-        draft.file().write_all(image)?;
+        for piece in image.chunks(WRITE_LEN) {
+            draft.file().write_all(piece)?;
+        }
         draft.file().write_all(mac)?;
         draft
             .file()

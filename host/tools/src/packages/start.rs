@@ -94,13 +94,15 @@ impl Triggers {
     }
 }
 
-fn require<'a>(
-    mut items: impl Iterator<Item = &'a String>,
+fn require(
+    mut items: impl Iterator<Item: AsRef<str>>,
     is_valid: impl Fn(&str) -> bool,
     advice: &str,
 ) -> Result<(), String> {
-    let invalid = items.find(|item| !is_valid(item));
-    invalid.map_or(Ok(()), |item| Err(format!("[start] {item:?} {advice}")))
+    let invalid = items.find(|item| !is_valid(item.as_ref()));
+    invalid.map_or(Ok(()), |item| {
+        Err(format!("[start] {:?} {advice}", item.as_ref()))
+    })
 }
 
 #[cfg(test)]

@@ -50,6 +50,7 @@ pub(super) async fn install(output: &mut Output) -> Result<(), CliError> {
         }
     }
     if !installed.is_empty() {
+        compile(&apexd).await;
         output.line(format_args!(
             "installed {} in {}\nto format and tidy on save, run `apex tool grant fmt` and \
              `apex tool grant tidy`",
@@ -64,6 +65,22 @@ pub(super) async fn install(output: &mut Output) -> Result<(), CliError> {
         "cannot build {}; fix the errors above, and run this command again",
         failed.join(", ")
     )))
+}
+
+/// Spares the first start this work. Under sudo, it would fill the wrong user's cache.
+async fn compile(apexd: &Path) {
+    let is_set = |name: &str| env::var_os(name).is_some_and(|value| !value.is_empty());
+    if is_set("SUDO_USER") || is_set("APEX_SKIP_COMPILE") {
+        return;
+    }
+    let status = Command::new(apexd)
+        .arg("compile")
+        .stdout(io::stderr())
+        .status()
+        .await;
+    if !status.is_ok_and(|status| status.success()) {
+        complain("apex will try to compile these tools when it starts\n");
+    }
 }
 
 /// Returns the first directory in which the given `apexd` looks for bundled tools.

@@ -1,0 +1,125 @@
+//! Tools that sleep until something in their `[start]` table needs them.
+
+use std::fs;
+
+use apex_tests::harness::home::{Ended, program, text};
+use apex_tests::harness::{Home, Peer, Pty};
+
+use super::{Author, HEADER, assert_has, state};
+
+/// Starts a script with these keys in its `start` table, and waits until it sleeps.
+fn sleeper(start: &str, keys: &str, body: &str) -> Author {
+    let author = Author::new("");
+    let tables = format!("start = {{ {start} }}\n// keys = {{ {keys} }}");
+    let header = HEADER
+        .replace("WANTS", "")
+        .replace("limits = { LIMITS }", &tables);
+    fs::write(&author.script, header + body).unwrap();
+    author.home.ok(&["tool", "grant", "t"]);
+    wait_asleep(&author.home);
+    author
+}
+
+fn wait_asleep(home: &Home) {
+    let tool = home.wait_tool("t", |tool| tool["asleep"] == true);
+    assert_eq!((state(&tool), &tool["memory_len"]), ("running", &0.into()));
+}
+
+#[test]
+fn keys_typed_ahead_land_once_and_in_order_also_during_an_idle_stop() {
+    let body = "apex.command('Ask', '', async (call) => {
+            await call.buffer.replace(call.selection, `<${await call.prompt('Word')}>`);
+            call.action('cursor-end');
+        }, { prompts: true });
+        apex.on('stop', () => {
+            console.log('stopping');
+            for (const end = Date.now() + 500; Date.now() < end; );
+        });";
+    let start = "commands = { Ask = '' }, prompts = ['Ask'], idle-seconds = 1";
+    let author = sleeper(start, "Alt-J = 'Ask'", body);
+    author.wait_command("Ask");
+    let mut ui = Pty::apex(&author.home, &[text(&author.home.files().join("a.txt"))]);
+    ui.wait_for("a.txt");
+    ui.keys("1\x1bjab\r2");
+    ui.wait_for("1<ab>2");
+    author.wait_log("stopping");
+    ui.keys("\x1bjcd\r3");
+    ui.wait_for("1<ab>2<cd>3");
+    wait_asleep(&author.home);
+    ui.keys("\x1bjef\r4");
+    ui.wait_for("1<ab>2<cd>3<ef>4");
+}
+
+#[test]
+fn a_tool_gets_the_event_that_wakes_it() {
+    for (start, event) in [
+        ("languages = ['Rust']", "open"),
+        ("buffers = ['*/b.*']", "open"),
+        ("events = ['edit']", "edit"),
+        ("events = ['save']", "save"),
+    ] {
+        let body = format!("apex.on('{event}', (buffer) => console.log(buffer.name));");
+        let author = sleeper(start, "", &body);
+        let home = &author.home;
+        home.ok(&["open", text(&home.file("b.rs", b"x"))]);
+        for command in ["Edit ,d", "Put"] {
+            home.ok(&["window", "-w", &home.window_id("b.rs"), "exec", command]);
+        }
+        let log = author.wait_log("b.rs");
+        assert_eq!(log.matches("b.rs").count(), 1, "{start}: {log}");
+    }
+}
+
+#[test]
+fn a_sleeping_tool_loads_no_code_and_wakes_as_the_version_that_was_granted() {
+    let body = "apex.command('Say', '', (call) => call.print('granted'));";
+    let author = sleeper("commands = { Say = '' }", "", body);
+    let home = &author.home;
+    home.ok(&["daemon", "stop"]);
+    let daemon = home.daemon();
+    home.window_id("a.txt");
+    wait_asleep(home);
+    let maps = || fs::read_to_string(format!("/proc/{}/maps", daemon.pid())).unwrap();
+    assert!(!maps().contains(".image"));
+    author.write(&body.replace("granted", "other"));
+    author.wait_note("its file has changed");
+    assert_eq!(author.exec("Say").unwrap().trim(), "granted");
+    assert!(maps().contains(".image"));
+}
+
+#[test]
+fn a_tool_that_fails_to_wake_says_why() {
+    let author = sleeper("commands = { Missing = '' }", "Alt-J = 'Missing'", "");
+    author.wait_command("Missing");
+    let mut ui = Pty::apex(&author.home, &[text(&author.home.files().join("a.txt"))]);
+    ui.wait_for("a.txt");
+    ui.keys("\x1bj");
+    ui.wait_for("it has no command Missing");
+    assert_eq!(state(&author.wait_note("start.commands")), "failed");
+}
+
+#[test]
+fn tools_are_compiled_ahead_or_with_a_notice() {
+    let home = Home::with_empty_cache();
+    home.install("watch");
+    fs::write(home.plugins().join("bad.js"), "").unwrap();
+    let compile = || {
+        let mut command = home.program(&program("apexd"), &["compile"]);
+        Ended::new(command.output().unwrap())
+    };
+    let first = compile();
+    assert_eq!((first.code, &*first.text()), (Some(1), "Compiling watch\n"));
+    assert_has(&first.stderr, &["cannot compile", "bad.js"]);
+    assert_eq!(compile().text(), "");
+
+    home.ok(&["new", "main"]);
+    let mut peer = Peer::follow(&home);
+    let has_notice = |peer: &Peer| {
+        let mut notices = peer.state().meta().notices.values();
+        notices.any(|it| it.text == "compiling tools for their first use: syntax")
+    };
+    home.install("syntax");
+    peer.wait(|peer| has_notice(peer).then_some(()));
+    fs::remove_file(home.plugins().join("syntax.wasm")).unwrap();
+    peer.wait(|peer| (!has_notice(peer)).then_some(()));
+}
