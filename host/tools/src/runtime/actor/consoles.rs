@@ -58,6 +58,7 @@ pub(super) fn update(pending: &mut PendingRequests, guest: &mut Guest, state: &S
                 name: LAYER.into(),
             },
             within: None,
+            ui: None,
             layer: Some(layer),
         };
         match guest.decorator.admit(state, change) {
