@@ -13,7 +13,7 @@ use crate::permissions::capability::Cap;
 use crate::permissions::prompt;
 
 /// Which rights each function of the interface needs: one of them is enough.
-const NEEDS: [(&str, &str, &[Cap]); 47] = [
+const NEEDS: [(&str, &str, &[Cap]); 49] = [
     ("session", "buffers", &[Cap::Follow]),
     ("session", "buffer", &[Cap::Follow]),
     ("session", "read", &[Cap::Follow]),
