@@ -283,7 +283,7 @@ fn parse(line: &[u8]) -> Option<Value> {
         let mut bytes = line.as_bytes().to_vec();
         let mut index = 0;
         while index < bytes.len() {
-            if let [b'\\', b'u', b'd' | b'D', b'8'.., _, _, ..] = bytes[index..] {
+            if let [b'\\', b'u', b'd' | b'D', b'8'..=b'f', _, _, ..] = bytes[index..] {
                 bytes[index + 2..index + 6].copy_from_slice(b"fffd");
             }
             index += if bytes[index] == b'\\' { 2 } else { 1 };

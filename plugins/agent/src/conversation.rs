@@ -29,6 +29,7 @@ pub struct Conversation {
     queue: VecDeque<Job>,
     task: Task<Result>,
     is_in_turn: bool,
+    is_cancelled: bool,
 }
 
 impl Conversation {
@@ -39,6 +40,7 @@ impl Conversation {
             queue: VecDeque::new(),
             task: Task::default(),
             is_in_turn: false,
+            is_cancelled: false,
         }
     }
 
@@ -103,8 +105,9 @@ impl Conversation {
     /// A second call stops an agent that ignores the first.
     pub fn cancel(&mut self) {
         self.drop_messages();
+        self.is_cancelled = true;
         match self.dialogue.phase.get() {
-            // This is the advice for a turn that has not ended.
+            // A failure of the history can have left the last turn open.
             _ if !self.is_in_turn => self.queue.push_back(Job::Recover),
             Phase::Starting => {
                 self.task = Task::default();
@@ -147,6 +150,7 @@ impl Conversation {
         while !self.task.is_running()
             && let Some(job) = self.queue.pop_front()
         {
+            self.is_cancelled = false;
             self.is_in_turn = matches!(job, Job::Send(_));
             if let Some(result) = self.task.start(run(Rc::clone(&self.dialogue), job)) {
                 self.finish(result);
@@ -160,7 +164,7 @@ impl Conversation {
         if let Err(error) = result {
             self.transcript().line(Voice::Problem, &error.message);
             // They may build on the one that failed.
-            if was_turn {
+            if was_turn && !self.is_cancelled {
                 self.drop_messages();
             }
         }
