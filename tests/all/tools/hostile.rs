@@ -3,6 +3,7 @@
 
 mod drawing;
 mod input;
+mod snapshots;
 
 use std::net::TcpListener;
 use std::os::unix::fs::symlink;

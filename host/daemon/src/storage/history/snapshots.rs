@@ -3,6 +3,9 @@
 //! Every function blocks its caller, and gives the history's thread one short job at a time. So
 //! a save or a deletion never waits for more than one slice of a snapshot.
 
+#[cfg(test)]
+mod tests;
+
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};

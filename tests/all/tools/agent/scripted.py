@@ -1,0 +1,134 @@
+"""An agent on the official SDK, without a model. A message is a list of steps: `say hi | sh ls`."""
+
+import asyncio
+import os
+import sys
+from typing import Any
+
+import acp
+from acp import schema
+
+
+class Scripted:
+    def __init__(self) -> None:
+        self.needs_login = "--login" in sys.argv
+        self.cancelled = asyncio.Event()
+        self.context: list[Any] = []
+        self.server: Any = None
+
+    def on_connect(self, client: Any) -> None:
+        self.client = client
+
+    async def initialize(self, client_capabilities: Any, **_: Any) -> Any:
+        assert not client_capabilities.terminal and not client_capabilities.fs.write_text_file
+        abilities = {"loadSession": True, "promptCapabilities": {"embeddedContext": True}}
+        methods = [{"id": "browser", "name": "In a browser"}]
+        about = {"protocolVersion": 1, "agentCapabilities": abilities, "authMethods": methods}
+        return schema.InitializeResponse.model_validate(about)
+
+    async def authenticate(self, method_id: str, **_: Any) -> None:
+        self.needs_login = method_id != "browser"
+
+    async def new_session(self, mcp_servers: list[Any], **_: Any) -> Any:
+        if self.needs_login:
+            raise acp.RequestError.auth_required()
+        [self.server] = mcp_servers
+        self.session = f"session-{os.getpid()}"
+        return schema.NewSessionResponse(session_id=self.session)
+
+    async def load_session(self, session_id: str, mcp_servers: list[Any], **_: Any) -> None:
+        [self.server] = mcp_servers
+        self.session = session_id
+        await self.say("repeated")
+
+    async def cancel(self, **_: Any) -> None:
+        self.cancelled.set()
+
+    async def prompt(self, prompt: list[Any], **_: Any) -> Any:
+        self.cancelled.clear()
+        message, *self.context = prompt
+        for step in message.text.split(" | "):
+            verb, _space, argument = step.partition(" ")
+            await getattr(self, verb)(argument)
+        reason = "cancelled" if self.cancelled.is_set() else "end_turn"
+        return schema.PromptResponse(stop_reason=reason)
+
+    async def update(self, kind: str, **fields: Any) -> None:
+        message = {"sessionId": self.session, "update": {"sessionUpdate": kind, **fields}}
+        update = schema.SessionNotification.model_validate(message).update
+        await self.client.session_update(session_id=self.session, update=update)
+
+    async def say(self, text: str) -> None:
+        """The brackets tell an answer from the message that asked for it."""
+        for chunk in ["<", text, ">\n"]:
+            await self.update("agent_message_chunk", content={"type": "text", "text": chunk})
+
+    async def plan(self, step: str) -> None:
+        for status in ["pending", "completed"]:
+            entry = {"content": step, "priority": "high", "status": status}
+            await self.update("plan", entries=[entry])
+
+    async def quote(self, _: str) -> None:
+        for block in self.context:
+            await self.say(f"{os.path.basename(block.resource.uri)} {block.resource.text!r}")
+
+    async def identify(self, _: str) -> None:
+        await self.say("new" if self.session == f"session-{os.getpid()}" else "loaded")
+
+    async def sh(self, command: str) -> None:
+        shell = await asyncio.create_subprocess_shell(command, stdout=sys.stderr)
+        assert await shell.wait() == 0
+
+    async def wait(self, name: str) -> None:
+        """Waits for a file beside the project, and ignores cancelling."""
+        await self.say(f"waiting for {name}")
+        await self.sh(f"until [ -e ../{name} ]; do sleep 0.02; done")
+
+    async def permit(self, title: str) -> None:
+        await self.update("tool_call", toolCallId="1", title=title, rawInput={"command": "rm x"})
+        options = [
+            schema.PermissionOption(option_id="yes", name="Allow", kind="allow_once"),
+            schema.PermissionOption(option_id="no", name="Reject", kind="reject_once"),
+        ]
+        call = schema.ToolCallUpdate(tool_call_id="1")
+        answer = await self.client.request_permission(
+            session_id=self.session, tool_call=call, options=options
+        )
+        await self.say(getattr(answer.outcome, "option_id", "dismissed"))
+
+    async def read(self, path: str) -> None:
+        try:
+            await self.client.read_text_file(session_id=self.session, path=path)
+        except acp.RequestError as error:
+            await self.say(str(error.code))
+
+    async def edit(self, words: str) -> None:
+        # Importing it takes longer than most tests.
+        import mcp
+
+        path, old, new = words.split(" ")
+        env = {variable.name: variable.value for variable in self.server.env}
+        apex = mcp.StdioServerParameters(
+            command=self.server.command, args=self.server.args, env=env
+        )
+        async with mcp.stdio_client(apex) as streams, mcp.ClientSession(*streams) as session:
+            await session.initialize()
+            read = (await session.call_tool("read", {"path": path})).structured_content
+            edits = [{"old_text": old, "new_text": new}]
+            files = [{"path": path, "version": read["version"], "edits": edits}]
+            assert not (await session.call_tool("edit", {"files": files})).is_error
+
+    async def flood(self, count: str) -> None:
+        for number in range(int(count)):
+            await self.say(f"{number} \x1b[2J" + "many words\n" * 200)
+
+    async def shout(self, length: str) -> None:
+        await self.say("x" * int(length))
+
+    async def crash(self, _: str) -> None:
+        print("out of luck", file=sys.stderr, flush=True)
+        os._exit(3)
+
+
+print("a banner that is not JSON", flush=True)
+asyncio.run(acp.run_agent(Scripted()))
