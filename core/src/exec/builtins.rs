@@ -1,6 +1,7 @@
 //! The implementations of the built-in commands.
 
 pub(super) mod build;
+pub(super) mod catalogue;
 pub(super) mod changes;
 pub(super) mod clipboard;
 pub(super) mod compare;

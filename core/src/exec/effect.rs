@@ -211,4 +211,12 @@ pub enum Effect {
     /// Internal: ask whether to erase the history of a path.
     #[doc(hidden)]
     OfferForget(String),
+    /// Internal: offers a choice that typing cannot make.
+    #[doc(hidden)]
+    Choose {
+        title: String,
+        detail: String,
+        /// Each label, and the line of the built-in command that it runs.
+        choices: Vec<(String, String)>,
+    },
 }

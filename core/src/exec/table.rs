@@ -6,8 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::builtins::{
-    build, changes, clipboard, compare, dump, edit, files, history, local, look, next_error, open,
-    permissions, reapply, settings, shell, versions, windows,
+    build, catalogue, changes, clipboard, compare, dump, edit, files, history, local, look,
+    next_error, open, permissions, reapply, settings, shell, versions, windows,
 };
 use super::call::Call;
 use super::context::Context;
@@ -387,6 +387,11 @@ const COMMANDS: &[Command] = &[
     .taking("[NAME]", Completion::None)
     .kind(Kind::Themes)
     .immediate(),
+    Command::new("Tools", catalogue::tools)
+        .help("find, install, update, disable and remove tools")
+        .risks(&[Risk::Permits])
+        .kind(Kind::Focus)
+        .taking("[WORD...]", Completion::None),
     Command::new("Trust", permissions::trust)
         .help("let tools run the project's code (--files, --list, --revoke)")
         .risks(&[Risk::Permits])

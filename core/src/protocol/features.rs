@@ -105,10 +105,13 @@ pub enum Feature {
     /// Internal: as a leader, it gives a tool's terminal a window without moving the focus.
     #[doc(hidden)]
     ToolTerminals,
+    /// Internal: the daemon lists and installs the tools of catalogues.
+    #[doc(hidden)]
+    Catalogue,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 34] = [
+const NAMES: [(Feature, &str); 35] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -143,6 +146,7 @@ const NAMES: [(Feature, &str); 34] = [
     (Feature::ToolInput, "tool-input"),
     (Feature::Consoles, "consoles"),
     (Feature::ToolTerminals, "tool-terminals"),
+    (Feature::Catalogue, "catalogue"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

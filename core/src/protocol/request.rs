@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::event::Topic;
 use super::v2::extension::agent::{AgentRequest, Root};
+use super::v2::extension::catalogue::CatalogueRequest;
 use super::v2::extension::channel::ToTool;
 use super::v2::extension::comparison::ComparisonRequest;
 use super::v2::extension::exec::{Report, Submission};
@@ -129,6 +130,9 @@ pub enum DaemonRequest {
     /// Internal: fails unless this absolute directory is in a trusted project.
     #[doc(hidden)]
     RequireTrust(String),
+    /// Internal: lists or installs the tools of catalogues.
+    #[doc(hidden)]
+    Catalogue(CatalogueRequest),
 }
 
 /// A read-only request to a session.

@@ -2,6 +2,8 @@
 //!
 //! A module imports only the modules listed before it.
 
+mod catalogue;
+
 pub mod socket;
 
 pub mod gate;

@@ -44,15 +44,15 @@ pub fn download(source: &Source, transfer: Transfer<'_>) -> Result<Download, Err
     Ok(Download { bytes, source })
 }
 
-/// Uploads a component as a Wasm OCI artifact. Returns the destination with its digest.
+/// Uploads a component as a Wasm OCI artifact, or a script as an artifact of apex. Returns the
+/// destination with its digest.
 ///
 /// # Errors
 /// See [`Error`].
 pub fn publish(destination: &Source, bytes: Vec<u8>) -> Result<Source, Error> {
     match &destination.0 {
         Kind::Registry(reference) if reference.digest().is_none() => {
-            let title = format!("{}.wasm", destination.name());
-            block_on(registry::push(reference, title, bytes))
+            block_on(registry::push(reference, destination.name(), bytes))
         }
         _ => Err(Error::Address(
             "publish to oci://REGISTRY/REPOSITORY:TAG, without a digest".into(),

@@ -1,6 +1,7 @@
-//! Pulls and pushes Wasm OCI artifacts.
+//! Pulls and pushes Wasm OCI artifacts, and scripts in the same layout.
 
 use oci_client::Reference;
+use oci_client::client::{Config, ImageLayer};
 use oci_client::manifest::OciImageManifest;
 use oci_wasm::{ToConfig as _, WASM_LAYER_MEDIA_TYPE, WASM_MANIFEST_MEDIA_TYPE, WasmConfig};
 use reqwest::header::{ACCEPT, CONTENT_LENGTH, CONTENT_TYPE};
@@ -13,6 +14,8 @@ use crate::http::Transfer;
 use crate::source::Source;
 
 const MANIFEST_LEN_MAX: u64 = 4 << 20;
+const SCRIPT_CONFIG_TYPE: &str = "application/vnd.apex.script.config.v1+json";
+const SCRIPT_LAYER_TYPE: &str = "text/javascript";
 
 pub(crate) async fn pull(
     reference: &Reference,
@@ -21,7 +24,14 @@ pub(crate) async fn pull(
     let mut client = Client::connect(reference, Access::Pull).await?;
     let (manifest, source) = manifest(&mut client, reference).await?;
     let layer = match manifest.layers.as_slice() {
-        [layer] if layer.media_type == WASM_LAYER_MEDIA_TYPE => layer,
+        [layer]
+            if matches!(
+                &*layer.media_type,
+                WASM_LAYER_MEDIA_TYPE | SCRIPT_LAYER_TYPE
+            ) =>
+        {
+            layer
+        }
         _ => return Err(Error::NotWasm("it needs one application/wasm layer".into())),
     };
     let (len, digest) = (layer.size.cast_unsigned(), &layer.digest);
@@ -39,18 +49,32 @@ pub(crate) async fn pull(
     Ok((bytes, source))
 }
 
-pub(crate) async fn push(
-    reference: &Reference,
-    title: String,
-    bytes: Vec<u8>,
-) -> Result<Source, Error> {
+/// Returns the parts of an artifact, and the extension of its file.
+fn describe(bytes: Vec<u8>) -> Result<(Config, ImageLayer, &'static str), Error> {
+    if !bytes.starts_with(b"\0asm") {
+        let config = Config::new("{}", SCRIPT_CONFIG_TYPE.into(), None);
+        return Ok((
+            config,
+            ImageLayer::new(bytes, SCRIPT_LAYER_TYPE.into(), None),
+            "js",
+        ));
+    }
     let described = if bytes.starts_with(b"\0asm\x01\0\0\0") {
         WasmConfig::from_raw_module(bytes, None)
     } else {
         WasmConfig::from_raw_component(bytes, None)
     };
-    let described = described.and_then(|(config, layer)| Ok((config.to_config()?, layer)));
-    let (config, mut layer) = described.map_err(|error| Error::NotWasm(format!("{error:#}")))?;
+    let described = described.and_then(|(config, layer)| Ok((config.to_config()?, layer, "wasm")));
+    described.map_err(|error| Error::NotWasm(format!("{error:#}")))
+}
+
+pub(crate) async fn push(
+    reference: &Reference,
+    name: &str,
+    bytes: Vec<u8>,
+) -> Result<Source, Error> {
+    let (config, mut layer, extension) = describe(bytes)?;
+    let title = format!("{name}.{extension}");
     // Other clients save the layer under this name.
     layer.annotations = Some([("org.opencontainers.image.title".into(), title)].into());
     let mut image = OciImageManifest::build(std::slice::from_ref(&layer), &config, None);

@@ -20,12 +20,12 @@ pub(crate) enum Kind {
 }
 
 impl Source {
-    /// Returns the last part of the path without `.wasm`. It is not checked to be a safe file name.
+    /// Returns the last part of the path without its extension. It may not be a safe file name.
     #[must_use]
     pub fn name(&self) -> &str {
         let path = match &self.0 {
             Kind::Registry(reference) => reference.repository(),
-            Kind::Url(url) => url.path(),
+            Kind::Url(url) => url.path().strip_suffix(".js").unwrap_or(url.path()),
         };
         let last = path.rsplit('/').next().unwrap_or(path);
         last.strip_suffix(".wasm").unwrap_or(last)

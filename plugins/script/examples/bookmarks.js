@@ -1,13 +1,13 @@
 // apex-tool
 // id = "org.apex.bookmarks"
-// version = "0.1.0"
+// version = "0.2.0"
 // summary = "Bookmarks lines and lists them in a panel."
 // want = [
 //   { cap = "shard.follow", scope = "buffer:*", reason = "to follow edits" },
 //   { cap = "shard.propose", scope = "buffer:+bookmarks", reason = "to show the panel" },
 //   { cap = "file.open", scope = "*", reason = "to jump to a bookmark" },
 // ]
-// keys = { "Alt-Shift-M" = "Bookmark", "Alt-Shift-B" = "Bookmarks" }
+// keys = { "Ctrl-Alt-K" = "Bookmark", "Ctrl-Alt-B" = "Bookmarks" }
 
 import apex from "apex";
 

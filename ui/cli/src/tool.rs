@@ -91,14 +91,15 @@ enum Order {
     RunTest(test::Run),
     /// Installs a copy of a tool for this user, or builds and installs the bundled tools.
     Install {
-        /// A component or script, the directory that contains it, `oci://...` or `https://...`.
+        /// A name from `apex tool search`, a component or script, the directory that contains it,
+        /// `oci://...` or `https://...`.
         #[arg(required_unless_present_any = ["bundled", "example"])]
         place: Option<OsString>,
         /// Builds the bundled tools, which `cargo install` omits. Needs Rust but no checkout.
         #[arg(long, conflicts_with = "place")]
         bundled: bool,
         /// Installs a one-file tool that comes with apex.
-        #[arg(long, value_name = "NAME", value_parser = ["bookmarks", "spell"])]
+        #[arg(long, value_name = "NAME")]
         #[arg(conflicts_with_all = ["place", "bundled"])]
         example: Option<String>,
         #[command(flatten)]
@@ -179,6 +180,9 @@ pub(super) async fn run(
             download,
             ..
         } if download.applies_to(&address) => return download.run(context, &address),
+        Order::Install {
+            place: Some(name), ..
+        } if share::is_name(context, &name) => return share::get(context, &name),
         Order::Install {
             place: Some(path), ..
         } => ToolOrder::Install(place(context, &path)?),

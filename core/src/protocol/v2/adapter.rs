@@ -133,6 +133,7 @@ fn from_extension(request: extension::Request) -> Request {
         E::SetFileAccess { tool, action, directory, is_explicit } => {
             Request::Daemon(DaemonRequest::SetFileAccess { tool, action, directory, is_explicit })
         }
+E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
         E::SettingsFile => Request::Daemon(DaemonRequest::SettingsFile),
         E::ResolvePaths(paths) => Request::Daemon(DaemonRequest::ResolvePaths(paths)),
         E::UnsavedPrivate(id) => {

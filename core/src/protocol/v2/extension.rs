@@ -7,6 +7,8 @@
 pub mod agent;
 pub mod call;
 #[doc(hidden)]
+pub mod catalogue;
+#[doc(hidden)]
 pub mod cause;
 pub mod channel;
 #[doc(hidden)]
@@ -166,6 +168,9 @@ pub enum Request {
     /// Internal: reads or changes the file history.
     #[doc(hidden)]
     Versions(versions::VersionRequest),
+    /// Internal: lists or installs the tools of catalogues.
+    #[doc(hidden)]
+    Catalogue(catalogue::CatalogueRequest),
 }
 
 impl Request {
@@ -218,6 +223,7 @@ impl Request {
             Self::SudoSave(..) => Feature::Sudo,
             Self::Comparison(_) => Feature::Comparisons,
             Self::Versions(_) => Feature::Versions,
+            Self::Catalogue(_) => Feature::Catalogue,
             _ => Feature::Extensions,
         }
     }

@@ -17,6 +17,7 @@ use tokio::task::{JoinError, JoinSet, spawn_blocking};
 use tokio::time::{sleep_until, timeout};
 
 use self::state_watch::StateWatch;
+use super::catalogue;
 use super::connection::{self, BUILD};
 use super::gate::Gate;
 use super::import;
@@ -299,6 +300,9 @@ impl Daemon {
                 let lines = tools.ask(|reply| ToolHostMessage::Log { tool, reply });
                 lines.await.ok_or_else(no_tools)?.map(Answer::Lines)
             }),
+            DaemonRequest::Catalogue(request) => {
+                answer_later(reply, catalogue::answer(request, tools));
+            }
             DaemonRequest::ManageTool(order) => answer_later(reply, async move {
                 let answer = tools.ask(|reply| ToolHostMessage::Order { order, reply });
                 answer.await.ok_or_else(no_tools)?

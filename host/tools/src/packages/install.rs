@@ -55,10 +55,6 @@ impl Pin {
     pub(crate) fn address(&self) -> Option<&str> {
         self.from.to_str().filter(|_| self.from.is_relative())
     }
-
-    fn is_script(&self) -> bool {
-        self.address().is_none() && is_script(&self.from)
-    }
 }
 
 /// Why a tool was not installed or removed.
@@ -135,10 +131,15 @@ impl Installed {
 
     pub(crate) fn path_of(&self, name: &str) -> PathBuf {
         let pin = self.pins().iter().find(|pin| pin.name == name);
-        self.path_as(name, pin.is_some_and(Pin::is_script))
+        let is_script = match pin {
+            Some(pin) if pin.address().is_none() => is_script(&pin.from),
+            // An address need not tell.
+            _ => !self.path_as(name, false).exists() && self.path_as(name, true).exists(),
+        };
+        self.path_as(name, is_script)
     }
 
-    fn path_as(&self, name: &str, is_script: bool) -> PathBuf {
+    pub(crate) fn path_as(&self, name: &str, is_script: bool) -> PathBuf {
         let extension = if is_script { script::EXTENSION } else { "wasm" };
         self.dir.join(format!("{name}.{extension}"))
     }
@@ -187,7 +188,7 @@ impl Installed {
         bytes: &[u8],
         manifest: Option<&str>,
     ) -> Result<(), InstallError> {
-        let component = self.path_as(&pin.name, pin.is_script());
+        let component = self.path_as(&pin.name, script::is_source(bytes));
         let old = self.pins().iter().find(|old| old.name == pin.name);
         let old = old.map(|old| self.path_of(&old.name));
         for replaced in old.iter().chain([&component]) {
@@ -198,7 +199,7 @@ impl Installed {
             write(&component.with_extension("toml"), text.as_bytes())?;
         }
         write(&component, bytes)?;
-        if manifest.is_none() && !pin.is_script() {
+        if manifest.is_none() && !is_script(&component) {
             remove_file(component.with_extension("toml"))?;
         }
         if let Some(other_kind) = old.filter(|old| *old != component) {

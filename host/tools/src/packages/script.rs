@@ -22,17 +22,20 @@ const MARKER: &str = "// apex-tool";
 /// The component that runs scripts. Its extension keeps daemons from loading it as a tool.
 const ENGINE: &str = "script.engine";
 /// The files that the daemon keeps in the user's plugin directory.
-const SUPPORT: [(&str, &str); 5] = [
+const SUPPORT: &[(&str, &str)] = &[
     ("apex.d.ts", embed!("sdk/apex.d.ts")),
     ("wit.d.ts", embed!("sdk/wit.d.ts")),
-    ("examples/spell.js", embed!("examples/spell.js")),
-    ("examples/bookmarks.js", embed!("examples/bookmarks.js")),
-    ("examples/bookmarks.test", embed!("examples/bookmarks.test")),
 ];
+pub(super) const EXAMPLES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 const JSCONFIG: &str = embed!("jsconfig.json");
 
 pub(crate) fn is_script(path: &Path) -> bool {
     path.extension().is_some_and(|end| end == EXTENSION)
+}
+
+/// Returns whether the contents of a file whose name is unknown are a script.
+pub(crate) fn is_source(bytes: &[u8]) -> bool {
+    !bytes.starts_with(b"\0asm") && header(&String::from_utf8_lossy(bytes)).is_some()
 }
 
 /// Returns the engine that was installed with this daemon. One in any other plugin directory would
@@ -46,7 +49,7 @@ pub(crate) fn find_engine() -> Option<PathBuf> {
 /// Writes the examples, and the files with which a language server completes the API for the
 /// scripts in a directory. They always match this daemon, except the user's `jsconfig.json`.
 pub(crate) fn write_support_files(directory: &Path) -> io::Result<()> {
-    for (name, text) in SUPPORT {
+    for (name, text) in SUPPORT.iter().chain(EXAMPLES) {
         let path = directory.join(name);
         if fs::read(&path).ok().as_deref() != Some(text.as_bytes()) {
             private::create_dir(path.parent().unwrap_or(directory))?;

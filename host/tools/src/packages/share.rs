@@ -1,30 +1,37 @@
-//! Packs, publishes and downloads tools for `apex tool`, in a process of its own.
+//! Packs, publishes, finds and downloads tools for `apex tool`, in a process of its own.
 //!
 //! Nothing is written until a download is complete, verified and loadable, so a failure leaves the
 //! installed version alone. The daemon notices the new file like any other.
 
+mod catalogue;
+mod index;
 mod packed;
 mod progress;
+mod search;
 
+use std::collections::BTreeMap;
+use std::fs::Permissions;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use apex_core::protocol::v2::extension::catalogue::ListedTool;
 use apex_daemon::config::Paths;
 use apex_oci::{Source, Transfer};
+use apex_sys::file::read_bounded;
 
+use self::catalogue::{Catalogues, Offer, check_name};
+use self::index::IndexEntry;
 use self::packed::{LoadCheck, Packed};
 use self::progress::Progress;
 use super::install::{Installed, Pin, component_in, pins_in};
 use super::package::Package;
 use super::request::Request;
-use super::watch;
+use super::{script, watch};
 use crate::limits;
 use crate::log::visible;
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::Grants;
 use crate::permissions::prompt::plain;
-
-const NAME_LEN_MAX: usize = 64;
 
 /// Each failure is only printed, so none needs a type of its own.
 type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -65,6 +72,19 @@ enum Command {
         lock: Option<PathBuf>,
     },
     Languages,
+    Search {
+        words: Vec<String>,
+        #[arg(long)]
+        file: Vec<PathBuf>,
+        #[arg(long)]
+        json: bool,
+    },
+    Get {
+        name: String,
+    },
+    Index {
+        directory: PathBuf,
+    },
 }
 
 /// Runs a command, printing its results as they happen.
@@ -88,6 +108,9 @@ pub(crate) fn execute(
         }
         Command::Update { names } => ("update", update(cx, names)),
         Command::Sync { lock } => ("sync", sync(cx, lock.as_deref())),
+        Command::Search { words, file, json } => ("search", search(paths, file, words, *json)),
+        Command::Get { name } => ("install the tool", get(cx, name)),
+        Command::Index { directory } => ("write the index", write_index(cx, directory)),
         Command::Languages => ("list the languages", languages(paths)),
     };
     result.map_err(|error| printable(&format!("apex: cannot {verb}: {error}")))
@@ -97,18 +120,151 @@ fn pack(cx: &Context<'_>, place: &Path, out: Option<&Path>) -> Result {
     let file = component_in(place)?;
     let Packed { bytes, package } = Packed::pack(&file, cx.check)?;
     let out = std::path::absolute(out.unwrap_or(&file))?;
-    if out.extension().is_none_or(|extension| extension != "wasm") {
-        return Err(format!("{} must end in .wasm", out.display()).into());
+    let ending = if script::is_script(&file) {
+        script::EXTENSION
+    } else {
+        "wasm"
+    };
+    if out.extension().is_none_or(|extension| extension != ending) {
+        return Err(format!("{} must end in .{ending}", out.display()).into());
     }
     let permissions = file.metadata()?.permissions();
-    apex_sys::private::replace(&out, &[&bytes])
-        .and_then(|()| std::fs::set_permissions(&out, permissions))
-        .map_err(|error| format!("{}: {error}", out.display()))?;
+    // A script is its own source, which may be a link or open in an editor.
+    if !std::fs::read(&out).is_ok_and(|old| old == bytes) {
+        write(&out, &bytes, permissions)?;
+    }
     say(&format!(
         "packed {}, sha256 {}",
         out.display(),
         package.sha256
     ))
+}
+
+fn write(path: &Path, bytes: &[u8], permissions: Permissions) -> Result {
+    apex_sys::private::replace(path, &[bytes])
+        .and_then(|()| std::fs::set_permissions(path, permissions))
+        .map_err(|error| format!("{}: {error}", path.display()).into())
+}
+
+fn write_index(cx: &Context<'_>, directory: &Path) -> Result {
+    let mut files = BTreeMap::new();
+    let listed = directory
+        .read_dir()
+        .map_err(|error| format!("{}: {error}", directory.display()))?;
+    for path in listed
+        .flatten()
+        .map(|it| it.path())
+        .filter(|it| watch::is_tool(it))
+    {
+        let name = path
+            .file_stem()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into_owned();
+        if let Some(other) = files.insert(name, path) {
+            return Err(
+                format!("two tools have the name of {}; remove one", other.display()).into(),
+            );
+        }
+    }
+    let first = files
+        .values()
+        .next()
+        .ok_or("the directory has no NAME.js or NAME.wasm")?;
+    // Whoever may read the tools may read their index.
+    let permissions = first.metadata()?.permissions();
+    let entries = files.iter().map(|(name, path)| {
+        index_entry(cx, name, path).map_err(|why| format!("{}: {why}", path.display()).into())
+    });
+    let text = index::encode(entries.collect::<Result<_>>()?)?;
+    if text.len() as u64 > index::LEN_MAX {
+        return Err(format!(
+            "it would exceed {} MiB; split the catalogue",
+            index::LEN_MAX >> 20
+        )
+        .into());
+    }
+    let out = std::path::absolute(directory.join(index::FILE))?;
+    write(&out, text.as_bytes(), permissions)?;
+    say(&format!(
+        "wrote {}: {}",
+        out.display(),
+        Vec::from_iter(files.into_keys()).join(", ")
+    ))
+}
+
+fn index_entry(cx: &Context<'_>, name: &str, path: &Path) -> Result<IndexEntry> {
+    check_name(name).map_err(|rule| format!("a name has {rule}"))?;
+    let bytes = read_bounded(path, limits::COMPONENT_LEN_MAX)?;
+    let package = Packed::verify(name, bytes, None, cx.check)?.package;
+    Ok(IndexEntry {
+        name: name.into(),
+        file: path
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into(),
+        sha256: package.sha256,
+        manifest: package.manifest_text,
+    })
+}
+
+fn search(paths: &Paths, files: &[PathBuf], words: &[String], is_json: bool) -> Result {
+    let listing = search::search(paths, files, &words.join(" "))?;
+    let text = if is_json {
+        serde_json::to_string(&listing)?
+    } else {
+        complain(&listing.problems)?;
+        let describe = |it: &ListedTool| {
+            format!(
+                "{} ({})\n  {}",
+                it.name,
+                it.label(),
+                it.details().join("\n  ")
+            )
+        };
+        Vec::from_iter(listing.tools.iter().map(describe)).join("\n\n")
+    };
+    if text.is_empty() {
+        return Err("no tool matches; `apex tool search` alone lists all".into());
+    }
+    match writeln!(io::stdout(), "{text}") {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        result => Ok(result?),
+    }
+}
+
+fn get(cx: &Context<'_>, name: &str) -> Result {
+    let catalogues = Catalogues::read(cx.paths);
+    let Some(offer) = catalogues.offers.get(name) else {
+        complain(&catalogues.problems)?;
+        return Err(
+            format!("{name} is not a file and is in no catalogue; see `apex tool search`").into(),
+        );
+    };
+    accept(cx, name, offer)
+}
+
+/// Installs a tool if it is exactly what its catalogue has described.
+fn accept(cx: &Context<'_>, name: &str, offer: &Offer) -> Result {
+    let (bytes, from) = if offer.source.starts_with('/') {
+        let bytes = read_bounded(Path::new(&offer.source), limits::COMPONENT_LEN_MAX);
+        (
+            bytes.map_err(|error| format!("{}: {error}", offer.source))?,
+            offer.source.clone(),
+        )
+    } else {
+        download(name, &offer.source.parse()?)?
+    };
+    let packed = Packed::verify(name, bytes, Some(&offer.package.sha256), cx.check)?;
+    if packed.package.manifest != offer.package.manifest {
+        let catalogue = &offer.catalogue;
+        return Err(format!(
+            "its manifest is not the one in the catalogue {catalogue}; tell that catalogue's owner"
+        )
+        .into());
+    }
+    store(cx.paths, name, from, &packed)
 }
 
 fn publish(cx: &Context<'_>, address: &str, place: &Path) -> Result {
@@ -126,15 +282,24 @@ fn install(cx: &Context<'_>, address: &str, name: Option<&str>, sha256: Option<&
 
 fn update(cx: &Context<'_>, names: &[String]) -> Result {
     let mut pins = Installed::read(&cx.paths.plugins())?.pins().to_vec();
-    pins.retain(|pin| pin.address().is_some() && (names.is_empty() || names.contains(&pin.name)));
+    let catalogues = Catalogues::read(cx.paths);
+    complain(&catalogues.problems)?;
+    let has_source = |pin: &Pin| pin.address().is_some() || catalogues.offer_for(pin).is_some();
+    pins.retain(|pin| has_source(pin) && (names.is_empty() || names.contains(&pin.name)));
     let is_unknown = |name: &&String| pins.iter().all(|pin| pin.name != **name);
     if let Some(name) = names.iter().find(is_unknown) {
-        return Err(format!("{name} was not installed from a registry or URL").into());
+        return Err(format!(
+            "{name} was not installed from a registry or URL, or from a catalogue"
+        )
+        .into());
     }
     if pins.is_empty() {
-        return say("no tool was installed from a registry or URL");
+        return say("no tool was installed from a registry or URL, or from a catalogue");
     }
     for_each(&pins, |pin| {
+        if let Some(offer) = catalogues.offer_for(pin) {
+            return accept(cx, &pin.name, offer);
+        }
         let source: Source = pin.address().unwrap_or_default().parse()?;
         fetch(cx, &pin.name, &source.unpinned(), None)
     })
@@ -149,6 +314,7 @@ fn sync(cx: &Context<'_>, lock: Option<&Path>) -> Result {
     if pins.is_empty() {
         return say("the lock file lists no tools");
     }
+    let catalogues = std::cell::LazyCell::new(|| Catalogues::read(cx.paths));
     for_each(&pins, |pin| {
         let (name, from) = (&pin.name, pin.from.display());
         let matches = |file: &Path| watch::read(file).is_ok_and(|file| file.sha256 == pin.sha256);
@@ -158,10 +324,13 @@ fn sync(cx: &Context<'_>, lock: Option<&Path>) -> Result {
         match pin.address() {
             Some(address) => install(cx, address, Some(name), Some(&pin.sha256)),
             None if pin.sha256.is_empty() => say(&format!("skipped {name}, a link to {from}")),
-            None => Err(format!(
-                "it came from the file {from}; install it with `apex tool install`"
-            )
-            .into()),
+            None => match catalogues.offers.get(name) {
+                Some(offer) if offer.package.sha256 == pin.sha256 => accept(cx, name, offer),
+                _ => Err(format!(
+                    "it came from the file {from}; install it with `apex tool install`"
+                )
+                .into()),
+            },
         }
     })
 }
@@ -206,12 +375,19 @@ fn for_each(pins: &[Pin], action: impl Fn(&Pin) -> Result) -> Result {
 }
 
 fn fetch(cx: &Context<'_>, name: &str, source: &Source, sha256: Option<&str>) -> Result {
-    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
-    let starts_well = name.starts_with(|c: char| c.is_ascii_alphanumeric());
-    if !starts_well || name.len() > NAME_LEN_MAX || !name.chars().all(is_allowed) {
-        let rule = format!("up to {NAME_LEN_MAX} letters, digits, `-`, `_` and `.`");
-        return Err(format!("invalid tool name {name:?}; give --name with {rule}").into());
-    }
+    check_name(name)
+        .map_err(|rule| format!("invalid tool name {name:?}; give --name with {rule}"))?;
+    let (bytes, from) = download(name, source)?;
+    store(
+        cx.paths,
+        name,
+        from,
+        &Packed::verify(name, bytes, sha256, cx.check)?,
+    )
+}
+
+/// Returns the bytes, and their address with its digest.
+fn download(name: &str, source: &Source) -> Result<(Vec<u8>, String)> {
     let mut progress = Progress::new(name);
     let transfer = Transfer {
         len_max: limits::COMPONENT_LEN_MAX,
@@ -220,22 +396,22 @@ fn fetch(cx: &Context<'_>, name: &str, source: &Source, sha256: Option<&str>) ->
     let download = apex_oci::download(source, transfer);
     drop(progress);
     let download = download.map_err(|error| format!("{source}: {error}"))?;
-    let Packed { bytes, package } = Packed::verify(download.bytes, sha256, cx.check)?;
+    Ok((download.bytes, download.source.to_string()))
+}
+
+fn store(paths: &Paths, name: &str, from: String, packed: &Packed) -> Result {
+    let Packed { bytes, package } = packed;
     let pin = Pin {
         name: name.into(),
         id: Some(package.manifest.id.clone()),
         version: Some(package.manifest.version.clone()),
         sha256: package.sha256.clone(),
-        from: download.source.to_string().into(),
+        from: from.into(),
     };
-    store(cx.paths, pin, &package, &bytes)
-}
-
-fn store(paths: &Paths, pin: Pin, package: &Package, bytes: &[u8]) -> Result {
-    let (name, new) = (pin.name.clone(), &package.manifest);
+    let new = &package.manifest;
     let _lock = Installed::lock_directory(&paths.plugins())?;
     let mut installed = Installed::read(&paths.plugins())?;
-    let path = installed.path_of(&name);
+    let path = installed.path_of(name);
     let old = watch::read(&path).ok();
     let is_same = old.as_ref().is_some_and(|old| old.sha256 == pin.sha256);
     if is_same && installed.pins().contains(&pin) {
@@ -247,6 +423,8 @@ fn store(paths: &Paths, pin: Pin, package: &Package, bytes: &[u8]) -> Result {
         return Err(format!("{path} is not an installed version of {id}; remove it first").into());
     }
     let mut grants = Grants::read(&paths.grants())?;
+    grants.revoke_dev(&path)?;
+    let path = installed.path_as(name, script::is_source(bytes));
     grants.revoke_dev(&path)?;
     installed.store(pin, bytes, None)?;
     let (version, sha256) = (&new.version, &package.sha256);
@@ -267,7 +445,8 @@ fn store(paths: &Paths, pin: Pin, package: &Package, bytes: &[u8]) -> Result {
         say(&format!("installed {name} {version}, sha256 {sha256}"))?;
         request.lines()
     };
-    lines.iter().try_for_each(|line| say(line))?;
+    // These lines are printable already, and no permission may be cut short.
+    writeln!(io::stdout(), "{}", lines.join("\n"))?;
     if grants.status(&path, package).is_granted() {
         return say("granted before");
     }
@@ -298,6 +477,12 @@ fn permission_changes(old: &[Permission], new: &[Permission]) -> Vec<String> {
 
 fn say(line: &str) -> Result {
     Ok(writeln!(io::stdout(), "{}", printable(line))?)
+}
+
+fn complain(problems: &[String]) -> io::Result<()> {
+    problems
+        .iter()
+        .try_for_each(|it| writeln!(io::stderr(), "apex: {}", plain(it, usize::MAX)))
 }
 
 fn printable(line: &str) -> String {

@@ -235,7 +235,7 @@ pub(crate) fn tool_files(dirs: &[PathBuf]) -> Vec<PathBuf> {
 }
 
 /// Returns whether a path is `NAME.wasm` or `NAME.js`, with a name that can be used in a command.
-fn is_tool(path: &Path) -> bool {
+pub(super) fn is_tool(path: &Path) -> bool {
     let is_wasm = path.extension().is_some_and(|end| end == "wasm");
     let name = path.file_stem().and_then(|name| name.to_str());
     (is_wasm || script::is_script(path))

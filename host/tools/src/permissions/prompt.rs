@@ -10,7 +10,7 @@ use crate::log::visible;
 
 const ID_LEN_MAX: usize = 64;
 const VERSION_LEN_MAX: usize = 32;
-const SUMMARY_LEN_MAX: usize = 200;
+pub(crate) const SUMMARY_LEN_MAX: usize = 200;
 const REASON_LEN_MAX: usize = 300;
 
 /// Returns one line that says what a permission allows, followed by the author's reason.
@@ -53,11 +53,15 @@ fn describe_group(group: &[&Permission]) -> String {
     line
 }
 
-/// Returns a tool's id and its version, which is made one word so that it cannot add a claim.
-pub(crate) fn release(id: &str, version: &str) -> String {
+/// Returns a version as one word, so that it cannot add a claim.
+pub(crate) fn version(text: &str) -> String {
     let is_kept = |c: char| c.is_alphanumeric() || ".-+".contains(c);
-    let version = plain(version, VERSION_LEN_MAX).replace(|c| !is_kept(c), "_");
-    let release = format!("{} {version}", plain(id, ID_LEN_MAX));
+    plain(text, VERSION_LEN_MAX).replace(|c| !is_kept(c), "_")
+}
+
+/// Returns a tool's id and its version.
+pub(crate) fn release(id: &str, number: &str) -> String {
+    let release = format!("{} {}", plain(id, ID_LEN_MAX), version(number));
     release.trim_end().into()
 }
 

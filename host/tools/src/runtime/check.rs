@@ -105,10 +105,15 @@ pub fn check(cache_dir: &Path, component: &Path) -> Result<Vec<String>, String> 
 /// # Errors
 /// A message that is safe to print on a terminal.
 pub fn share(paths: &Paths, arguments: &Arguments) -> Result<(), String> {
-    let check = |bytes: &[u8], package: &Package| {
-        let (loader, manifest) = (Loader::new(&paths.cache_dir), package.manifest.clone());
-        let loaded = loader.and_then(|loader| loader.load(bytes, &package.sha256, manifest));
-        loaded.map(drop).map_err(|error| error.to_string())
+    let check = |script: Option<&Path>, bytes: &[u8], package: &Package| {
+        let loader = Loader::new(&paths.cache_dir).map_err(|error| error.to_string())?;
+        let loaded = match script {
+            Some(file) => loader.load_package(file, Some(bytes), package),
+            None => loader
+                .load(bytes, &package.sha256, package.manifest.clone())
+                .map_err(|error| error.to_string()),
+        };
+        loaded.map(drop)
     };
     share::execute(paths, arguments, &check)
 }

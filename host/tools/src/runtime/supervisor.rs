@@ -395,7 +395,13 @@ impl Supervisor {
                     drop(reply.send(answer));
                 }
                 ToolHostMessage::List { reply } => {
-                    drop(reply.send(self.reports().map(|tool| tool.info()).collect()));
+                    drop(
+                        reply.send(
+                            self.reports()
+                                .map(|tool| tool.row(self.reports()))
+                                .collect(),
+                        ),
+                    );
                 }
                 ToolHostMessage::Log { tool, reply } => {
                     drop(reply.send(admin.find(&tool).map(|tool| tool.slot.log.newest())));
@@ -413,7 +419,10 @@ impl Supervisor {
     fn publish(&self) {
         let (mut grants, mut details) = (BTreeMap::new(), BTreeMap::new());
         let grants_path = &self.config.grants_path;
-        for question in self.reports().filter_map(|it| it.question(grants_path)) {
+        for question in self
+            .reports()
+            .filter_map(|it| it.question(grants_path, self.reports()))
+        {
             grants.insert(question.tool, question.grant);
             details.extend(question.details);
         }

@@ -2,6 +2,7 @@
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::process::CommandExt as _;
+use std::path::Path;
 use std::process::Command;
 
 use apex_client::link::LinkError;
@@ -12,9 +13,23 @@ use crate::error::CliError;
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Share {
+    /// Lists the installed tools and those of your catalogues, with their permissions.
+    Search {
+        /// Words that the name, the state or the summary must contain.
+        words: Vec<OsString>,
+        /// Prints JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Makes a directory of scripts and packed components a catalogue, by writing its index.
+    Index {
+        /// The directory.
+        #[arg(default_value = ".")]
+        directory: OsString,
+    },
     /// Embeds a tool's manifest in its component, so that the .wasm file is the whole tool.
     Pack {
-        /// The component, or the directory that contains it.
+        /// The component or script, or the directory that contains it.
         #[arg(default_value = ".")]
         place: OsString,
         /// Writes this file instead of replacing the component.
@@ -25,13 +40,13 @@ pub(super) enum Share {
     Publish {
         /// `oci://REGISTRY/REPOSITORY:TAG`.
         address: OsString,
-        /// The component, or the directory that contains it.
+        /// The component or script, or the directory that contains it.
         #[arg(default_value = ".")]
         place: OsString,
     },
     /// Downloads new versions of installed tools and shows which permissions changed.
     Update {
-        /// The tools (default: all that came from a registry or URL).
+        /// The tools (default: all that came from a catalogue, registry or URL).
         names: Vec<OsString>,
     },
     /// Downloads exactly the versions that a lock file lists.
@@ -71,6 +86,12 @@ impl Share {
     pub(super) fn run(self, context: &Context) -> Result<(), CliError> {
         let mut command = apexd(context)?;
         match self {
+            Self::Search { words, json } => command
+                .arg("search")
+                .args(json.then_some("--json"))
+                .arg("--")
+                .args(words),
+            Self::Index { directory } => command.args(["index", "--"]).arg(directory),
             Self::Pack { place, out } => command.args(["pack", "--"]).arg(place).args(out),
             Self::Publish { address, place } => {
                 let mut operands = [address, place];
@@ -82,6 +103,21 @@ impl Share {
         };
         Err(CliError::System(command.exec()))
     }
+}
+
+/// Returns whether an argument names a tool of a catalogue. A file of that name comes first.
+pub(super) fn is_name(context: &Context, place: &OsStr) -> bool {
+    let path = Path::new(place);
+    let is_file = path
+        .extension()
+        .is_some_and(|it| it == "js" || it == "wasm");
+    !context.route.is_remote() && path.file_name() == Some(place) && !is_file && !path.exists()
+}
+
+pub(super) fn get(context: &Context, name: &OsStr) -> Result<(), CliError> {
+    Err(CliError::System(
+        apexd(context)?.args(["get", "--"]).arg(name).exec(),
+    ))
 }
 
 pub(crate) fn is_address(place: &OsStr) -> bool {

@@ -1,17 +1,18 @@
-//! A component with an embedded manifest, checked to load in this version of apex.
+//! A script, or a component with an embedded manifest, checked to load in this version of apex.
 
 use std::path::Path;
 
-use crate::hash;
 use crate::interface::NEWEST;
 use crate::packages::package::Package;
-use crate::packages::script::is_script;
+use crate::packages::script::{self, is_script};
 use crate::packages::{filters, sections, watch};
+use crate::{hash, limits};
 
 const INCOMPLETE: &str = "it is not a WebAssembly file, or it is incomplete";
 
-/// Compiles and links a component without running it. The runtime provides this.
-pub(crate) type LoadCheck<'a> = &'a dyn Fn(&[u8], &Package) -> Result<(), String>;
+/// Compiles and links a component or script without running it. The runtime provides this.
+/// A script comes with the file name for its errors.
+pub(crate) type LoadCheck<'a> = &'a dyn Fn(Option<&Path>, &[u8], &Package) -> Result<(), String>;
 
 pub(super) struct Packed {
     pub(super) bytes: Vec<u8>,
@@ -19,23 +20,26 @@ pub(super) struct Packed {
 }
 
 impl Packed {
-    /// Embeds the manifest of a built component.
+    /// Embeds the manifest of a built component. A script is complete as it is.
     pub(super) fn pack(file: &Path, check: LoadCheck<'_>) -> Result<Self, String> {
+        let name = file.file_stem().unwrap_or_default().to_string_lossy();
         let packed = watch::read(file).and_then(|contents| {
             if is_script(file) {
-                return Err("a one-file tool cannot be packed or published; share the file".into());
+                contents.manifest?;
+                return Self::verify(&name, contents.bytes.to_vec(), None, check);
             }
             if !sections::is_complete(&contents.bytes) {
                 return Err(INCOMPLETE.into());
             }
             let bytes = sections::with_manifest(&contents.bytes, &contents.manifest?);
-            Self::verify(bytes, None, check)
+            Self::verify(&name, bytes, None, check)
         });
         packed.map_err(|why| format!("{}: {why}", file.display()))
     }
 
-    /// Checks a packed component, and its hash if one is expected. It is compiled but not run.
+    /// Checks a packed tool, and its hash if one is expected. It is compiled but not run.
     pub(super) fn verify(
+        name: &str,
         bytes: Vec<u8>,
         expected: Option<&str>,
         check: LoadCheck<'_>,
@@ -45,6 +49,18 @@ impl Packed {
         if let Some(expected) = expected.filter(|hash| !hash.eq_ignore_ascii_case(&sha256)) {
             let detail = format!("expected {expected}, got {sha256}");
             return Err(apex_oci::Error::Digest(detail).to_string());
+        }
+        if script::is_source(&bytes) {
+            if bytes.len() as u64 > limits::SCRIPT_LEN_MAX {
+                return Err(apex_oci::Error::TooLarge(limits::SCRIPT_LEN_MAX).to_string());
+            }
+            let file = Path::new(name).with_added_extension(script::EXTENSION);
+            let package = Package::new(sha256, script::manifest(&file, &bytes)?)?;
+            check(Some(&file), &bytes, &package)?;
+            return Ok(Self { bytes, package });
+        }
+        if !bytes.starts_with(b"\0asm") {
+            return Err("it is not a WebAssembly file, nor a script with `// apex-tool`".into());
         }
         if !sections::is_complete(&bytes) {
             return Err(INCOMPLETE.into());
@@ -61,7 +77,7 @@ impl Packed {
             .ok_or("it has no embedded manifest; its author must run `apex tool pack`")??;
         let package = Package::new(sha256, text)?;
         if !filters::is_filter(&bytes) {
-            check(&bytes, &package)?;
+            check(None, &bytes, &package)?;
         }
         Ok(Self { bytes, package })
     }

@@ -57,7 +57,8 @@ impl<'a> Admin<'a> {
                 let tool = self.find(&name)?;
                 let request = tool.request(&self.config.grants_path);
                 let request = request.ok_or_else(|| unavailable(&tool))?;
-                Ok(Answer::Lines(request.lines()))
+                let clashes = tool.clashes(Report::all(self.catalog, self.runner));
+                Ok(Answer::Lines([request.lines(), clashes].concat()))
             }
         }
     }
@@ -85,7 +86,8 @@ impl<'a> Admin<'a> {
     fn grant(&mut self, name: &str, extent: Extent) -> Result {
         let tool = self.find(name)?;
         let package = grantable(&tool)?;
-        let lines = self.manager.grant(&tool.slot.path, &package, extent)?;
+        let mut lines = self.manager.grant(&tool.slot.path, &package, extent)?;
+        lines.extend(tool.clashes(Report::all(self.catalog, self.runner)));
         let running = tool.running.filter(|it| it.version.package == package);
         if running.is_some_and(|running| running.failure().is_none()) {
             // Its permissions change while it runs.

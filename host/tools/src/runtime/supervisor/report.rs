@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use apex_config::keys::KeyName;
 use apex_core::model::meta::Grant;
 use apex_core::model::records;
 use apex_core::protocol::v2::{ToolInfo, ToolLoad};
@@ -49,8 +50,7 @@ impl<'a> Report<'a> {
 
     /// Returns the records with the keys, the commands and the origin of a running or granted tool.
     pub(super) fn declarations(&self) -> Vec<(String, String)> {
-        let is_enabled = self.running.is_some() || self.slot.status.is_granted();
-        let Some(package) = self.current().filter(|_| is_enabled) else {
+        let Some(package) = self.current().filter(|_| self.is_enabled()) else {
             return Vec::new();
         };
         let keys = keys::setting(&self.slot.name, &package.manifest_text);
@@ -62,7 +62,55 @@ impl<'a> Report<'a> {
         keys.into_iter().chain(commands).chain(bundled).collect()
     }
 
+    fn is_enabled(&self) -> bool {
+        self.running.is_some() || self.slot.status.is_granted()
+    }
+
+    /// Describes each key in its manifest that an enabled tool also has.
+    pub(super) fn clashes(&self, all: impl Iterator<Item = Self>) -> Vec<String> {
+        let own = self
+            .slot
+            .package()
+            .into_iter()
+            .flat_map(|it| it.manifest.keys.keys());
+        let mut lines = Vec::new();
+        for other in all.filter(|it| it.is_enabled() && it.slot.name != self.slot.name) {
+            for key in own.clone().filter(|key| other.binds(key)) {
+                let (_, winner) = self.rank().min(other.rank());
+                let name = &other.slot.name;
+                lines.push(format!("{name} also has the key {key}, and {winner} gets it; choose another in keys.toml"));
+            }
+        }
+        lines
+    }
+
+    fn binds(&self, key: &str) -> bool {
+        let mut keys = self
+            .current()
+            .into_iter()
+            .flat_map(|it| it.manifest.keys.keys());
+        keys.any(|it| KeyName::parse(it) == KeyName::parse(key))
+    }
+
+    /// UIs give a key to the tool with the lowest rank.
+    fn rank(&self) -> (bool, &'a str) {
+        let is_bundled = self
+            .current()
+            .is_some_and(|it| it.is_bundled(&self.slot.path));
+        (!is_bundled, &self.slot.name)
+    }
+
     /// Returns the row of `apex tools`.
+    pub(super) fn row(&self, all: impl Iterator<Item = Self>) -> ToolInfo {
+        let info = self.info();
+        let note = Some(info.note).filter(|it| !it.is_empty());
+        let notes: Vec<_> = note.into_iter().chain(self.clashes(all)).collect();
+        ToolInfo {
+            note: notes.join("; "),
+            ..info
+        }
+    }
+
     pub(super) fn info(&self) -> ToolInfo {
         let running = self.running;
         let package = self.current();
@@ -128,7 +176,11 @@ impl<'a> Report<'a> {
     }
 
     /// Returns the permission request that sessions show, or its answer.
-    pub(super) fn question(&self, grants_path: &Path) -> Option<Question> {
+    pub(super) fn question(
+        &self,
+        grants_path: &Path,
+        all: impl Iterator<Item = Self>,
+    ) -> Option<Question> {
         let (package, status) = (self.slot.package()?, self.slot.status);
         // The file may yet turn out to be invalid.
         if matches!(self.slot.file, FileState::Compiling(_)) && status.is_open() {
@@ -152,7 +204,8 @@ impl<'a> Report<'a> {
         Some(Question {
             tool: self.slot.name.to_string(),
             grant,
-            details: request.map(|it| record.entry(&it.details().join("\n"))),
+            details: request
+                .map(|it| record.entry(&[it.details(), self.clashes(all)].concat().join("\n"))),
         })
     }
 

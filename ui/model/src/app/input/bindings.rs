@@ -536,7 +536,10 @@ pub(crate) fn keys_for(bindings: &[Binding], input: &Input) -> Vec<String> {
 pub(crate) fn tool_layer(state: &State) -> Layer {
     let meta = state.meta();
     let mut layer = Layer::default();
-    for (tool, bindings) in records::TOOL_KEYS.members(meta) {
+    let mut all: Vec<_> = records::TOOL_KEYS.members(meta).collect();
+    // A key goes to a bundled tool, or else to the first by name.
+    all.sort_by_key(|(tool, _)| records::BUNDLED_TOOL.at(tool).get(meta).is_none());
+    for (tool, bindings) in all {
         for (name, command) in bindings {
             let word = command.split(' ').next().unwrap_or_default();
             let is_own = meta.tool_of(word) == Some(tool) && exec::is_tool_command(state, command)

@@ -1,14 +1,16 @@
-//! The questions that tools ask at any time.
+//! The questions that tools ask at any time, and the choices of built-in commands.
 //!
-//! 1. A question is only announced until the user opens it.
-//! 2. No choice is selected at first, and no key that types selects one.
+//! 1. A tool's question is only announced until the user opens it.
+//! 2. No choice is selected at first, and no key that types selects one. A click selects, and only a
+//!    second one answers, so the rest of a double click that opened the box is harmless.
 //! 3. The box stays when its question ends, so the keys that were meant for it go nowhere else.
 
-use apex_core::ids::AttachmentId;
+use apex_core::ids::{AttachmentId, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
 use super::{Context, Overlay, Presence, Response};
 use crate::app::failure::{Result, miss};
+use crate::app::input::intent::{Intent, built_in};
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
@@ -27,6 +29,8 @@ pub(crate) struct ChoicePrompt {
 #[derive(Debug)]
 struct Open {
     asked: (AttachmentId, ToolQuestion),
+    /// The command line of each choice but the last, if apex itself asks.
+    commands: Option<Vec<String>>,
     /// The first visible line.
     top: usize,
     selected: Option<usize>,
@@ -69,41 +73,69 @@ impl ChoicePrompt {
         self.waiting.rotate_left(1);
         self.open = Some(Open {
             asked,
+            commands: None,
             top: 0,
             selected: None,
         });
         Ok(())
     }
 
-    fn answer(&mut self, ws: &mut Workspace, choice: Option<usize>) -> Result {
-        let open = self.open.as_ref().map(|it| &it.asked);
-        let Some(index) = self.waiting.iter().position(|it| Some(it) == open) else {
-            self.open = None;
-            return miss("that question was answered elsewhere or withdrawn");
-        };
-        let Some(choice) = choice else {
-            return miss("choose an answer with Down, or leave it for later with Esc");
-        };
-        ws.require_connection()?;
-        ws.require_full_ui()?;
-        // If the link loses the answer, the question returns with the next subscription.
-        let (tool, question) = self.waiting.remove(index);
-        channel::send(&mut ws.session, ToTool::Choice(tool, question.id, choice));
-        self.open = None;
-        Ok(())
+    pub(crate) fn offer(&mut self, title: String, detail: String, choices: Vec<(String, String)>) {
+        let (mut choices, commands): (Vec<_>, _) = choices.into_iter().unzip();
+        choices.push("Close".into());
+        self.open = Some(Open {
+            asked: (
+                SERVER,
+                ToolQuestion {
+                    id: 0,
+                    title,
+                    detail,
+                    choices,
+                },
+            ),
+            commands: Some(commands),
+            top: 0,
+            selected: None,
+        });
     }
 
-    fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result {
+    fn answer(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
+        if self.open.as_ref().is_some_and(|it| self.has_ended(it)) {
+            self.open = None;
+            return miss("that question was answered elsewhere or withdrawn");
+        }
+        ws.require_connection()?;
+        ws.require_full_ui()?;
+        let open = self.open.take_if(|it| it.selected.is_some());
+        let Some((choice, open)) = open.and_then(|it| Some((it.selected?, it))) else {
+            return miss("choose an answer with Down, or leave it for later with Esc");
+        };
+        if let Some(commands) = open.commands {
+            return Ok(commands
+                .get(choice)
+                .map(|it| Intent::Run(built_in(ws.command_view(), it))));
+        }
+        // If the link loses the answer, the question returns with the next subscription.
+        self.waiting.retain(|it| *it != open.asked);
+        let (tool, question) = open.asked;
+        channel::send(&mut ws.session, ToTool::Choice(tool, question.id, choice));
+        Ok(None)
+    }
+
+    fn has_ended(&self, open: &Open) -> bool {
+        open.commands.is_none() && !self.waiting.contains(&open.asked)
+    }
+
+    fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result<Option<Intent>> {
         let Some(open) = &mut self.open else {
-            return Ok(());
+            return Ok(None);
         };
         let page = Page::new(&open.asked.1, ws.geometry.size);
         let height = page.height().cast_signed();
-        let selected = open.selected;
         match input {
             Input::Key(key) => match key.code {
                 Code::Esc => self.open = None,
-                Code::Enter => return self.answer(ws, selected),
+                Code::Enter => return self.answer(ws),
                 Code::Down => open.step(&page, 1),
                 Code::Up => open.step(&page, -1),
                 Code::PageDown => open.scroll(&page, height),
@@ -118,13 +150,16 @@ impl ChoicePrompt {
             Input::Mouse(mouse) => match (mouse.kind, page.choice_at(open.top, mouse.x, mouse.y)) {
                 (MouseKind::Wheel(rows), _) => open.scroll(&page, rows.into()),
                 (MouseKind::Down(Button::First), choice @ Some(_)) => {
-                    return self.answer(ws, choice);
+                    let before = std::mem::replace(&mut open.selected, choice);
+                    if before == choice {
+                        return self.answer(ws);
+                    }
                 }
                 _ => {}
             },
             _ => open.selected = None,
         }
-        Ok(())
+        Ok(None)
     }
 }
 
@@ -159,19 +194,22 @@ impl Overlay for ChoicePrompt {
             return Response::Pass;
         }
         self.take(cx.ws, raw)
-            .map_or_else(Response::Fail, |()| Response::Keep(None))
+            .map_or_else(Response::Fail, Response::Keep)
     }
 
     fn paint(&self, ws: &Workspace, grid: &mut Grid) {
         let Some(open) = &self.open else { return };
         let page = Page::new(&open.asked.1, grid.size);
         let keys = match open.selected {
-            _ if !self.waiting.contains(&open.asked) => "Answered or withdrawn  Enter: close",
+            _ if self.has_ended(open) => "Answered or withdrawn  Enter: close",
             None if open.top < page.last_top() => "PageDown: read on  End: choices  Esc: later",
             None => "Down: choose  Esc: later",
-            Some(_) => "Enter: answer  Esc: later",
+            Some(_) => "Enter or click: answer  Esc: later",
         };
-        let title = format!("{} asks", tools::name(ws, open.asked.0));
+        let title = match open.commands {
+            Some(_) => "apex".into(),
+            None => format!("{} asks", tools::name(ws, open.asked.0)),
+        };
         page.paint(grid, [&title, keys], open.top, open.selected);
     }
 }

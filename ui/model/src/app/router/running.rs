@@ -205,6 +205,11 @@ impl Router {
                 exec::Effect::OfferForget(path) if self.gate.is_empty() => {
                     self.overlays.trust.ask(Question::before_forgetting(path));
                 }
+                exec::Effect::Choose {
+                    title,
+                    detail,
+                    choices,
+                } => self.offer_choice(ws, title, detail, choices),
                 exec::Effect::SudoEnded(buffer, error) => {
                     self.overlays.sudo.on_ended(buffer, error);
                 }

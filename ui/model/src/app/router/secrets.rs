@@ -1,4 +1,4 @@
-//! Routes questions for passwords, and the input that answers them.
+//! Opens questions, and routes the input that answers those for passwords.
 
 use apex_core::exec::Kind;
 use apex_core::ids::AttachmentId;
@@ -19,6 +19,21 @@ impl Router {
         }
         ws.clear_message();
         self.overlays.open_question()
+    }
+
+    /// Keys that were pressed before the choices were visible must not make one.
+    pub(super) fn offer_choice(
+        &mut self,
+        ws: &mut Workspace,
+        title: String,
+        detail: String,
+        choices: Vec<(String, String)>,
+    ) {
+        let is_release = |it: &Input| matches!(it, Input::Mouse(mouse) if !mouse.is_press());
+        if self.macros.is_playing() || !self.gate.queue.typed().all(is_release) {
+            return ws.error(&"the choices were not shown, because you had typed on; try again");
+        }
+        self.overlays.choice.offer(title, detail, choices);
     }
 
     pub(super) fn ask_secret(

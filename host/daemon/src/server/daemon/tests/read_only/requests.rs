@@ -9,6 +9,7 @@ use apex_core::ids::{
 use apex_core::model::entry::{Exec, MetaOp, SaveCause};
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
 use apex_core::protocol::v2::extension::agent::{AgentRequest, Root};
+use apex_core::protocol::v2::extension::catalogue::CatalogueRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::comparison::ComparisonRequest;
 use apex_core::protocol::v2::extension::feed::FeedRequest;
@@ -138,6 +139,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::Excerpt { session: label("main"), rows: 24 },
         R::Diagnostics,
         R::SettingsFile,
+        R::Catalogue(CatalogueRequest::Install("jump".into())),
         R::WatchTerminals,
         R::RestartShell(TERM),
         R::SetFileAccess { tool: "tree".into(), action, directory: root(), is_explicit: true },

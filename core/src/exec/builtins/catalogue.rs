@@ -1,0 +1,198 @@
+//! `Tools`: lists the installed tools and those of the catalogues, and manages them.
+//!
+//! Enter or a click on a row only offers choices. The row's id has the lines for that: the tool's
+//! name, the verbs that apply, and its details.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::lists::{self, List};
+use crate::exec::call::Call;
+use crate::exec::context::{Context, Purpose, Then, ThenWith};
+use crate::exec::effect::Effect;
+use crate::exec::error::{Error, Result};
+use crate::ids::ViewId;
+use crate::model::comparison::Row;
+use crate::protocol::features::Feature;
+use crate::protocol::v2::extension::catalogue::{CatalogueRequest, ListedTool, Listing, ToolState};
+use crate::protocol::v2::extension::{self, Request, payload};
+use crate::protocol::v2::wording::is_optional_permission;
+use crate::protocol::v2::{Answer, ClientMessage, ToolOrder};
+
+const LIST: &str = "+Tools";
+const ROWS_MAX: u16 = 16;
+
+pub(crate) fn tools(cx: &mut Context<'_>, call: &Call) -> Result {
+    cx.env.require_lead()?;
+    let (verb, name) = call
+        .argument
+        .split_once(' ')
+        .unwrap_or((&call.argument, ""));
+    let name = String::from(name.trim());
+    match verb {
+        "-row" => offer_verbs(cx, call.view),
+        _ if !verb.starts_with('-') => list(cx, call.argument.clone(), String::new(), |cx| {
+            cx.status("Enter shows a tool's permissions, and installs or manages it");
+            Ok(())
+        }),
+        _ if name.is_empty() => Err(usage()),
+        "-install" | "-update" => ask(cx, CatalogueRequest::Install(name.clone()), |cx, _| {
+            list(cx, String::new(), name.clone(), |cx| offer_grant(cx, name))
+        }),
+        "-enable" => offer_grant(cx, name),
+        "-grant" => change(cx, ToolOrder::Grant, name, "enabled"),
+        "-grant-needed" => change(cx, ToolOrder::GrantNeeded, name, "enabled"),
+        // A denial alone would leave the required permissions of a partial grant.
+        "-disable" => order(cx, ToolOrder::Revoke(name.clone()), |cx, _| {
+            change(cx, ToolOrder::Deny, name, "disabled")
+        }),
+        "-remove" => change(cx, ToolOrder::Remove, name, "removed"),
+        _ => Err(usage()),
+    }
+}
+
+fn usage() -> Error {
+    Error::alert("usage: Tools [WORD...], or Tools -install|-update|-enable|-disable|-remove NAME")
+}
+
+fn list(cx: &mut Context<'_>, words: String, current: String, then: impl Then) -> Result {
+    ask(cx, CatalogueRequest::Search(words), move |cx, answer| {
+        let rows = rows(&payload::decode(&answer)?);
+        if rows.is_empty() {
+            return Err(Error::hint("no tool matches; `Tools` alone lists all"));
+        }
+        for row in rows.iter().filter(|_| current.is_empty()) {
+            cx.capture(&row.text);
+        }
+        if cx.task().script.is_some() {
+            return then(cx);
+        }
+        let current = rows
+            .iter()
+            .find(|it| it.id.lines().next() == Some(&current));
+        let list = List {
+            name: LIST.into(),
+            size: u16::try_from(rows.len()).unwrap_or(ROWS_MAX).min(ROWS_MAX),
+            current: current.map(|it| it.id.clone()),
+            rows,
+            activate: "Tools -row",
+            // A catalogue's address is not for tools or viewers.
+            is_private: true,
+            ..List::default()
+        };
+        lists::open(cx, list, |cx, view| {
+            cx.focus(view, lists::ROWS_MAX)?;
+            then(cx)
+        })
+    })
+}
+
+fn rows(listing: &Listing) -> Vec<Row> {
+    let width = listing
+        .tools
+        .iter()
+        .map(|it| it.name.len())
+        .max()
+        .unwrap_or(0);
+    let problems = listing.problems.iter().map(|text| Row {
+        id: format!("A problem\n\n{text}"),
+        text: format!("! {text}"),
+    });
+    let tools = listing.tools.iter().map(|tool| Row {
+        id: [
+            tool.name.clone(),
+            verbs(tool).join(" "),
+            tool.details().join("\n"),
+        ]
+        .join("\n"),
+        text: format!("{:width$}  {:9}  {}", tool.name, tool.label(), tool.summary),
+    });
+    problems.chain(tools).collect()
+}
+
+fn verbs(tool: &ListedTool) -> Vec<&'static str> {
+    let all = [
+        ("Install", tool.state == ToolState::Available),
+        ("Update", tool.update.is_some()),
+        (
+            "Enable",
+            matches!(tool.state, ToolState::Waiting | ToolState::Disabled),
+        ),
+        (
+            "Disable",
+            matches!(tool.state, ToolState::Waiting | ToolState::Enabled),
+        ),
+        ("Remove", tool.is_removable),
+    ];
+    all.into_iter()
+        .filter_map(|(verb, applies)| applies.then_some(verb))
+        .collect()
+}
+
+fn offer_verbs(cx: &mut Context<'_>, view: ViewId) -> Result {
+    let row = lists::current(&cx.env, view).filter(|(list, _)| list == LIST);
+    let (_, id) = row.ok_or_else(usage)?;
+    let mut parts = id.splitn(3, '\n');
+    let [name, verbs, detail] = core::array::from_fn(|_| parts.next().unwrap_or_default());
+    let choice = |verb: &str| {
+        (
+            verb.into(),
+            format!("Tools -{} {name}", verb.to_lowercase()),
+        )
+    };
+    cx.emit(Effect::Choose {
+        title: name.into(),
+        detail: detail.into(),
+        choices: verbs.split_whitespace().map(choice).collect(),
+    });
+    Ok(())
+}
+
+/// Shows the request of the installed file, whatever its catalogue has claimed.
+fn offer_grant(cx: &mut Context<'_>, name: String) -> Result {
+    order(cx, ToolOrder::Wants(name.clone()), move |cx, answer| {
+        let Answer::Lines(lines) = answer else {
+            return Ok(());
+        };
+        if cx.task().script.is_some() {
+            cx.say(&format!("`apex tool grant {name}` lets it run"));
+            return Ok(());
+        }
+        let mut choices = Vec::from([("Grant".into(), format!("Tools -grant {name}"))]);
+        if lines.iter().any(|it| is_optional_permission(it)) {
+            let label = "Grant without the optional permissions";
+            choices.push((label.into(), format!("Tools -grant-needed {name}")));
+        }
+        cx.emit(Effect::Choose {
+            title: format!("Let {name} run?"),
+            detail: lines.join("\n"),
+            choices,
+        });
+        Ok(())
+    })
+}
+
+fn change(cx: &mut Context<'_>, kind: fn(String) -> ToolOrder, name: String, done: &str) -> Result {
+    let message = format!("{done} {name}");
+    order(cx, kind(name.clone()), |cx, _| {
+        list(cx, String::new(), name, move |cx| {
+            cx.say(&message);
+            Ok(())
+        })
+    })
+}
+
+fn order(cx: &mut Context<'_>, order: ToolOrder, then: impl ThenWith<Answer>) -> Result {
+    let message = |request| ClientMessage::Tool { request, order };
+    cx.ask(Purpose::Other, message, |cx, reply| then(cx, reply.answer?))
+}
+
+fn ask(cx: &mut Context<'_>, request: CatalogueRequest, then: impl ThenWith<Answer>) -> Result {
+    if !cx.env.has_extensions || !cx.env.node().daemon_features.has(Feature::Catalogue) {
+        return Err(extension::unsupported().into());
+    }
+    cx.ask_extension(Purpose::Query, Request::Catalogue(request), |cx, reply| {
+        then(cx, reply.answer?)
+    })
+}

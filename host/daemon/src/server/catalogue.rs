@@ -1,0 +1,58 @@
+//! Answers requests about catalogues through `apexd share`, so the daemon itself downloads nothing.
+
+use std::process::Stdio;
+
+use apex_core::protocol::v2::extension::catalogue::{CatalogueRequest, Listing};
+use apex_core::protocol::v2::extension::{UPGRADE_COMMAND, payload};
+use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use tokio::process::Command;
+
+use crate::channels::tool_host::ToolHandle;
+
+pub(super) async fn answer(
+    request: CatalogueRequest,
+    tools: ToolHandle,
+) -> Result<Answer, ErrorMessage> {
+    match request {
+        CatalogueRequest::Search(words) => {
+            let files = tools
+                .list()
+                .await
+                .into_iter()
+                .map(|it| format!("--file={}", it.path));
+            let options = files.chain(["--json".into()]).collect();
+            let listing =
+                serde_json::from_slice::<Listing>(&share("search", options, words).await?);
+            payload::encode(&listing.map_err(unusable)?)
+        }
+        CatalogueRequest::Install(name) => {
+            share("get", Vec::new(), name).await.map(|_| Answer::Done)
+        }
+    }
+}
+
+async fn share(verb: &str, options: Vec<String>, operand: String) -> Result<Vec<u8>, ErrorMessage> {
+    let mut command = Command::new(std::env::current_exe().map_err(unusable)?);
+    command
+        .args(["share", verb])
+        .args(options)
+        .args(["--", &operand]);
+    let output = command
+        .stdin(Stdio::null())
+        .output()
+        .await
+        .map_err(unusable)?;
+    if output.status.success() {
+        return Ok(output.stdout);
+    }
+    let message = String::from_utf8_lossy(&output.stderr);
+    Err(ErrorMessage::new(
+        ErrorCode::Denied,
+        message.trim().trim_start_matches("apex: "),
+    ))
+}
+
+fn unusable(error: impl std::error::Error) -> ErrorMessage {
+    let message = format!("cannot run apexd: {error}; after an upgrade, run `{UPGRADE_COMMAND}`");
+    ErrorMessage::new(ErrorCode::System, message)
+}
