@@ -6,6 +6,7 @@
 //!    valid input inside that range is escaped byte by byte, and writing reverses it exactly.
 
 mod builder;
+mod census;
 pub mod charset;
 pub mod cluster;
 mod code_points;
@@ -31,6 +32,7 @@ use ropey::str_utils::char_to_byte_idx;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::builder::{NotUtf8, TextBuilder};
+use self::census::Census;
 pub(crate) use self::code_points::{count, split};
 
 /// Longest literal, in bytes, that is looked for by its own searcher; longer ones need a table.
@@ -108,6 +110,7 @@ pub struct Text {
     rope: Rope,
     /// Code points, kept beside the rope: it would add them up each time.
     len: u64,
+    census: Census,
 }
 
 #[expect(
@@ -241,6 +244,11 @@ impl Text {
     /// When the span does not fit; callers check with [`Span::fits`].
     pub fn replace(&mut self, span: Span, text: &str) -> u64 {
         assert!(span.fits(self.len()), "a span outside the text");
+        // A CRLF can be made or split at either end.
+        let around = |text: &Self, end: u64| {
+            Census::of(text.chunks_of(Span::new(span.q0.saturating_sub(1), end + 1)))
+        };
+        let old = self.census.may_change(text).then(|| around(self, span.q1));
         if !span.is_empty() {
             self.rope.remove(index(span.q0)..index(span.q1));
         }
@@ -251,14 +259,23 @@ impl Text {
         }
         let count = count(text);
         self.len = self.len - span.len() + count;
+        if let Some(old) = old {
+            let new = around(self, span.q0 + count);
+            self.census.replace(old, new);
+        }
         count
     }
 
     /// Appends newlines in logarithmic time and space, by sharing them.
     pub(crate) fn append_newlines(&mut self, count: u64) {
         const BLOCK: u64 = 4096;
-        self.replace(Span::at(self.len), &"\n".repeat(index(count % BLOCK)));
-        let (mut block, mut left) = (Rope::from_str(&"\n".repeat(index(BLOCK))), count / BLOCK);
+        // The first one is never in a block, because it may complete a CRLF.
+        let mut left = count.saturating_sub(1) / BLOCK;
+        self.replace(
+            Span::at(self.len),
+            &"\n".repeat(index(count - left * BLOCK)),
+        );
+        let mut block = Rope::from_str(&"\n".repeat(index(BLOCK)));
         self.len += left * BLOCK;
         while left > 0 {
             if left % 2 == 1 {
@@ -418,10 +435,27 @@ impl Text {
     /// Returns whether it holds bytes that were not valid UTF-8.
     #[must_use]
     pub fn is_lossy(&self) -> bool {
-        // In UTF-8, every escape starts with this byte, which is rare otherwise.
-        let may_have = |chunk: &&str| memchr::memchr(0xF4, chunk.as_bytes()).is_some();
-        let mut chunks = self.rope.chunks().filter(may_have);
-        chunks.any(|chunk| chunk.chars().any(|c| escaped_byte(c).is_some()))
+        self.census.escape_count > 0
+    }
+
+    /// Internal: returns how many lines end in CRLF.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn crlf_count(&self) -> u64 {
+        self.census.crlf_count as u64
+    }
+
+    /// Returns the line at `q` without its LF. One descent finds a line that is inside a chunk.
+    fn line_at(&self, q: u64) -> Span {
+        let q = q.min(self.len);
+        let (chunk, _, start, _) = self.rope.chunk_at_char(index(q));
+        let (before, after) = chunk.split_at(char_to_byte_idx(chunk, index(q) - start));
+        let head = memchr::memrchr(b'\n', before.as_bytes()).map(|at| &before[at + 1..]);
+        let tail = memchr::memchr(b'\n', after.as_bytes()).map(|at| &after[..at]);
+        Span::new(
+            head.map_or_else(|| self.line_start(self.line_of(q)), |it| q - count(it)),
+            tail.map_or_else(|| self.line_end(q), |it| q + count(it)),
+        )
     }
 }
 
@@ -449,6 +483,7 @@ impl TextBuilder {
             return Err(NotUtf8);
         }
         Ok(Text {
+            census: Census::of(self.rope.chunks()),
             rope: self.rope,
             len: self.len,
         })
@@ -459,7 +494,8 @@ impl From<&str> for Text {
     fn from(text: &str) -> Self {
         let rope = Rope::from_str(text);
         let len = rope.len_chars() as u64;
-        Self { rope, len }
+        let census = Census::of([text]);
+        Self { rope, len, census }
     }
 }
 

@@ -55,9 +55,12 @@ impl EolCounts {
     /// Counts a whole text.
     #[must_use]
     pub fn of(text: &Text) -> Self {
-        let mut counts = Self::default();
-        text.chunks().for_each(|chunk| counts.add(chunk));
-        counts
+        let count = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
+        Self {
+            total: count(text.line_count() - 1),
+            crlf: count(text.crlf_count()),
+            is_after_cr: text.chars_before(text.len()).next() == Some('\r'),
+        }
     }
 
     /// Counts the next piece, which is not empty.

@@ -71,7 +71,10 @@ impl Text {
     /// Returns whether `q` is between the CR and the LF of a line ending.
     #[must_use]
     pub fn is_inside_crlf(&self, q: u64) -> bool {
-        q > 0 && self.char_at(q - 1) == Some('\r') && self.char_at(q) == Some('\n')
+        self.crlf_count() > 0
+            && q > 0
+            && self.char_at(q - 1) == Some('\r')
+            && self.char_at(q) == Some('\n')
     }
 
     /// Returns the cursor position for `q`: after the BOM, and before a CRLF that `q` is inside.
@@ -106,8 +109,8 @@ impl Text {
     /// Returns the line that contains `q`, without its ending and without the BOM.
     #[must_use]
     pub fn line_content(&self, q: u64) -> Span {
-        let start = self.line_start(self.line_of(q));
-        Span::new(self.align(start), self.align(self.line_end(q)))
+        let line = self.line_at(q);
+        Span::new(self.align(line.q0), self.align(line.q1))
     }
 
     /// Returns the ending of the line that contains `q`. The last line has none, so the line before

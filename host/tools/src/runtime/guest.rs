@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_core::exec::escapes::{Overwriter, Stripper};
-use apex_core::ids::{AttachmentId, BufferId, ProposalId, Version, ViewId, WindowId};
+use apex_core::ids::{AttachmentId, BufferId, ProposalId, ViewId, WindowId};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::proposal::Change;
@@ -106,8 +106,6 @@ pub struct Guest {
     pub(super) undecided: usize,
     /// Deadlines by tag. A timer has none until the call that set it has returned.
     pub(super) timers: BTreeMap<u64, Option<Instant>>,
-    /// Caches each buffer's kind of line ending for one version.
-    pub(super) line_ends: BTreeMap<BufferId, (Version, u32)>,
     pub(super) calls: Calls,
     pub(super) keymaps: Keymaps,
     pub(super) input: Input,
@@ -138,7 +136,6 @@ impl Guest {
             lack_of_trust: None,
             undecided: 0,
             timers: BTreeMap::new(),
-            line_ends: BTreeMap::new(),
             calls: Calls::default(),
             keymaps: Keymaps::default(),
             input: Input::default(),

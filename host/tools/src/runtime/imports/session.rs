@@ -21,8 +21,6 @@ use crate::{hash, interface, limits};
 
 /// The longest regular expression, address or list of patterns, in bytes.
 const EXPRESSION_LEN_MAX: usize = 4 << 20;
-/// The most buffers whose line endings are cached.
-const CACHED_COUNT_MAX: usize = 256;
 
 impl types::Host for Guest {}
 
@@ -214,14 +212,8 @@ fn resolve(text: &Text, dot: Span, address: &str) -> Result<Span> {
         .map_err(|why| Code::OutOfRange.error(format!("{address:?}: {why}")))
 }
 
-fn buffer_info(guest: &mut Guest, id: BufferId, buffer: &Buffer) -> BufferInfo {
+fn buffer_info(guest: &Guest, id: BufferId, buffer: &Buffer) -> BufferInfo {
     let (text, version) = (buffer.text(), buffer.version());
-    let cached = guest.line_ends.get(&id).filter(|(of, _)| *of == version);
-    let line_end = cached.map_or_else(|| line_end(text), |(_, line_end)| *line_end);
-    if guest.line_ends.len() >= CACHED_COUNT_MAX {
-        guest.line_ends.clear();
-    }
-    guest.line_ends.insert(id, (version, line_end));
     let ends_line = text.is_empty() || text.char_at(text.len() - 1) == Some('\n');
     BufferInfo {
         id: id.raw(),
@@ -230,7 +222,7 @@ fn buffer_info(guest: &mut Guest, id: BufferId, buffer: &Buffer) -> BufferInfo {
         version: version.raw(),
         length: text.len(),
         lines: text.line_count() - u64::from(ends_line),
-        line_end,
+        line_end: line_end(text),
         marks: u64::from(buffer.is_modified())
             | u64::from(buffer.kind() == BufferKind::Scratch) << 1
             | u64::from(buffer.kind() == BufferKind::Directory) << 2
@@ -241,20 +233,11 @@ fn buffer_info(guest: &mut Guest, id: BufferId, buffer: &Buffer) -> BufferInfo {
 
 /// Returns how the lines of a text end: 0 LF, 1 CRLF, 2 both.
 fn line_end(text: &Text) -> u32 {
-    // Most texts have no CR, and this search is several times faster than the loop.
-    if !text.chunks().any(|chunk| chunk.as_bytes().contains(&b'\r')) {
-        return 0;
+    match text.crlf_count() {
+        0 => 0,
+        count if count == text.line_count() - 1 => 1,
+        _ => 2,
     }
-    let (mut has_lf, mut has_crlf, mut previous) = (false, false, 0);
-    for byte in text.chunks().flat_map(str::bytes) {
-        has_lf |= byte == b'\n' && previous != b'\r';
-        has_crlf |= byte == b'\n' && previous == b'\r';
-        if has_lf && has_crlf {
-            return 2;
-        }
-        previous = byte;
-    }
-    u32::from(has_crlf)
 }
 
 /// Returns the function that gives a code point's width in a unit of columns.
