@@ -20,13 +20,14 @@ const FOLDERS_LEFT_OUT: [&str; 6] = [
 /// Kinds of text files that the rules look at.
 const KINDS: [&str; 6] = ["rs", "toml", "wit", "md", "sh", ""];
 /// All that core may depend on: it has no clock, no files, no network and no chance.
-const CORE_DEPENDENCIES: [&str; 18] = [
+const CORE_DEPENDENCIES: [&str; 19] = [
     "blake3",
     "crc32fast",
     "ecow",
     "encoding_rs",
     "memchr",
     "miniz_oxide",
+    "once_cell",
     "postcard",
     "regex-syntax",
     "ropey",

@@ -465,9 +465,9 @@ impl Buffer {
 
     /// Applies a group's steps from the last to the first; returns the steps that go back.
     fn take_back(&mut self, group: &Group, view: Option<ViewId>) -> (Vec<Step>, Effect) {
-        let mut steps = Vec::with_capacity(group.steps().len());
+        let mut steps = Vec::with_capacity(group.iter_steps().count());
         let mut changes = Vec::new();
-        for step in group.steps().iter().rev() {
+        for step in group.iter_steps().rev() {
             if let Step::Name(name) = step {
                 let old = core::mem::replace(&mut self.name, name.clone());
                 self.version = self.version.next();

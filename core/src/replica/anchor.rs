@@ -216,7 +216,12 @@ fn follow(ends: &mut [[Point; 2]], step: &Move, gravity: Gravity) {
 
 fn apply(ends: &mut [[Point; 2]], splices: &[Splice], is_own: bool, gravity: Gravity) {
     let mapping = Mapping::new(splices);
+    let first = splices.first().map_or(0, |splice| splice.at.q0);
+    let is_before = |point: &Point| point.q < first && point.hidden.is_none();
     for [start, end] in ends {
+        if is_before(start) && is_before(end) && start.q <= end.q {
+            continue;
+        }
         let biases = match gravity {
             Gravity::Left => [Some(Bias::Left); 2],
             Gravity::Right => [Some(Bias::Right); 2],

@@ -525,8 +525,8 @@ pub(crate) fn directory_of(node: &Node, view: ViewId) -> Option<String> {
 fn latest_change(buffer: &Buffer) -> Option<View> {
     const CONTEXT_LINES: u64 = 3;
     let text = buffer.text();
-    let steps = buffer.undo_groups().next()?.steps();
-    let first = steps.iter().rev().find_map(|step| step.splices().first())?;
+    let steps = buffer.undo_groups().next()?.iter_steps();
+    let first = steps.rev().find_map(|step| step.splices().first())?;
     let q = text.align(first.at.q0);
     Some(View {
         dot: Span::at(q),

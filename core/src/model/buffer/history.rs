@@ -5,6 +5,8 @@
 //! 3. Of groups that are gone the ids stay for a while: who undoes one in another buffer is told
 //!    that this one cannot follow.
 
+mod chunked;
+
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -12,6 +14,7 @@ use rpds::{RedBlackTreeSetSync, VectorSync};
 use serde::{Deserialize, Serialize};
 use triomphe::Arc;
 
+use self::chunked::Chunked;
 use crate::ids::{GroupId, Version};
 use crate::model::entry::ApplyLimits;
 use crate::text::edit::{Composition, Splice};
@@ -83,7 +86,7 @@ impl Step {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Group {
     id: GroupId,
-    steps: Vec<Step>,
+    steps: Chunked<Step>,
     /// The content before and after.
     content: (Version, Version),
     len: u64,
@@ -99,7 +102,12 @@ impl Group {
     /// Returns what takes it back, in the order in which the changes were made.
     #[must_use]
     pub fn steps(&self) -> &[Step] {
-        &self.steps
+        self.steps.as_slice()
+    }
+
+    /// Like [`Self::steps`], which has to copy those of a long group.
+    pub(crate) fn iter_steps(&self) -> impl DoubleEndedIterator<Item = &Step> {
+        self.steps.iter()
     }
 
     /// Returns its steps as one edit, in positions of the text after the group.
@@ -129,7 +137,7 @@ impl Group {
         let len = steps.iter().map(Step::len).sum();
         Self {
             id: self.id,
-            steps,
+            steps: steps.into(),
             content: self.content,
             len,
         }
@@ -249,7 +257,7 @@ impl History {
                 let len = step.len();
                 self.push_group(Arc::new(Group {
                     id: group,
-                    steps: alloc::vec![step],
+                    steps: alloc::vec![step].into(),
                     content: (before, after),
                     len,
                 }));

@@ -241,7 +241,7 @@ impl<'a> Event<'a> {
 
     /// Returns the name that the buffer had before the event, if it renamed it.
     pub(crate) fn former_name(self) -> Option<&'a str> {
-        self.group.steps().iter().find_map(|step| match step {
+        self.group.iter_steps().find_map(|step| match step {
             Step::Name(name) => Some(name.as_str()),
             Step::Splice(_) | Step::Splices(_) => None,
         })

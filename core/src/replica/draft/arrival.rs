@@ -153,8 +153,7 @@ fn growth_since(groups: &[GroupId], buffer: &Buffer) -> i64 {
             // The history has the steps that would undo the group.
             Some(_) => {
                 total -= group
-                    .steps()
-                    .iter()
+                    .iter_steps()
                     .map(|it| growth(it.splices()))
                     .sum::<i64>();
             }

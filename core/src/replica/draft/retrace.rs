@@ -33,7 +33,7 @@ pub(super) fn find(
     // The steps of a reload come from a diff, which includes chance matches.
     let is_exact = |it: &&Group| AttachmentId::issuer_of(it.id().raw()) != SERVER;
     let groups = buffer.undo_groups().take_while(is_exact);
-    let steps = groups.flat_map(|it| it.steps().iter().rev());
+    let steps = groups.flat_map(|it| it.iter_steps().rev());
     let mut allowance = 1 + WORK_MAX / (len + 1);
     let mut newest_first = Vec::new();
     for step in steps.take(STEP_COUNT_MAX) {

@@ -68,12 +68,12 @@ pub fn continues_group(node: &Node, id: BufferId, group: GroupId, mut cursor: u6
         return false;
     }
     for later in buffer.undo_groups().take_while(|it| it.id() != group) {
-        for step in later.steps().iter().rev() {
+        for step in later.iter_steps().rev() {
             cursor = edit::map(step.splices(), cursor, Bias::Left);
         }
     }
     let last = buffer.undo_groups().find(|it| it.id() == group);
-    let last = last.and_then(|group| group.steps().last());
+    let last = last.and_then(|group| group.iter_steps().next_back());
     let splices = last.map_or(&[][..], Step::splices);
     splices.iter().any(|splice| splice.at.q1 == cursor)
 }

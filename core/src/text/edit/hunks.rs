@@ -4,15 +4,21 @@
 //! stays together, and each of its edits remains an edit of its own.
 
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use super::{Overlap, Shift, Splice, Tie, is_before, overlaps};
 use crate::text::{Span, Text};
 
 /// The hunks of a series of edits, in order.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Hunks(Vec<Hunk>);
+pub(crate) struct Hunks {
+    all: Vec<Hunk>,
+    /// The number of hunks before the last edit, and their shift. The next edit is usually near.
+    /// It is `None` after carrying, which can make any two hunks touch.
+    finger: Option<(usize, Shift)>,
+}
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Hunk {
     /// The replaced text, in the version that the hunk has been carried to.
     at: Span,
@@ -35,8 +41,12 @@ struct Part {
 impl Hunks {
     /// Adds the next edit of the series. A hunk keeps the stickiness of the edit that began it.
     pub(crate) fn add(&mut self, splices: &[Splice], is_sticky: bool) {
-        let (mut parts, mut moved) = (Vec::new(), Shift::default());
-        for hunk in self.0.drain(..) {
+        let everything = (0..self.all.len(), Shift::default());
+        let (touched, before) = self.touched_by(splices).unwrap_or(everything);
+        self.finger = Some((touched.start, before));
+        let mut parts = Vec::new();
+        let mut moved = before;
+        for hunk in &self.all[touched.clone()] {
             let start = moved.forward(hunk.at.q0);
             moved.pass(hunk.at.len(), hunk.count);
             parts.push(Part {
@@ -54,8 +64,8 @@ impl Hunks {
         }));
         parts.sort_by_key(|part| part.at.q0);
         parts.dedup_by(|next, last| last.absorb(next));
-        let mut moved = Shift::default();
-        self.0.extend(parts.into_iter().map(|part| {
+        let mut moved = before;
+        let hunks = parts.into_iter().map(|part| {
             let start = moved.back(part.at.q0);
             moved.pass(part.earlier.removed, part.earlier.added);
             Hunk {
@@ -64,12 +74,38 @@ impl Hunks {
                 count: part.later.forward(part.at.len()),
                 is_sticky: part.is_sticky,
             }
-        }));
+        });
+        self.all.splice(touched, hunks);
+    }
+
+    /// Returns the hunks from an edit's start to its end, and the shift of those before them.
+    fn touched_by(&self, splices: &[Splice]) -> Option<(Range<usize>, Shift)> {
+        let at = Span::new(splices.first()?.at.q0, splices.last()?.at.q1);
+        let (mut start, mut before) = self.finger?;
+        while let Some(hunk) = self.all[..start].last()
+            && before.forward(hunk.at.q1) >= at.q0
+        {
+            before = shift(before.removed - hunk.at.len(), before.added - hunk.count);
+            start -= 1;
+        }
+        let mut end = start;
+        let mut moved = before;
+        while let Some(hunk) = self.all.get(end)
+            && moved.forward(hunk.at.q0) <= at.q1
+        {
+            moved.pass(hunk.at.len(), hunk.count);
+            end += 1;
+            if moved.forward(hunk.at.q1) < at.q0 {
+                start = end;
+                before = moved;
+            }
+        }
+        Some((start..end, before))
     }
 
     /// Returns the replaced spans.
     pub(crate) fn spans(&self) -> impl Iterator<Item = Span> {
-        self.0.iter().map(|hunk| hunk.at)
+        self.all.iter().map(|hunk| hunk.at)
     }
 
     /// Returns the series as one splice for each hunk, given the text that it has made.
@@ -80,12 +116,12 @@ impl Hunks {
             moved.pass(hunk.at.len(), hunk.count);
             Splice::new(hunk.at, edited.piece(Span::new(start, start + hunk.count)))
         };
-        self.0.iter().map(splice).collect()
+        self.all.iter().map(splice).collect()
     }
 
     /// Makes the hunks at some spans stay before text that is inserted there.
     pub(crate) fn stick(&mut self, is_sticky: impl Fn(Span) -> bool) {
-        for hunk in &mut self.0 {
+        for hunk in &mut self.all {
             hunk.is_sticky |= is_sticky(hunk.at);
         }
     }
@@ -100,7 +136,7 @@ impl Hunks {
             let mut rest = core::mem::take(splices).into_iter().peekable();
             let mut before = Shift::default();
             let mut dropped = Shift::default();
-            for ((hunk, len), is_kept) in self.0.iter().zip(&mut lens).zip(is_kept) {
+            for ((hunk, len), is_kept) in self.all.iter().zip(&mut lens).zip(is_kept) {
                 let end = before.forward(hunk.start) + *len;
                 before.pass(hunk.at.len(), *len);
                 if !is_kept {
@@ -119,9 +155,10 @@ impl Hunks {
     /// Carries the hunks over `other`, which came first in the log, by the rules of
     /// [`super::carry_proposed`]. Returns `other` as an edit of the text after the series.
     pub(crate) fn carry(&mut self, other: &[Splice]) -> Result<Vec<Splice>, Overlap> {
+        self.finger = None;
         let (mut ours, mut theirs) = (Shift::default(), Shift::default());
         let (mut rest, mut after) = (other.iter().peekable(), Vec::with_capacity(other.len()));
-        for hunk in &mut self.0 {
+        for hunk in &mut self.all {
             let at = hunk.at;
             let tie = if hunk.is_sticky {
                 Tie::Stay
@@ -149,7 +186,7 @@ impl Hunks {
         let mut lens: Vec<u64> = self.spans().map(Span::len).collect();
         for splices in edits {
             let (mut rest, mut before) = (splices.iter_mut().peekable(), Shift::default());
-            for (hunk, len) in self.0.iter().zip(&mut lens) {
+            for (hunk, len) in self.all.iter().zip(&mut lens) {
                 let end = before.forward(hunk.start) + *len;
                 before.pass(hunk.at.len(), *len);
                 while let Some(splice) = rest.next_if(|splice| splice.at.q1 <= end) {
@@ -261,8 +298,8 @@ mod tests {
                 let mut hunks = Hunks::default();
                 hunks.add(&first, false);
                 hunks.add(&second, false);
-                for dropped in 0..hunks.0.len() {
-                    let is_kept: Vec<_> = (0..hunks.0.len()).map(|it| it != dropped).collect();
+                for dropped in 0..hunks.all.len() {
+                    let is_kept: Vec<_> = (0..hunks.all.len()).map(|it| it != dropped).collect();
                     let mut series = [first.clone(), second.clone()];
                     hunks.retain(series.iter_mut(), &is_kept);
                     let mut rest = hunks.splices(&edited);
@@ -273,6 +310,25 @@ mod tests {
                     );
                 }
             }
+        }
+    }
+
+    #[test]
+    fn adding_near_the_finger_equals_rebuilding_all_hunks() {
+        let mut dice = crate::dice::Dice(1);
+        let mut len = 600;
+        let mut near = Hunks::default();
+        let mut whole = Hunks::default();
+        for step in 0..400 {
+            let q = dice.below(len + 1);
+            let at = Span::new(q, q + dice.below(3)).clamped(len);
+            let splices = [Splice::new(at, dice.pick(&["", "a", "bc"]))];
+            len = edit::len_after(len, &splices);
+            assert!(step == 0 || near.touched_by(&splices).unwrap().0.len() <= 3);
+            near.add(&splices, step % 2 == 0);
+            whole.finger = None;
+            whole.add(&splices, step % 2 == 0);
+            assert_eq!(near.all, whole.all);
         }
     }
 
