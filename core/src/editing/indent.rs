@@ -60,7 +60,7 @@ fn parse_width(value: &str) -> Option<u16> {
 pub fn tab_stop(settings: &BufferSettings<'_>) -> u16 {
     let (width, buffer) = (|value: Option<&str>| parse_width(value?), settings.buffer());
     width(buffer.setting(TAB_SETTING))
-        .or_else(|| width(EDITORCONFIG.at("tab_width").get(buffer)))
+        .or_else(|| width(EDITORCONFIG.find(&"tab_width", buffer)))
         .or_else(|| width(settings.get(TAB_SETTING)))
         .unwrap_or(WIDTH_DEFAULT)
 }

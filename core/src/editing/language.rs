@@ -9,6 +9,8 @@ mod builtin;
 
 mod table;
 
+mod index;
+
 mod catalog;
 
 mod detection;

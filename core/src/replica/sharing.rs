@@ -13,7 +13,7 @@ use crate::model::state::State;
 /// Returns whether an attachment is a sharing UI.
 #[must_use]
 pub fn shares(state: &State, id: AttachmentId) -> bool {
-    SHARING_UI.at(id).get(state.meta()).is_some()
+    SHARING_UI.find(&id, state.meta()).is_some()
 }
 
 /// Returns the sharing UIs, including disconnected ones.

@@ -21,7 +21,7 @@ pub enum Mode {
 impl Mode {
     /// Returns the mode of a window, if `apex win` is running in it.
     pub fn of(meta: &Meta, window: WindowId) -> Option<Self> {
-        let input = WIN_INPUT.at(window).get(meta)?;
+        let input = WIN_INPUT.find(&window, meta)?;
         // A killed `apex win` leaves its record behind.
         meta.attachments.get(&input.owner)?;
         Some(if input.is_hidden {

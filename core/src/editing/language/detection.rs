@@ -3,6 +3,7 @@
 use alloc::string::String;
 
 use super::catalog::Languages;
+use super::index;
 use super::property::Property;
 use crate::text::{Span, Text, wildcard};
 
@@ -24,6 +25,9 @@ const SUFFIXES: &[&str] = &[
     ".sample",
     ".template",
 ];
+
+/// A language's name and one of its lists.
+type Row<'a> = (&'a str, &'a str);
 
 /// Returns the name of a file's language.
 #[must_use]
@@ -72,43 +76,51 @@ fn by_name<'a>(languages: &Languages<'a>, path: &str, text: &Text) -> Option<&'a
             .trim_start_matches('.')
             .eq_ignore_ascii_case(extension)
     };
-    // This runs for every typed key, and the last character rules out most patterns.
-    let endings = ['*', '?', file.chars().next_back().unwrap_or('/')];
-    let is_file =
-        |pattern: &str| pattern.ends_with(endings) && wildcard::matches_file(pattern, path);
-    let configured = |list, matches: &dyn Fn(&str) -> bool| {
-        let mut all = languages.configured(list);
-        Some(
-            all.find(|(_, items)| items.split_whitespace().any(matches))?
-                .0,
-        )
+    let is_file = |pattern: &str| wildcard::matches_file(pattern, path);
+    let candidates = index::candidates(path);
+    let rows = |list| {
+        let built_in = candidates
+            .iter()
+            .filter_map(move |it| -> Option<Row<'a>> { Some((it.name, it.property(list)?)) });
+        languages.configured(list).chain(built_in)
     };
     // A pattern such as `Dockerfile.*` yields to a known extension, as in `Dockerfile.md`.
-    configured(Property::Files, &is_file)
-        .or_else(|| configured(Property::Extensions, &is_extension))
-        .or_else(|| languages.find(Property::Files, |it| !it.ends_with('*') && is_file(it)))
-        .or_else(|| by_markers(languages, &is_extension, text))
-        .or_else(|| languages.find(Property::Extensions, is_extension))
-        .or_else(|| languages.find(Property::Files, is_file))
+    let is_exact = |pattern: &str| !pattern.ends_with('*') && is_file(pattern);
+    let sharing = matching(rows(Property::SharedExtensions), is_extension);
+    matching(languages.configured(Property::Files), is_file)
+        .chain(matching(
+            languages.configured(Property::Extensions),
+            is_extension,
+        ))
+        .chain(matching(rows(Property::Files), is_exact))
+        .next()
+        .or_else(|| by_markers(languages, sharing, text))
+        .or_else(|| matching(rows(Property::Extensions), is_extension).next())
+        .or_else(|| matching(rows(Property::Files), is_file).next())
 }
 
-/// Returns the language that shares an extension and whose marker starts a line of the text.
+/// Returns the languages with a matching item in their list.
+fn matching<'a>(
+    rows: impl Iterator<Item = Row<'a>>,
+    matches: impl Fn(&str) -> bool,
+) -> impl Iterator<Item = &'a str> {
+    rows.filter(move |(_, items)| items.split_whitespace().any(&matches))
+        .map(|(name, _)| name)
+}
+
+/// Returns the first of the languages that share an extension whose marker starts a line.
 fn by_markers<'a>(
     languages: &Languages<'a>,
-    is_extension: &dyn Fn(&str) -> bool,
+    mut sharing: impl Iterator<Item = &'a str>,
     text: &Text,
 ) -> Option<&'a str> {
-    let list = Property::SharedExtensions;
-    let all = languages.configured(list).chain(Languages::built_in(list));
-    let mut sharing = all.filter(|(_, items)| items.split_whitespace().any(is_extension));
     let mut sample: Option<String> = None;
-    let found = sharing.find(|(name, _)| {
+    sharing.find(|name| {
         let markers = languages.property(name, Property::Markers).unwrap_or("");
         let sample = sample.get_or_insert_with(|| text.slice(Span::new(0, SAMPLE_COUNT)));
         let mut words = code_lines(sample).filter_map(|line| line.split([' ', '\t', '<']).next());
         words.any(|word| markers.split_whitespace().any(|marker| marker == word))
-    });
-    found.map(|(name, _)| name)
+    })
 }
 
 /// Returns the trimmed lines that do not start inside a `/* */` comment.
@@ -124,6 +136,7 @@ fn code_lines(text: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the language that a line names in the way of Emacs or Vim.
 fn modeline(line: &str) -> Option<&str> {
+    memchr::memchr2(b'*', b'=', line.as_bytes())?;
     if let Some((_, rest)) = line.split_once("-*-") {
         let (variables, _) = rest.split_once("-*-")?;
         let mut pairs = variables

@@ -103,21 +103,42 @@ impl<V: Codec + ?Sized, Key: AsRef<str>> Record<V, Key> {
 #[derive(Debug)]
 pub struct Family<K: ?Sized, V: ?Sized> {
     pattern: &'static str,
+    /// The part of the pattern before `*`.
+    prefix: &'static str,
     codecs: PhantomData<fn(&K, &V)>,
 }
 
 impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
     pub(super) const fn new(pattern: &'static str) -> Self {
-        let codecs = PhantomData;
-        Self { pattern, codecs }
+        let mut star = 0;
+        while pattern.as_bytes()[star] != b'*' {
+            star += 1;
+        }
+        Self {
+            pattern,
+            prefix: pattern.split_at(star).0,
+            codecs: PhantomData,
+        }
     }
 
     /// Returns one member.
     pub fn at(&self, parameter: K::Value<'_>) -> Record<V, String> {
+        let suffix = &self.pattern[self.prefix.len() + 1..];
         Record {
-            key: self.pattern.replace('*', &K::encode(parameter)),
+            key: [self.prefix, K::encode(parameter).as_str(), suffix].concat(),
             codec: PhantomData,
         }
+    }
+
+    /// Internal: returns a member's value without building its key. It suits a small family that is
+    /// read for every typed key.
+    #[doc(hidden)]
+    pub fn find<'a>(self, wanted: &K::Value<'a>, store: &'a impl Store) -> Option<V::Value<'a>>
+    where
+        K::Value<'a>: PartialEq,
+    {
+        let mut members = self.members(store);
+        Some(members.find(|(own, _)| own == wanted)?.1)
     }
 
     /// Returns the parameter of a key that belongs to the family.
@@ -152,7 +173,7 @@ impl<K: Codec + ?Sized, V: Codec + ?Sized> Family<K, V> {
         &self,
         store: &'a S,
     ) -> impl Iterator<Item = (&'a String, &'a String)> + use<'a, S, K, V> {
-        let prefix = self.pattern.split('*').next().unwrap_or_default();
+        let prefix = self.prefix;
         let from_prefix = (Bound::Included(prefix), Bound::Unbounded);
         let settings = store.stored().range::<str, _>(from_prefix);
         settings.take_while(move |(key, _)| key.starts_with(prefix))

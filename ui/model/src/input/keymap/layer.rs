@@ -1,5 +1,7 @@
 //! One layer of a keymap: a list of bindings.
 
+use std::collections::BTreeMap;
+
 use apex_core::ids::AttachmentId;
 
 use crate::input::action::Input;
@@ -114,21 +116,25 @@ impl Lookup {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Layer(Vec<Binding>);
+pub(crate) struct Layer {
+    bindings: Vec<Binding>,
+    /// The indexes of the bindings, by the character of their first key.
+    by_initial: BTreeMap<Option<char>, Vec<usize>>,
+}
 
 impl Layer {
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Binding> {
-        self.0.iter()
+        self.bindings.iter()
     }
 
     pub(crate) fn lookup(&self, keys: &[Key]) -> Option<Lookup> {
-        if self.iter().any(|binding| binding.continues(keys)) {
+        let indexes = self.by_initial.get(&initial(keys))?;
+        let candidates = || indexes.iter().map(|index| &self.bindings[*index]);
+        if candidates().any(|binding| binding.continues(keys)) {
             return Some(Lookup::Prefix(keys.to_vec().into()));
         }
         // A binding for the start of the keys hides the sequences of lower layers.
-        let found = self
-            .iter()
-            .filter(|binding| keys.starts_with(&binding.keys));
+        let found = candidates().filter(|binding| keys.starts_with(&binding.keys));
         let longest = found.max_by_key(|binding| binding.keys.len())?;
         let target = (longest.keys.len() == keys.len()).then(|| longest.target.clone());
         Some(Lookup::Bound(target.unwrap_or_default()))
@@ -142,13 +148,26 @@ impl Layer {
 
 impl Extend<Binding> for Layer {
     fn extend<T: IntoIterator<Item = Binding>>(&mut self, bindings: T) {
-        self.0.extend(bindings);
+        for binding in bindings {
+            let indexes = self.by_initial.entry(initial(&binding.keys)).or_default();
+            indexes.push(self.bindings.len());
+            self.bindings.push(binding);
+        }
     }
 }
 
 impl FromIterator<Binding> for Layer {
     fn from_iter<T: IntoIterator<Item = Binding>>(bindings: T) -> Self {
-        Self(bindings.into_iter().collect())
+        let mut layer = Self::default();
+        layer.extend(bindings);
+        layer
+    }
+}
+
+fn initial(keys: &[Key]) -> Option<char> {
+    match keys.first()?.code {
+        Code::Char(c) => Some(c),
+        _ => None,
     }
 }
 
