@@ -294,6 +294,17 @@ impl Log {
             .map(|(shard, log)| (*shard, log.lease.epoch))
     }
 
+    /// Returns the leases, except those that an attachment can use and has not itself requested.
+    pub(crate) fn leases_lacked_by(
+        &self,
+        id: AttachmentId,
+    ) -> impl Iterator<Item = (Shard, Lease)> + '_ {
+        self.shards
+            .iter()
+            .filter(move |(_, log)| !log.is_held_by(id) || log.lease.pending == Some(id))
+            .map(|(shard, log)| (*shard, log.lease))
+    }
+
     /// Returns the shards, Meta first.
     pub fn shards(&self) -> impl Iterator<Item = Shard> + '_ {
         self.shards.keys().copied()

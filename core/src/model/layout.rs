@@ -182,6 +182,12 @@ impl Layout {
     }
 
     fn weigh_windows(&mut self, weights: &[(WindowId, u32)]) -> Result<(), OpError> {
+        if let [(window, weight)] = *weights {
+            let mut slots = self.columns.iter_mut().flat_map(|it| &mut it.windows);
+            let slot = slots.find(|slot| slot.window == window);
+            slot.ok_or(OpError::Missing("the window"))?.weight = weight;
+            return Ok(());
+        }
         // Reversed, because the first weight for a window counts.
         let mut by_window = BTreeMap::new();
         by_window.extend(weights.iter().rev().copied());

@@ -10,6 +10,7 @@
 //!    or a leader that makes the shard ahead of the metalog.
 
 mod apply;
+mod changes;
 mod comparisons;
 mod consoles;
 mod directory;
@@ -29,6 +30,9 @@ use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 use serde::Serialize;
 use triomphe::Arc;
 
+#[doc(hidden)]
+pub use self::changes::Bookmark;
+use self::changes::{Change, Changes};
 pub use self::error::{ApplyError, SnapshotError};
 use self::names::Names;
 use crate::ids::{BufferId, Seq, Shard, TermId, ViewId, WindowId};
@@ -55,6 +59,11 @@ pub struct State {
     shown: RedBlackTreeSetSync<(BufferId, WindowId)>,
     #[serde(skip)]
     names: Names,
+    /// The windows that are sides of comparisons.
+    #[serde(skip)]
+    sides: RedBlackTreeSetSync<WindowId>,
+    #[serde(skip)]
+    changes: Changes,
     /// The shards that a remote UI has yet to receive.
     #[serde(skip)]
     placeholders: RedBlackTreeSetSync<Shard>,
@@ -166,6 +175,16 @@ impl State {
         buffer.or_else(|| term().map(|(id, _)| id.text()))
     }
 
+    /// Internal: returns the buffers whose name, or the path that it led to when it was opened, has
+    /// this last component. They are in order of id.
+    #[doc(hidden)]
+    pub fn buffers_ending_in<'a>(
+        &'a self,
+        component: &str,
+    ) -> impl Iterator<Item = BufferId> + use<'a> {
+        self.names.ending_in(component)
+    }
+
     /// Returns the windows that show a buffer in their body, in order of id. Costs their number.
     pub fn windows_of(&self, buffer: BufferId) -> impl Iterator<Item = WindowId> + '_ {
         let is_it = move |window: &Window| window.body.text() == buffer;
@@ -197,6 +216,7 @@ impl State {
 
     fn add_buffer(&mut self, id: BufferId, buffer: Buffer) {
         self.names.add(id, &buffer);
+        self.changes.note(Change::Buffer(id));
         self.buffers.insert(id, Arc::new(buffer));
     }
 
@@ -224,7 +244,14 @@ impl State {
         let Some(window) = self.windows.get(&id) else {
             return;
         };
+        self.changes.note(Change::Window(id));
+        if is_there && self.is_side(id) {
+            self.sides.insert_mut(id);
+        } else {
+            self.sides.remove_mut(&id);
+        }
         for buffer in [window.tag, window.body.text()] {
+            self.changes.note(Change::Buffer(buffer));
             if is_there {
                 self.shown.insert_mut((buffer, id));
             } else {
@@ -256,6 +283,7 @@ impl State {
             }
             Shard::Term(id) => drop_key(&mut self.terms, &id),
         }
+        self.note_shard(shard);
         self.applied.remove(&shard);
         self.placeholders.remove_mut(&shard);
     }

@@ -7,7 +7,7 @@
 //! A local view follows the text but not the logged dot, so UIs that share a session do not move
 //! each other's cursors. A view becomes local when this UI shows it while another holds its buffer,
 //! or when another takes the buffer. A hidden one is then parked: only a message about its buffer
-//! or about leases makes it active again, so it costs nothing per key.
+//! or its lease makes it active again, so it costs nothing per key.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
@@ -24,9 +24,11 @@ use super::sharing;
 use crate::editing::{Plan, Selections};
 use crate::ids::{BufferId, GroupId, Shard, ViewId};
 use crate::model::buffer::{Buffer, View};
-use crate::model::entry::{BufferKind, Dot};
+use crate::model::entry::{BufferKind, Dot, MetaOp, Op};
 use crate::model::proposal::Refusal;
+use crate::model::records::SHARING_UI;
 use crate::protocol::v2::{ClientMessage, ServerMessage};
+use crate::protocol::wire;
 use crate::text::Span;
 
 /// A UI's views. Call [`Self::update`] after changing a buffer by other means.
@@ -197,10 +199,17 @@ impl Views {
         if let Some(node) = client.node() {
             self.update(node);
             self.forget_placeholders(node);
-            self.wake(node, &message);
-            let has_company = || client.is_sharing() && sharing::uis(node.state()).nth(1).is_some();
-            if may_move_leases(&message) && has_company() {
-                let views = held_views(node).filter(|view| !self.local.contains_key(view));
+            let has_company = client.is_sharing() && sharing::uis(node.state()).nth(1).is_some();
+            if has_company || self.active.len() < self.local.len() {
+                let moved = moved_leases(&message);
+                self.wake(node, &message, moved.as_deref());
+                let all = || node.state().marks().map(|(shard, _)| shard).collect();
+                let shards = moved
+                    .unwrap_or_else(all)
+                    .into_iter()
+                    .filter(|_| has_company);
+                let views = shards.flat_map(|shard| held_views(node, shard));
+                let views = views.filter(|view| !self.local.contains_key(view));
                 held.extend(views.filter_map(|view| logged(node, view)));
             }
             // The dots of these files may be in entries that the daemon will never have.
@@ -235,21 +244,23 @@ impl Views {
     }
 
     /// Makes the parked views active that a message could affect.
-    fn wake(&mut self, node: &Node, message: &ServerMessage) {
-        if self.active.len() == self.local.len() {
+    fn wake(&mut self, node: &Node, message: &ServerMessage, moved: Option<&[Shard]>) {
+        let Some(moved) = moved else {
+            return self.active.extend(self.local.keys());
+        };
+        let ServerMessage::Entries(records) = message else {
             return;
+        };
+        let mut views = Vec::new();
+        for shard in records.iter().map(|(shard, _)| shard).chain(moved) {
+            match *shard {
+                Shard::Buffer(id) => views.extend(views_of(node, id)),
+                Shard::Window(id) => views.extend([ViewId::Body(id), ViewId::Tag(id)]),
+                Shard::Meta | Shard::Layout | Shard::Term(_) => {}
+            }
         }
-        if may_move_leases(message) {
-            self.active.extend(self.local.keys());
-        } else if let ServerMessage::Entries(records) = message {
-            let buffers = records.iter().filter_map(|(shard, _)| match shard {
-                Shard::Buffer(id) => Some(*id),
-                _ => None,
-            });
-            let views = buffers.flat_map(|id| views_of(node, id));
-            self.active
-                .extend(views.filter(|view| self.local.contains_key(view)));
-        }
+        views.retain(|view| self.local.contains_key(view));
+        self.active.extend(views);
     }
 
     /// Follows the changes to all buffers, and forgets closed views.
@@ -403,13 +414,31 @@ fn logged(node: &Node, view: ViewId) -> Option<(ViewId, Revision, View)> {
     Some((view, revision, node.view(view).ok()?))
 }
 
-/// Returns whether a message can move leases or replace the state.
-fn may_move_leases(message: &ServerMessage) -> bool {
-    match message {
-        ServerMessage::Entries(records) => records.iter().any(|(shard, _)| *shard == Shard::Meta),
-        ServerMessage::Welcome(_) | ServerMessage::Snapshot(_) | ServerMessage::Resumed(_) => true,
-        _ => false,
+/// Returns the shards that a message can delete or give another leader, or `None` if it can be any.
+fn moved_leases(message: &ServerMessage) -> Option<Vec<Shard>> {
+    let records = match message {
+        ServerMessage::Entries(records) => records.as_slice(),
+        ServerMessage::Welcome(_) | ServerMessage::Snapshot(_) | ServerMessage::Resumed(_) => {
+            return None;
+        }
+        _ => &[],
+    };
+    let mut moved = Vec::new();
+    for (_, bytes) in records.iter().filter(|(shard, _)| *shard == Shard::Meta) {
+        match wire::decode_entry(bytes).ok()?.op {
+            Op::Meta(
+                MetaOp::ShardDel(shard)
+                | MetaOp::LeaseGrant { shard, .. }
+                | MetaOp::LeaseReclaim { shard, .. },
+            ) => moved.push(shard),
+            Op::Meta(MetaOp::Detach(_)) => return None,
+            Op::Meta(MetaOp::Setting { key, .. }) if SHARING_UI.parameter(&key).is_some() => {
+                return None;
+            }
+            _ => {}
+        }
     }
+    Some(moved)
 }
 
 /// Returns a buffer's views, some of them twice. Its leader may not have logged a new window yet.
@@ -419,13 +448,18 @@ fn views_of(node: &Node, id: BufferId) -> impl Iterator<Item = ViewId> {
     logged.map(|(view, _)| view).chain(bodies)
 }
 
-/// Returns the views of the buffers that no other attachment has been granted since this one.
-fn held_views(node: &Node) -> impl Iterator<Item = ViewId> {
-    let held = node.state().buffers().filter(|(id, _)| {
-        let lease = node.state().meta().lease(Shard::Buffer(*id));
-        node.leads(Shard::Buffer(*id)) || lease.is_some_and(|it| it.holder == node.attachment())
-    });
-    held.flat_map(|(_, buffer)| buffer.views().map(|(view, _)| view))
+/// Returns a buffer's views, if no other attachment has been granted it since this one.
+fn held_views(node: &Node, shard: Shard) -> impl Iterator<Item = ViewId> {
+    let lease = node.state().meta().lease(shard);
+    let is_held = node.leads(shard) || lease.is_some_and(|it| it.holder == node.attachment());
+    let buffer = match shard {
+        Shard::Buffer(id) if is_held => node.state().buffer(id),
+        _ => None,
+    };
+    buffer
+        .into_iter()
+        .flat_map(Buffer::views)
+        .map(|(view, _)| view)
 }
 
 /// Returns whether another sharing UI holds a view's buffer.

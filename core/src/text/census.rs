@@ -12,7 +12,7 @@ pub(super) struct Census {
 }
 
 impl Census {
-    pub(super) fn of<'a>(pieces: impl IntoIterator<Item = &'a str>) -> Self {
+    pub(super) fn of<'a, I: IntoIterator<Item = &'a str>>(pieces: I) -> Self {
         let mut census = Self::default();
         let mut is_after_cr = false;
         for piece in pieces.into_iter().filter(|it| !it.is_empty()) {

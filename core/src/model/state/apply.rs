@@ -2,6 +2,7 @@
 
 use triomphe::Arc;
 
+use super::changes::Change;
 use super::names::may_rename;
 use super::{ApplyError, State};
 use crate::ids::{BufferId, Seq, Shard, TermId, WindowId};
@@ -55,6 +56,14 @@ impl State {
         let applied = applied.ok_or(ApplyError::UnknownShard)?;
         check_next(*applied, entry.seq)?;
         let effect = if let Some(buffer) = self.buffers.get_mut(&id) {
+            self.changes.note(match op {
+                BufferOp::Edit { .. }
+                | BufferOp::Load { .. }
+                | BufferOp::Select(_)
+                | BufferOp::Origin { .. }
+                | BufferOp::Annotate { .. } => Change::Text(id),
+                _ => Change::Buffer(id),
+            });
             let buffer = Arc::make_mut(buffer);
             if may_rename(op) {
                 self.names.remove(id, buffer);
@@ -78,10 +87,7 @@ impl State {
 
     fn apply_window(&mut self, id: WindowId, op: &WindowOp) -> Result<Effect, OpError> {
         match (self.windows.get_mut(&id), op) {
-            (Some(window), WindowOp::Create { .. } | WindowOp::Setting { .. }) => {
-                Arc::make_mut(window).apply(op)?;
-            }
-            (Some(_), WindowOp::Body(_)) => {
+            (Some(_), _) => {
                 self.note_window(id, false);
                 let window = self.windows.get_mut(&id);
                 let applied = window.map_or(Ok(()), |window| Arc::make_mut(window).apply(op));
@@ -99,6 +105,9 @@ impl State {
     }
 
     fn apply_layout(&mut self, op: &LayoutOp) -> Result<Effect, OpError> {
+        if let LayoutOp::WindowAdd { window, .. } | LayoutOp::WindowDel(window) = op {
+            self.changes.note(Change::Window(*window));
+        }
         match (&mut self.layout, op) {
             (Some(layout), _) => Arc::make_mut(layout).apply(op)?,
             (layout @ None, LayoutOp::Create { top }) => {
@@ -110,6 +119,10 @@ impl State {
     }
 
     fn apply_term(&mut self, id: TermId, op: &TermOp) -> Result<Effect, OpError> {
+        self.changes.note(match op {
+            TermOp::Create { .. } | TermOp::Cwd(_) => Change::Buffer(id.text()),
+            _ => Change::Text(id.text()),
+        });
         if let Some(term) = self.terms.get_mut(&id) {
             Arc::make_mut(term).apply(op, &self.meta.limits)?;
         } else {

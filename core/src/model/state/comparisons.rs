@@ -31,8 +31,13 @@ impl State {
     /// Internal: returns every comparison once.
     #[doc(hidden)]
     pub fn comparisons(&self) -> impl Iterator<Item = Comparison> {
-        self.windows()
-            .filter_map(|(id, _)| self.comparison_of(id).filter(|it| it.windows[1] == id))
+        self.sides()
+            .filter_map(|id| self.comparison_of(id).filter(|it| it.windows[1] == id))
+    }
+
+    /// Returns the windows that exist only for a comparison.
+    pub(crate) fn sides(&self) -> impl Iterator<Item = WindowId> {
+        self.sides.iter().copied()
     }
 
     /// Internal: returns whether a window exists only for a comparison.

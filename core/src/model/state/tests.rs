@@ -406,3 +406,42 @@ fn a_buffer_is_found_by_the_name_that_it_has_by_now() {
     }
     check(&before);
 }
+
+#[test]
+fn a_reader_gets_only_what_has_changed() {
+    let mut script = Script::new();
+    let mut buffers = script.0.bookmark();
+    let mut windows = script.0.bookmark();
+    assert!(script.0.changed_buffers(&mut buffers, []).is_empty());
+    for _ in 0..3 * changes::KEPT_COUNT {
+        for _ in 0..2 {
+            script.insert(0, "a", 1);
+            assert_eq!(script.0.changed_buffers(&mut buffers, []), [BODY].into());
+            assert!(script.0.changed_windows(&mut windows, []).is_empty());
+        }
+        script.edit(undo(1, None));
+        assert_eq!(script.0.changed_windows(&mut windows, []).len(), 1);
+    }
+    script.meta(MetaOp::ShardDel(Shard::Buffer(BODY)));
+    assert_eq!(script.0.changed_buffers(&mut buffers, []), [BODY].into());
+    assert_eq!(script.0.buffers_ending_in("x").count(), 0);
+}
+
+#[test]
+fn everything_has_changed_for_a_reader_of_another_state_or_one_far_behind() {
+    let mut script = Script::new();
+    let mut fork = Script(script.0.clone());
+    script.insert(0, "a", 1);
+    fork.insert(0, "b", 1);
+    let restored = State::from_snapshot(&script.0.to_snapshot()).unwrap();
+    let bookmark = script.0.bookmark();
+    for _ in 0..changes::KEPT_COUNT {
+        script.edit(undo(1, None));
+        script.edit(redo(1, None));
+    }
+    for state in [fork.0, restored, script.0] {
+        let changed = state.changed_buffers(&mut bookmark.clone(), [BufferId::new(9)]);
+        assert_eq!(changed, [1, 2, 9].map(BufferId::new).into());
+        assert!(state.buffers_ending_in("x").eq([BODY]));
+    }
+}

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Shard};
 use crate::model::entry::AttachmentKind;
+use crate::model::meta::Lease;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::ClientMessage;
 use crate::replica::node::Node;
@@ -23,8 +24,7 @@ pub(super) fn has_lead(node: &Node, shards: &[Shard]) -> bool {
     let others: Vec<AttachmentId> = sharing::uis(&node.state)
         .filter(|ui| *ui != node.attachment)
         .collect();
-    let is_missing = |shard: Shard| {
-        let lease = node.log.lease(shard).unwrap_or_default();
+    let is_missing = |(shard, lease): (Shard, Lease)| {
         let is_needed = || shards.contains(&shard) || sharing::tie(&node.state, shard) == Tie::Lead;
         // A lease that this node has released is still recorded as its own.
         let is_elsewhere =
@@ -33,7 +33,8 @@ pub(super) fn has_lead(node: &Node, shards: &[Shard]) -> bool {
     };
     let attached = node.state.meta().attachments.values();
     let is_alone = attached.filter(|it| it.kind == AttachmentKind::Ui).count() == 1;
-    node.leads(Shard::Layout) && (is_alone || !node.log.shards().any(is_missing))
+    node.leads(Shard::Layout)
+        && (is_alone || !node.log.leases_lacked_by(node.attachment).any(is_missing))
 }
 
 /// The shards that the client has requested since leases last moved.
@@ -43,11 +44,10 @@ pub(super) struct Requests(BTreeSet<Shard>);
 impl Requests {
     /// Returns the request for these shards, unless they are on their way.
     pub(super) fn request(&mut self, node: &Node, shards: &[Shard]) -> Option<ClientMessage> {
-        let is_coming = |shard| {
-            let lease = node.log.lease(shard).unwrap_or_default();
-            lease.pending == Some(node.attachment)
-        };
-        if shards.iter().all(|shard| self.0.contains(shard)) || node.log.shards().any(is_coming) {
+        let is_coming = |(_, lease): (Shard, Lease)| lease.pending == Some(node.attachment);
+        if shards.iter().all(|shard| self.0.contains(shard))
+            || node.log.leases_lacked_by(node.attachment).any(is_coming)
+        {
             return None;
         }
         self.0.extend(shards);

@@ -1,6 +1,6 @@
 //! The moves between an earlier revision of a buffer and the current one, which anchors follow.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::bridge::{Bridge, Move};
@@ -10,7 +10,7 @@ use super::trail::{Projection, VERSION_MIN};
 use super::{Node, gaps};
 use crate::ids::{BufferId, Version};
 use crate::model::buffer::Buffer;
-use crate::model::state::State;
+use crate::model::state::{Bookmark, State};
 use crate::replica::trackers::reverted;
 use crate::text::edit::Splices;
 
@@ -30,6 +30,19 @@ impl Node {
             state.overlay(id, projection.shown.clone());
         }
         state
+    }
+
+    /// Internal: like [`State::changed_buffers`], with the buffers that have a draft. The anchors
+    /// in all other buffers need no update.
+    #[doc(hidden)]
+    pub fn changed_buffers(
+        &self,
+        bookmark: &mut Bookmark,
+        known: impl IntoIterator<Item = BufferId>,
+    ) -> BTreeSet<BufferId> {
+        let mut changed = self.state.changed_buffers(bookmark, known);
+        changed.extend(self.drafts.projections().map(|(id, _)| id));
+        changed
     }
 
     /// Returns whether a buffer shows edits that are not in its log yet.

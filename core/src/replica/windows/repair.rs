@@ -19,6 +19,7 @@ use crate::replica::windows::{self, Placement};
 /// Places windows that are in no column, deletes incomplete windows and orphaned slots, columns and
 /// tags, and opens a window for each changed buffer without one. Returns whether anything changed.
 pub(crate) fn fix_layout(node: &mut Node) -> Result<bool, NodeError> {
+    node.trackers.layout.check_deletions(&node.state);
     if !node.trackers.layout.needs_repair || !node.leads(Shard::Layout) || is_giving_layout(node) {
         return Ok(false);
     }

@@ -62,9 +62,8 @@ pub(crate) fn close_with_dependents(node: &mut Node, window: WindowId) -> Result
 pub(super) fn retire_halves(node: &mut Node) -> Result<bool, NodeError> {
     let state = node.state();
     let halves: Vec<WindowId> = state
-        .windows()
-        .map(|(id, _)| id)
-        .filter(|id| state.is_side(*id) && state.comparison_of(*id).is_none())
+        .sides()
+        .filter(|id| state.comparison_of(*id).is_none())
         .filter(|id| windows::check_frame(node, *id).is_ok())
         .collect();
     halves.iter().try_for_each(|side| retire(node, *side))?;

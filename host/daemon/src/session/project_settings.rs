@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use apex_config::settings_file::{PROJECT_PATH, SettingsFile};
-use apex_core::ids::Shard;
+use apex_core::ids::{BufferId, Shard};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::model::records::{PROJECT_ID, PROJECT_SETTING, PathDigest};
+use apex_core::model::state::Bookmark;
 use apex_core::protocol::v2::wording::Warning;
 use tokio::task::JoinHandle;
 
@@ -29,6 +30,10 @@ pub(super) struct ProjectSettings {
     projects: BTreeMap<PathDigest, Project>,
     /// Whether a buffer was created or deleted since the projects were last listed.
     is_stale: bool,
+    bookmark: Bookmark,
+    project_of: BTreeMap<BufferId, PathDigest>,
+    /// The buffers of each project that has any.
+    members: BTreeMap<PathDigest, BTreeSet<BufferId>>,
 }
 
 #[derive(Debug)]
@@ -40,12 +45,15 @@ struct Project {
 }
 
 impl ProjectSettings {
-    pub(super) const fn new(trust: Option<TrustStore>, mailbox: Mailbox<PathDigest>) -> Self {
+    pub(super) fn new(trust: Option<TrustStore>, mailbox: Mailbox<PathDigest>) -> Self {
         Self {
             trust,
             mailbox,
             projects: BTreeMap::new(),
             is_stale: true,
+            bookmark: Bookmark::default(),
+            project_of: BTreeMap::new(),
+            members: BTreeMap::new(),
         }
     }
 
@@ -63,10 +71,20 @@ impl ProjectSettings {
         if !std::mem::take(&mut self.is_stale) {
             return;
         }
-        let mut open = BTreeSet::new();
-        for (_, buffer) in ctx.state().buffers() {
-            if let Some(id) = PROJECT_ID.get(buffer)
-                && open.insert(id)
+        let state = ctx.state();
+        for buffer in state.changed_buffers(&mut self.bookmark, self.project_of.keys().copied()) {
+            if let Some(old) = self.project_of.remove(&buffer) {
+                self.members.entry(old).or_default().remove(&buffer);
+            }
+            if let Some(new) = state.buffer(buffer).and_then(|it| PROJECT_ID.get(it)) {
+                self.project_of.insert(buffer, new);
+                self.members.entry(new).or_default().insert(buffer);
+            }
+        }
+        self.members.retain(|_, buffers| !buffers.is_empty());
+        self.projects.retain(|id, _| self.members.contains_key(id));
+        for (&id, buffers) in &self.members {
+            if let Some(buffer) = buffers.first().and_then(|it| state.buffer(*it))
                 && !self.projects.contains_key(&id)
                 && self.projects.len() < PROJECT_COUNT_MAX
             {
@@ -78,7 +96,6 @@ impl ProjectSettings {
                     .extend(root.map(|root| (id, self.open(id, root))));
             }
         }
-        self.projects.retain(|id, _| open.contains(id));
         self.publish(ctx);
     }
 

@@ -17,7 +17,7 @@ use std::time::Duration;
 use apex_core::ids::{BufferId, Shard, Version};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
-use apex_core::model::state::State;
+use apex_core::model::state::{Bookmark, State};
 use apex_daemon::storage::disk::Digest;
 use apex_daemon::storage::files::known::KnownFiles;
 use apex_daemon::storage::files::{self, Known};
@@ -43,6 +43,7 @@ const LIMIT_WARNING: &str = "the inotify limit is exhausted, so some files are p
 pub(super) struct Files {
     watcher: Watcher<BufferId>,
     watched: BTreeMap<BufferId, Watched>,
+    bookmark: Bookmark,
     due: BTreeMap<BufferId, Due>,
     /// The last report for each buffer that differs from its file.
     reports: BTreeMap<BufferId, Report>,
@@ -119,18 +120,20 @@ impl Files {
 
     /// Updates the watches after buffers were opened, closed, renamed, read or written.
     pub(super) fn follow(&mut self, state: &State) {
-        let mut before = std::mem::take(&mut self.watched);
-        for (id, buffer) in state.buffers() {
-            let name = buffer.name();
-            let is_on_disk = matches!(buffer.kind(), BufferKind::File | BufferKind::Directory);
-            if !is_on_disk || !name.starts_with('/') {
+        let is_on_disk = |buffer: &&Buffer| {
+            matches!(buffer.kind(), BufferKind::File | BufferKind::Directory)
+                && buffer.name().starts_with('/')
+        };
+        for id in state.changed_buffers(&mut self.bookmark, self.watched.keys().copied()) {
+            let before = self.watched.remove(&id);
+            let Some(buffer) = state.buffer(id).filter(is_on_disk) else {
+                self.reports.remove(&id);
                 continue;
-            }
+            };
+            let name = buffer.name();
             let saved = buffer.saved().filter(|saved| saved.path == name);
             let saved = saved.map(|saved| saved.digest);
-            let unchanged = before
-                .remove(&id)
-                .filter(|old| old.name == name && old.saved == saved);
+            let unchanged = before.filter(|old| old.name == name && old.saved == saved);
             let watched = unchanged.unwrap_or_else(|| {
                 self.reports.remove(&id);
                 self.schedule(id, Instant::now() + QUIET);
@@ -141,9 +144,6 @@ impl Files {
                 }
             });
             self.watched.insert(id, watched);
-        }
-        for id in before.into_keys() {
-            self.reports.remove(&id);
         }
     }
 

@@ -7,6 +7,7 @@ mod delimiters;
 pub(super) mod ex;
 pub(super) mod grammar;
 mod insert;
+mod marked;
 mod marks;
 mod mode;
 mod moves;
@@ -26,6 +27,7 @@ use apex_core::editing::vi::lines;
 use apex_core::editing::vi::region::{Reach, Region};
 use apex_core::editing::word::is_word;
 use apex_core::ids::{GroupId, ViewId};
+use apex_core::model::state::Bookmark;
 use apex_core::replica::anchor::Gravity;
 use apex_core::text::Span;
 
@@ -62,6 +64,7 @@ pub(super) struct Vim {
     typed: Vec<Key>,
     state: State,
     memory: Memory,
+    bookmark: Bookmark,
     pub(super) archive: Archive,
     pub(super) recorder: Recorder,
     /// Where Ctrl-O has left Insert mode for one command.
@@ -390,8 +393,19 @@ impl Vim {
             }
             return;
         }
-        self.memory.marks.update(ws);
-        self.memory.changes.forget_closed(ws);
+        let known = self
+            .memory
+            .marks
+            .buffers()
+            .chain(self.memory.changes.buffers());
+        let changed = ws.node().changed_buffers(&mut self.bookmark, known);
+        self.memory.marks.update(ws, &changed);
+        for id in changed
+            .into_iter()
+            .filter(|id| ws.state().buffer(*id).is_none())
+        {
+            self.memory.changes.forget(id);
+        }
         // A macro can hold what was typed in any view since its recording began.
         let registers = &mut self.memory.registers;
         registers.is_transient &= self.recorder.register().is_some();

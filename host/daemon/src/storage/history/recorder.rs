@@ -13,7 +13,7 @@ use apex_core::model::entry::{
 };
 use apex_core::model::records::{PRIVATE, VIM_MEMORY};
 use apex_core::model::role::Role;
-use apex_core::model::state::State;
+use apex_core::model::state::{Bookmark, State};
 
 use super::follower::{Arrival, Follower};
 use super::policy::Policy;
@@ -27,6 +27,8 @@ pub(super) const USER: &str = "user";
 pub(super) struct Recorder {
     files: BTreeMap<BufferId, OpenFile>,
     authors: BTreeMap<AttachmentId, String>,
+    /// The last state that was adopted under the current policy.
+    adopted: Bookmark,
     limits: ApplyLimits,
     has_vim_keys: bool,
     pub(super) is_recovering: bool,
@@ -89,6 +91,7 @@ impl Recorder {
         Self {
             files: BTreeMap::new(),
             authors: BTreeMap::new(),
+            adopted: Bookmark::default(),
             limits: State::new().meta().limits,
             has_vim_keys: false,
             is_recovering: false,
@@ -107,8 +110,9 @@ impl Recorder {
         for (id, it) in &meta.attachments {
             self.authors.insert(*id, describe_author(it.kind, &it.name));
         }
-        for (id, buffer) in state
-            .buffers()
+        let changed = state.changed_buffers(&mut self.adopted, []).into_iter();
+        for (id, buffer) in changed
+            .filter_map(|id| Some((id, state.buffer(id)?)))
             .filter(|(_, it)| it.kind() == BufferKind::File)
         {
             let file = self.files.entry(id).or_default();
@@ -144,6 +148,7 @@ impl Recorder {
             }
             (Op::Meta(MetaOp::Setting { key, value }), _) if Policy::reads(key) => {
                 policy.set(key, value.as_deref());
+                self.adopted = Bookmark::default();
                 self.followers().for_each(Follower::mark_stale);
             }
             (Op::Meta(MetaOp::ShardDel(Shard::Buffer(id))), _) => {

@@ -5,6 +5,7 @@
 
 use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
+use apex_core::model::state::Bookmark;
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::windows;
 use apex_core::text::Span;
@@ -23,6 +24,7 @@ pub(crate) struct Jumps {
     back: Vec<Mark>,
     forward: Vec<Mark>,
     here: Option<Mark>,
+    bookmark: Bookmark,
     /// The closed file that is being opened to return to a mark.
     reopening: Option<String>,
 }
@@ -73,7 +75,9 @@ impl Jumps {
 
     /// Records the previous position if the cursor has jumped.
     pub(crate) fn observe(&mut self, ws: &Workspace) {
-        for mark in self.back.iter_mut().chain(&mut self.forward) {
+        let changed = ws.node().changed_buffers(&mut self.bookmark, []);
+        let marks = self.back.iter_mut().chain(&mut self.forward);
+        for mark in marks.filter(|it| changed.contains(&it.buffer())) {
             mark.at.update(ws.node());
         }
         let is_in_panel = ws.state().any_dock_of(ws.command_view()).is_some();
@@ -89,7 +93,8 @@ impl Jumps {
                 .take()
                 .is_none_or(|path| now.path != Some(path)),
         };
-        if let Some(from) = self.here.replace(now).filter(|_| is_jump) {
+        if let Some(mut from) = self.here.replace(now).filter(|_| is_jump) {
+            from.at.update(ws.node());
             self.forward.clear();
             if self.back.len() >= MARK_COUNT_MAX {
                 self.back.remove(0);

@@ -44,22 +44,24 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
     let outputs: Vec<_> = (split..catalog.tabs.len())
         .filter(|index| is_listed(ws, catalog.tabs[*index].window))
         .collect();
-    let tab = |index: usize| catalog.tabs[index.checked_sub(split).map_or(index, |it| outputs[it])];
+    let tab =
+        |index: usize| &catalog.tabs[index.checked_sub(split).map_or(index, |it| outputs[it])];
     let buffer = |window| listed_buffer(ws, window);
     let current = ws.focused_window().and_then(buffer);
     let active = ws.geometry.panes.active().and_then(buffer);
-    let position = |buffer: Option<BufferId>| match *catalog.positions.get(&buffer?)? {
+    let position = |buffer: Option<BufferId>| match catalog.position(buffer?)? {
         index if index < split => Some(index),
         index => Some(split + outputs.binary_search(&index).ok()?),
     };
     let anchor = position(current).or_else(|| position(active)).unwrap_or(0);
+    let visible: Vec<_> = ws.geometry.visible_windows().map(buffer).collect();
     let segment = |index: usize| {
         let window = tab(index).window;
         let own = buffer(window);
         let part = Part::Window {
             window,
             is_focused: own == current,
-            is_visible: ws.geometry.visible_windows().any(|id| buffer(id) == own),
+            is_visible: visible.contains(&own),
         };
         let mut text = format!(" {}{} ", label(ws, tab(index)), mark(ws, window));
         if ws.geometry.options.has_buttons {
@@ -143,11 +145,9 @@ fn fit(
     let mut used = 0;
     // The next file comes before the earlier ones, so that the user sees where a step leads.
     let ahead = anchor..count.min(anchor + 2);
-    for index in ahead
-        .clone()
-        .chain((0..anchor).rev())
-        .chain(ahead.end..count)
-    {
+    let before = (0..anchor).rev().take(room);
+    let after = (ahead.end..count).take(room);
+    for index in ahead.chain(before).chain(after) {
         let start = range.start.min(index);
         let end = range.end.max(index + 1);
         if end - start != range.len() + 1 {
@@ -184,7 +184,7 @@ fn project(ws: &Workspace) -> String {
 }
 
 /// Returns a terminal's title, or a buffer's name with its directory if another has the same.
-fn label(ws: &Workspace, tab: Tab) -> String {
+fn label(ws: &Workspace, tab: &Tab) -> String {
     if let Some(title) = attention::title(ws, tab.window) {
         return title;
     }
@@ -194,7 +194,9 @@ fn label(ws: &Workspace, tab: Tab) -> String {
     let directory = last_component(&path[..path.len() - name.len()]);
     match name {
         "" => "(unnamed)".into(),
-        _ if tab.is_ambiguous => shortened(&format!("{directory}{name}"), LABEL_WIDTH_MAX),
+        _ if ws.geometry.panes.catalog.is_ambiguous(tab) => {
+            shortened(&format!("{directory}{name}"), LABEL_WIDTH_MAX)
+        }
         _ => shortened(name, LABEL_WIDTH_MAX),
     }
 }

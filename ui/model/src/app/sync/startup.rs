@@ -201,7 +201,7 @@ impl Startup {
         home::enter(ws, directory, &root, keeps_focus);
         let panes = &ws.geometry.panes;
         let is_restored = panes.active().is_some_and(|it| {
-            self.opening.is_over_ssh() || !is_same || panes.scope.guests.contains(&it)
+            self.opening.is_over_ssh() || !is_same || panes.scope.guests.all().contains(&it)
         });
         if is_known && is_restored && self.opening.files.is_empty() {
             self.opening.directory = None;

@@ -130,8 +130,12 @@ impl Changes {
         Some(Plan::new(vec![Splice::new(span, line.text)], cursor.into()))
     }
 
-    pub(super) fn forget_closed(&mut self, ws: &Workspace) {
-        self.lists.retain(|id, _| ws.state().buffer(*id).is_some());
-        self.lines.retain(|id, _| ws.state().buffer(*id).is_some());
+    pub(super) fn buffers(&self) -> impl Iterator<Item = BufferId> {
+        self.lists.keys().chain(self.lines.keys()).copied()
+    }
+
+    pub(super) fn forget(&mut self, id: BufferId) {
+        self.lists.remove(&id);
+        self.lines.remove(&id);
     }
 }

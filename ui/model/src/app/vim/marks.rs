@@ -1,6 +1,6 @@
 //! The marks. A capital letter names one in all files, and any other character one in each buffer.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{BufferId, ViewId};
 
@@ -115,22 +115,21 @@ impl Marks {
         open.filter_map(|it| it.file.as_ref()).chain(&self.dormant)
     }
 
-    /// Follows the changes to all buffers, and the closing and opening of files.
-    pub(super) fn update(&mut self, ws: &Workspace) {
-        self.open.retain(|_, mark| {
-            let Some(buffer) = ws.state().buffer(mark.at.buffer()) else {
-                self.dormant
-                    .extend(mark.file.take().filter(|it| !it.path.is_empty()));
-                return false;
-            };
-            mark.at.update(ws);
-            if let Some(file) = &mut mark.file {
-                buffer.name().clone_into(&mut file.path);
-                file.position = mark.at.get(ws);
-                file.is_private |= buffer.is_private();
-            }
-            true
-        });
+    pub(super) fn buffers(&self) -> impl Iterator<Item = BufferId> {
+        self.open.values().map(|mark| mark.at.buffer())
+    }
+
+    /// Follows the buffers that have changed or closed, and the opening of files.
+    pub(super) fn update(&mut self, ws: &Workspace, changed: &BTreeSet<BufferId>) {
+        for owner in changed.iter().copied().map(Some).chain([None]) {
+            let all = (owner, char::MIN)..=(owner, char::MAX);
+            let closed = self.open.extract_if(all, |_, mark| {
+                changed.contains(&mark.at.buffer()) && !mark.update(ws)
+            });
+            let letters = closed.filter_map(|(_, mark)| mark.file);
+            self.dormant
+                .extend(letters.filter(|it| !it.path.is_empty()));
+        }
         if !self.dormant.is_empty()
             && let Some(view) = ws.focused_body()
             && let Some(buffer) = ws.buffer(view)
@@ -145,6 +144,22 @@ impl Marks {
                 self.set(ws, view, mark.name, mark.position.min(buffer.text().len()));
             }
         }
+    }
+}
+
+impl Mark {
+    /// Returns whether its buffer is still open.
+    fn update(&mut self, ws: &Workspace) -> bool {
+        let Some(buffer) = ws.state().buffer(self.at.buffer()) else {
+            return false;
+        };
+        self.at.update(ws);
+        if let Some(file) = &mut self.file {
+            buffer.name().clone_into(&mut file.path);
+            file.position = self.at.get(ws);
+            file.is_private |= buffer.is_private();
+        }
+        true
     }
 }
 

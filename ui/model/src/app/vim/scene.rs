@@ -10,9 +10,9 @@ use apex_core::editing::vi::region::Reach;
 use apex_core::editing::{Context, Plan, Selection, Selections};
 use apex_core::ids::{BufferId, GroupId, ViewId};
 use apex_core::replica::anchor::Anchor;
-use apex_core::text::Span;
 
 use super::changes::Changes;
+use super::marked::{Line, MarkedLines};
 use super::marks::{self, Marks};
 use super::mode::{State, Visual};
 use super::registers::{self, Cause, Registers, UNNAMED};
@@ -95,10 +95,7 @@ pub(super) struct Substitution {
 #[derive(Debug)]
 pub(super) struct Marked {
     pub(super) view: ViewId,
-    pub(super) lines: Anchor<Vec<Span>>,
-    /// The start of each line, before any text that is inserted there.
-    pub(super) starts: Anchor<Vec<Span>>,
-    pub(super) done_count: usize,
+    pub(super) lines: MarkedLines,
     pub(super) step: Step,
 }
 
@@ -271,14 +268,9 @@ impl<'a> Scene<'a> {
     pub(super) fn pass_joined(&mut self, (first, last): (u64, u64)) {
         if let Some((marked, buffer)) = self.memory.marked.as_mut().zip(self.ws.buffer(self.view)) {
             let joined = first + 1..=last.max(first + 1);
-            let rest = marked
-                .lines
-                .get(self.ws.node())
-                .into_iter()
-                .skip(marked.done_count);
-            marked.done_count += rest
-                .take_while(|it| joined.contains(&buffer.text().line_of(it.q0)))
-                .count();
+            let is_joined = |it: Line| joined.contains(&buffer.text().line_of(it.span.q0));
+            marked.lines.update(self.ws.node());
+            while marked.lines.next_if(is_joined).is_some() {}
         }
     }
 

@@ -5,6 +5,7 @@ pub(crate) mod panes;
 pub(crate) mod projects;
 pub(crate) mod recent;
 mod scope;
+mod sets;
 
 use std::collections::BTreeMap;
 
@@ -149,7 +150,6 @@ impl Geometry {
     /// Drops the cache. A snapshot can reuse sequence numbers for different entries.
     pub(crate) fn invalidate(&mut self) {
         self.sources.clear();
-        self.panes.catalog.invalidate();
         self.panes.scope.invalidate();
     }
 

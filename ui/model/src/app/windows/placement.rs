@@ -57,7 +57,13 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
         history.touch(window);
     }
     if history.inputs.is_some() {
-        let mut new: Vec<_> = ws.state().windows().map(|(id, _)| id).collect();
+        let known = history.known.keys().copied();
+        let changed = ws
+            .state()
+            .changed_windows(&mut history.bookmark.clone(), known);
+        let (mut new, closed): (Vec<_>, Vec<_>) = changed
+            .into_iter()
+            .partition(|it| ws.state().window(*it).is_some());
         new.retain(|window| !history.known.contains_key(window));
         let mut has_moved = false;
         for window in new {
@@ -71,7 +77,15 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
         ws.check(result);
         ws.arrange();
         for column in 0..ws.geometry.screen.columns.len() {
-            share_column(history, ws, column, has_moved);
+            let id = ws.geometry.screen.columns[column].id;
+            let was_here =
+                |window: &WindowId| history.known.get(window).is_some_and(|it| it.column == id);
+            share_column(
+                history,
+                ws,
+                column,
+                has_moved || closed.iter().any(was_here),
+            );
         }
     }
     // Getting the lead is no reason to change what other UIs see.
@@ -84,7 +98,7 @@ fn catch_up(history: &mut History, ws: &mut Workspace) {
 }
 
 /// Starts again from a column's previous heights if windows have opened or closed in it.
-fn share_column(history: &History, ws: &mut Workspace, index: usize, has_moved: bool) {
+fn share_column(history: &History, ws: &mut Workspace, index: usize, has_lost_window: bool) {
     let mut panes = panes(history, ws, index, None);
     let column = &ws.geometry.screen.columns[index];
     let total = column.area.height.saturating_sub(1);
@@ -98,11 +112,7 @@ fn share_column(history: &History, ws: &mut Workspace, index: usize, has_moved: 
         .flatten()
         .map(|known| u32::from(known.rows))
         .sum();
-    let is_closed = |(window, known): (&WindowId, &Known)| {
-        known.column == column.id && ws.state().window(*window).is_none()
-    };
-    let has_changed =
-        has_moved || before.iter().any(Option::is_none) || history.known.iter().any(is_closed);
+    let has_changed = has_lost_window || before.iter().any(Option::is_none);
     let free = u16::try_from(kept)
         .ok()
         .and_then(|kept| total.checked_sub(kept));
@@ -156,12 +166,17 @@ fn expand(history: &History, ws: &mut Workspace, window: WindowId, body_rows: u1
 
 fn remember(history: &mut History, ws: &Workspace) {
     history.inputs = Some(inputs(ws));
+    let changed = ws.state().changed_windows(&mut history.bookmark, []);
     let mut count = 0;
     for column in &ws.geometry.screen.columns {
         count += column.windows.len();
         for window in &column.windows {
             let id = window.id;
             let rows = window.area.height;
+            let is_still_hidden = |it: &Known| rows == 0 && it.rows == 0 && it.column == column.id;
+            if history.known.get(&id).is_some_and(is_still_hidden) && !changed.contains(&id) {
+                continue;
+            }
             let known = Known {
                 column: column.id,
                 rows,

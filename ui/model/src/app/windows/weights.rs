@@ -1,6 +1,6 @@
 //! Converts heights to layout weights, and logs them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::WindowId;
 use apex_core::model::entry::LayoutOp;
@@ -14,12 +14,14 @@ const ROW_WEIGHT: u32 = 1000;
 
 /// Sets the heights of all windows in the column with this index.
 pub(crate) fn set_heights(ws: &mut Workspace, column: usize, heights: impl Iterator<Item = u16>) {
-    let windows = ws.geometry.screen.columns[column]
-        .windows
-        .iter()
-        .zip(heights);
+    let column = &ws.geometry.screen.columns[column];
+    let logged = ws.state().layout().and_then(|it| it.column(column.id));
+    let mut slots = logged.into_iter().flat_map(|it| &it.windows);
+    let hidden = weight(ws, 0);
+    let windows = column.windows.iter().zip(heights);
     let weights = windows
-        .map(|(window, rows)| (window.id, weight(ws, rows)))
+        .map(|(window, rows)| (window.id, if rows == 0 { hidden } else { weight(ws, rows) }))
+        .filter(|new| slots.next().is_none_or(|it| (it.window, it.weight) != *new))
         .collect();
     set_weights(ws, weights);
 }
@@ -31,8 +33,10 @@ pub(crate) fn set_weights(ws: &mut Workspace, mut weights: Vec<(WindowId, u32)>)
         .layout()
         .into_iter()
         .flat_map(|layout| &layout.columns);
+    let named: BTreeSet<_> = weights.iter().map(|(window, _)| *window).collect();
     let current: BTreeMap<_, _> = columns
         .flat_map(|column| &column.windows)
+        .filter(|slot| named.contains(&slot.window))
         .map(|slot| (slot.window, slot.weight))
         .collect();
     weights.retain(|(window, weight)| current.get(window) != Some(weight));

@@ -1,6 +1,6 @@
 //! Finds what a name refers to: an open buffer, a file or a directory. Runs on blocking threads.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use apex_core::ids::BufferId;
@@ -15,7 +15,7 @@ use crate::storage::disk::{DiskError, sudo};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, Known, paths};
 
-/// How many buffers are resolved on every lookup, in case their file has since become a link.
+/// How many buffers are checked on every lookup, in case their file has since become a link.
 /// The others are resolved only if they are likely to match, so that large sessions stay fast.
 const RESOLVE_COUNT_MAX: usize = 128;
 
@@ -53,7 +53,14 @@ impl Unopened {
             path.trim_end_matches('/') == self.canonical.trim_end_matches('/')
                 && self.searched.buffer(*id).is_none()
         };
-        on_disk(state).find(is_match).map(|(id, _)| id)
+        let changed = state.changed_buffers(&mut self.searched.bookmark(), []);
+        let buffers = changed
+            .into_iter()
+            .filter_map(|id| Some((id, state.buffer(id)?)));
+        buffers
+            .filter(|(_, it)| is_on_disk(it))
+            .find(is_match)
+            .map(|(id, _)| id)
     }
 }
 
@@ -160,14 +167,16 @@ fn is_on_disk(buffer: &Buffer) -> bool {
 
 pub(super) fn buffers_at(state: &State, canonical: &Path) -> impl Iterator<Item = BufferId> {
     let last = files::name_of(Path::new(canonical.file_name().unwrap_or_default()));
-    on_disk(state)
-        .enumerate()
-        .filter_map(move |(index, (id, buffer))| {
-            let is_candidate = index < RESOLVE_COUNT_MAX
-                || buffer.name().trim_end_matches('/').ends_with(&last)
-                || OPENED_PATH
-                    .get(buffer)
-                    .is_some_and(|path| path.ends_with(&last));
-            (is_candidate && paths::canonical(buffer.name()) == canonical).then_some(id)
-        })
+    // A name that ends differently can lead to the same file only if it is a link itself.
+    let is_link =
+        |buffer: &Buffer| files::path_of(buffer.name().trim_end_matches('/')).is_symlink();
+    let links = on_disk(state)
+        .take(RESOLVE_COUNT_MAX)
+        .filter(|(_, it)| is_link(it));
+    let mut candidates: BTreeSet<_> = links.map(|(id, _)| id).collect();
+    candidates.extend(state.buffers_ending_in(&last));
+    candidates.into_iter().filter(move |id| {
+        let buffer = state.buffer(*id);
+        buffer.is_some_and(|it| is_on_disk(it) && paths::canonical(it.name()) == canonical)
+    })
 }

@@ -4,19 +4,19 @@
 use std::ops::RangeInclusive;
 
 use apex_core::editing::vi::lines;
-use apex_core::replica::anchor::Gravity;
 use apex_core::text::Span;
 
 use super::call::{Call, play};
 use crate::app::editor::search::vim::split;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::queue::Step;
+use crate::app::vim::marked::{Line, MarkedLines};
 use crate::app::vim::scene::{Marked, Next, Scene};
 use crate::input::vim::command::{Act, Command};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Token, Word};
 
-/// The most lines that steps are played on. Each edit has to move the marks of the remaining ones.
+/// The most lines that steps are played on.
 const LINE_COUNT_MAX: usize = 100_000;
 
 /// Returns the lines that `:global` selects, and its command. Within another `:global`, it tests
@@ -75,13 +75,14 @@ pub(super) fn begin(
     let spans: Vec<Span> = numbers(lines)?
         .map(|line| lines::span(cx.text(), line, line))
         .collect();
-    let starts = spans.iter().map(|it| Span::at(it.q0)).collect();
-    let anchor = |spans, gravity| scene.ws.anchor(scene.view, spans, gravity);
+    let buffer = scene
+        .ws
+        .state()
+        .buffer_of(scene.view)
+        .ok_or(Failure::Evident)?;
     let marked = Marked {
         view: scene.view,
-        lines: anchor(spans, Gravity::Inward).ok_or(Failure::Evident)?,
-        starts: anchor(starts, Gravity::Left).ok_or(Failure::Evident)?,
-        done_count: 0,
+        lines: MarkedLines::new(scene.ws.node().revision(buffer), spans),
         step,
     };
     scene.memory.marked = Some(marked);
@@ -99,21 +100,17 @@ pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
         return Ok(Next::Nothing);
     };
     marked.lines.update(scene.ws.node());
-    marked.starts.update(scene.ws.node());
     let cx = scene.cx()?;
-    let spans = marked.lines.last_known();
     let line_start = |q| lines::around(cx.text(), q).q0;
     // A line that has been deleted, or joined to the one before, has no start any more.
-    let exists = |index: &usize| {
-        let span = spans[*index];
-        let starts = [span.q0, marked.starts.last_known()[*index].q0];
+    let exists = |&Line { span, start }: &Line| {
+        let starts = [span.q0, start];
         (!span.is_empty() || cx.text().is_empty()) && starts.contains(&line_start(span.q0))
     };
-    let Some(index) = (marked.done_count..spans.len()).find(exists) else {
+    let Some(line) = std::iter::from_fn(|| marked.lines.next_if(|_| true)).find(exists) else {
         return Ok(Next::Nothing);
     };
-    scene.go(Span::at(line_start(spans[index].q0)).into());
-    marked.done_count = index + 1;
+    scene.go(Span::at(line_start(line.span.q0)).into());
     let step = marked.step.clone();
     scene.memory.marked = Some(marked);
     play([

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apex_core::ids::{BufferId, Seq, Shard, ViewId, WindowId};
+use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::layout::Layout;
 use apex_core::model::records::PROJECT_TERMINAL;
-use apex_core::model::state::State;
+use apex_core::model::state::{Bookmark, State};
 
+use super::sets::{Counts, include};
 use crate::view::metrics::text_of;
 
 /// The scratch window that `apex -` fills. More of them are numbered.
@@ -20,84 +21,172 @@ pub(crate) const PREVIEW_SUFFIX: &str = "+Preview";
 const PAGES: [&str; 5] = ["+Source", STDIN_WINDOW, HELP_WINDOW, KEYS_WINDOW, "-"];
 
 /// An entry of the file row.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub(crate) struct Tab {
-    /// The first window on a buffer.
+    /// The first window on the buffer.
     pub(crate) window: WindowId,
-    /// Whether another buffer's name ends in the same component.
-    pub(crate) is_ambiguous: bool,
+    buffer: BufferId,
+    /// The last component of the buffer's name.
+    name: String,
+    rank: Rank,
 }
 
-/// It is rebuilt only when a window opens or closes, so hidden windows cost nothing per key.
+/// The order of tabs. Ids are in the order of opening only for each client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    is_output: bool,
+    arrival: u64,
+}
+
+/// It looks only at the windows that have changed.
 #[derive(Debug, Default)]
 pub(crate) struct Catalog {
-    layout: Option<Seq>,
+    bookmark: Bookmark,
     /// The windows that panes show.
     pub(crate) documents: BTreeSet<WindowId>,
     /// The windows that the panel shows.
     pub(crate) outputs: BTreeSet<WindowId>,
     /// The same in other projects.
-    pub(crate) outputs_elsewhere: Vec<WindowId>,
+    pub(crate) outputs_elsewhere: BTreeSet<WindowId>,
     /// The panels of tools. They have no tabs.
     pub(crate) docked: BTreeSet<WindowId>,
     /// One for each buffer: the documents in the order of their opening, then the outputs.
     pub(crate) tabs: Vec<Tab>,
-    /// The index of each buffer's tab.
-    pub(crate) positions: BTreeMap<BufferId, usize>,
+    window_ranks: BTreeMap<WindowId, Rank>,
+    buffer_ranks: BTreeMap<BufferId, Rank>,
+    names: Counts,
+    arrival_count: u64,
     /// The windows that this UI gives no tab.
     unlisted: BTreeSet<WindowId>,
 }
 
 impl Catalog {
-    pub(super) fn update(&mut self, state: &State, elsewhere: &BTreeSet<WindowId>) {
-        let layout = state.applied(Shard::Layout);
-        let is_docked = |window: &WindowId| state.any_dock_of(ViewId::Body(*window)).is_some();
-        // An output window can become a panel without a change of the layout.
-        let has_docked = self.outputs.iter().any(is_docked);
-        if std::mem::replace(&mut self.layout, layout) == layout && !has_docked {
+    /// Returns the index of a buffer's tab.
+    pub(crate) fn position(&self, buffer: BufferId) -> Option<usize> {
+        Some(self.index_of(*self.buffer_ranks.get(&buffer)?))
+    }
+
+    /// Returns whether another tab's name ends in the same component.
+    pub(crate) fn is_ambiguous(&self, tab: &Tab) -> bool {
+        self.names.get(&tab.name) > 1
+    }
+
+    /// Follows the session. `changed` are the windows that have joined or left `elsewhere`.
+    pub(super) fn update(
+        &mut self,
+        state: &State,
+        elsewhere: &BTreeSet<WindowId>,
+        mut changed: BTreeSet<WindowId>,
+    ) {
+        let sets = [
+            &self.documents,
+            &self.outputs,
+            &self.outputs_elsewhere,
+            &self.docked,
+        ];
+        changed
+            .extend(state.changed_windows(&mut self.bookmark, sets.into_iter().flatten().copied()));
+        if changed.is_empty() {
             return;
         }
-        let foreign = elsewhere.iter().copied();
-        self.outputs_elsewhere = foreign
-            .filter(|it| is_output(state, *it) && !is_docked(it))
-            .collect();
-        let all = || {
-            let windows = state.layout().into_iter().flat_map(Layout::windows);
-            windows.filter(|window| !elsewhere.contains(window) && !state.is_side(*window))
-        };
-        let sets = [&self.documents, &self.outputs, &self.docked];
-        let is_known = |id| sets.iter().any(|set| set.contains(&id));
-        let count: usize = sets.iter().map(|set| set.len()).sum();
-        if !has_docked && all().count() == count && all().all(is_known) {
-            return;
-        }
-        self.docked = all().filter(is_docked).collect();
-        let others = all().filter(|window| !self.docked.contains(window));
-        (self.outputs, self.documents) = others.partition(|window| is_output(state, *window));
-        // Ids are in the order of opening only for each client, so known windows keep their place.
-        let mut order: Vec<_> = self.tabs.iter().map(|tab| tab.window).collect();
         // A window that another UI closes leaves the layout before it leaves the state.
-        order.retain(|window| self.documents.contains(window) || self.outputs.contains(window));
-        order.extend(self.documents.iter().chain(&self.outputs));
-        order.retain(|window| !self.unlisted.contains(window));
-        order.sort_by_key(|window| self.outputs.contains(window));
-        let mut firsts = Vec::new();
-        let mut counts = BTreeMap::new();
-        self.positions.clear();
-        for window in order {
-            let buffer = state.buffer_of(ViewId::Body(window));
-            if let Some(buffer) = buffer.filter(|buffer| !self.positions.contains_key(buffer)) {
-                self.positions.insert(buffer, firsts.len());
-                let name = last_component(state.shown_name(buffer));
-                *counts.entry(name).or_insert(0) += 1;
-                firsts.push((window, name));
-            }
+        let placed = placed(state, &changed);
+        let mut arrivals = Vec::new();
+        for &window in &changed {
+            let is_docked = state.any_dock_of(ViewId::Body(window)).is_some();
+            let is_output = !is_docked && is_output(state, window);
+            let is_elsewhere = elsewhere.contains(&window);
+            let is_here = placed.contains(&window) && !is_elsewhere && !state.is_side(window);
+            include(
+                &mut self.documents,
+                window,
+                is_here && !is_docked && !is_output,
+            );
+            include(&mut self.outputs, window, is_here && is_output);
+            include(
+                &mut self.outputs_elsewhere,
+                window,
+                is_elsewhere && is_output,
+            );
+            include(&mut self.docked, window, is_here && is_docked);
+            let old = self.remove_tab(window);
+            let heirs = old.iter().flat_map(|tab| state.windows_of(tab.buffer));
+            arrivals.extend(heirs.map(|heir| (None, heir)));
+            arrivals.push((old.map(|tab| tab.rank.arrival), window));
         }
-        let tab = |(window, name)| Tab {
-            window,
-            is_ambiguous: counts[name] > 1,
+        // Known windows keep their tabs, and their places.
+        arrivals.sort_unstable_by_key(|(arrival, window)| (arrival.is_none(), *window));
+        for (arrival, window) in arrivals {
+            self.add_tab(state, window, arrival);
+        }
+        #[cfg(test)]
+        self.check(state, elsewhere);
+    }
+
+    fn index_of(&self, rank: Rank) -> usize {
+        self.tabs.partition_point(|tab| tab.rank < rank)
+    }
+
+    fn remove_tab(&mut self, window: WindowId) -> Option<Tab> {
+        let rank = self.window_ranks.remove(&window)?;
+        let tab = self.tabs.remove(self.index_of(rank));
+        self.buffer_ranks.remove(&tab.buffer);
+        self.names.remove(&tab.name);
+        Some(tab)
+    }
+
+    /// Gives a window a tab, unless it needs none or its buffer has one.
+    fn add_tab(&mut self, state: &State, window: WindowId, arrival: Option<u64>) {
+        let is_output = self.outputs.contains(&window);
+        let is_listed =
+            (is_output || self.documents.contains(&window)) && !self.unlisted.contains(&window);
+        let buffer = state.buffer_of(ViewId::Body(window));
+        let Some(buffer) = buffer.filter(|it| is_listed && !self.buffer_ranks.contains_key(it))
+        else {
+            return;
         };
-        self.tabs = firsts.into_iter().map(tab).collect();
+        self.arrival_count += 1;
+        let arrival = arrival.unwrap_or(self.arrival_count);
+        let rank = Rank { is_output, arrival };
+        let name = String::from(last_component(state.shown_name(buffer)));
+        self.names.add(&name);
+        self.window_ranks.insert(window, rank);
+        self.buffer_ranks.insert(buffer, rank);
+        self.tabs.insert(
+            self.index_of(rank),
+            Tab {
+                window,
+                buffer,
+                name,
+                rank,
+            },
+        );
+    }
+
+    /// Compares the result with that of reading the whole session.
+    #[cfg(test)]
+    fn check(&self, state: &State, elsewhere: &BTreeSet<WindowId>) {
+        let listed = state
+            .layout()
+            .into_iter()
+            .flat_map(Layout::windows)
+            .filter(|it| {
+                let is_docked = state.any_dock_of(ViewId::Body(*it)).is_some();
+                !elsewhere.contains(it)
+                    && !self.unlisted.contains(it)
+                    && !state.is_side(*it)
+                    && !is_docked
+            });
+        let buffers = listed.filter_map(|it| state.buffer_of(ViewId::Body(it)));
+        let names: BTreeMap<_, _> = buffers
+            .map(|id| (id, last_component(state.shown_name(id))))
+            .collect();
+        assert_eq!(self.tabs.len(), names.len());
+        for (index, tab) in self.tabs.iter().enumerate() {
+            assert_eq!(tab.name, names[&tab.buffer]);
+            assert_eq!(tab.rank.is_output, is_output(state, tab.window));
+            assert_eq!(self.position(tab.buffer), Some(index));
+        }
     }
 
     /// Takes the tabs of all other windows that exist now, from the next update on.
@@ -109,10 +198,14 @@ impl Catalog {
             ..Self::default()
         };
     }
+}
 
-    pub(crate) const fn invalidate(&mut self) {
-        self.layout = None;
-    }
+/// Returns those of some windows that are in the layout.
+fn placed(state: &State, windows: &BTreeSet<WindowId>) -> BTreeSet<WindowId> {
+    let all = state.layout().into_iter().flat_map(Layout::windows);
+    let first = windows.first().copied();
+    all.filter(|it| Some(*it) >= first && windows.contains(it))
+        .collect()
 }
 
 /// Returns the end of a path, with its final slash if it has one.

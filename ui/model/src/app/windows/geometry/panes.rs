@@ -74,7 +74,6 @@ impl Panes {
             keeps_panes = self.enter(state, root, project.is_some());
         }
         if self.scope.update(state, !self.ignores_new) {
-            self.catalog.invalidate();
             // A rename, or another UI's nested project, must not take a file off the screen.
             for window in self.shown.panes().into_iter().filter(|_| keeps_panes) {
                 self.adopt(window);
@@ -83,7 +82,8 @@ impl Panes {
         if let Some(window) = focus {
             self.adopt(window);
         }
-        self.catalog.update(state, &self.scope.elsewhere);
+        let moved = std::mem::take(&mut self.scope.moved);
+        self.catalog.update(state, &self.scope.elsewhere, moved);
         self.update_docks(state, focus, is_first || has_moved || !self.ignores_new);
         for window in self.shown.panes() {
             if !self.catalog.documents.contains(&window) {
@@ -138,9 +138,7 @@ impl Panes {
 
     /// Brings a window into this project, from the next update on.
     pub(crate) fn adopt(&mut self, window: WindowId) {
-        if self.scope.adopt(window) {
-            self.catalog.invalidate();
-        }
+        self.scope.adopt(window);
     }
 
     fn update_docks(&mut self, state: &State, focus: Option<WindowId>, shows_new: bool) {

@@ -12,18 +12,18 @@ use apex_core::model::records::{PROJECT_ID, PROJECT_PANES, PathDigest};
 use apex_core::model::state::State;
 
 use super::catalog::terminal_project;
+use super::sets::Guests;
 use crate::layout::panes::Arrangement;
 use crate::view::metrics::text_of;
 
 const FORMAT_VERSION: &str = "1";
 
 /// A project as a UI has left it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Visit {
     pub(super) shown: Arrangement,
     pub(super) active: Option<WindowId>,
-    /// The windows that belong to it whatever their names are.
-    pub(super) guests: BTreeSet<WindowId>,
+    pub(super) guests: Guests,
 }
 
 impl Visit {
@@ -39,11 +39,10 @@ impl Visit {
         let [FORMAT_VERSION, shown, active, guests, root] = lines[..] else {
             return None;
         };
-        let window = |word: &str| word.parse().ok().map(WindowId::new);
         let visit = Self {
             shown: Arrangement::decode(shown).unwrap_or_default(),
-            active: window(active),
-            guests: guests.split(' ').filter_map(window).collect(),
+            active: active.parse().ok().map(WindowId::new),
+            guests: Guests::decode(guests),
         };
         Some((root, visit))
     }
@@ -51,8 +50,7 @@ impl Visit {
     pub(crate) fn encode(&self, root: &str) -> String {
         let shown = self.shown.encode().unwrap_or_default();
         let active = self.active.map(|id| id.to_string()).unwrap_or_default();
-        let guests: Vec<_> = self.guests.iter().map(WindowId::to_string).collect();
-        [FORMAT_VERSION, &shown, &active, &guests.join(" "), root].join("\n")
+        [FORMAT_VERSION, &shown, &active, self.guests.encode(), root].join("\n")
     }
 }
 
@@ -60,7 +58,7 @@ impl Visit {
 pub(crate) struct Projects<'a> {
     state: &'a State,
     /// The guests of each project that a UI has been in.
-    pub(super) visited: BTreeMap<&'a str, BTreeSet<WindowId>>,
+    visited: BTreeMap<&'a str, BTreeSet<WindowId>>,
     /// Those projects, and the projects of the files and directories outside them.
     pub(crate) roots: BTreeSet<&'a str>,
 }
@@ -71,7 +69,7 @@ impl<'a> Projects<'a> {
         state: &'a State,
         own: impl Iterator<Item = (&'a str, &'a BTreeSet<WindowId>)>,
     ) -> Self {
-        let stored = Visit::stored(state).map(|(root, visit)| (root, visit.guests));
+        let stored = Visit::stored(state).map(|(root, visit)| (root, visit.guests.into_all()));
         let mut visited: BTreeMap<_, _> = stored.collect();
         for (root, guests) in own {
             visited.entry(root).or_default().extend(guests);
@@ -99,9 +97,7 @@ impl<'a> Projects<'a> {
         if !hosts.is_empty() && is_terminal(self.state, window) {
             return hosts;
         }
-        let buffer = self.state.buffer_of(ViewId::Body(window));
-        let name = buffer.map_or("", |id| self.state.shown_name(id));
-        let name = terminal_project(self.state, window).unwrap_or(name);
+        let name = locating_name(self.state, window);
         let root = directories(name).find(|it| self.roots.contains(it));
         root.into_iter().chain(hosts).collect()
     }
@@ -110,6 +106,12 @@ impl<'a> Projects<'a> {
         let all = self.state.windows().map(|(id, _)| id);
         all.filter(move |id| self.of(*id).contains(&root))
     }
+}
+
+/// Returns the path that decides which project contains a window.
+pub(super) fn locating_name(state: &State, window: WindowId) -> &str {
+    let buffer = state.buffer_of(ViewId::Body(window));
+    terminal_project(state, window).unwrap_or_else(|| buffer.map_or("", |id| state.shown_name(id)))
 }
 
 pub(super) fn body(state: &State, window: WindowId) -> Option<&Buffer> {
@@ -122,17 +124,19 @@ pub(super) fn is_terminal(state: &State, window: WindowId) -> bool {
 }
 
 /// Returns the directories in a path, the innermost first.
-fn directories(path: &str) -> impl Iterator<Item = &str> {
+pub(super) fn directories(path: &str) -> impl Iterator<Item = &str> {
     path.rmatch_indices('/').map(|(slash, _)| &path[..=slash])
 }
 
 /// Returns the root that the daemon has found for a file. A listing stands for itself.
-fn root_of(buffer: &Buffer) -> Option<&str> {
+pub(super) fn root_of(buffer: &Buffer) -> Option<&str> {
     let mut candidates = directories(buffer.name()).filter(|it| *it != "/");
     if buffer.kind() == BufferKind::Directory {
         return candidates.next();
     }
-    let id = PROJECT_ID.get(buffer)?;
+    let id = PROJECT_ID
+        .get(buffer)
+        .filter(|_| buffer.kind() == BufferKind::File)?;
     candidates.find(|it| PathDigest::of(it.trim_end_matches('/')) == id)
 }
 
@@ -148,8 +152,8 @@ mod tests {
         assert_eq!(root, "/a\nb/");
         assert_eq!(visit.shown.panes(), [7, 8].map(WindowId::new));
         assert_eq!(visit.active, Some(WindowId::new(8)));
-        assert_eq!(visit.guests, [7, 30].map(WindowId::new).into());
+        assert_eq!(*visit.guests.all(), [7, 30].map(WindowId::new).into());
         assert_eq!(visit.encode(root), stored);
-        assert_eq!(Visit::decode("2\n\n\n\n/a/"), None);
+        assert!(Visit::decode("2\n\n\n\n/a/").is_none());
     }
 }

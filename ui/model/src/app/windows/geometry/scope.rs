@@ -5,9 +5,10 @@ use std::rc::Rc;
 
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
 use apex_core::model::buffer::is_recovered_name;
-use apex_core::model::state::State;
+use apex_core::model::state::{Bookmark, State};
 
-use super::projects::{Projects, Visit, body, is_terminal};
+use super::projects::{Projects, Visit, body, directories, is_terminal, locating_name, root_of};
+use super::sets::{Counts, Guests, include};
 
 #[derive(Debug, Default)]
 pub(crate) struct Scope {
@@ -15,7 +16,7 @@ pub(crate) struct Scope {
     root: Option<Rc<str>>,
     /// Whether this UI has entered the project, as opposed to following the leader's.
     is_own: bool,
-    pub(crate) guests: BTreeSet<WindowId>,
+    pub(crate) guests: Guests,
     /// The windows that belong only to other projects.
     pub(crate) elsewhere: BTreeSet<WindowId>,
     /// The projects that this UI has left. The session's records may be another UI's.
@@ -24,6 +25,23 @@ pub(crate) struct Scope {
     known: Option<BTreeSet<WindowId>>,
     /// The last entries of the layout and the top row at that update.
     sources: [Option<Seq>; 2],
+    bookmark: Bookmark,
+    /// The guests of each project that a UI has been in, without this UI's unstored ones here.
+    visited: BTreeMap<Rc<str>, BTreeSet<WindowId>>,
+    implied: ImpliedRoots,
+    /// The windows that belong to no visited project.
+    strays: BTreeSet<WindowId>,
+    /// The windows that the next update must sort even if they have not changed.
+    provisional: BTreeSet<WindowId>,
+    /// The windows that have joined or left `elsewhere` since the catalog took them.
+    pub(super) moved: BTreeSet<WindowId>,
+}
+
+/// The projects of the files and directories outside the visited ones.
+#[derive(Debug, Default)]
+struct ImpliedRoots {
+    of: BTreeMap<WindowId, Rc<str>>,
+    counts: Counts,
 }
 
 impl Scope {
@@ -47,6 +65,7 @@ impl Scope {
             root: root.map(Rc::from),
             is_own,
             left,
+            moved: &self.moved | &self.elsewhere,
             ..Self::default()
         };
         let root = root?;
@@ -57,54 +76,140 @@ impl Scope {
     }
 
     pub(crate) fn projects<'a>(&'a self, state: &'a State) -> Projects<'a> {
-        let left = self.left.iter().map(|(root, it)| (&**root, &it.guests));
-        let current = self.root.as_deref().map(|root| (root, &self.guests));
+        let left = self
+            .left
+            .iter()
+            .map(|(root, it)| (&**root, it.guests.all()));
+        let current = self.root.as_deref().map(|root| (root, self.guests.all()));
         Projects::new(state, left.chain(current))
     }
 
-    /// Makes a window of another project a guest. Returns whether it was left out until now.
-    pub(super) fn adopt(&mut self, window: WindowId) -> bool {
-        let was_elsewhere = self.elsewhere.remove(&window);
-        if was_elsewhere && self.is_own {
-            self.guests.insert(window);
+    /// Makes a window of another project a guest.
+    pub(super) fn adopt(&mut self, window: WindowId) {
+        if self.elsewhere.remove(&window) {
+            self.moved.insert(window);
+            self.provisional.insert(window);
+            if self.is_own {
+                self.guests.set(window, true);
+            }
         }
-        was_elsewhere
     }
 
-    /// Sorts the windows again if the session has changed, and returns whether it did. With
+    /// Sorts the changed windows if the layout or the top row has changed, and says so. With
     /// `takes_new`, a new window becomes a guest unless a UI has been in its project.
     pub(super) fn update(&mut self, state: &State, takes_new: bool) -> bool {
         let top = state.buffer_of(ViewId::Top).map(Shard::Buffer);
         let sources = [Some(Shard::Layout), top].map(|shard| state.applied(shard?));
-        let Some(root) = self.root.as_deref().filter(|_| sources != self.sources) else {
+        let Some(root) = self.root.clone().filter(|_| sources != self.sources) else {
             return false;
         };
-        let all: BTreeSet<_> = state.windows().map(|(id, _)| id).collect();
-        let projects = self.projects(state);
-        let mut guests = &projects.visited[root] & &all;
-        let mut elsewhere = BTreeSet::new();
-        for &window in &all {
-            let owners = projects.of(window);
-            let is_here = owners.contains(&root);
-            let is_new = self.known.as_ref().is_some_and(|it| !it.contains(&window));
-            let is_stray = is_new && owners.iter().all(|it| !projects.visited.contains_key(it));
-            let is_guest = is_stray || is_here && is_terminal(state, window);
-            // Recovered text must not go unnoticed.
-            let is_urgent = body(state, window).is_some_and(|it| is_recovered_name(it.name()));
-            if is_guest && takes_new && self.is_own {
-                guests.insert(window);
-            } else if !is_here && !owners.is_empty() && !is_urgent {
-                elsewhere.insert(window);
+        let mut changed = std::mem::take(&mut self.provisional);
+        if sources[1] != self.sources[1] {
+            self.read_visits(state, &root, &mut changed);
+        }
+        let known = self.known.iter().flatten().chain(self.guests.all());
+        changed.extend(state.changed_windows(&mut self.bookmark, known.copied()));
+        let mut has_other_roots = false;
+        for &window in &changed {
+            let outside = body(state, window).filter(|it| self.container(it.name()).is_none());
+            has_other_roots |= self.implied.set(window, outside.and_then(root_of));
+        }
+        if has_other_roots {
+            changed.extend(&self.strays);
+        }
+        let is_first = self.known.is_none();
+        for window in changed {
+            let exists = state.window(window).is_some();
+            let is_new = include(self.known.get_or_insert_default(), window, exists) && !is_first;
+            self.strays.remove(&window);
+            if !exists || self.visited[&root].contains(&window) {
+                self.guests.set(window, exists);
+            }
+            let is_elsewhere = exists && self.sort(state, window, is_new, takes_new);
+            if include(&mut self.elsewhere, window, is_elsewhere) {
+                self.moved.insert(window);
             }
         }
-        self.guests = guests;
-        self.elsewhere = elsewhere;
-        self.known = Some(all);
+        self.known.get_or_insert_default();
         self.sources = sources;
+        #[cfg(test)]
+        self.check(state, &root);
         true
+    }
+
+    /// Reads the visited projects, and adds the windows whose hosts have changed.
+    fn read_visits(&mut self, state: &State, root: &Rc<str>, changed: &mut BTreeSet<WindowId>) {
+        let stored = Visit::stored(state).map(|(root, it)| (root.into(), it.guests.into_all()));
+        let mut visited: BTreeMap<Rc<str>, BTreeSet<WindowId>> = stored.collect();
+        visited.entry(root.clone()).or_default();
+        for (root, visit) in &self.left {
+            visited
+                .entry(root.clone())
+                .or_default()
+                .extend(visit.guests.all());
+        }
+        if visited.keys().eq(self.visited.keys()) {
+            let pairs = visited.values().zip(self.visited.values());
+            changed.extend(pairs.flat_map(|(new, old)| new.symmetric_difference(old)));
+        } else {
+            self.bookmark = Bookmark::default();
+        }
+        self.visited = visited;
+    }
+
+    /// Returns the innermost visited project that contains a path.
+    fn container<'a>(&self, path: &'a str) -> Option<&'a str> {
+        directories(path).find(|it| self.visited.contains_key(*it))
+    }
+
+    /// Makes a window a guest if it should be one. Returns whether it is left out.
+    fn sort(&mut self, state: &State, window: WindowId, is_new: bool, takes_new: bool) -> bool {
+        if self.guests.all().contains(&window) {
+            return false;
+        }
+        let name = locating_name(state, window);
+        let is_terminal = is_terminal(state, window);
+        let has_host = self.visited.values().any(|it| it.contains(&window));
+        let container = self.container(name).filter(|_| !(has_host && is_terminal));
+        let is_here = container == self.root.as_deref();
+        let is_stray = !has_host && container.is_none();
+        if (is_stray && is_new || is_here && is_terminal) && takes_new && self.is_own {
+            self.guests.set(window, true);
+            return false;
+        }
+        include(&mut self.provisional, window, is_here && is_terminal);
+        include(&mut self.strays, window, is_stray);
+        let has_project = !is_stray || directories(name).any(|it| self.implied.counts.get(it) > 0);
+        !is_here && has_project && !is_urgent(state, window)
+    }
+
+    /// Compares the result with that of reading the whole session.
+    #[cfg(test)]
+    fn check(&self, state: &State, root: &str) {
+        let projects = self.projects(state);
+        let elsewhere = state.windows().map(|(id, _)| id).filter(|id| {
+            let owners = projects.of(*id);
+            !owners.contains(&root) && !owners.is_empty() && !is_urgent(state, *id)
+        });
+        assert_eq!(self.elsewhere, elsewhere.collect::<BTreeSet<_>>());
     }
 
     pub(super) const fn invalidate(&mut self) {
         self.sources = [None; 2];
     }
+}
+
+impl ImpliedRoots {
+    /// Returns whether a root has appeared or disappeared.
+    fn set(&mut self, window: WindowId, root: Option<&str>) -> bool {
+        let has_appeared = root.is_some_and(|it| self.counts.add(it) == 1);
+        let old = self.of.remove(&window);
+        self.of.extend(root.map(|it| (window, Rc::from(it))));
+        old.is_some_and(|it| self.counts.remove(&it) == 0) || has_appeared
+    }
+}
+
+/// Recovered text must not go unnoticed.
+fn is_urgent(state: &State, window: WindowId) -> bool {
+    body(state, window).is_some_and(|it| is_recovered_name(it.name()))
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use apex_core::ids::{ColumnId, Seq, WindowId};
 use apex_core::model::proposal::Change;
+use apex_core::model::state::Bookmark;
 use apex_core::protocol::v2::ServerMessage;
 
 use crate::layout::Size;
@@ -33,6 +34,8 @@ pub(crate) struct History {
     /// `None` makes the next update accept the layout as it is.
     pub(super) inputs: Option<Inputs>,
     pub(super) known: BTreeMap<WindowId, Known>,
+    /// The state that `known` describes.
+    pub(super) bookmark: Bookmark,
     /// When each window was last focused or brought into view, by `clock`.
     pub(super) used: BTreeMap<WindowId, u64>,
     pub(super) clock: u64,

@@ -1,0 +1,130 @@
+//! Which buffers and windows have changed lately, so that derived data is updated only for those.
+//!
+//! 1. The state writes the list itself, so a reader has nothing to invalidate.
+//! 2. A bookmark is an item's address, not a number. In another state, such as a snapshot or a copy
+//!    that went its own way, it is not found, and everything counts as changed.
+//! 3. Consecutive edits of one text share an item, so typing adds nothing.
+
+use alloc::collections::BTreeSet;
+
+use rpds::ListSync;
+use triomphe::Arc;
+
+use super::State;
+use crate::ids::{BufferId, Shard, WindowId};
+use crate::model::layout::Layout;
+
+/// How many changes a reader can certainly be behind without having to read everything.
+pub(super) const KEPT_COUNT: usize = 512;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Change {
+    /// Only the text, or positions in it.
+    Text(BufferId),
+    /// Anything about a buffer or a terminal's text, including whether it exists.
+    Buffer(BufferId),
+    /// Anything about a window, including whether it is in the layout.
+    Window(WindowId),
+}
+
+/// The newer and the older changes, each with the latest first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Changes(Arc<[ListSync<Change>; 2]>);
+
+/// Internal: how far a reader has followed a state. For a new one, everything has changed.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct Bookmark(ListSync<Change>);
+
+impl Changes {
+    #[inline]
+    pub(super) fn note(&mut self, change: Change) {
+        if matches!(change, Change::Text(_)) && self.0[0].first() == Some(&change) {
+            return;
+        }
+        let [newer, older] = Arc::make_mut(&mut self.0);
+        if newer.len() >= KEPT_COUNT {
+            *older = core::mem::take(newer);
+        }
+        newer.push_front_mut(change);
+    }
+
+    /// Returns the changes after a bookmark if all are known, and moves it to the end.
+    fn since<'a>(
+        &'a self,
+        bookmark: &mut Bookmark,
+    ) -> Option<impl Iterator<Item = Change> + use<'a>> {
+        let read = core::mem::replace(&mut bookmark.0, self.0[0].clone());
+        let last = read.first()?;
+        let all = || self.0[0].iter().chain(self.0[1].iter());
+        let count = all().position(|it| core::ptr::eq(it, last))?;
+        let may_have_recurred = matches!(last, Change::Text(_));
+        Some(all().take(count + usize::from(may_have_recurred)).copied())
+    }
+}
+
+impl State {
+    /// Internal: returns a bookmark for the changes that are still to come.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn bookmark(&self) -> Bookmark {
+        Bookmark(self.changes.0[0].clone())
+    }
+
+    /// Internal: returns the buffers and terminals' texts that may have been created, changed or
+    /// deleted since a bookmark, and moves it. `known` are those that the reader has data about.
+    #[doc(hidden)]
+    pub fn changed_buffers(
+        &self,
+        bookmark: &mut Bookmark,
+        known: impl IntoIterator<Item = BufferId>,
+    ) -> BTreeSet<BufferId> {
+        let Some(changes) = self.changes.since(bookmark) else {
+            return self.texts().map(|(id, _)| id).chain(known).collect();
+        };
+        let buffers = changes.filter_map(|change| match change {
+            Change::Text(id) | Change::Buffer(id) => Some(id),
+            Change::Window(_) => None,
+        });
+        buffers.collect()
+    }
+
+    /// Internal: like [`Self::changed_buffers`], for windows. A change to a window's buffers
+    /// counts, unless it is only to the text. A move within the layout does not.
+    #[doc(hidden)]
+    pub fn changed_windows(
+        &self,
+        bookmark: &mut Bookmark,
+        known: impl IntoIterator<Item = WindowId>,
+    ) -> BTreeSet<WindowId> {
+        let Some(changes) = self.changes.since(bookmark) else {
+            let placed = self.layout().into_iter().flat_map(Layout::windows);
+            return self
+                .windows
+                .keys()
+                .copied()
+                .chain(placed)
+                .chain(known)
+                .collect();
+        };
+        let mut windows = BTreeSet::new();
+        for change in changes {
+            match change {
+                Change::Text(_) => {}
+                Change::Buffer(id) => windows.extend(self.windows_with(id)),
+                Change::Window(id) => windows.extend([id]),
+            }
+        }
+        windows
+    }
+
+    /// Notes that a shard is deleted or replaced.
+    pub(super) fn note_shard(&mut self, shard: Shard) {
+        match shard {
+            Shard::Buffer(id) => self.changes.note(Change::Buffer(id)),
+            Shard::Term(id) => self.changes.note(Change::Buffer(id.text())),
+            Shard::Window(id) => self.changes.note(Change::Window(id)),
+            Shard::Meta | Shard::Layout => self.changes = Changes::default(),
+        }
+    }
+}
