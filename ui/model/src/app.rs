@@ -447,7 +447,8 @@ impl App {
     pub fn flush(&mut self) -> Vec<ClientMessage> {
         self.run_deferred();
         if let Some(frame) = self.renderer.last_frame() {
-            self.viewports.report(&mut self.ws, frame);
+            self.viewports
+                .report(&mut self.ws, frame, self.router.awaits_motion());
             presence::report(&mut self.ws, frame);
         }
         self.router.before_flush(&mut self.ws);

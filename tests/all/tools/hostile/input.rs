@@ -76,7 +76,7 @@ fn input_is_checked_and_the_end_of_a_mode_is_reported() {
 fn the_jump_example_passes_its_test() {
     let home = Home::new();
     for name in ["jump.js", "jump.test"] {
-        let source = crate::docs::read(&format!("plugins/script/examples/{name}"));
+        let source = crate::docs::read(format!("plugins/script/examples/{name}"));
         home.file(name, source.as_bytes());
     }
     home.ok(&["tool", "test", "jump.js", "jump.test"]);

@@ -182,10 +182,15 @@ impl Keymap {
 
     /// Returns apex's own bindings in a mode of vim keys.
     pub(crate) fn built_in(&self, mode: word::Mode) -> impl Iterator<Item = &Binding> {
-        let layers = self.vim.layer(mode, &self.actions).into_iter();
-        layers
-            .chain([&self.defaults().editor])
-            .flat_map(Layer::iter)
+        let vim = self
+            .vim
+            .layer(mode, &self.actions)
+            .into_iter()
+            .flat_map(Layer::iter);
+        let vim: Vec<_> = vim.collect();
+        let all = vim.clone().into_iter().chain(self.defaults().editor.iter());
+        // A key that starts sequences, such as the leader, has lost any meaning of its own.
+        all.filter(move |it| !vim.iter().any(|longer| longer.continues(&it.keys)))
     }
 
     /// Returns whether the user has given a binding's keys a meaning outside modes and terminals.

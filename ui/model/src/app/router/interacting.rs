@@ -74,6 +74,11 @@ impl Router {
         });
     }
 
+    /// Returns whether a tool is choosing a destination, perhaps among the visible text.
+    pub(crate) fn awaits_motion(&self) -> bool {
+        self.interaction.as_ref().is_some_and(|it| it.is_motion)
+    }
+
     pub(super) fn interaction_of(&mut self, request: RequestId) -> Option<&mut Interaction> {
         self.interaction
             .as_mut()

@@ -77,6 +77,8 @@ impl Router {
         let is_block = self.vim.selected_shape() == Some(Shape::Block);
         let hint = awaited::hint(ws, &self.bindings);
         let notice = self.notices.status(ws, &self.bindings);
+        // A tool that reads keys must not crowd out the name of its mode.
+        let notice = notice.filter(|_| self.bindings.tools.reading.is_none());
         let mut line = status::line(ws, notice, warning, progress, hint, is_block);
         let file = ws.focused_body().and_then(|view| ws.buffer(view));
         let is_fixed = ws.focus.is_some_and(|it| {

@@ -18,7 +18,8 @@ const WHOLE_COUNT_MAX: u64 = 1 << 16;
 pub(crate) struct Viewports(Vec<Viewport>);
 
 impl Viewports {
-    pub(crate) fn report(&mut self, ws: &mut Workspace, frame: &Frame) {
+    /// With `is_exact`, hidden parts are left out of short viewports too.
+    pub(crate) fn report(&mut self, ws: &mut Workspace, frame: &Frame, is_exact: bool) {
         let Some(node) = ws.session.client.node() else {
             return;
         };
@@ -27,7 +28,7 @@ impl Viewports {
         let public = frame
             .viewports()
             .filter(|viewport| is_public(viewport.buffer))
-            .flat_map(|viewport| visible_parts(ws, viewport))
+            .flat_map(|viewport| visible_parts(ws, viewport, is_exact))
             .chain(
                 inline_parts(ws)
                     .into_iter()
@@ -45,9 +46,9 @@ impl Viewports {
     }
 }
 
-fn visible_parts(ws: &Workspace, whole: Viewport) -> Vec<Viewport> {
+fn visible_parts(ws: &Workspace, whole: Viewport, is_exact: bool) -> Vec<Viewport> {
     let view = ViewId::Body(whole.window);
-    if whole.at.len() > WHOLE_COUNT_MAX
+    if (is_exact || whole.at.len() > WHOLE_COUNT_MAX)
         && let Some(((flow, height), (_, buffer, shown))) = ws.flow(view).zip(ws.text(view))
     {
         let version = buffer.version();

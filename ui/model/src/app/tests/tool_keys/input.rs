@@ -120,7 +120,7 @@ fn a_motion_completes_any_command_of_vim_keys() {
         ("\"aygsk0i<C-r>a", Reach::Exclusive, "b c|ab cd\nef\n"),
         ("ysgsk)", Reach::Inclusive, "a|(b cd)\nef\n"),
         ("i<C-o>gskX", Reach::Exclusive, "ab cX|d\nef\n"),
-        ("gsk<C-o>", Reach::Exclusive, "a|b cd\nef\n"),
+        ("gsk``", Reach::Exclusive, "a|b cd\nef\n"),
         ("dgskj.", Reach::Exclusive, "ad\ne|f\n"),
         ("d<F12>k", Reach::Exclusive, "a|d\nef\n"),
         ("dgs<Esc>w", Reach::Exclusive, "ab |cd\nef\n"),
@@ -191,7 +191,8 @@ fn a_reading_mode_is_shown_in_its_ui_and_can_always_be_left() {
         rig.keys("F12");
         rig.read_key();
         rig.world.pass(60_000);
-        assert!(rig.world.status(0).contains("[t: m]"));
+        rig.world.notify(1, &"long ".repeat(200));
+        assert!(rig.world.screen_has("[t: m]"));
         assert!(!rig.world.status(1).contains("[t: m]"));
         rig.world.act(0, way_out);
         // The tool cannot enter it again by itself.
