@@ -92,7 +92,7 @@ pub fn run(copies: &[usize], rounds: usize, keys: usize) -> Result<Table, BenchE
         row("journal bytes from tools", |figures| &figures.journal_bytes);
     }
     table.remark("targets for key to paint: 1.25x of no tools, and 0.2x of Helix");
-    table.remark("targets for colours: 0.25x of Helix at the start, and 1.5x after a key");
+    table.remark("targets for colours: 0.2x of Helix at the start, and 1.5x after a key");
     table.remark("the start includes a new daemon, which finds the compiled tools in its cache");
     table.remark("the next file is opened by a new UI, while the daemon keeps running");
     if helix::program().is_none() {
@@ -112,6 +112,8 @@ fn prepare(editor: Editor, home: &Home, source: &str) -> PathBuf {
             home.wait_tool(tool, |tool| tool["state"] == "running");
         }
         home.ok(&["daemon", "stop"]);
+        // The daemon would wait to see whether files this new are still being written.
+        super::idle::rest(Duration::from_millis(500));
     }
     path
 }

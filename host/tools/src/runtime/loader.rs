@@ -208,8 +208,8 @@ impl Loader {
                 self.receipts()
                     .put(&package.sha256, program, code.as_bytes());
             }
+            allocator::release_free_memory();
         }
-        allocator::release_free_memory();
         Ok(Loaded {
             script,
             ..self.loaded(pre, &package.sha256, manifest.clone())

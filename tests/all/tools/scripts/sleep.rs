@@ -104,7 +104,10 @@ fn tools_are_compiled_ahead_or_with_a_notice() {
     home.install("watch");
     fs::write(home.plugins().join("bad.js"), "").unwrap();
     let compile = || {
-        let mut command = home.program(&program("apexd"), &["compile"]);
+        let mut command = home.program(
+            &program("apexd"),
+            &["--plugins", text(&home.plugins()), "compile"],
+        );
         Ended::new(command.output().unwrap())
     };
     let first = compile();
