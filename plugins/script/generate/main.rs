@@ -55,6 +55,7 @@ impl World {
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={WIT}");
     println!("cargo::rerun-if-changed=sdk");
+    println!("cargo::rerun-if-changed=web");
     let (world, out) = (World::read()?, PathBuf::from(env::var("OUT_DIR")?));
     fs::write(out.join("imports.rs"), bindings::imports(&world))?;
     fs::write(out.join("exports.rs"), bindings::exports(&world))?;
@@ -63,13 +64,13 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Returns a Rust array of the names and texts of the SDK's modules.
+/// Returns a Rust array of the paths and texts of the SDK's modules.
 fn sdk_files() -> Result<String, Box<dyn Error>> {
     let mut files = Vec::new();
-    for entry in fs::read_dir("sdk")? {
-        let (name, path) = entry.map(|entry| (entry.file_name(), entry.path()))?;
+    for entry in fs::read_dir("sdk")?.chain(fs::read_dir("web")?) {
+        let path = entry?.path();
         if path.extension().is_some_and(|extension| extension == "js") {
-            files.push((name, fs::read_to_string(path)?));
+            files.push((path.clone(), fs::read_to_string(path)?));
         }
     }
     files.sort();

@@ -57,6 +57,8 @@ declare module "apex" {
      * Each part begins at the start of a line, and may end inside one. They do not overlap.
      */
     visibleText(margin: number): Map<Buffer, Snapshot[]>;
+    /** Returns the errors and warnings of one buffer, or of all. Needs `diagnostics.read`. */
+    diagnostics(buffer?: Buffer): Promise<Diagnostic[]>;
     /** Returns all windows. */
     windows(): Window[];
     /** Returns the window with the keyboard. */
@@ -83,11 +85,13 @@ declare module "apex" {
     run(argv: string[], options?: RunOptions): Promise<Exit & { stdout: string; stderr: string }>;
     /** Starts a program to exchange messages with. Needs `process.run`. */
     spawn(argv: string[], options?: SpawnOptions): Child;
+    /** Runs a program in a new terminal window. Needs `terminal.open` and `process.run`. */
+    terminal(argv: string[], options?: TerminalOptions): Promise<Terminal>;
     /** Returns whether `run` would find the program. Needs `process.run` for this command line. */
     isInstalled(argv: string[], directory?: string): boolean;
     /** Returns how another program runs `apex` for this session. Needs `process.run`. */
     client(): { program: string; env: Record<string, string> };
-    /** Makes an HTTP request. Needs `net.connect` for the host and port. */
+    /** Returns a whole HTTP response. Needs `net.connect`. The global `fetch` streams it. */
     fetch(url: string, options?: FetchOptions): Promise<Response>;
     /** The files of a project. Reading needs `dir.read`, and changing needs `dir.write`. */
     files: Files;
@@ -98,10 +102,15 @@ declare module "apex" {
     /** Shows a text in the top row for a directory, or removes it with "". Needs `notify`. */
     status(directory: string, text: string, command?: string): void;
 
-    /** Offers a service, which other tools call as "TOOL.NAME". Values travel as JSON. */
+    /**
+     * Offers a service, which other tools call as "TOOL.NAME". Values travel as JSON. An async
+     * handler has all of this tool's permissions, and any other only those that the caller has too.
+     * In a compiled tool, an async handler needs the option.
+     */
     provide(
       name: string,
       handler: (request: any, about: { caller: string; buffer?: Buffer }) => unknown,
+      options?: { async?: boolean },
     ): void;
     /** Calls another tool's service. Needs `service.call`. The default timeout is 2,000 ms. */
     ask(
@@ -112,12 +121,18 @@ declare module "apex" {
 
     /** The values that the tool keeps across sessions and restarts. */
     storage: Storage;
+    /** Values such as API keys, which are stored encrypted and masked in the log. */
+    secrets: Secrets;
     /** Returns the values that the tool keeps for one project. `root` is a `Buffer.root`. */
     projectStorage(root: string): Storage;
     /** Returns a setting such as "tool.spell.language", which the user sets with `apex set`. */
     setting(key: string): string | undefined;
     /** Returns the text of the user's ~/.config/apex/tools/NAME.toml, or "" if there is none. */
     config(): string;
+    /** Returns the values in that file. Fails if it is not valid TOML. */
+    parsedConfig(): Record<string, any>;
+    /** Returns one of the daemon's environment variables. Needs `env` for its name. */
+    env(name: string): string | undefined;
     /** Returns whether an optional permission is granted, as in ("file.put", "buffer:/a.txt"). */
     isGranted(capability: string, subject?: string): boolean;
 
@@ -161,6 +176,8 @@ declare module "apex" {
     focus(window: Window): unknown;
     /** `Buffer.visible` has changed for some buffer. */
     scroll(): unknown;
+    /** A tool has changed its diagnostics. Needs `diagnostics.read`. */
+    diagnostics(): unknown;
     /** The user sent a message in one of the tool's consoles, even one from before a restart. */
     input(name: string, text: string): unknown;
     /** A UI has left a mode that `bind` defines, or has lost its connection in it. */
@@ -374,8 +391,14 @@ declare module "apex" {
 
   export interface Window {
     readonly id: bigint;
-    /** The buffer of its body. Reading this fails in a terminal. */
+    /** The buffer that it shows, or undefined in a terminal. */
+    readonly body: Buffer | undefined;
+    /** Like `body`, but in a terminal, reading this ends the command with a message. */
     readonly buffer: Buffer;
+    /** The id of the terminal that it shows, if any. */
+    readonly terminal: bigint | undefined;
+    /** Sets a named text in its tag, or removes it with "". Needs `shard.propose`. */
+    setTag(name: string, text: string): Promise<void>;
     /** The primary selection now. */
     readonly selection: Range;
     /** Selects a range of the current text. Needs `shard.propose`. */
@@ -607,16 +630,76 @@ declare module "apex" {
   }
 
   export interface SpawnOptions extends ProgramOptions {
+    /** Receives standard output without decoding. */
+    onBytes?(bytes: Uint8Array): unknown;
     onStdout?(text: string): unknown;
     onStderr?(text: string): unknown;
   }
 
-  export interface Child {
-    readonly exited: Promise<Exit>;
+  export interface Stream {
     write(input: string | Uint8Array): void;
+    /** Waits until apex has taken all that was written, or the other end is gone. */
+    drained(): Promise<void>;
     /** Closes its input after everything is written. */
     end(): void;
+    /** Makes the sender wait until `resume`. A few more pieces may arrive. */
+    pause(): void;
+    resume(): void;
     kill(): void;
+  }
+
+  export interface Child extends Stream {
+    readonly exited: Promise<Exit>;
+    /** Connects to a local port once the program listens on it. Needs `process.connect`. */
+    connect(port: number, options?: ConnectOptions): Promise<Connection>;
+  }
+
+  export interface ConnectOptions {
+    /** How long the program may take to listen, in milliseconds. The default is 10,000. */
+    timeout?: number;
+    onBytes?(bytes: Uint8Array): unknown;
+    onText?(text: string): unknown;
+  }
+
+  export interface Connection extends Stream {
+    /** Rejects if the connection breaks. */
+    readonly closed: Promise<void>;
+  }
+
+  export interface TerminalOptions extends Pick<ProgramOptions, "directory" | "env"> {
+    /** The command whose user gets the keyboard in it. Otherwise the focus stays. */
+    focus?: Call;
+  }
+
+  /** After a signal, its exit code is 128 plus the signal. */
+  export interface Terminal extends Pick<Child, "exited" | "kill" | "connect"> {
+    readonly id: bigint;
+    /** Undefined if the program has exited at once. */
+    readonly pid: number | undefined;
+    /** Returns its last lines (1,000). Needs `shard.follow` for "term:PROGRAM". */
+    read(lines?: number): string;
+    /** Closes its window, which otherwise stays after the exit. */
+    close(): Promise<void>;
+  }
+
+  export interface Diagnostic extends Range {
+    buffer: Buffer;
+    /** The buffer's name. */
+    name: string;
+    /** Counted from 1, like `column`. */
+    line: number;
+    column: number;
+    severity: "hint" | "information" | "warning" | "error";
+    message: string;
+    /** The tool that has reported it. */
+    tool: string;
+  }
+
+  export interface Secrets {
+    get(name: string): string | undefined;
+    set(name: string, value: string): void;
+    delete(name: string): void;
+    names(): string[];
   }
 
   export interface Exit {

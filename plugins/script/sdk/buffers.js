@@ -302,9 +302,25 @@ export class Window {
     this.id = id;
   }
 
-  get buffer() {
+  get body() {
     const body = session.windows().find(({ id }) => id === this.id)?.body;
-    return body ? bufferOf(body) : fail("there is no buffer here; use a file's window");
+    return body ? bufferOf(body) : undefined;
+  }
+
+  get buffer() {
+    return this.body ?? fail("there is no buffer here; use a file's window");
+  }
+
+  get terminal() {
+    return session.windows().find(({ id }) => id === this.id)?.term || undefined;
+  }
+
+  /**
+   * @param {string} name
+   * @param {string} text
+   */
+  async setTag(name, text) {
+    await propose({ tag: "tag-segment", val: [this.id, name, text] });
   }
 
   get selection() {

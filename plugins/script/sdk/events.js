@@ -1,4 +1,5 @@
 // The tool's start and stop, the events of the buffers that it follows, and its save hook.
+import * as diagnostics from "apex:tool/diagnostics@1.3.0";
 import * as editor from "apex:tool/editor@1.3.0";
 import * as session from "apex:tool/session@1.3.0";
 import * as viewports from "apex:tool/viewports@1.3.0";
@@ -9,6 +10,7 @@ import { receiveAnswer, receiveInput } from "./consoles.js";
 import { guarded, report, throwingRecord } from "./errors.js";
 import { giveKey } from "./input.js";
 import { runDeferred, whenStarted } from "./requests.js";
+import { answerDeferred } from "./services.js";
 import { BUFFERS, followed, needSource } from "./sources.js";
 import { runTask } from "./tasks.js";
 import { advance, changesOf, releaseAll, settle } from "./tracking.js";
@@ -21,6 +23,7 @@ const SOURCES = new Map([
   ["start", ""],
   ["stop", ""],
   ["scroll", ""],
+  ["diagnostics", ""],
   ["input", ""],
   ["leave", ""],
   ["entry", ""],
@@ -46,6 +49,7 @@ export function on(name, handler) {
   handlers.set(name, [...(handlers.get(name) ?? []), handler]);
   // The first call subscribes.
   if (name === "scroll") whenStarted(() => viewports.visible());
+  if (name === "diagnostics") whenStarted(() => diagnostics.watch());
   if (source) needSource(source, `the ${name} event`);
 }
 
@@ -91,6 +95,8 @@ export const follower = {
       else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
       else if (tag === "focused") emitIfOpen("focus", val);
       else if (tag === "other" && val.kind === "viewports") emit("scroll");
+      else if (tag === "other" && val.kind === "diagnostics") emit("diagnostics");
+      else if (tag === "other" && val.kind === "deferred") answerDeferred();
       else if (tag === "other" && val.kind === "console-input") emitInput(JSON.parse(val.body));
       else if (tag === "other" && val.kind === "question-answered") receiveAnswer(val.body);
       else if (tag === "other" && val.kind === "key") onKey(JSON.parse(val.body));

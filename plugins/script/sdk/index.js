@@ -2,6 +2,8 @@
 // component, which a compiled tool passes on with `export * from "apex"`.
 import * as config from "apex:tool/config@1.3.0";
 import * as desk from "apex:tool/desk@1.3.0";
+import * as diagnostics from "apex:tool/diagnostics@1.3.0";
+import * as machine from "apex:tool/machine@1.3.0";
 import * as permissions from "apex:tool/permissions@1.3.0";
 import * as session from "apex:tool/session@1.3.0";
 import * as status from "apex:tool/status@1.3.0";
@@ -17,18 +19,18 @@ import { history } from "./history.js";
 import { explainMissing } from "./names.js";
 import { onComplete } from "./overlays.js";
 import { bind, onGutterClick, panel } from "./panels.js";
-import { client, isInstalled, run, spawn } from "./programs.js";
+import { client, isInstalled, run, spawn, terminal } from "./programs.js";
 import { finished, propose, whenStarted } from "./requests.js";
-import { ask, fetch, onHighlight, provide, storageOf } from "./services.js";
+import { ask, fetch, onHighlight, provide, secrets, storageOf } from "./services.js";
 import { follow } from "./sources.js";
 import { decode, encode } from "./text.js";
 import { visibleText } from "./visible.js";
 
+export { children } from "./channels.js";
 export { commands, plumber } from "./commands.js";
 export { follower, lifecycle, saveHook, transfer } from "./events.js";
 export { alarms } from "./globals.js";
 export { overlayEvents } from "./overlays.js";
-export { children } from "./programs.js";
 export { outcomes, responses } from "./requests.js";
 export { highlighter, httpResponses, serviceProvider } from "./services.js";
 
@@ -39,6 +41,7 @@ const apex = {
   ...{ encode, decode, propose, finished, comparison, history },
   ...{ console: consoleOf, question },
   visibleText,
+  ...{ terminal, secrets },
   storage: storageOf(null),
   projectStorage: storageOf,
   buffers: () => session.buffers().map(({ id }) => bufferOf(id)),
@@ -68,6 +71,14 @@ const apex = {
   },
   setting: (key) => desk.setting(key) ?? undefined,
   config: () => config.read().text,
+  parsedConfig: () => JSON.parse(config.readJson()),
+  env: (name) => machine.variable(name) ?? undefined,
+  async diagnostics(buffer) {
+    const { output } = await finished(diagnostics.read(buffer?.id ?? null));
+    const items = JSON.parse(output);
+    for (const item of items) item.buffer = bufferOf(BigInt(item.buffer));
+    return items;
+  },
   isGranted: (capability, subject = "") => permissions.isGranted(capability, subject),
 };
 

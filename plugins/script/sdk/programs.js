@@ -1,97 +1,44 @@
-// Runs programs: to their end as a promise, or as a conversation.
+// Runs programs: to their end as a promise, as a conversation, or in a terminal.
 import * as process from "apex:tool/process@1.3.0";
 import * as programs from "apex:tool/programs@1.3.0";
 import * as prompts from "apex:tool/prompts@1.3.0";
+import * as terminals from "apex:tool/terminal@1.3.0";
 
-import { guarded } from "./errors.js";
-import { encode, streamDecoder } from "./text.js";
+import { Channel } from "./channels.js";
+import { decided } from "./requests.js";
+import { encode } from "./text.js";
 
 /** @import * as apex from "apex" */
 
-/** The most bytes that are offered to a program at once. */
-const WRITE_LENGTH = 1 << 18;
-
-/** @type {Map<bigint, Child>} */
-const running = new Map();
-
-/** @implements {apex.Child} */
-class Child {
-  #id;
-  #streams;
-  /** @type {Uint8Array[]} */
-  #unwritten = [];
-  #isInputEnded = false;
-  /** @type {(status: apex.Exit) => void} */
-  #resolve = () => {};
-
-  /**
-   * @param {string[]} argv
-   * @param {apex.SpawnOptions} options
-   */
-  constructor(argv, { directory = "/", env = {}, authenticate, contain, onStdout, onStderr }) {
-    this.#id = process.start(argv, directory, Object.entries(env));
-    try {
-      if (contain) programs.contain(this.#id);
-      if (authenticate) prompts.authenticate(this.#id, authenticate.id);
-    } catch (error) {
-      this.kill();
-      throw error;
-    }
-    this.#streams = [onStdout, onStderr].map((listener) => ({ listener, decode: streamDecoder() }));
-    /** @type {Promise<apex.Exit>} */
-    this.exited = new Promise((resolve) => (this.#resolve = resolve));
-    running.set(this.#id, this);
-  }
-
-  /** @param {string | Uint8Array} input */
-  write(input) {
-    this.#unwritten.push(encode(input));
-    this.flush();
-  }
-
-  end() {
-    this.#isInputEnded = true;
-    this.flush();
-  }
-
-  kill() {
-    process.kill(this.#id);
-  }
-
-  flush() {
-    while (running.has(this.#id) && this.#unwritten.length > 0) {
-      const [bytes] = this.#unwritten;
-      const piece = bytes.subarray(0, WRITE_LENGTH);
-      const count = Number(process.write(this.#id, piece));
-      if (count === bytes.length) this.#unwritten.shift();
-      else this.#unwritten[0] = bytes.subarray(count);
-      if (count < piece.length) return;
-    }
-    if (this.#isInputEnded) process.closeStdin(this.#id);
-  }
-
-  /**
-   * @param {number} channel
-   * @param {Uint8Array} [bytes] is missing at the end of the stream
-   */
-  receive(channel, bytes) {
-    const { listener, decode } = this.#streams[channel - 1];
-    const text = listener && decode(bytes);
-    if (text) guarded(() => listener(text));
-  }
-
-  /** @param {apex.Exit} status */
-  finish(status) {
-    running.delete(this.#id);
-    this.receive(1);
-    this.receive(2);
-    this.#resolve(status);
-  }
-}
-
 /** @type {apex.Apex["spawn"]} */
 export function spawn(argv, options = {}) {
-  return new Child(argv, options);
+  const { directory = "/", env = {}, authenticate, contain, onStderr = () => {} } = options;
+  const id = process.start(argv, directory, Object.entries(env));
+  try {
+    if (authenticate) prompts.authenticate(id, authenticate.id);
+    if (contain) programs.contain(id);
+  } catch (error) {
+    process.kill(id);
+    throw error;
+  }
+  return new Channel(id, { onBytes: options.onBytes, onStdout: options.onStdout, onStderr });
+}
+
+/** @type {apex.Apex["terminal"]} */
+export async function terminal(argv, { directory = "/", env = {}, focus } = {}) {
+  const id = terminals.open(argv, directory, Object.entries(env), focus?.id ?? null);
+  const channel = new Channel(id, {});
+  await channel.opened();
+  const { term, pid } = /** @type {terminals.OpenedTerminal} */ (terminals.started(id));
+  return {
+    id: term,
+    pid: pid || undefined,
+    exited: channel.exited,
+    kill: () => channel.kill(),
+    connect: (port, options) => channel.connect(port, options),
+    read: (lines = 1000) => terminals.read(term, lines),
+    close: async () => void (await decided(terminals.close(term))),
+  };
 }
 
 /** @type {apex.Apex["run"]} */
@@ -119,10 +66,3 @@ export function client() {
 export function isInstalled(argv, directory = "/") {
   return programs.isInstalled(argv, directory);
 }
-
-/** @type {import("apex:tool/children@1.3.0").Exports} */
-export const children = {
-  output: (id, channel, bytes) => running.get(id)?.receive(channel, bytes),
-  writable: (id) => running.get(id)?.flush(),
-  exited: (id, code, signal) => running.get(id)?.finish({ code, signal }),
-};

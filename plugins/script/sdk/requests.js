@@ -46,7 +46,12 @@ const listeners = new Map();
 
 /** @param {proposals.Change[]} changes */
 export function propose(...changes) {
-  return undecided.wait(proposals.propose(changes));
+  return decided(proposals.propose(changes));
+}
+
+/** @param {bigint} proposal */
+export function decided(proposal) {
+  return undecided.wait(proposal);
 }
 
 /**

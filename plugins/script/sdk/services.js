@@ -1,26 +1,30 @@
-// Calls between tools, HTTP, storage and highlighting.
+// Calls between tools, HTTP, storage, secrets and highlighting.
 import * as highlighting from "apex:tool/highlighting@1.3.0";
 import * as http from "apex:tool/http@1.3.0";
+import * as secretStore from "apex:tool/secrets@1.3.0";
 import * as services from "apex:tool/services@1.3.0";
 import * as storage from "apex:tool/storage@1.3.0";
 
 import { bufferOf, spanOf } from "./buffers.js";
-import { guarded, throwingRecord } from "./errors.js";
+import { Code, guarded, payloadOf, throwingRecord, toRecord } from "./errors.js";
 import { Pending, finished, whenStarted } from "./requests.js";
 import { Snapshot, decode, encode } from "./text.js";
 
 /** @import * as apex from "apex" */
 
-/** @type {Map<string, Parameters<apex.Apex["provide"]>[1]>} */
+/** @type {Map<string, {handler: Parameters<apex.Apex["provide"]>[1], isAsync: boolean}>} */
 const provided = new Map();
+/** @type {(() => Promise<void>) | undefined} The call that has just been deferred. */
+let deferredCall;
 /** @type {Pending<import("apex:tool/http-responses@1.3.0").HttpResponse>} */
 const fetching = new Pending();
 /** @type {Parameters<apex.Apex["onHighlight"]>[0] | undefined} */
 let highlightHandler;
 
 /** @type {apex.Apex["provide"]} */
-export function provide(name, handler) {
-  provided.set(name, handler);
+export function provide(name, handler, options) {
+  const isAsync = options?.async ?? handler.constructor.name === "AsyncFunction";
+  provided.set(name, { handler, isAsync });
   whenStarted(() => services.provide(name));
 }
 
@@ -35,11 +39,43 @@ export const serviceProvider = {
   answer: ({ name, caller, buffer, request }) =>
     throwingRecord(() => {
       const about = { caller, buffer: buffer === null ? undefined : bufferOf(buffer) };
-      const answer = provided.get(name)?.(JSON.parse(request || "null"), about);
-      if (answer instanceof Promise) throw new TypeError(`the service ${name} cannot be async`);
+      const { handler, isAsync } = provided.get(name) ?? {};
+      const run = () => handler?.(JSON.parse(request || "null"), about);
+      if (isAsync) {
+        const id = services.defer();
+        deferredCall = () => reply(id, run);
+        return "";
+      }
+      const answer = run();
+      if (answer instanceof Promise) {
+        throw new TypeError(`the service ${name} returned a promise; give it { async: true }`);
+      }
       return JSON.stringify(answer ?? null);
     }),
 };
+
+/** Runs an async handler, now that the tool has its own permissions again. */
+export function answerDeferred() {
+  if (deferredCall) guarded(deferredCall);
+  deferredCall = undefined;
+}
+
+/**
+ * @param {bigint} id
+ * @param {() => unknown} run
+ */
+async function reply(id, run) {
+  try {
+    services.reply(id, { tag: "ok", val: JSON.stringify((await run()) ?? null) });
+  } catch (error) {
+    try {
+      services.reply(id, { tag: "err", val: toRecord(error) });
+    } catch (late) {
+      // The caller no longer waits.
+      if (payloadOf(late)?.code !== Code.notFound) throw late;
+    }
+  }
+}
 
 /** @type {apex.Apex["fetch"]} */
 export async function fetch(url, options = {}) {
@@ -76,6 +112,18 @@ export function storageOf(root) {
     keys: (prefix = "") => storage.keys(root, prefix),
   };
 }
+
+/** @type {apex.Secrets} */
+export const secrets = {
+  get: (name) => secretStore.load(name) ?? undefined,
+  set(name, value) {
+    // A cancelled prompt yields undefined, which must not erase the old value.
+    if (typeof value !== "string") throw new TypeError("a secret must be a string");
+    secretStore.store(name, value);
+  },
+  delete: (name) => secretStore.store(name, null),
+  names: () => secretStore.names(),
+};
 
 /** @type {apex.Apex["onHighlight"]} */
 export function onHighlight(handler) {

@@ -2,6 +2,22 @@
 
 /** @import * as apex from "apex" */
 
+/**
+ * @typedef {object} Engine
+ * @property {(text: string) => Uint8Array} encode
+ * @property {(bytes: Uint8Array) => string} decode
+ * @property {(label: string, isFatal: boolean, keepsBom: boolean) => Decoder | undefined} decoder
+ * @property {(url: string, base: string | null) => Record<string, string> | undefined} parseUrl
+ * @property {(url: string, part: string, value: string) => Record<string, string>} changeUrl
+ * @property {(query: string) => string[][]} parseQuery
+ * @property {(pairs: string[][]) => string} formatQuery
+ * @property {(file: string) => Record<string, unknown>} load runs a module of `web/`
+ * @typedef {{name: string, decode(bytes: Uint8Array, isLast: boolean): string | null}} Decoder
+ */
+
+/** @type {Engine} The native functions of one-file tools. It is undefined in a compiled tool. */
+export const engine = Reflect.get(globalThis, "apex:engine");
+
 const SURROGATE_PAIR = /[\ud800-\udbff][\udc00-\udfff]/g;
 const LOW_SURROGATE = /[\udc00-\udfff]/;
 /** The most arguments that are passed to a function at once. */
@@ -86,11 +102,12 @@ function countWhile(items, test) {
 }
 
 /**
- * Returns text as UTF-8. QuickJS has no TextEncoder, but its URI functions do the same work.
+ * Returns text as UTF-8. Without the engine, the URI functions do the same work.
  * @param {string | Uint8Array} text
  */
 export function encode(text) {
   if (text instanceof Uint8Array) return text;
+  if (engine) return engine.encode(String(text));
   const binary = unescape(encodeURIComponent(text));
   const bytes = new Uint8Array(binary.length);
   for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index);
@@ -102,13 +119,15 @@ export function encode(text) {
  * @param {Uint8Array} bytes
  */
 export function decode(bytes) {
-  return decodeBinary(toBinary(bytes));
+  return engine ? engine.decode(bytes) : decodeBinary(toBinary(bytes));
 }
 
 /** Returns a function that decodes a stream piece by piece. Call it without bytes at the end. */
 export function streamDecoder() {
+  const decoder = engine?.decoder("utf-8", false, true);
   let rest = "";
   return (/** @type {Uint8Array | undefined} */ bytes = undefined) => {
+    if (decoder) return decoder.decode(bytes ?? new Uint8Array(), !bytes) ?? "";
     const binary = rest + (bytes ? toBinary(bytes) : "");
     const incomplete = /(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/;
     rest = (bytes && incomplete.exec(binary.slice(-3))?.[0]) ?? "";

@@ -649,6 +649,11 @@ declare module "apex:tool/config@1.3.0" {
    * larger than 1 MiB.
    */
   export function read(): UserFile;
+  /**
+   * Returns the file's values as a JSON object, with dates as strings. Fails with failed (11), and
+   * names the line, if it is not valid TOML. Since 1.3.
+   */
+  export function readJson(): string;
 }
 
 /**
@@ -865,7 +870,7 @@ declare module "apex:tool/decorations@1.3.0" {
      * - 12 row style: paints the whole width of every line that the span touches, below other
      *   styles. A style without a background gets a shade of its text colour.
      *
-     * Any other value fails with unsupported (7).
+     * Since 1.3, `drawing` describes 13 to 17. Any other value fails with unsupported (7).
      */
     kind: number;
     /** An index into `styles`. Ignored for diagnostics and folds. */
@@ -894,6 +899,54 @@ declare module "apex:tool/decorations@1.3.0" {
   export function set(buffer: BufferId, base: Version, layer: string, within: Span | null, styles: Array<string>, items: Array<Decoration>): void;
   /** Removes one of this tool's layers from a buffer, if it exists. */
   export function clear(buffer: BufferId, layer: string): void;
+}
+
+/**
+ * Decorations that cover, conceal, wrap or stay at the top; priorities for signs; and layers for
+ * one UI. Since 1.3. The permission and the limits are those of `decorations`.
+ *
+ * Both `set` functions accept these further kinds. A line is active in a window while a cursor,
+ * a selection or a mouse sweep touches it.
+ *
+ * - 13 cover: paints the first line of `text` over the cells from the span's start, also past the
+ *   line's end. Its blanks are transparent. In an active line it covers only blank cells. One at
+ *   the start of a wrapped line is repeated in the indentation of its further rows.
+ * - 14 label: like a cover, but also over the text of active lines, and only while the UI is in a
+ *   tool's mode, where keys do not type.
+ * - 15 conceal: shows the first line of `text`, which may be empty, in place of the span, unless
+ *   its line is active. It ends with that line at the latest.
+ * - 16 ghost text: shows all of `text` at the span's start, after the cursor. It wraps, and the
+ *   rest of the line follows it.
+ * - 17 pinned row: while a window starts inside the span, shows the span's first line over its top
+ *   row, or `text` if that is not empty. Nested spans stack, up to 5 rows and a quarter of the
+ *   window. They never cover an active line.
+ *
+ * An edit inside the span of a cover, a label or concealed text removes that item.
+ */
+declare module "apex:tool/drawing@1.3.0" {
+  export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Version = import("apex:tool/types@1.3.0").Version;
+  export type Span = import("apex:tool/types@1.3.0").Span;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type Decoration = import("apex:tool/decorations@1.3.0").Decoration;
+  /** How a layer is set. */
+  export interface Options {
+    /** The range to replace, or none for the whole layer. */
+    within: Span | null;
+    /**
+     * The only UI that shows the layer, such as `executed.asked-by`, or 0 for all. A layer that
+     * was last set with another value is removed first, so use a name for each UI.
+     */
+    ui: AttachmentId;
+    /**
+     * The priority of these signs. A line shows the sign with the highest. Git's marks have -10,
+     * the signs of `decorations.set` 0, and diagnostics 10 (hint), 20, 30 and 40 (error).
+     */
+    priority: number;
+  }
+  /** Like `decorations.set`, with options. `decorations.clear` removes the layer. */
+  export function set(buffer: BufferId, base: Version, layer: string, options: Options, styles: Array<string>, items: Array<Decoration>): void;
 }
 
 /** The text that each attached UI shows. Since 1.1. */
@@ -1219,7 +1272,7 @@ declare module "apex:tool/panels@1.3.0" {
    * Has a click in the gutter run a command line, in every file that the tool may follow. The
    * command's `at` is the clicked line without its line break, at the command's `version`, and the
    * selection does not move. An empty command line stops that. If several tools want the clicks of
-   * a file, the one whose name sorts first gets them.
+   * a file, the user chooses among their commands after each click.
    */
   export function onGutterClick(command: string): void;
 }
@@ -1328,11 +1381,29 @@ declare module "apex:tool/process@1.3.0" {
 /** Looks for programs on the user's machine. Since 1.2. */
 declare module "apex:tool/programs@1.3.0" {
   export type Error = import("apex:tool/types@1.3.0").Error;
+  /** How another program runs the `apex` command for this session. */
+  export interface Client {
+    /** Its absolute path, or "apex" if it is not installed beside the daemon. */
+    program: string;
+    /** The variables that select the daemon and the session. */
+    environment: Array<[string, string]>;
+  }
   /**
    * Like `project.check-program`, but returns false instead of an error if the program is not
    * installed. Not found (3) thus means that the directory does not exist.
    */
   export function isInstalled(argv: Array<string>, directory: string): boolean;
+  /**
+   * Makes a program's descendants end with it, even those that have detached themselves, and even
+   * if the daemon is killed. A signal is then reported as the exit code 128 plus its number. Fails
+   * with not found (3) unless `process.start` returned the id in this call. Since 1.3.
+   */
+  export function contain(process: bigint): void;
+  /**
+   * Returns that, for example to offer `apex mcp` to an agent. Requires a `process.run`
+   * permission, and does not itself allow running anything. Since 1.3.
+   */
+  export function apexClient(): Client;
 }
 
 /** Tells a tool which of its optional permissions the user has granted. Since 1.2. */
@@ -1352,8 +1423,16 @@ declare module "apex:tool/permissions@1.3.0" {
  * "bash".
  */
 declare module "apex:tool/terminal@1.3.0" {
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
   export type Error = import("apex:tool/types@1.3.0").Error;
   export type TermId = import("apex:tool/types@1.3.0").TermId;
+  /** A terminal that the tool has opened. Since 1.3. */
+  export interface OpenedTerminal {
+    /** The terminal. */
+    term: TermId;
+    /** The system's id of the program, or 0 if it has already exited. */
+    pid: number;
+  }
   /**
    * Returns at most the last `lines` lines of a terminal, including scrollback. Each ends with a
    * line feed. Requires the `shard.follow` permission with a scope that matches the terminal's
@@ -1366,6 +1445,25 @@ declare module "apex:tool/terminal@1.3.0" {
    * shell can run any command.
    */
   export function send(id: TermId, bytes: Uint8Array): void;
+  /**
+   * Like `process.start`, but runs the program in a new terminal window. Requires `terminal.open`
+   * besides `process.run`. With `focus`, an unfinished command, the window takes the keyboard. Keys
+   * that were typed ahead reach it if the command lasts until it is open. Since 1.3.
+   *
+   * `children.writable` reports that the window is open, and `output` on channel 2 why it cannot
+   * be. `exited` has the exit code, or 128 plus the signal. The program and all its descendants are
+   * killed when it exits, by `process.kill`, and when the window, the tool or the daemon is gone.
+   *
+   * The window stays after the exit. Fails with limit (6) if 16 of the instance's are left.
+   */
+  export function open(argv: Array<string>, directory: string, environment: Array<[string, string]>, focus: CallId | null): bigint;
+  /** Describes a process from `open`, between `children.writable` and its exit. Since 1.3. */
+  export function started(process: bigint): OpenedTerminal | null;
+  /**
+   * Proposes to close the windows of a terminal that this instance has opened, and returns the id
+   * for `outcomes.decided`. Fails with not found (3) for any other. Since 1.3.
+   */
+  export function close(id: TermId): bigint;
 }
 
 /**
@@ -1691,6 +1789,15 @@ declare module "apex:tool/comparisons@1.3.0" {
 declare module "apex:tool/history@1.3.0" {
   export type Error = import("apex:tool/types@1.3.0").Error;
   export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+  /** The time between two snapshots. */
+  export interface Interval {
+    /** The snapshots' directory. */
+    directory: string;
+    /** The name of the earlier one. */
+    first: string;
+    /** The name of the later one. */
+    last: string;
+  }
   /**
    * Stores the file as it is on disk, and its buffer if that has unsaved changes. Finishes once
    * they would survive a power loss, or with not found (3) if there is neither. `reason` has up to
@@ -1711,6 +1818,36 @@ declare module "apex:tool/history@1.3.0" {
   export function versions(path: string): RequestId;
   /** Reads one of them into the response's `output`. Requires `history.read`. */
   export function read(path: string, id: bigint): RequestId;
+  /**
+   * Stores a directory's files that are not ignored, with their permissions and unsaved buffers,
+   * under a mark. Finishes once they would survive a power loss. The `output` is JSON with
+   * `stored_count`, `skipped_count`, and up to 1,000 `skipped` pairs of a relative path and a
+   * reason. Requires `history.write` and `history.read`.
+   *
+   * A directory can have 200,000 entries. At most 8 requests of this and the following functions
+   * can be unfinished, and they run in any order.
+   */
+  export function snapshot(directory: string, name: string): RequestId;
+  /** Lists the names of a directory's snapshots as JSON, newest first. Requires `history.read`. */
+  export function snapshots(directory: string): RequestId;
+  /**
+   * Lists the files that agents or other programs changed in an interval. The `output` is a JSON
+   * array with a relative `path`, a `status` of "new", "changed" or "deleted", whether the change
+   * is `reverted` by now, and the `problem` if the file was not stored. Requires `history.read`.
+   */
+  export function changes(during: Interval): RequestId;
+  /**
+   * Reads one of those files without and with that change. The `output` is JSON with `before`
+   * and `after`, which can have 4 MiB together. Requires `history.read`.
+   */
+  export function changedTexts(during: Interval, path: string): RequestId;
+  /**
+   * Takes back that change, on disk or in a modified buffer, after storing both. The user's edits
+   * and later changes stay. If they are in the way, it finishes with conflict (8) and changes
+   * nothing, unless `force` is set. Requires `history.read`, `dir.write`, and `shard.propose` for
+   * the file.
+   */
+  export function revert(during: Interval, path: string, force: boolean): RequestId;
 }
 
 /** Short texts in the top row. Since 1.3. */
@@ -1745,6 +1882,235 @@ declare module "apex:tool/prompts@1.3.0" {
    * the program SIGTERM first, and its descendants outlive an exit of its own.
    */
   export function authenticate(process: bigint, call: CallId): void;
+}
+
+/**
+ * HTTP responses and connections whose bytes arrive piece by piece. Since 1.3.
+ *
+ * A stream behaves like a program: `process.write`, `close-stdin` and `kill` take its id, and
+ * `children` receives its events. The first `writable` means that it is open. Its bytes arrive on
+ * channel 1. `exited` has code 0 at its end, and -1 after `kill`. After a failure it has the code
+ * of the error, whose message has arrived on channel 2.
+ *
+ * A tool can have 32 streams and terminals at once.
+ */
+declare module "apex:tool/streams@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type HttpRequest = import("apex:tool/http@1.3.0").HttpRequest;
+  /** The start of a response. */
+  export interface ResponseHead {
+    /** The status code. Redirects are not followed. */
+    status: number;
+    /** Lower-case names, and values. */
+    headers: Array<[string, string]>;
+  }
+  /**
+   * Like `http.fetch`, for a body of any length. `deadline-ms` limits the wait for the head and
+   * for each piece, including the time for which the stream is paused.
+   */
+  export function fetch(request: HttpRequest): bigint;
+  /** Returns the head of a response whose stream is open. */
+  export function head(id: bigint): ResponseHead | null;
+  /**
+   * Opens a TCP connection to a loopback port on which one of the tool's programs or terminals, or
+   * a descendant, listens. Requires `process.connect`.
+   *
+   * The stream fails with not granted (1) if any other process listens there, with not found (3)
+   * if the program exits first, and with limit (6) if nothing listens within `deadline-ms` (1 to
+   * 60,000).
+   */
+  export function connect(process: bigint, port: number, deadlineMs: number): bigint;
+  /**
+   * Stops or resumes reading from a stream or a program, so that the sender has to wait. The
+   * pieces that apex has already read still arrive, as does the last output before an exit.
+   */
+  export function pause(id: bigint, paused: boolean): void;
+}
+
+/**
+ * Values such as API keys, which only this tool can read. Since 1.3.
+ *
+ * They are saved like those of `storage`, but encrypted, so a permission for their directory does
+ * not reveal them. apex masks them in the tool's log, notices and errors. No permission is
+ * required, but every function fails with not granted (1) during `service-provider.answer`.
+ *
+ * A tool can have 64 secrets. A name has 1 to 256 bytes, and a value up to 16 KiB.
+ */
+declare module "apex:tool/secrets@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  /** Returns a secret, or none if there is none of this name. */
+  export function load(name: string): string | null;
+  /** Sets a secret, or removes it. `prompts.ask-secret` gets one from the user. */
+  export function store(name: string, value: string | null): void;
+  /** Returns the names of the secrets, in order. */
+  export function names(): Array<string>;
+}
+
+/** The errors and warnings that tools have reported. Since 1.3. */
+declare module "apex:tool/diagnostics@1.3.0" {
+  export type BufferId = import("apex:tool/types@1.3.0").BufferId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type RequestId = import("apex:tool/files@1.3.0").RequestId;
+  /**
+   * Requests the diagnostics of a buffer, or of all that the permission `diagnostics.read` covers.
+   * A tool can have 16 such requests at once.
+   *
+   * The `output` in `responses.finished` is a JSON array, ordered by name and position. An item has
+   * `buffer` (its id as a string), `name`, `version`, `start`, `end`, `line` and `column` (from 1),
+   * `severity` ("hint", "information", "warning" or "error"), `message` and `tool`. Beyond 4 MiB
+   * the request fails with limit (6).
+   */
+  export function read(buffer: BufferId | null): RequestId;
+  /**
+   * From now on, `follower.apply` receives an `other` event of kind "diagnostics" after a tool has
+   * changed any. Requires `diagnostics.read`.
+   */
+  export function watch(): void;
+}
+
+/** The environment and the time zone of the daemon. Since 1.3. */
+declare module "apex:tool/machine@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  /** Returns an environment variable, or none if it is not set. Requires `env` for its name. */
+  export function variable(name: string): string | null;
+  /**
+   * Returns how many seconds local time is ahead of UTC, at a number of minutes since 1970. In a
+   * replay it is 0.
+   */
+  export function utcOffset(minutes: number): number;
+}
+
+/**
+ * Side windows with a transcript that only the tool can change, above a field in which the user
+ * writes messages. Since 1.3.
+ *
+ * A console requires `shard.propose` and `shard.follow` for its name. It is the session's, so
+ * it outlives the tool and the daemon, and a new instance can go on appending to it.
+ *
+ * Each message reaches `follower.apply` once and in order, as an `other` event of kind
+ * "console-input" with the body `{"name": NAME, "text": TEXT}`. Messages wait in the field while
+ * the tool is not running. apex does not copy them to the transcript.
+ *
+ * A tool can have 16 consoles. One exported call may make 4,096 calls to this interface and pass
+ * 4 MiB; more fail with limit (6). All functions but `show` fail with not found (3) unless the
+ * console exists.
+ */
+declare module "apex:tool/consoles@1.3.0" {
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type Segment = import("apex:tool/panels@1.3.0").Segment;
+  /** The options of a console. */
+  export interface Console {
+    /** The transcript's name, such as "/src/+chat". Its last part must start with `+`. */
+    name: string;
+    /** 0 left, 1 right, 2 bottom. */
+    side: number;
+    /** The initial width in cells at a side, or height in rows at the bottom. 0 lets apex choose. */
+    size: number;
+  }
+  /**
+   * Creates a console, or shows it again. With `focus`, an unfinished command, its field takes the
+   * keyboard. Fails with refused (10) if any other window has the name.
+   */
+  export function show(options: Console, focus: CallId | null): void;
+  /**
+   * Adds text to the transcript. Line feeds and tabs keep their meaning, and other control
+   * characters are displayed. Beyond 500,000 characters the oldest lines are dropped. The last
+   * 1,024 segments that have a style are shown in it.
+   */
+  export function append(name: string, text: Array<Segment>): void;
+  /** Empties the transcript. */
+  export function clear(name: string): void;
+  /** Sets the line between the transcript and the field, which is cut to 200 characters. */
+  export function setStatus(name: string, text: string): void;
+  /**
+   * Hides a console until the next `show`. It stays visible while its field has text, and in a UI
+   * that has the keyboard in it, so messages can still arrive.
+   */
+  export function close(name: string): void;
+  /** Returns whether the tool has this console, even a hidden one. The user can delete it. */
+  export function exists(name: string): boolean;
+}
+
+/**
+ * Asks the user to choose, at any time. Since 1.3.
+ *
+ * Every UI announces the question in its top row, including a UI that attaches later. It takes the
+ * keyboard only when the user opens it, and no choice is selected then, so typing cannot answer.
+ *
+ * The first answer reaches `follower.apply` as an `other` event of kind "question-answered" with
+ * the body `{"id": ID, "choice": INDEX}`. Questions end with the instance, and are not journaled.
+ */
+declare module "apex:tool/questions@1.3.0" {
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  /** A question. Its texts are shown whole. Control characters are displayed, never interpreted. */
+  export interface Question {
+    /** 1 to 1,024 bytes. */
+    title: string;
+    /** Any number of lines, in at most 64 KiB. */
+    detail: string;
+    /** 1 to 16 answers, each of 1 to 256 bytes. */
+    choices: Array<string>;
+  }
+  /** Asks a question, and returns its id. Requires `notify`. A tool can have 16 open questions. */
+  export function ask(question: Question): bigint;
+  /** Withdraws one of this tool's questions, if it is open. No event follows. */
+  export function withdraw(id: bigint): void;
+}
+
+/**
+ * Vim keys, keys for every window, reading any key, passing a key on, and motions. Since 1.3.
+ *
+ * Like `keymaps`, none of this applies in tags, prompts, terminals, hidden input, private buffers,
+ * or buffers that the tool may not read. The functions that take a command fail with not found (3)
+ * if it has finished or no UI ran it, and with unsupported (7) if its UI is too old. They count
+ * towards the 1024 changes that `selections` allows in one command.
+ *
+ * When a UI leaves a mode of `keymaps` or loses its connection, `follower.apply` receives an
+ * `other` event of kind "mode-ended", with the body `{"mode": NAME, "ui": ID}`.
+ */
+declare module "apex:tool/input@1.3.0" {
+  export type CallId = import("apex:tool/types@1.3.0").CallId;
+  export type Error = import("apex:tool/types@1.3.0").Error;
+  export type Span = import("apex:tool/types@1.3.0").Span;
+  export type Version = import("apex:tool/types@1.3.0").Version;
+  export type Binding = import("apex:tool/keymaps@1.3.0").Binding;
+  /**
+   * Replaces the keymap of a context. It applies in the buffers that `keys.bind` and
+   * `shard.follow` cover. The rules, limits and errors are those of `keymaps.bind`.
+   *
+   * Context 0 is everywhere: with or without vim keys, and also in the tool's panels. It cannot
+   * bind a character, and only it can bind F9. The others are vim's modes: 1 Normal, 2 Visual,
+   * 3 after an operator, and 4 Insert. In 1 and 2, a sequence that starts with Space also starts
+   * with the user's leader. In 4, a sequence cannot start with a character.
+   */
+  export function bind(context: number, bindings: Array<Binding>): void;
+  /**
+   * Waits for the next key in the UI that ran a command. The UI shows the tool's name and `mode`,
+   * which has up to 32 letters, digits or `-`. Requires `keys.bind` and `shard.follow` for the
+   * command's buffer. Fails with conflict (8) if the command already waits for a key.
+   *
+   * Unless the command finishes first, `follower.apply` receives one `other` event of kind "key",
+   * with the body `{"call": ID, "key": KEY}`. KEY is the character, or else a name as in
+   * `keys.toml`. It is null if the mode has ended, and the command can then do no more in its UI.
+   * Later keys wait until the command reads again or finishes.
+   */
+  export function readKey(call: CallId, mode: string): void;
+  /**
+   * Declines the keys whose binding ran a command, or else the last key that it read. When the
+   * command finishes, they get the meaning that they would have without this tool.
+   */
+  export function passKey(call: CallId): void;
+  /**
+   * Moves the cursor to the start of `target`, for a command whose manifest entry has
+   * `effect = "motion"`. With vim keys, this extends a selection or completes an operator. The
+   * target is moved through any edits after `base`, and the UI refuses it if they changed its
+   * text. Requires `keys.bind` and `shard.follow` for the command's buffer.
+   *
+   * An operator takes the text between the cursor and the target. With `reach` 0, that excludes
+   * the character at the later of the two. 1 includes it, and 2 takes the whole lines.
+   */
+  export function moveTo(call: CallId, base: Version, target: Span, reach: number): void;
 }
 
 /** Startup and shutdown. Every tool must export this interface; all other exports are optional. */
@@ -2119,6 +2485,9 @@ declare module "apex:tool/editor@1.2.0" {
 declare module "apex:tool/decorations@1.2.0" {
   export * from "apex:tool/decorations@1.3.0";
 }
+declare module "apex:tool/drawing@1.2.0" {
+  export * from "apex:tool/drawing@1.3.0";
+}
 declare module "apex:tool/viewports@1.2.0" {
   export * from "apex:tool/viewports@1.3.0";
 }
@@ -2178,6 +2547,27 @@ declare module "apex:tool/status@1.2.0" {
 }
 declare module "apex:tool/prompts@1.2.0" {
   export * from "apex:tool/prompts@1.3.0";
+}
+declare module "apex:tool/streams@1.2.0" {
+  export * from "apex:tool/streams@1.3.0";
+}
+declare module "apex:tool/secrets@1.2.0" {
+  export * from "apex:tool/secrets@1.3.0";
+}
+declare module "apex:tool/diagnostics@1.2.0" {
+  export * from "apex:tool/diagnostics@1.3.0";
+}
+declare module "apex:tool/machine@1.2.0" {
+  export * from "apex:tool/machine@1.3.0";
+}
+declare module "apex:tool/consoles@1.2.0" {
+  export * from "apex:tool/consoles@1.3.0";
+}
+declare module "apex:tool/questions@1.2.0" {
+  export * from "apex:tool/questions@1.3.0";
+}
+declare module "apex:tool/input@1.2.0" {
+  export * from "apex:tool/input@1.3.0";
 }
 declare module "apex:tool/lifecycle@1.2.0" {
   export * from "apex:tool/lifecycle@1.3.0";

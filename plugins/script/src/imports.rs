@@ -17,13 +17,13 @@ pub struct Call<'js> {
 }
 
 impl<'js> Call<'js> {
-    fn argument<T: Convert>(&self, index: usize, name: &str) -> Converted<T> {
+    pub fn argument<T: Convert>(&self, index: usize, name: &str) -> Converted<T> {
         let value = self.arguments.get(index).cloned();
         let value = value.unwrap_or_else(|| Value::new_undefined(self.ctx.clone()));
         T::from_js(value).map_err(|fault| fault.within(name))
     }
 
-    fn return_value<T: Convert>(&self, value: T) -> Converted<Value<'js>> {
+    pub fn return_value<T: Convert>(&self, value: T) -> Converted<Value<'js>> {
         Ok(value.to_js(&self.ctx)?)
     }
 

@@ -12,6 +12,12 @@ mod convert;
 mod imports;
 
 #[cfg(target_family = "wasm")]
+mod native;
+
+#[cfg(target_family = "wasm")]
+mod time_zone;
+
+#[cfg(target_family = "wasm")]
 mod modules;
 
 #[cfg(target_family = "wasm")]

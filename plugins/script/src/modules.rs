@@ -6,9 +6,10 @@ use rquickjs::loader::{ImportAttributes, Loader, Resolver};
 use rquickjs::{Ctx, Exception, Function, Module, Object, Result, Value};
 
 use crate::imports::{Call, IMPORTS, Import};
+use crate::native;
 
-/// The prefix of the SDK's modules. `sdk/errors.js` skips stack frames that start with it.
-const SDK_PREFIX: &str = "apex:sdk/";
+/// The prefix of the built-in modules. `sdk/errors.js` skips stack frames that start with it.
+const PREFIX: &str = "apex:";
 const INTERFACE_PREFIX: &str = "apex:tool/";
 const SDK: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/sdk.rs"));
 
@@ -22,12 +23,15 @@ impl Resolver for Modules {
         name: &str,
         _: Option<ImportAttributes<'js>>,
     ) -> Result<String> {
-        let sibling = name.strip_prefix("./");
-        if let Some(file) = sibling.filter(|_| base.starts_with(SDK_PREFIX)) {
-            return Ok(format!("{SDK_PREFIX}{file}"));
+        if let Some((directory, _)) = base.strip_prefix(PREFIX).and_then(|it| it.split_once('/')) {
+            match name.split_once('/') {
+                Some((".", file)) => return Ok(format!("{PREFIX}{directory}/{file}")),
+                Some(("..", path)) => return Ok(format!("{PREFIX}{path}")),
+                _ => {}
+            }
         }
         match name.split_once("@1.") {
-            None if name == "apex" => Ok(format!("{SDK_PREFIX}index.js")),
+            None if name == "apex" => Ok(format!("{PREFIX}sdk/index.js")),
             // Each version only adds to the previous one.
             Some((module, _)) if functions(module).is_some() => Ok(module.to_owned()),
             _ => Err(Exception::throw_reference(
@@ -51,7 +55,7 @@ impl Loader for Modules {
         if let Some(functions) = functions(name) {
             return interface(ctx, name, functions);
         }
-        let file = name.strip_prefix(SDK_PREFIX);
+        let file = name.strip_prefix(PREFIX);
         let source = SDK.iter().find(|(name, _)| Some(*name) == file);
         let (_, source) = source.ok_or_else(|| rquickjs::Error::new_loading(name))?;
         Module::declare(ctx.clone(), name, *source)
@@ -70,17 +74,45 @@ fn interface<'js>(
     module: &str,
     functions: &[(&'static str, Import)],
 ) -> Result<Module<'js>> {
-    let object = Object::new(ctx.clone())?;
     let mut source = String::from("const all = import.meta.all; export default all;");
+    for (name, _) in functions {
+        source += &format!("const _{name} = all.{name}; export {{ _{name} as {name} }};");
+    }
+    let module = Module::declare(ctx.clone(), module, source)?;
+    module.meta()?.set("all", bind(ctx, functions)?)?;
+    Ok(module)
+}
+
+fn bind<'js>(ctx: &Ctx<'js>, functions: &[(&'static str, Import)]) -> Result<Object<'js>> {
+    let object = Object::new(ctx.clone())?;
     for &(name, import) in functions {
         let function = move |ctx: Ctx<'js>, Rest(arguments): Rest<Value<'js>>| {
             let call = Call { ctx, arguments };
             import(&call).map_err(|fault| fault.within(&format!("{name}: ")).throw(&call.ctx))
         };
         object.set(name, Function::new(ctx.clone(), function)?.with_name(name)?)?;
-        source += &format!("const _{name} = all.{name}; export {{ _{name} as {name} }};");
     }
-    let module = Module::declare(ctx.clone(), module, source)?;
-    module.meta()?.set("all", object)?;
-    Ok(module)
+    Ok(object)
+}
+
+/// Offers the SDK the engine's own functions. They are not a module, because the SDK must also load
+/// in a compiled tool, which lacks them.
+pub fn install_engine<'js>(ctx: &Ctx<'js>) -> Result<()> {
+    let load = |ctx: Ctx<'js>, file: String| {
+        evaluate(
+            &ctx,
+            "apex:web/lazy.js",
+            &format!("export * from './{file}';"),
+        )
+    };
+    let engine = bind(ctx, native::FUNCTIONS)?;
+    engine.set("load", Function::new(ctx.clone(), load)?)?;
+    ctx.globals().prop("apex:engine", engine)
+}
+
+/// Runs a module that does not wait, and returns its exports.
+pub fn evaluate<'js>(ctx: &Ctx<'js>, name: &str, source: &str) -> Result<Object<'js>> {
+    let (module, evaluated) = Module::declare(ctx.clone(), name, source)?.eval()?;
+    evaluated.finish::<()>()?;
+    module.namespace()
 }

@@ -8,7 +8,7 @@ use rquickjs::function::{Rest, This};
 use rquickjs::{Context, Ctx, Exception, Function, Module, Object, Persistent, Runtime, Value};
 
 use crate::convert::Convert;
-use crate::modules::Modules;
+use crate::modules::{self, Modules};
 use crate::watchdog;
 
 /// The part of the stack in linear memory that JavaScript may use. It is small enough that deep
@@ -17,7 +17,8 @@ const STACK_LEN: usize = 256 << 10;
 /// The memory that must be free after a call.
 const SPARE_LEN: usize = 64 << 10;
 /// Makes the SDK's exports and its error reporting reachable from Rust.
-const PRELUDE: &str = "export * from './index.js'; export { report, toRecord } from './errors.js';";
+const PRELUDE: &str = "export * from './index.js'; export { report, toRecord } from './errors.js';
+    import '../web/globals.js';";
 const PENDING_MESSAGE: &str =
     "top-level await cannot wait for apex; move it into apex.on(\"start\", async () => { ... })";
 
@@ -41,9 +42,7 @@ struct Script {
 pub fn load(path: &str, source: String, call_ms: u64) -> Result<(), String> {
     let broken = |error: rquickjs::Error| format!("the JavaScript engine cannot start: {error}");
     let ctx = context(Duration::from_millis(call_ms / 2)).map_err(broken)?;
-    let sdk = Module::declare(ctx.clone(), "apex:sdk/prelude.js", PRELUDE)
-        .and_then(Module::eval)
-        .and_then(|(module, evaluated)| evaluated.finish::<()>().and(module.namespace()))
+    let sdk = modules::evaluate(&ctx, "apex:sdk/prelude.js", PRELUDE)
         .map_err(|error| format!("{}: {:?}", broken(error), ctx.catch()))?;
     let module = Module::declare(ctx.clone(), path, source).map_err(|error| {
         let message = to_record(&sdk, caught(&ctx, &error), false).message;
@@ -173,6 +172,7 @@ fn context(patience: Duration) -> rquickjs::Result<Ctx<'static>> {
     let context = Box::leak(Box::new(Context::full(&runtime)?));
     // SAFETY: the instance has one thread and one runtime, which the leaked context keeps alive.
     let ctx = unsafe { Ctx::from_raw(context.as_raw()) };
+    modules::install_engine(&ctx)?;
     watchdog::install(&runtime, ctx.clone(), patience);
     Ok(ctx)
 }

@@ -154,7 +154,7 @@ impl Language {
             Self::C | Self::Go | Self::Python => wit.collect(),
             Self::Js => {
                 let sdk = sources::files_in("plugins/script/sdk");
-                let sdk = sdk.filter(|(path, _)| path != "jsconfig.json");
+                let sdk = sdk.filter(|(path, _)| path != "jsconfig.json" && path != "web.d.ts");
                 sdk.map(into("sdk")).chain(wit).collect()
             }
             Self::Script => {
