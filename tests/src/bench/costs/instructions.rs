@@ -14,6 +14,7 @@ use crate::bench::BenchError;
 use crate::bench::keys::{LETTERS, SIGN, built, is_installed, long_file};
 use crate::bench::large::QUIET;
 use crate::bench::processes::wait_idle;
+use crate::bench::stats::Samples;
 use crate::bench::terminal::Terminal;
 use crate::harness::Home;
 use crate::harness::home::Daemon;
@@ -21,8 +22,8 @@ use crate::harness::home::Daemon;
 /// The bytes of the edited file, and the number of other open files, at scale 1.
 const FILE_LEN: usize = 100_000;
 const FILE_COUNT: usize = 10;
-const KEY_COUNT: usize = 40;
-const OPEN_COUNT: usize = 4;
+/// Keys and opens are counted in rounds. Their median leaves out work that a timer starts.
+const ROUND_COUNT: usize = 5;
 /// How long both programs sleep between two inputs, so that they never handle two together.
 const PAUSE: Duration = Duration::from_millis(30);
 /// The library that lets the programs run under valgrind.
@@ -47,26 +48,26 @@ pub(super) fn measure(scale: usize) -> Result<[(&'static str, [f64; 2]); 3], Ben
     }
     long_file(&home, "edited.txt", FILE_LEN * scale)?;
     let mut counted = Counted::start(&home, "edited.txt")?;
-    let start = counted.take(1)?;
+    let start = counted.take(QUIET)?;
 
     home.ok(&open);
     counted.press(&format!("{F8}New edited.txt\r"), SIGN)?;
     // The first key also changes the tag.
     let mut line = String::from("#");
     counted.press(&line, &format!("#{SIGN}"))?;
-    counted.take(1)?;
-    for letter in LETTERS.into_iter().cycle().take(KEY_COUNT) {
-        line.push(letter);
-        counted.press(&letter.to_string(), &line)?;
-    }
-    let key = counted.take(KEY_COUNT)?;
+    let key = counted.median(|counted, _| {
+        LETTERS.into_iter().try_for_each(|letter| {
+            line.push(letter);
+            counted.press(&letter.to_string(), &line)
+        })
+    })?;
+    let key = key.map(|round| round / LETTERS.len() as f64);
 
-    for number in 0..OPEN_COUNT {
+    let open = counted.median(|counted, number| {
         let text = format!("opened as number {number}");
         home.file(&format!("new{number}.txt"), text.as_bytes());
-        counted.press(&format!("{F8}New new{number}.txt\r"), &text)?;
-    }
-    let open = counted.take(OPEN_COUNT)?;
+        counted.press(&format!("{F8}New new{number}.txt\r"), &text)
+    })?;
     Ok([("a start", start), ("a key", key), ("an open", open)])
 }
 
@@ -138,13 +139,28 @@ impl<'a> Counted<'a> {
         Ok(())
     }
 
-    /// Waits for deferred work, and divides the instructions since the last call by `count`.
-    fn take(&mut self, count: usize) -> Result<[f64; 2], BenchError> {
+    fn median(
+        &mut self,
+        mut round: impl FnMut(&mut Self, usize) -> Result<(), BenchError>,
+    ) -> Result<[f64; 2], BenchError> {
+        self.take(QUIET)?;
+        let mut samples = [Samples::default(), Samples::default()];
+        for number in 0..ROUND_COUNT {
+            round(self, number)?;
+            let [daemon, ui] = self.take(PAUSE)?;
+            samples[0].push(daemon);
+            samples[1].push(ui);
+        }
+        Ok(samples.map(|it| it.median()))
+    }
+
+    /// Waits until the programs are idle, and returns their counts since the last call.
+    fn take(&mut self, quiet: Duration) -> Result<[f64; 2], BenchError> {
         let pids = [self.daemon.pid(), self.ui.pid()?];
-        wait_idle(&pids, QUIET)?;
+        wait_idle(&pids, quiet)?;
         self.dump_count += 1;
         let totals = [self.dump(pids[0])?, self.dump(pids[1])?];
-        Ok(totals.map(|total| total / 1000.0 / count as f64))
+        Ok(totals.map(|total| total / 1000.0))
     }
 
     fn dump(&self, pid: u32) -> Result<f64, BenchError> {
