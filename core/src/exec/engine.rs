@@ -177,6 +177,10 @@ impl Engine {
         self.enter(env, |cx| {
             dispatch::follow_moves(cx);
             show_new_output(cx);
+            if let Some(list) = &mut cx.runtime.output.list {
+                let state = cx.env.state();
+                list.files.retain(|id, _| state.buffer(*id).is_some());
+            }
             files::resume_saves(cx);
             dispatch::report_reverted(cx);
         })

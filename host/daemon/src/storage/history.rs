@@ -211,6 +211,8 @@ fn run(mut keeper: Keeper, jobs: &Receiver<Job>) {
             }
         }
         keeper.tick(now_ms());
+        apex_sys::allocator::free_empty_pages();
+        apex_sys::allocator::release_soon();
         thread::park_timeout(GATHER);
     }
 }

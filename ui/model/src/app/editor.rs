@@ -323,9 +323,17 @@ impl Editor {
     pub(super) fn after_message(&mut self, ws: &mut Workspace, watched: Vec<rewrites::Watched>) {
         for view in watched {
             if let Some(step) = view.finish(ws, &self.history) {
+                if let Some(buffer) = ws.buffer(step.view) {
+                    self.history.release_forgotten(step.view, buffer);
+                }
                 self.history.record(step);
             }
         }
+    }
+
+    /// Call this after a snapshot, or when a window has been closed.
+    pub(super) fn release_texts(&mut self, ws: &Workspace, is_snapshot: bool) {
+        self.history.release_texts(ws.state(), is_snapshot);
     }
 
     fn undo_group(&mut self, ws: &mut Workspace, view: ViewId, dot: Span) -> GroupId {

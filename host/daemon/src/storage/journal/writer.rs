@@ -242,6 +242,7 @@ impl Worker {
             }
             self.attempt(Self::flush);
             self.serve_readers();
+            apex_sys::allocator::free_empty_pages();
             if let Some((last, reply)) = close {
                 // The session may have stopped waiting.
                 let _ = reply.send(self.close(inbox, last.as_deref()));

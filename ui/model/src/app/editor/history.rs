@@ -4,12 +4,17 @@ use std::collections::{BTreeMap, VecDeque};
 
 use apex_core::editing::Selections;
 use apex_core::ids::{GroupId, ViewId};
+use apex_core::model::buffer::Buffer;
+use apex_core::model::buffer::history::Standing;
+use apex_core::model::state::State;
 use apex_core::text::edit::Bias;
 use apex_core::text::{Text, diff};
 
 const STEP_COUNT_MAX: usize = 1000;
 /// Older steps are forgotten when all together hold more selections than this.
 const SELECTION_COUNT_MAX: usize = 1 << 20;
+/// The longest text that a step keeps across a snapshot, after which it is a second copy.
+const COPY_LEN_MAX: u64 = 1 << 20;
 
 #[derive(Debug, Default)]
 pub(super) struct History {
@@ -43,6 +48,28 @@ impl History {
             count <= SELECTION_COUNT_MAX
         });
         self.steps.truncate(fitting.count().max(1));
+    }
+
+    /// Frees the texts of closed windows, and after a snapshot also all large ones.
+    pub(super) fn release_texts(&mut self, state: &State, is_snapshot: bool) {
+        for step in &mut self.steps {
+            step.texts.take_if(|texts| {
+                state.buffer_of(step.view).is_none()
+                    || is_snapshot && texts.iter().any(|it| it.len_bytes() > COPY_LEN_MAX)
+            });
+        }
+    }
+
+    /// Frees the texts of a view's oldest steps, as far as its buffer can no longer undo them.
+    pub(super) fn release_forgotten(&mut self, view: ViewId, buffer: &Buffer) {
+        let steps = self.steps.iter_mut().rev();
+        for step in steps.filter(|it| it.view == view && it.texts.is_some()) {
+            match buffer.undo_standing(step.group) {
+                Standing::Forgotten => step.texts = None,
+                Standing::Next | Standing::Changed => break,
+                Standing::Apart => {}
+            }
+        }
     }
 
     /// Returns a view's selections for the text that Undo or Redo has left, if its step has texts.

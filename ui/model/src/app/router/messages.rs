@@ -97,6 +97,7 @@ impl Router {
                 ws.clear_lease_request();
                 if matches!(event, ClientEvent::Welcome) {
                     self.editor.end_undo_step();
+                    self.editor.release_texts(ws, true);
                     self.notices.load(ws.state().meta());
                     questions::update_all(ws);
                     self.bindings.load_tools(ws);
@@ -230,6 +231,9 @@ impl Router {
     fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
         self.parts().for_each(|part| part.on_meta(ws, op));
         questions::on_meta(ws, op);
+        if matches!(op, MetaOp::ShardDel(Shard::Window(_))) {
+            self.editor.release_texts(ws, false);
+        }
         if let MetaOp::LeaseRefuse {
             shard: Shard::Buffer(buffer),
             by,
