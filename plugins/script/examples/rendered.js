@@ -10,6 +10,7 @@
 // commands = { TableNext = { hidden = true }, TablePrevious = { hidden = true } }
 
 // apex shows the source of every line with a cursor or a selection, so this ignores them.
+// The tool does not start on demand, or a Tab typed right after opening a file would indent.
 import apex from "apex";
 
 /** @import { Buffer, Call, Decoration, Line, Snapshot } from "apex" */

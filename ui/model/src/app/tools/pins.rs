@@ -2,6 +2,7 @@
 
 use apex_core::text::Span;
 
+use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Mouse;
 use crate::layout::Target;
@@ -36,5 +37,6 @@ pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<()> {
     ws.selected = Some(view);
     ws.set_dot(view, Span::at(q));
     ws.set_top(view, top);
+    reveal(ws, view, q, Reveal::Near);
     Some(())
 }

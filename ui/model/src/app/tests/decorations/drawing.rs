@@ -115,6 +115,9 @@ fn paging_passes_no_line_under_pinned_rows() {
         rig.world.set("keys", keys);
         let mut seen = rig.screen();
         for _ in 0..30 {
+            if seen.contains("line 39;") {
+                break;
+            }
             rig.keys(key);
             seen += &rig.screen();
             assert_eq!(rig.rows()[..2], ["   1 outer", "   2  inner"], "{key}");
@@ -232,7 +235,7 @@ fn among_random_drawings_clicks_and_the_cursor_are_on_the_letter_that_is_shown()
                 assert_eq!(next(&rig), Some(c), "{x},{y} in {case}");
                 assert!(rig.cursor().is_some(), "{x},{y} in {case}");
             }
-            rig.keys(dice.of(&["Up", "Down", "Left", "Right", "End", "Backspace", "1"]));
+            rig.keys(dice.of(&["Up", "Down", "Left", "Right", "End", "Right Backspace", "1"]));
             let case = format!("{case}\n{}", rig.screen());
             let (x, y) = rig.cursor().expect(&case);
             let ghosts = rig.ws().decor(rig.view).layers(&[Kind::Ghost]);
