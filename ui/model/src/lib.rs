@@ -32,6 +32,9 @@ pub mod win;
 mod markdown;
 
 #[doc(hidden)]
+pub mod blocks;
+
+#[doc(hidden)]
 pub mod html;
 
 #[doc(hidden)]

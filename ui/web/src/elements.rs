@@ -36,7 +36,7 @@ pub(crate) enum Step {
     Checkbox(bool),
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Open {
     Markdown,
     Html(&'static str),
@@ -45,7 +45,7 @@ enum Open {
 }
 
 /// Keeps the instructions balanced, however HTML and Markdown overlap.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Elements {
     pub(crate) steps: Vec<Step>,
     open: Vec<Open>,

@@ -1,15 +1,10 @@
 //! Turns Markdown into instructions from which the page builds elements.
 
-use pulldown_cmark::{Alignment, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
+use apex_ui_model::blocks::{self, Block, Blocks};
+use pulldown_cmark::{Alignment, Event, HeadingLevel, Tag, TagEnd};
 use serde::Serialize;
 
 use crate::elements::{Elements, Step};
-
-const OPTIONS: Options = Options::ENABLE_TABLES
-    .union(Options::ENABLE_STRIKETHROUGH)
-    .union(Options::ENABLE_TASKLISTS)
-    .union(Options::ENABLE_FOOTNOTES)
-    .union(Options::ENABLE_YAML_STYLE_METADATA_BLOCKS);
 
 /// The difference between two versions of a document's top-level blocks.
 #[derive(Debug, Serialize)]
@@ -23,52 +18,36 @@ pub(crate) struct Splice {
 
 /// The blocks that the page shows.
 #[derive(Debug, Default)]
-pub(crate) struct Document(Vec<Vec<Step>>);
+pub(crate) struct Document(Blocks<Builder>);
 
 impl Document {
     pub(crate) fn update(&mut self, source: &str) -> Splice {
-        let (new, lines) = parse(source.trim_start_matches('\u{feff}'));
-        let old = std::mem::replace(&mut self.0, new);
-        let new = &self.0;
-        let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
+        let (parsed, old) = self.0.update(source);
+        let new = &self.0.all()[parsed.clone()];
+        let start = old
+            .iter()
+            .zip(new)
+            .take_while(|(a, b)| steps(a) == steps(b))
+            .count();
         let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
-        let kept = ends.take_while(|(a, b)| a == b).count();
+        let kept = ends.take_while(|(a, b)| steps(a) == steps(b)).count();
         Splice {
-            start,
+            start: parsed.start + start,
             removed: old.len() - start - kept,
-            added: new[start..new.len() - kept].to_vec(),
-            lines,
+            added: new[start..new.len() - kept]
+                .iter()
+                .map(|it| steps(it).to_vec())
+                .collect(),
+            lines: self.0.all().iter().map(|it| it.line).collect(),
         }
     }
 }
 
-/// Returns the top-level blocks and their first lines.
-fn parse(source: &str) -> (Vec<Vec<Step>>, Vec<usize>) {
-    let mut blocks = Vec::new();
-    let mut lines = Vec::new();
-    let mut builder = Builder::default();
-    let mut line = 0;
-    let mut counted = 0;
-    for (event, range) in Parser::new_ext(source, OPTIONS).into_offset_iter() {
-        if builder.is_at_top() {
-            line += source
-                .get(counted..range.start)
-                .map_or(0, |it| it.matches('\n').count());
-            counted = counted.max(range.start);
-            lines.push(line);
-        }
-        builder.add(event);
-        if builder.is_at_top() {
-            blocks.push(std::mem::take(&mut builder.elements.steps));
-        }
-    }
-    if !builder.is_at_top() {
-        blocks.push(builder.elements.steps);
-    }
-    (blocks, lines)
+fn steps(block: &Block<Builder>) -> &[Step] {
+    &block.value.elements.steps
 }
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 struct Builder {
     elements: Elements,
     /// The lines of the current block of HTML, in which a tag can span several.
@@ -79,9 +58,9 @@ struct Builder {
     is_head: bool,
 }
 
-impl Builder {
-    const fn is_at_top(&self) -> bool {
-        self.html.is_none() && self.elements.is_at_top()
+impl blocks::Builder for Builder {
+    fn is_open(&self) -> bool {
+        !self.elements.is_at_top()
     }
 
     fn add(&mut self, event: Event<'_>) {
@@ -113,7 +92,9 @@ impl Builder {
             Event::TaskListMarker(is_checked) => elements.steps.push(Step::Checkbox(is_checked)),
         }
     }
+}
 
+impl Builder {
     fn start(&mut self, tag: Tag<'_>) -> Step {
         let name = match tag {
             Tag::List(Some(first)) => return Step::List(first),

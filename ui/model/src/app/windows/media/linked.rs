@@ -7,12 +7,13 @@ use apex_core::ids::{RequestId, WindowId};
 use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::private::is_private_name;
 use apex_core::text::encode;
-use pulldown_cmark::{Event, Options, Parser, Tag};
+use pulldown_cmark::{Event, Tag};
 
 use super::formats::{PICTURE_LEN_MAX, picture_type};
 use crate::app::events::{Effect, Media, Picture};
 use crate::app::part::Reply;
 use crate::app::workspace::Workspace;
+use crate::blocks::{Blocks, Builder};
 use crate::html::{self, Token};
 
 /// The most pictures in one preview.
@@ -28,6 +29,7 @@ pub(super) struct LinkedPictures {
 
 #[derive(Debug, Default)]
 struct Preview {
+    blocks: Blocks<Pictures>,
     /// The addresses that have been queued. Each is read once while the preview is visible.
     urls: BTreeSet<String>,
     /// The total length of the pictures that have been sent.
@@ -48,11 +50,9 @@ impl LinkedPictures {
         let Media::Markdown(text) = media else {
             return;
         };
-        if !text.contains("![") && !text.contains('<') {
-            return;
-        }
-        let urls = &mut self.previews.entry(window).or_default().urls;
-        for url in picture_urls(text) {
+        let Preview { blocks, urls, .. } = self.previews.entry(window).or_default();
+        let (parsed, _) = blocks.update(text);
+        for url in blocks.all()[parsed].iter().flat_map(|it| it.value.urls()) {
             if let Some(path) = relative_path(&url)
                 && let Some(media_type) = picture_type(&path)
                 && urls.len() < COUNT_MAX
@@ -135,25 +135,33 @@ impl LinkedPictures {
     }
 }
 
-/// Returns the addresses of the pictures in Markdown and in its HTML.
-fn picture_urls(markdown: &str) -> Vec<String> {
-    let mut urls = Vec::new();
-    let mut markup = String::new();
-    for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {
+/// The pictures in a block's Markdown, and its HTML.
+#[derive(Debug, Default)]
+struct Pictures {
+    urls: Vec<String>,
+    markup: String,
+}
+
+impl Builder for Pictures {
+    fn add(&mut self, event: Event<'_>) {
         match event {
-            Event::Start(Tag::Image { dest_url, .. }) => urls.push(dest_url.into_string()),
-            Event::Html(piece) | Event::InlineHtml(piece) => markup.push_str(&piece),
+            Event::Start(Tag::Image { dest_url, .. }) => self.urls.push(dest_url.into_string()),
+            Event::Html(piece) | Event::InlineHtml(piece) => self.markup.push_str(&piece),
             _ => {}
         }
     }
-    for token in html::tokens(&markup) {
-        if let Token::Tag(tag) = token
-            && tag.name == "img"
-        {
-            urls.extend(tag.attribute("src"));
-        }
+}
+
+impl Pictures {
+    fn urls(&self) -> impl Iterator<Item = String> {
+        let in_html = html::tokens(&self.markup)
+            .into_iter()
+            .filter_map(|token| match token {
+                Token::Tag(tag) if tag.name == "img" => tag.attribute("src"),
+                _ => None,
+            });
+        self.urls.iter().cloned().chain(in_html)
     }
-    urls
 }
 
 /// Returns the path in a relative URL, or `None` for an absolute or remote one.
