@@ -1,11 +1,12 @@
 //! The `session` and `positions` interfaces, which read the state that the call sees.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{Body, BufferKind};
-use apex_core::model::window::Window;
+use apex_core::model::state::State;
 use apex_core::sam::address;
 use apex_core::sam::regexp::Regexp;
 use apex_core::text::{Span, Text};
@@ -52,26 +53,23 @@ impl wit::session::Host for Guest {
     }
 
     fn windows(&mut self) -> Vec<WindowInfo> {
-        let (focus, layout) = (self.focus(), self.state.layout());
-        let column = |window| {
-            let (id, _) = layout?.place(window)?;
-            layout?.columns.iter().position(|column| column.id == id)
-        };
-        let info = |(id, window): (WindowId, &Window)| {
-            let (body, term) = match window.body {
-                Body::Buffer(buffer) => (buffer.raw(), 0),
-                Body::Term(term) => (0, term.raw()),
-            };
-            WindowInfo {
-                id: id.raw(),
-                tag: window.tag.raw(),
-                body,
-                term,
-                column: column(id).map_or(0, |index| index as u64 + 1),
-                focused: focus == id.raw(),
-            }
-        };
-        self.state.windows().map(info).collect()
+        let columns: BTreeMap<_, _> = columns(&self.state).collect();
+        let ids = self.state.windows().map(|(id, _)| id);
+        ids.filter_map(|id| window_info(&self.state, id, columns.get(&id).copied()))
+            .collect()
+    }
+
+    fn window(&mut self, id: u64) -> Option<WindowInfo> {
+        let id = WindowId::new(id);
+        let column = columns(&self.state).find(|it| it.0 == id).map(|it| it.1);
+        window_info(&self.state, id, column)
+    }
+
+    fn windows_of(&mut self, buffer: u64) -> Vec<u64> {
+        self.state
+            .windows_of(BufferId::new(buffer))
+            .map(WindowId::raw)
+            .collect()
     }
 
     fn focus(&mut self) -> u64 {
@@ -210,6 +208,32 @@ fn resolve(text: &Text, dot: Span, address: &str) -> Result<Span> {
     check_limit(address.len(), EXPRESSION_LEN_MAX, "bytes in an address")?;
     address::resolve_from(text, dot, address)
         .map_err(|why| Code::OutOfRange.error(format!("{address:?}: {why}")))
+}
+
+/// Returns the windows in the layout, each with its column, counted from 1.
+fn columns(state: &State) -> impl Iterator<Item = (WindowId, u64)> {
+    let all = state
+        .layout()
+        .into_iter()
+        .flat_map(|it| &it.columns)
+        .zip(1_u64..);
+    all.flat_map(|(column, number)| column.windows.iter().map(move |it| (it.window, number)))
+}
+
+fn window_info(state: &State, id: WindowId, column: Option<u64>) -> Option<WindowInfo> {
+    let window = state.window(id)?;
+    let (body, term) = match window.body {
+        Body::Buffer(buffer) => (buffer.raw(), 0),
+        Body::Term(term) => (0, term.raw()),
+    };
+    Some(WindowInfo {
+        id: id.raw(),
+        tag: window.tag.raw(),
+        body,
+        term,
+        column: column.unwrap_or(0),
+        focused: state.layout().and_then(|it| it.focus?.window()) == Some(id),
+    })
 }
 
 fn buffer_info(guest: &Guest, id: BufferId, buffer: &Buffer) -> BufferInfo {
