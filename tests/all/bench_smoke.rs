@@ -199,8 +199,8 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let error = run("fly", &mut Vec::new()).unwrap_err().to_string();
     let known = "edit, scale, snapshot, regexp, keys, vim, typists, selections, highlight, \
                  colours, lsp, terminals, tools, entries, beside, languages, journal, history, \
-                 followers, attach, open, reload, link, find, diff, compare, status, tree, idle, \
-                 memory, large, scripts, recovery";
+                 followers, attach, open, files, global, reload, link, find, diff, compare, \
+                 status, tree, idle, memory, large, scripts, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 
@@ -241,6 +241,13 @@ fn the_compare_bench_finds_every_change() {
 fn the_status_bench_sees_each_change_in_the_panel() {
     let table = apex_tests::bench::status::run(1, 200).unwrap();
     assert!(table.to_string().contains("git add"));
+}
+
+#[test]
+fn the_files_bench_sees_every_file_open() {
+    use apex_tests::bench::files::{Situation, measure};
+    let costs = measure(Situation::SecondUi, 2);
+    assert!(costs.is_ok(), "{costs:?}");
 }
 
 #[test]

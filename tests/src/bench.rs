@@ -56,6 +56,8 @@ pub mod attach;
 
 pub mod open;
 
+pub mod files;
+
 pub mod reload;
 
 pub mod link;
@@ -90,7 +92,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 33] = [
+pub const NAMES: [&str; 35] = [
     "edit",
     "scale",
     "snapshot",
@@ -112,6 +114,8 @@ pub const NAMES: [&str; 33] = [
     "followers",
     "attach",
     "open",
+    "files",
+    "global",
     "reload",
     "link",
     "find",
@@ -180,6 +184,8 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "followers" => followers::run()?,
         "attach" => attach::run(21)?,
         "open" => open::run(9, &[100_000_000, 1_000_000_000])?,
+        "files" => files::run(3, 200)?,
+        "global" => vim::run_growth(3, 5000)?,
         "reload" => reload::run(5, 100_000_000)?,
         "link" => link::run(5, 100_000_000)?,
         "find" => find::run(9, 100_000, 100_000_000)?,

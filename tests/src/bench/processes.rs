@@ -80,6 +80,14 @@ pub fn work(pid: u32) -> Result<Work, BenchError> {
     Ok(work)
 }
 
+/// Returns a process's CPU time in steps of 10 ms. Unlike [`work`], it includes exited threads.
+pub(super) fn cpu_ms(pid: u32) -> Result<f64, BenchError> {
+    let stat = read(format!("/proc/{pid}/stat").into())?;
+    let (_, fields) = stat.rsplit_once(')').ok_or_else(|| unreadable(pid))?;
+    let ticks = fields.split_whitespace().skip(11).take(2);
+    Ok(ticks.flat_map(str::parse::<f64>).sum::<f64>() * 10.0)
+}
+
 /// Waits until all threads of some processes have been found asleep for a time. A thread that waits
 /// for a processor or a disk is not asleep, so a busy machine only makes this take longer.
 #[expect(clippy::disallowed_methods, reason = "no event says that they sleep")]

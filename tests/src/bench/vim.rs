@@ -18,6 +18,8 @@ const MACROS: [(&str, &str); 3] = [
     ("move a word", "0dwwPj"),
     ("search and change", "/two\rcwsix\x1b"),
 ];
+/// Each command changes every line.
+const COMMANDS: [&str; 2] = [":%normal A;", ":g/two/normal A;"];
 const LINE: &str = "one two three four\n";
 /// The letters in a line that `~` goes through.
 const LETTER_COUNT: usize = 50;
@@ -104,8 +106,9 @@ fn time_keys(
     keys::type_letters(&mut editor.terminal, ("the editor", b"\r"), count, typed).map(drop)
 }
 
-/// Plays a macro, and adds the milliseconds that it took. Returns the text afterwards.
-fn time_macro(
+/// Plays a macro or runs a command on `count` lines, and adds the milliseconds that it took.
+/// Returns the text afterwards.
+fn time_lines(
     program: Program,
     keys: &str,
     count: usize,
@@ -113,12 +116,17 @@ fn time_macro(
 ) -> Result<String, BenchError> {
     let text = format!("{SIGN}\n{}", LINE.repeat(count + 2));
     let mut editor = Editor::start(program, "bench.txt", &text)?;
-    editor.press(&format!("jqa{keys}"))?;
-    editor.press("q")?;
+    let timed = if keys.starts_with(':') {
+        format!("{keys}\r")
+    } else {
+        editor.press(&format!("jqa{keys}"))?;
+        editor.press("q")?;
+        format!("{count}@a")
+    };
     let start = now();
     editor
         .terminal
-        .press(format!("{count}@aoFINISHED").as_bytes())?;
+        .press(format!("{timed}oFINISHED").as_bytes())?;
     let end = editor
         .terminal
         .until(|screen| screen.find("FINISHED").is_some())?;
@@ -127,6 +135,62 @@ fn time_macro(
     editor.press(":w\r")?;
     let path = editor.home.files().join(editor.name);
     fs::read_to_string(&path).map_err(|error| BenchError::Read(path, error))
+}
+
+/// Runs [`time_lines`] in turns, and checks that the programs agree.
+fn compare(
+    programs: &[Program],
+    keys: &str,
+    count: usize,
+    rounds: usize,
+) -> Result<[Samples; 2], BenchError> {
+    let mut all = <[Samples; 2]>::default();
+    let mut texts = Vec::new();
+    for _ in 0..rounds {
+        for (program, samples) in programs.iter().zip(&mut all) {
+            texts.push(time_lines(*program, keys, count, samples)?);
+        }
+    }
+    if texts
+        .iter()
+        .any(|text| *text != texts[0] || !text.contains("FINISHED"))
+    {
+        return Err(BenchError::Wrong(format!("{keys:?} gave different texts")));
+    }
+    Ok(all)
+}
+
+/// Measures the commands that run on every line, on `count` lines and on ten times as many.
+///
+/// # Errors
+/// A command gives apex and vim different texts.
+pub fn run_growth(rounds: usize, count: usize) -> Result<Table, BenchError> {
+    let title = format!("global: ms for {count} lines, and for ten times as many");
+    let mut table = Table::new(title, &["command", "program", "few", "many", "growth"]);
+    for keys in COMMANDS {
+        let few = compare(programs(), keys, count, rounds)?;
+        let many = compare(programs(), keys, count * 10, rounds)?;
+        for (index, program) in programs().iter().enumerate() {
+            let [few, many] = [&few, &many].map(|it| it[index].median());
+            let name = format!("{program:?}").to_lowercase();
+            table.row([
+                keys.into(),
+                name,
+                figure(few),
+                figure(many),
+                ratio(many, few),
+            ]);
+        }
+    }
+    table.remark("goal: growth of at most 12x");
+    Ok(table)
+}
+
+fn programs() -> &'static [Program] {
+    match keys::is_installed("vim") {
+        true => &[Program::Apex, Program::Vim],
+        false => &[Program::Apex],
+    }
 }
 
 /// Returns the milliseconds from Ctrl-C until an endless macro has stopped.
@@ -153,8 +217,7 @@ fn time_cancelling() -> Result<f64, BenchError> {
 pub fn run(amount: Amount) -> Result<Table, BenchError> {
     let title = "vim: medians of vim keys in apex, and of vim";
     let mut table = Table::new(title, &["what", "apex", "vim", "relative", "target"]);
-    let programs = [Program::Apex, Program::Vim];
-    let programs = &programs[..=usize::from(keys::is_installed("vim"))];
+    let programs = programs();
     let mut row = |what: String, [apex, vim]: [&Samples; 2], target: &str| {
         let (apex, vim) = (apex.median(), vim.median());
         table.row([
@@ -165,7 +228,7 @@ pub fn run(amount: Amount) -> Result<Table, BenchError> {
             target.into(),
         ]);
     };
-    for (is_source, place, target) in [(true, "Rust", "1x"), (false, "plain text", "1.25x")] {
+    for (is_source, place, target) in [(true, "Rust", "1x"), (false, "plain text", "1.1x")] {
         let mut all = <[[Samples; 2]; 2]>::default();
         for _ in 0..amount.rounds {
             for (program, samples) in programs.iter().zip(&mut all) {
@@ -181,24 +244,11 @@ pub fn run(amount: Amount) -> Result<Table, BenchError> {
         }
     }
     for (name, keys) in MACROS {
-        let (mut all, mut texts) = (<[Samples; 2]>::default(), Vec::new());
-        for _ in 0..amount.rounds {
-            for (program, samples) in programs.iter().zip(&mut all) {
-                texts.push(time_macro(*program, keys, amount.play_count, samples)?);
-            }
-        }
-        if texts
-            .iter()
-            .any(|text| *text != texts[0] || !text.contains("FINISHED"))
-        {
-            return Err(BenchError::Wrong(format!(
-                "the macro {name} gave different texts"
-            )));
-        }
+        let all = compare(programs, keys, amount.play_count, amount.rounds)?;
         row(
             format!("{name}, {} times, ms", amount.play_count),
             [&all[0], &all[1]],
-            "2x",
+            "1.5x",
         );
     }
     table.remark(format!(
