@@ -2,8 +2,13 @@
 //! `apex tools` or the tool's log says what came of it.
 
 mod drawing;
+mod globals;
 mod input;
+mod probe;
+mod secrets;
 mod snapshots;
+mod streams;
+mod terminals;
 
 use std::net::TcpListener;
 use std::os::unix::fs::symlink;

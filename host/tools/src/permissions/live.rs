@@ -433,6 +433,19 @@ mod tests {
     }
 
     #[test]
+    fn a_replay_tells_a_withheld_permission_from_a_missing_one() {
+        let wants = manifest("{ cap = 'net.connect', scope = 'a.test:80' }").wants;
+        let why = |host| {
+            Permissions::for_replay(&wants)
+                .check(Cap::Connect, host)
+                .unwrap_err()
+                .why
+        };
+        assert!(why("a.test:80").starts_with("a replay"));
+        assert!(why("b.test:80").starts_with("the manifest"));
+    }
+
+    #[test]
     fn a_revocation_reaches_every_clone() {
         let permissions = granted("{ cap = 'shard.propose', scope = 'buffer:/a/*' }");
         let held = permissions.clone();

@@ -14,7 +14,7 @@ use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundK
 use ring::error::Unspecified;
 use ring::rand::{SecureRandom as _, SystemRandom};
 
-pub(super) const KEY_ATTRIBUTE: &str = "user.apex.key";
+const KEY_ATTRIBUTE: &str = "user.apex.key";
 
 /// Encrypts the contents of a new file in a directory, and gives the file its key.
 pub(super) fn seal(file: &File, directory: &Path, body: &mut Vec<u8>) -> io::Result<()> {

@@ -132,3 +132,39 @@ async fn a_replay_keeps_its_values_in_memory() {
     assert!(storage.save().await.is_empty());
     assert_eq!(keys(&mut storage), ["a"]);
 }
+
+#[test]
+fn secrets_of_version_1_open_only_with_their_key_and_in_their_own_directory() {
+    let bytes = include_bytes!("../../../../../tests/data/tool-secrets-1/secrets");
+    for (owner, has_key, opens) in [
+        ("a.b-fixture", true, true),
+        ("a.b-fixture", false, false),
+        ("a.b-other", true, false),
+    ] {
+        let root = TempDir::new();
+        let directory = root.path().join(owner);
+        let path = directory.join("secrets");
+        apex_sys::private::replace(&path, &[bytes]).unwrap();
+        if has_key {
+            let file = fs::File::open(path).unwrap();
+            apex_sys::attributes::write_extended(&file, "user.apex.key", &[7; 32]).unwrap();
+        }
+        let mut read = Snapshot::read(&directory, Kind::Secrets).unwrap();
+        assert_eq!(
+            read.values.remove(&name("", "key")),
+            opens.then(|| b"example".to_vec())
+        );
+        assert_eq!(read.set_aside.is_none(), opens);
+    }
+}
+
+#[tokio::test]
+async fn the_next_instance_has_the_secrets_but_not_as_values() {
+    let tool = Tool::new();
+    let secrets = || Storage::for_secrets(Some(Arc::clone(&tool.owner)));
+    let mut first = secrets();
+    store(&mut first, "key", 9).unwrap();
+    assert!(first.save().await.is_empty());
+    assert_eq!(secrets().load(&name("", "key")).unwrap(), Some(vec![7; 9]));
+    assert!(keys(&mut tool.instance()).is_empty());
+}

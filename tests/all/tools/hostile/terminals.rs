@@ -1,0 +1,104 @@
+//! The terminals in which tools run programs.
+
+use std::fs;
+use std::path::Path;
+
+use apex_tests::harness::Home;
+use apex_tests::harness::home::{Patience, text};
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::probe::{Probe, RUN, open, session};
+use crate::e2e::screen;
+
+fn start<'a>(home: &'a Home, command: &'static str) -> Probe<'a> {
+    let wants = "{ cap = 'terminal.open' }, { cap = 'shard.follow', scope = 'term:*' }";
+    let probe = Probe::start(home, command, &format!("{RUN} {wants}"));
+    probe.eval(&format!(
+        "globalThis.sh = async (line, focus) => globalThis.last = await apex.terminal(
+           ['sh', '-c', line, 'a $b; c'], {{ focus, directory: '{}' }})",
+        text(&home.files())
+    ));
+    probe
+}
+
+#[test]
+fn a_terminal_takes_the_keyboard_only_on_request() {
+    let home = session();
+    let probe = start(&home, "One");
+    let mut ui = screen(&home, &home.files().join("a.txt"));
+    ui.keys("\x1bxOne await sh('cat')\rhere ");
+    ui.wait_for("here one");
+    ui.keys("\x1bxOne await sh('read a; echo $a $$ $0; cat', call)\rahead\r");
+    ui.wait_for(" a $b; c");
+    ui.keys("\x03");
+    probe.check(
+        "return [(await last.exited).code, last.read().includes(`ahead ${last.pid} a`)]",
+        "130,true",
+    );
+    probe.check(
+        "return apex.windows().filter((it) => it.terminal && !it.body).length",
+        "2",
+    );
+}
+
+#[test]
+fn terminals_are_checked_and_limited() {
+    let home = session();
+    let probe = start(&home, "One");
+    probe.check(
+        "await sh('echo hi; exit 3'); return [(await last.exited).code, last.read()]",
+        "3,hi",
+    );
+    let id = probe.eval("return last.id");
+    start(&home, "Two").refuses(&[(&format!("terminal.close({id}n)"), 3)]);
+    Probe::start(&home, "Three", RUN).refuses(&[("apex.terminal(['sh', '-c', ':'])", 1)]);
+    probe.eval("for (let n = 1; n < 16; n++) await (await sh(':')).exited");
+    probe.refuses(&[("sh(':')", 6)]);
+    probe.eval("await last.close()");
+    probe.refuses(&[
+        ("apex.terminal(['cat'])", 1),
+        ("sh('\\0')", 4),
+        ("sh(':', { id: 999n })", 3),
+    ]);
+}
+
+#[test]
+fn no_process_outlives_the_program_the_window_the_tool_or_the_daemon() {
+    let home = Home::new();
+    let daemon = home.daemon();
+    open(&home);
+    home.file(
+        "job",
+        b"trap '' HUP TERM; echo $$ >new; mv new pid; exec sleep 1000",
+    );
+    let check = |probe: &Probe<'_>, end: &dyn Fn()| {
+        probe.eval("await sh('setsid sh job & cat')");
+        let file = home.files().join("pid");
+        let patience = Patience::new();
+        while !file.exists() {
+            patience.check(|| "the job has not started".into());
+        }
+        let job = Path::new("/proc").join(fs::read_to_string(&file).unwrap().trim());
+        fs::remove_file(file).unwrap();
+        assert!(job.exists());
+        end();
+        while job.exists() {
+            patience.check(|| "the job is still running".into());
+        }
+    };
+    let probe = start(&home, "One");
+    for end in [
+        "apex.run(['sh', '-c', `kill ${last.pid}`])",
+        "last.kill()",
+        "last.close()",
+    ] {
+        check(&probe, &|| {
+            drop(probe.eval(&format!("await {end}; await last.exited")))
+        });
+    }
+    check(&probe, &|| drop(home.ok(&["tool", "reload", "one"])));
+    let pid = Pid::from_raw(daemon.pid().cast_signed()).unwrap();
+    check(&start(&home, "Two"), &|| {
+        kill_process(pid, Signal::KILL).unwrap()
+    });
+}
