@@ -73,3 +73,21 @@ pub fn rename_new(from: &Path, to: &Path) -> io::Result<()> {
         result => Ok(result?),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::TempDir;
+
+    #[test]
+    fn memory_is_recognized_by_the_file_and_not_by_its_name() {
+        let dir = TempDir::new();
+        fs::write(dir.join("mem"), "").unwrap();
+        std::os::unix::fs::symlink("/proc/thread-self/mem", dir.join("link")).unwrap();
+        let paths = [dir.join("link"), dir.join("mem"), "/proc/self/stat".into()];
+        assert_eq!(
+            paths.map(|it| is_process_memory(&File::open(it).unwrap())),
+            [true, false, false]
+        );
+    }
+}
