@@ -8,6 +8,7 @@
 
 mod agent;
 mod beside;
+mod catalogue;
 mod commands;
 mod conform;
 mod decorations;

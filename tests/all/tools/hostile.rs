@@ -1,6 +1,7 @@
 //! A tool that does what no tool should, deed after deed: the user types on, `tidy` works on, and
 //! `apex tools` or the tool's log says what came of it.
 
+mod consoles;
 mod drawing;
 mod globals;
 mod input;

@@ -137,6 +137,32 @@ fn wait_running(home: &Home) {
 }
 
 #[test]
+fn a_script_is_packed_published_installed_updated_and_synced() {
+    let registry = Registry::start(false);
+    let [author, user, other] = [&registry.home, &Home::new(), &Home::new()];
+    for home in [author, user, other] {
+        home.precompile_script_engine();
+    }
+    let address = &registry.address();
+    let source = |version| format!("// apex-tool\n// summary = ''\n// version = '{version}'\n");
+    let publish = ["publish", address, "packed.js"];
+    author.file("a.js", source(1).as_bytes());
+    registry.ok(author, &["pack", "a.js", "--out", "packed.js"]);
+    registry.ok(author, &publish);
+    registry.ok(user, &["install", address]);
+    author.file("packed.js", (source(2) + "let = = 1;").as_bytes());
+    registry.fails(author, &publish, "SyntaxError");
+    author.file("packed.js", source(2).as_bytes());
+    registry.ok(author, &publish);
+    registry.ok(other, &["sync", text(&installed(user, "plugins.lock"))]);
+    registry.ok(user, &["update"]);
+    let read = |home| fs::read_to_string(installed(home, "shared.js")).unwrap();
+    assert_eq!([read(other), read(user)], [source(1), source(2)]);
+    user.ok(&["tool", "remove", "shared"]);
+    assert!(!installed(user, "shared.js").exists());
+}
+
+#[test]
 fn a_tool_is_published_installed_updated_and_synced() {
     for is_secure in [false, true] {
         let registry = Registry::start(is_secure);

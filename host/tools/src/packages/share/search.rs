@@ -46,9 +46,9 @@ pub(super) fn search(
             Ok(package) => package,
             Err(_) if is_filter => continue,
             Err(why) => {
-                catalogues
-                    .problems
-                    .push(format!("the tool {name} is invalid: {why}"));
+                catalogues.problems.push(format!(
+                    "{name} is invalid: {why}; fix it, or run `Tools -remove {name}`"
+                ));
                 continue;
             }
         };

@@ -78,7 +78,9 @@ impl<'a> Report<'a> {
             for key in own.clone().filter(|key| other.binds(key)) {
                 let (_, winner) = self.rank().min(other.rank());
                 let name = &other.slot.name;
-                lines.push(format!("{name} also has the key {key}, and {winner} gets it; choose another in keys.toml"));
+                lines.push(format!(
+                    "{name} also has the key {key}, and {winner} gets it; use keys.toml"
+                ));
             }
         }
         lines

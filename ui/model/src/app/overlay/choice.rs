@@ -1,8 +1,8 @@
 //! The questions that tools ask at any time, and the choices of built-in commands.
 //!
 //! 1. A tool's question is only announced until the user opens it.
-//! 2. No choice is selected at first, and no key that types selects one. A click selects, and only a
-//!    second one answers, so the rest of a double click that opened the box is harmless.
+//! 2. No choice is selected at first, and no key that types selects one. A click selects, and only
+//!    a second one answers, so the rest of a double click that opened the box is harmless.
 //! 3. The box stays when its question ends, so the keys that were meant for it go nowhere else.
 
 use apex_core::ids::{AttachmentId, SERVER};

@@ -1,7 +1,9 @@
 //! Tools' keymaps, and the keys and steps that follow a tool's command. The test plays the tool.
 
 mod comparisons;
+mod consoles;
 mod input;
+mod questions;
 mod results;
 mod secrets;
 mod segments;
@@ -174,6 +176,16 @@ pub(super) fn attach(world: &mut World, connection: ConnectionId, name: &str) ->
     world.receive(connection, ClientMessage::Hello(hello));
     world.pass(0);
     world.authority.attachment_of(connection).unwrap()
+}
+
+#[test]
+fn a_bundled_tool_keeps_a_key_that_another_has_too() {
+    let mut rig = Rig::new("|");
+    rig.set(COMMAND.at("Other").set(("a", "")));
+    rig.set(TOOL_KEYS.at("a").set(vec![("F12", "Other")]));
+    rig.set(apex_core::model::records::BUNDLED_TOOL.at("t").set("on"));
+    rig.keys("F12");
+    assert_eq!(rig.commands(), ["Go"]);
 }
 
 #[test]

@@ -1,0 +1,110 @@
+//! Finding, installing and managing the tools of catalogues.
+
+use std::fs;
+
+use apex_tests::harness::home::text;
+use apex_tests::harness::pty::Button;
+use apex_tests::harness::{Home, Pty};
+
+use super::{note, state};
+
+const DOWN: &str = "\x1b[B";
+
+/// Puts a version of the tool `hello` into the user's catalogue `team`.
+fn offer(home: &Home, version: u32) {
+    let script = format!(
+        "// apex-tool\n// version = '{version}'\n// summary = \"Greets\\u001b[2J.\"\n\
+         // want = [{{ cap = 'notify' }}]\n// keys = {{ Ctrl-Alt-K = 'Hello' }}\n\
+         import apex from 'apex';\napex.command('Hello', '', () => {{}});"
+    );
+    home.file("hello.js", script.as_bytes());
+    home.ok(&["tool", "index"]);
+}
+
+fn user() -> Home {
+    let home = Home::new();
+    home.precompile_script_engine();
+    let config = home.path().join("config/apex");
+    fs::create_dir_all(&config).unwrap();
+    let places = format!("gone = '{0}/gone'\nteam = '{0}'", text(&home.files()));
+    fs::write(config.join("catalogues.toml"), places).unwrap();
+    offer(&home, 1);
+    home
+}
+
+#[track_caller]
+fn fails(home: &Home, arguments: &[&str], message: &str) {
+    let ended = home.run(arguments);
+    assert!(
+        ended.code == Some(1) && ended.stderr.contains(message),
+        "{}",
+        ended.stderr
+    );
+}
+
+#[test]
+fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
+    let home = user();
+    let found = home.run(&["tool", "search", "greets"]);
+    assert!(found.text().contains("Show notices") && !found.text().contains('\x1b'));
+    assert!(found.stderr.contains("cannot read the catalogue gone"));
+    let install = ["tool", "install", "hello"];
+    let index = fs::read_to_string(home.files().join("catalogue.toml")).unwrap();
+    home.file(
+        "catalogue.toml",
+        index.replace("{ cap = 'notify' }", "").as_bytes(),
+    );
+    fails(&home, &install, "its manifest is not the one");
+    home.file("hello.js", b"// apex-tool\n// summary = ''");
+    fails(&home, &install, "expected");
+    offer(&home, 1);
+    home.ok(&install);
+    home.ok(&["tool", "install", "bookmarks"]);
+    let other = user();
+    let synced = other.ok(&["tool", "sync", text(&home.plugins().join("plugins.lock"))]);
+    assert!(synced.contains("installed hello 1") && synced.contains("installed bookmarks"));
+    offer(&home, 2);
+    assert!(
+        home.ok(&["tool", "update"])
+            .contains("updated hello 1 to 2")
+    );
+    home.ok(&["tool", "grant", "bookmarks"]);
+    let clash = "bookmarks also has the key Ctrl-Alt-K, and bookmarks gets it";
+    assert!(home.ok(&["tool", "grant", "hello"]).contains(clash));
+    home.wait_tool("hello", |tool| note(tool).contains(clash));
+    fs::write(home.plugins().join("hello.js"), "my changes").unwrap();
+    fails(&home, &["tool", "update"], "edited here");
+}
+
+#[test]
+fn the_list_installs_grants_updates_disables_and_removes() {
+    let home = user();
+    let mut ui = Pty::apex(&home, &["hello.js"]);
+    ui.wait_for("apex-tool");
+    ui.keys("\x1bxTools greets\r");
+    let row = ui.wait_for("hello  available");
+    ui.click(Button::B1, row);
+    ui.wait_for("Show notices");
+    let install = ui.wait_for("○ Install");
+    ui.click(Button::B1, install);
+    ui.wait_for("Enter or click");
+    assert!(home.tool("hello").is_none());
+    ui.click(Button::B1, install);
+    ui.wait_for("Let hello run?");
+    home.wait_tool("hello", |tool| state(tool) == "waiting");
+    offer(&home, 2);
+    for (keys, shown) in [
+        (format!("{DOWN}\r"), "enabled hello"),
+        ("\r".into(), "○ Update"),
+        (format!("{DOWN}\r"), "no new permissions"),
+        (format!("{DOWN}\r"), "enabled hello"),
+        ("\r".into(), "○ Disable"),
+        (format!("{DOWN}\r"), "disabled hello"),
+        ("\r".into(), "○ Enable"),
+        (format!("{DOWN}{DOWN}\r"), "removed hello"),
+    ] {
+        ui.keys(&keys);
+        ui.wait_for(shown);
+    }
+    assert!(home.tool("hello").is_none());
+}
