@@ -197,6 +197,8 @@ pub(crate) fn shards_of(node: &Node, change: &Change) -> Vec<Shard> {
     {
         shards.extend([Shard::Window(*id), Shard::Buffer(window.tag)]);
         let body = node.state().buffer_of(ViewId::Body(*id));
+        // A terminal's text has no shard.
+        let body = body.filter(|it| node.state().term(it.term()).is_none());
         shards.extend(body.map(Shard::Buffer));
     }
     shards

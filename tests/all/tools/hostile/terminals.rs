@@ -93,12 +93,12 @@ fn no_process_outlives_the_program_the_window_the_tool_or_the_daemon() {
         "last.close()",
     ] {
         check(&probe, &|| {
-            drop(probe.eval(&format!("await {end}; await last.exited")))
+            drop(probe.eval(&format!("await {end}; await last.exited")));
         });
     }
     check(&probe, &|| drop(home.ok(&["tool", "reload", "one"])));
     let pid = Pid::from_raw(daemon.pid().cast_signed()).unwrap();
     check(&start(&home, "Two"), &|| {
-        kill_process(pid, Signal::KILL).unwrap()
+        kill_process(pid, Signal::KILL).unwrap();
     });
 }

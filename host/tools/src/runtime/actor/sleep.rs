@@ -188,6 +188,11 @@ pub(super) fn holds_nothing(guest: &Guest) -> bool {
     guest.timers.is_empty()
         && guest.requests.pending.is_empty()
         && guest.requests.loaded.is_empty()
+        && guest
+            .requests
+            .terminals
+            .iter()
+            .all(|id| guest.state.term(*id).is_none())
         && guest.overlays.dialogs.is_empty()
         && guest.panels.by_name.is_empty()
         && guest.consoles.names.is_empty()
