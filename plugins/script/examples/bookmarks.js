@@ -8,6 +8,11 @@
 //   { cap = "file.open", scope = "*", reason = "to jump to a bookmark" },
 // ]
 // keys = { "Ctrl-Alt-K" = "Bookmark", "Ctrl-Alt-B" = "Bookmarks" }
+// commands.BookmarkClick.hidden = true
+// commands.BookmarksClose.hidden = true
+// commands.BookmarkOpen.hidden = true
+// commands.BookmarkDelete.hidden = true
+// commands.BookmarkLabel.hidden = true
 
 import apex from "apex";
 

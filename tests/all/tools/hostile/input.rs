@@ -5,6 +5,7 @@ use apex_tests::harness::{Home, Peer, Pty};
 
 const SCRIPT: &str = r#"// apex-tool
 // summary = "A test."
+// commands = { Try = { effect = "motion" } }
 // want = [{ cap = "shard.follow", scope = "buffer:*" },
 //   { cap = "keys.bind", scope = "buffer:*.txt" }]
 import apex from "apex";
@@ -15,6 +16,10 @@ const codes = (...calls) => calls.map((call) => {
 const key = (keys, command = "Try") => ({ keys, command, action: "" });
 const at = { q0: 0n, q1: 1n };
 let show;
+apex.on("open", (buffer) => buffer.length && buffer.decorate("folds", [
+  { start: 0, end: 10, kind: "folded" },
+  { start: 11, end: 12, kind: "end-of-line", text: "ready" },
+]));
 apex.bind({ mode: "m" }, { x: "Try" });
 apex.on("leave", (mode) => show(`left ${mode}`));
 apex.command("Enter", "", (call) => call.enterMode("m"));
@@ -23,7 +28,7 @@ apex.command("Denied", "", (call) => {
 });
 apex.command("Try", "", async (call) => {
   const { id, buffer } = call;
-  show = (text) => buffer.decorate("a", [{ start: 0, end: 1, kind: "end-of-line", text }]);
+  show = (text) => buffer.decorate("a", [{ start: 11, end: 12, kind: "end-of-line", text }]);
   const next = call.readKey("any");
   const bound = codes(
     () => input.bind(0, [key("F9")]),
@@ -45,7 +50,8 @@ apex.command("Try", "", async (call) => {
     () => input.moveTo(id, BigInt(buffer.version), at, 3),
     () => input.readKey(id, "again"),
   );
-  const keys = `${await next} ${await call.readKey("any")}`;
+  const shown = () => call.visible().flatMap((it) => buffer.read(it).match(/\w+/g) ?? []);
+  const keys = `${await next} ${shown()} ${await call.readKey("any")}`;
   show(`${bound} ${used} ${keys} ${codes(() => { for (;;) call.passKey(); })}`);
 });
 "#;
@@ -58,12 +64,12 @@ fn input_is_checked_and_the_end_of_a_mode_is_reported() {
     std::fs::write(home.plugins().join("t.js"), SCRIPT).unwrap();
     home.ok(&["tool", "grant", "t"]);
     Peer::follow(&home).wait(|peer| peer.state().meta().tool_of("Try").map(drop));
-    let mut ui = Pty::apex(&home, &[text(&home.file("a.txt", b"one\n"))]);
-    ui.wait_for("one");
+    let mut ui = Pty::apex(&home, &[text(&home.file("a.txt", b"one\nhidden\nend\n"))]);
+    ui.wait_for("ready");
     ui.keys("\x1bxTry\r\"");
     ui.wait_for("[t: any]");
     ui.keys("\x1b[27u");
-    ui.wait_for("01114446 33344448 \" undefined 6");
+    ui.wait_for("01114446 33344448 \" one,end undefined 6");
     ui.keys("\x1bxEnter\r");
     ui.wait_for("[t: m]");
     ui.keys("\x1b[27u");

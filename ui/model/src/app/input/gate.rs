@@ -218,7 +218,7 @@ impl Gate {
         match target {
             _ if self.is_empty() => {}
             Target::File { is_private } if !text.is_empty() && !ws.session.is_viewer() => {
-                let meant = ("a file that did not open", is_private);
+                let meant = ("a place that was not reached", is_private);
                 let view = ws.command_view();
                 ws.pending.recover(&ws.session.client, view, meant, text);
                 ws.error(&refusal(target, cause));

@@ -47,9 +47,7 @@ impl<'a> Configuration<'a> {
     /// Returns the lines and entries of the user's files that were ignored.
     pub(crate) fn problems(self) -> Vec<&'a str> {
         let all = self.bindings.problems.iter().chain(self.snippet_problems);
-        all.chain(self.bindings.tools.clashes())
-            .map(String::as_str)
-            .collect()
+        all.map(String::as_str).collect()
     }
 }
 
@@ -129,6 +127,11 @@ fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, Str
     let in_terminal: Vec<_> = in_terminal.cloned().collect();
     let item = |problem: &str| format!("- {}\n", escape(problem));
     let mut sections = vec![(MISTAKES, config.problems().into_iter().map(item).collect())];
+    let clashes = config.bindings.tools.clashes().iter();
+    sections.push((
+        "Vim keys that tools have taken",
+        clashes.map(|it| item(it)).collect(),
+    ));
     for (title, rows) in TABLE.iter().filter(|_| ws.has_vim_keys()) {
         let row = |row: &Row| {
             let keys: Vec<_> = row.labels().iter().map(|keys| code(keys)).collect();
