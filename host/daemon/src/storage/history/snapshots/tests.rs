@@ -7,6 +7,7 @@ use apex_core::ids::SERVER;
 use super::*;
 use crate::mailbox::Mailbox;
 use crate::storage::disk::testing::TempDir;
+use crate::storage::history::store::NAME;
 
 struct Rig {
     dir: TempDir,
@@ -82,4 +83,40 @@ fn the_largest_files_are_skipped_before_the_store_overflows() {
     let (manifest, _) = rig.run(|it| it.take("a", found.into()).unwrap());
     assert_eq!(manifest.entry("a").disk, OnDisk::Skipped(NO_ROOM.into()));
     assert!(manifest.entry("b").version().is_some());
+}
+
+#[test]
+fn a_store_of_format_1_takes_snapshots() {
+    let mut rig = Rig::new();
+    rig.dir.write(
+        NAME,
+        include_bytes!("../../../../../../tests/data/history-1.sqlite"),
+    );
+    let found = vec![rig.write("a", "text")];
+    let (names, _) = rig.run(|it| it.take("first", found).and_then(|_| it.names()));
+    assert_eq!(names.unwrap(), ["first"]);
+    assert_eq!(rig.version_count(), 5);
+}
+
+#[test]
+fn format_2_stays_readable() {
+    let mut rig = Rig::new();
+    rig.dir.write(
+        NAME,
+        include_bytes!("../../../../../../tests/data/history-2.sqlite"),
+    );
+    rig.run(|mut store| {
+        store.root = "/project".into();
+        assert_eq!(store.names().unwrap(), ["agent-1-end", "agent-1"]);
+        let manifest = store.manifest("agent-1").unwrap();
+        let link = OnDisk::Skipped("it is a symbolic link".into());
+        let others = ["dir", ".git/HEAD", "link"].map(|it| manifest.entry(it).disk);
+        assert_eq!(others, [OnDisk::Directory, OnDisk::Ignored, link]);
+        let file = manifest.entry("a");
+        assert_eq!(file.mode(), Some(0o755));
+        assert_eq!(
+            store.contents(file.version().unwrap()).unwrap().text(),
+            "old\n"
+        );
+    });
 }
