@@ -41,6 +41,7 @@ pub const VIM_KEYS: &[(&str, &[VimKey])] = &[
         (Reach::Text, "<Space>r", "rename the symbol", "Rename"),
         (Reach::Text, "<Space>=", "format the file", "Format"),
         (Reach::Everywhere, "<Space>g", "open the git menu", "Git"),
+        (Reach::Everywhere, "<Space>A", "talk to a coding agent", "Agent"),
     ]),
     ("gf gx", &[
         (Reach::Normal, "gd <C-]>", "go to the definition", "Def"),

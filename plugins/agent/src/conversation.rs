@@ -1,4 +1,4 @@
-//! A project's queue of work. One job runs at a time, so a turn never overlaps with taking one back.
+//! A project's queue of work. One job runs at a time, so a turn never overlaps taking one back.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -13,8 +13,8 @@ use crate::review::{self, Reversal};
 use crate::session::{AGENT, ID};
 use crate::transcript::{Transcript, Voice, one_line};
 
-const WELCOME: &str = "An agent runs as you. Its own shell is not sandboxed: it can read and change \
-    all your files and use the network. Only changes in this project can be taken back.";
+const WELCOME: &str = "An agent runs as you. Its own shell is not sandboxed: it can read and \
+    change all your files and use the network. Only changes in this project can be taken back.";
 
 enum Job {
     Send(Message),
@@ -201,11 +201,11 @@ impl Conversation {
             .is_some_and(|it| it.borrow().is_asking());
         let state = match self.dialogue.phase.get() {
             _ if is_asking => "asking; Alt-Shift-Z answers",
-            _ if !self.is_in_turn => "ready; Alt-R reviews",
-            Phase::Starting => "starting; Alt-C cancels",
+            _ if !self.is_in_turn => "ready; Ctrl-L reviews",
+            Phase::Starting => "starting; Ctrl-G cancels",
             Phase::Storing => "storing the project",
-            Phase::Working => "working; Alt-C cancels",
-            Phase::Cancelling => "cancelling; Alt-C stops it",
+            Phase::Working => "working; Ctrl-G cancels",
+            Phase::Cancelling => "cancelling; Ctrl-G stops it",
         };
         let mut parts = Vec::from_iter(
             self.attachments

@@ -1,6 +1,7 @@
 //! The course of a turn: start the agent, store the project, send the message, and store it again.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_sdk::{Error, ErrorKind, Event, Result, tasks};
@@ -105,7 +106,7 @@ impl Dialogue {
     pub async fn recover(&self) -> Result {
         if let Some((turn, false)) = Turn::all(&self.root).await?.first() {
             let number = turn.number;
-            let note = format!("\nTurn {number} was interrupted. Changes up to now count as its.");
+            let note = format!("\nTurn {number} was interrupted. It includes all changes so far.");
             self.transcript.line(Voice::Problem, &note);
             self.end_turn(turn).await?;
         }
@@ -151,8 +152,12 @@ impl Dialogue {
         let (turn, skipped) = Turn::begin(&self.root).await?;
         let known = self.skipped.take();
         let note = |text: String| self.transcript.line(Voice::Note, &text);
+        let mut by_reason = BTreeMap::<&str, Vec<String>>::new();
         for (path, why) in skipped.files.iter().filter(|it| !known.files.contains(it)) {
-            note(format!("Not stored: {} ({why})", one_line(path)));
+            by_reason.entry(why).or_default().push(one_line(path));
+        }
+        for (why, paths) in by_reason {
+            note(format!("Not stored ({why}): {}", paths.join(", ")));
         }
         if skipped.count > skipped.files.len() && skipped != known {
             note(format!(

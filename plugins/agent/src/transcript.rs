@@ -9,6 +9,7 @@ use apex_sdk::{Call, Result};
 
 pub const SUFFIX: &str = "/+Agent";
 const RIGHT: u32 = 1;
+const WIDTH: u32 = 50;
 /// A console keeps less than this many bytes anyway.
 const PENDING_LEN_MAX: usize = 2 << 20;
 
@@ -51,7 +52,7 @@ impl Transcript {
         let options = Console {
             name: self.name.clone(),
             side: RIGHT,
-            size: 0,
+            size: WIDTH,
         };
         consoles::show(&options, focus.map(|it| it.call))
     }
@@ -61,9 +62,10 @@ impl Transcript {
     }
 
     pub fn bind_keys(&self) -> Result {
+        // With vim keys, most terminals cannot send Alt with a letter.
         let keys = [
-            Binding::to_command("Alt-C", "Agent cancel"),
-            Binding::to_command("Alt-R", "Agent review"),
+            Binding::to_command("Ctrl-G", "Agent cancel"),
+            Binding::to_command("Ctrl-L", "Agent review"),
         ];
         keymaps::bind(&Scope::Output(self.name.clone()), &keys)
     }

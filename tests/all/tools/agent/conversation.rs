@@ -6,7 +6,7 @@ use apex_tests::harness::proxy::Proxy;
 use super::*;
 
 const QUESTION: &str = "\x1bZ";
-const CANCEL: &str = "\x1bc";
+const CANCEL: &str = "\x07";
 const DOWN: &str = "\x1b[B";
 /// Starts a process that leaves the agent's session and loses its parent.
 const DETACH: &str = "sh setsid sleep 600 & echo $! $PPID > ../pids";
@@ -40,6 +40,19 @@ fn messages_typed_ahead_on_a_slow_link_carry_the_unsaved_selection() {
 }
 
 #[test]
+fn vim_keys_attach_a_selection_and_cancel() {
+    let mut project = Project::new();
+    project.0.home.ok(&["set", "keys", "vim"]);
+    project.0.ui.wait_for("NORMAL");
+    project.0.ui.keys("jVj Aiquote | permit Remove\r");
+    project.hear("<a.txt#L2:3 'two\\nthree\\n'>");
+    project.0.ui.wait_for("bot: Remove");
+    project.0.ui.keys(CANCEL);
+    project.hear("<dismissed>");
+    project.wait_text("a.txt", TEXT);
+}
+
+#[test]
 fn a_turn_waits_for_trust_for_a_login_and_for_consent_without_history() {
     let mut project = Project::untrusted("--login");
     project.0.home.ok(&["set", "history", "off"]);
@@ -64,7 +77,7 @@ fn a_permission_outlasts_typing_and_a_dropped_link() {
     project.0.ui.wait_for("five");
     project.0.sync();
     project.0.ui.keys(&format!(
-        "{AGENT}wait cut | say away | wait gone | permit Remove\r"
+        "{AGENT}wait cut | say away | wait gone | sh rm ../gone | permit Remove\r"
     ));
     project.hear("<waiting for cut>");
     proxy.cut();
@@ -72,7 +85,10 @@ fn a_permission_outlasts_typing_and_a_dropped_link() {
     project.0.ui.wait_for("<away>");
     project.0.ui.signal(rustix::process::Signal::KILL);
     project.release("gone");
-    project.hear("? Remove");
+    let patience = Patience::new();
+    while project.0.home.path().join("gone").exists() {
+        patience.check(|| "the turn does not continue without a UI".into());
+    }
     project.0.ui = Pty::apex(&project.0.home, &["a.txt"]);
     project.0.ui.wait_for("bot: Remove");
     project.0.ui.keys("y\r1\r");

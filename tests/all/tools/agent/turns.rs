@@ -21,11 +21,11 @@ fn every_kind_of_change_is_taken_back_and_can_be_had_again() {
     );
     let text = project.hear("Turn 1 changed");
     for skipped in [
-        "large (it is larger",
-        "link (it is a symbolic",
-        "secret (it is private",
+        "file-size): large",
+        "symbolic link): link",
+        "private): secret",
     ] {
-        assert!(text.contains(&format!("Not stored: {skipped}")), "{text}");
+        assert!(text.contains(skipped), "{text}");
     }
     let expected = "D .gitignore\nM a.txt\nD bin/run\nM binary\nD kind\nA kind/deep/new\nM mode\n\
         D moved\nA there\n";
@@ -117,7 +117,7 @@ fn a_review_takes_back_one_file_or_all_also_after_a_restart() {
     let mut project = Project::new();
     project.ask("sh echo $((111*2)) > b; echo $((111*3)) > c; echo > d");
     project.hear("Turn 1 changed 3");
-    project.0.ui.keys(&format!("{AGENT}\x1br"));
+    project.0.ui.keys(&format!("{AGENT}\x0c"));
     project.0.ui.wait_for("222");
     project.0.ui.keys("\x1b[B");
     project.0.ui.wait_for("333");

@@ -114,7 +114,7 @@ impl Snapshots {
     ) -> Reply<Vec<Candidate>> {
         let previous = self.names()?.first().and_then(|it| self.manifest(it).ok());
         let previous = previous.unwrap_or_default();
-        // A snapshot must not push out its own versions, or all of the user's. Small files go first.
+        // A snapshot must not push out its own versions, or all of the user's.
         let mut room = policy.store_len_max() / 2;
         found.sort_by_key(|(_, it)| it.metadata().map(Metadata::len));
         let mut files = Vec::new();
