@@ -1,9 +1,10 @@
 //! Tools that sleep until something in their `[start]` table needs them.
 
 use std::fs;
+use std::time::Duration;
 
 use apex_tests::harness::home::{Ended, program, text};
-use apex_tests::harness::{Home, Peer, Pty};
+use apex_tests::harness::{Home, Peer, Proxy, Pty};
 
 use super::{Author, HEADER, assert_has, state};
 
@@ -46,7 +47,12 @@ fn keys_typed_ahead_land_once_and_in_order_also_during_an_idle_stop() {
     ui.keys("\x1bjcd\r3");
     ui.wait_for("1<ab>2<cd>3");
     wait_asleep(&author.home);
-    ui.keys("\x1bjef\r4");
+    let link = Proxy::slow(&author.home, Duration::from_millis(100));
+    let mut second = Pty::apex_of(&author.home, &["a.txt"], |ui| {
+        ui.env("APEX_RUNTIME_DIR", link.runtime());
+    });
+    second.wait_for("<cd>3");
+    second.keys("\x1b[F\x1bjef\r4");
     ui.wait_for("1<ab>2<cd>3<ef>4");
 }
 
