@@ -36,24 +36,18 @@ function draw() {
   timer = undefined;
   if (!isOn) return;
   for (const [buffer, parts] of apex.visibleText(MARGIN)) {
-    const level = levelIn(buffer);
+    const settings = buffer.settings();
+    // In Markdown, a bar would look like a quotation.
+    if (settings.language === "markdown") continue;
+    const level = new RegExp(` {${Number(settings["indent.size"]) || 4}}| *\t`, "g");
     buffer.decorate("guides", parts.flatMap((part) => guides(part, level)));
   }
 }
 
 /**
- * Returns a pattern for one level of indentation.
- * @param {Buffer} buffer
- */
-function levelIn(buffer) {
-  const size = Number(buffer.settings()["indent.size"]) || 4;
-  return new RegExp(` {${size}}| *\t`, "g");
-}
-
-/**
  * Covers each line's indentation with a copy in which every level starts with a bar.
  * @param {Snapshot} part
- * @param {RegExp} level
+ * @param {RegExp} level Matches one level of indentation.
  */
 function guides(part, level) {
   /** @type {Decoration[]} */

@@ -24,7 +24,7 @@ import apex from "apex";
  */
 
 /** The characters on each side of a window that are rendered too, ready for scrolling. */
-const MARGIN = 3000;
+const MARGIN = 2000;
 /** The pause in typing, in milliseconds, before an update. */
 const PAUSE = 80;
 const FILE_LENGTH_MAX = 2_000_000;
@@ -169,7 +169,9 @@ function render(part, fence) {
   return marks.flatMap((own, number) => {
     const at = next;
     next += raw[number].length + 1;
-    return own.map(({ from, to, ...rest }) => ({ ...part.range(at + from, at + to), ...rest }));
+    return own.map(({ from, to, kind, text, style }) => {
+      return { start: part.position(at + from), end: part.position(at + to), kind, text, style };
+    });
   });
 }
 
@@ -223,7 +225,7 @@ function renderLine(line) {
  */
 function renderInline(text, offset) {
   if (!/[\\`[*_~]/.test(text)) return [];
-  return [...text.matchAll(INLINE)].flatMap(({ 0: source, index, groups = {} }) => {
+  return matches(text, INLINE).flatMap(({ 0: source, index, groups = {} }) => {
     const opener = groups.ticks ?? groups.link ?? groups.stars ?? groups.bars;
     const start = offset + index;
     if (!opener) return [conceal(start, start + 1)];
@@ -234,6 +236,17 @@ function renderInline(text, offset) {
     const styled = { from, to, style: styleOf(opener) };
     return [conceal(start, from), styled, ...inner, conceal(to, start + source.length)];
   });
+}
+
+/**
+ * Like `matchAll`, which would compile the pattern again for each text.
+ * @param {string} text
+ * @param {RegExp} pattern
+ */
+function matches(text, pattern) {
+  const found = [];
+  for (let match = pattern.exec(text); match; match = pattern.exec(text)) found.push(match);
+  return found;
 }
 
 /** @param {string} opener */
@@ -257,13 +270,13 @@ function renderTable(lines) {
   const rule = rows[lines.slice(0, 2).findLastIndex(isRule)];
   let widths = widest(rows.map((cells) => cells.map(({ width }) => width)));
   const isOpen = widths.reduce((sum, width) => sum + width + 3, 1) > TABLE_WIDTH_MAX;
-  if (isOpen) widths = [...widths.slice(0, -1).map((it) => Math.min(it, TABLE_WIDTH_MAX / 2)), 3];
+  if (isOpen) widths = widths.map((width) => Math.min(width, TABLE_WIDTH_MAX / 2));
   return rows.map((cells, number) => {
     const { length } = lines[number];
     let from = lines[number].indexOf("|");
     if (cells === rule) {
       const bars = widths.map((width) => "─".repeat(width + 2)).join("┼");
-      return [conceal(from, length, `├${bars.slice(0, 250)}${isOpen ? "" : "┤"}`)];
+      return [conceal(from, length, `├${bars.slice(0, TABLE_WIDTH_MAX - 2)}${isOpen ? "" : "┤"}`)];
     }
     let gap = "";
     const marks = cells.flatMap((cell, column) => {
@@ -286,7 +299,7 @@ function renderTable(lines) {
  * @returns {Cell[]}
  */
 function cellsOf(line) {
-  const pipes = [...line.matchAll(PIPE)].filter(([text]) => text === "|").map((it) => it.index);
+  const pipes = matches(line, PIPE).filter(([text]) => text === "|").map((it) => it.index);
   const cells = pipes.map((pipe, column) => {
     const padded = line.slice(pipe + 1, pipes[column + 1]);
     // `trim` would also take no-break and ideographic spaces.
@@ -307,7 +320,7 @@ function isRule(line = "") {
 /** @param {string} text */
 function widthOf(text) {
   if (/^[ -~]*$/.test(text)) return text.length;
-  return [...text.matchAll(CLUSTER)].reduce((sum, [it]) => sum + (WIDE.test(it) ? 2 : 1), 0);
+  return matches(text, CLUSTER).reduce((sum, [it]) => sum + (WIDE.test(it) ? 2 : 1), 0);
 }
 
 /**

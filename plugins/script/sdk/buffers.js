@@ -290,7 +290,7 @@ export class Buffer {
       return { at: spanOf(item), kind, style, text: item.text ?? "" };
     });
     const base = baseOf(this, within ? [within, ...items] : items);
-    const range = within ? spanOf(within) : undefined;
+    const range = within ? spanOf(within) : null;
     drawing.set(this.id, base, layer, { within: range, ui, priority }, styles, converted);
   }
 }

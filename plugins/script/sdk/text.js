@@ -34,7 +34,9 @@ export class Snapshot {
    * @param {number} version
    */
   constructor(text, start, version) {
-    this.#pairs = Array.from(text.matchAll(SURROGATE_PAIR), (match) => match.index);
+    // `matchAll` compiles its pattern again, which takes longer than reading a line.
+    const pairs = LOW_SURROGATE.test(text) ? text.matchAll(SURROGATE_PAIR) : [];
+    this.#pairs = Array.from(pairs, (match) => match.index);
     this.text = text;
     this.start = start;
     this.end = start + text.length - this.#pairs.length;
