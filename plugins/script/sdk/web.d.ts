@@ -108,7 +108,13 @@ declare class Headers {
   constructor(init?: PairsInit);
   getSetCookie(): string[];
 }
-type BodyInit = string | ArrayBuffer | ArrayBufferView | URLSearchParams | ReadableStream | null;
+interface FormData extends Pairs {}
+declare class FormData {
+  getAll(name: string): string[];
+}
+type BodyInit =
+  | (string | ArrayBuffer | ArrayBufferView | null)
+  | (URLSearchParams | FormData | ReadableStream);
 interface HttpMessage {
   readonly url: string;
   readonly headers: Headers;

@@ -6,7 +6,7 @@ const MODULES = {
   "clone.js": ["structuredClone"],
   "encoding.js": ["TextDecoder", "TextEncoder"],
   "fetch.js": ["fetch"],
-  "messages.js": ["Headers", "Request", "Response"],
+  "messages.js": ["FormData", "Headers", "Request", "Response"],
   "readable.js": ["ReadableStream"],
   "url.js": ["URL", "URLSearchParams"],
 };

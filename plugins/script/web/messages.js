@@ -1,8 +1,10 @@
-// Headers, Request and Response.
+// FormData, Headers, Request and Response.
 import { TextDecoder, TextEncoder, bytesOf } from "./encoding.js";
-import { Iteration, pairsOf } from "./pairs.js";
+import { Iteration, PairList, pairsOf } from "./pairs.js";
 import { ReadableStream } from "./readable.js";
 import { URL, URLSearchParams } from "./url.js";
+
+export class FormData extends PairList {}
 
 export class Headers extends Iteration {
   /** @type {Map<string, string[]>} */
@@ -51,6 +53,22 @@ export class Headers extends Iteration {
   }
 }
 
+/** @type {(body: unknown) => [type: string, text: string]} */
+function serialize(body) {
+  if (body instanceof URLSearchParams) {
+    return ["application/x-www-form-urlencoded;charset=UTF-8", String(body)];
+  }
+  if (!(body instanceof FormData)) return ["text/plain;charset=UTF-8", String(body)];
+  const parts = Array.from(body, ([name, value]) => {
+    const quoted = name.replace(/["\r\n]/g, encodeURIComponent);
+    return `\r\nContent-Disposition: form-data; name="${quoted}"\r\n\r\n${value}\r\n`;
+  });
+  let boundary = "apex-form";
+  while (parts.some((part) => part.includes(boundary))) boundary = `apex-${Math.random()}`;
+  const text = ["", ...parts, "--\r\n"].join(`--${boundary}`);
+  return [`multipart/form-data; boundary=${boundary}`, text];
+}
+
 class Message {
   bodyUsed = false;
 
@@ -66,14 +84,11 @@ class Message {
   /** @param {unknown} body */
   #streamOf(body) {
     const isBinary = body instanceof ArrayBuffer || ArrayBuffer.isView(body);
-    if (!isBinary && !this.headers.has("content-type")) {
-      const isForm = body instanceof URLSearchParams;
-      const type = isForm ? "application/x-www-form-urlencoded" : "text/plain";
-      this.headers.set("content-type", `${type};charset=UTF-8`);
-    }
+    const [type, text] = isBinary ? [] : serialize(body);
+    if (type && !this.headers.has("content-type")) this.headers.set("content-type", type);
     return new ReadableStream({
       start(queue) {
-        queue.enqueue(isBinary ? bytesOf(body).slice() : new TextEncoder().encode(String(body)));
+        queue.enqueue(isBinary ? bytesOf(body).slice() : new TextEncoder().encode(text));
         queue.close();
       },
     });

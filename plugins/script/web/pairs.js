@@ -1,4 +1,9 @@
-// The parts that URLSearchParams and Headers have in common.
+// The parts that URLSearchParams, FormData and Headers have in common.
+
+export const PAIRS = Symbol("pairs");
+export const ON_CHANGE = Symbol("onChange");
+
+export const text = (/** @type {unknown} */ value) => String(value).toWellFormed();
 
 /**
  * @param {PairsInit} init
@@ -35,4 +40,56 @@ export class Iteration {
   [Symbol.iterator]() {
     return this.entries();
   }
+}
+
+export class PairList extends Iteration {
+  /** @type {string[][]} */
+  [PAIRS] = [];
+  [ON_CHANGE] = () => {};
+
+  /** @param {string} name */
+  getAll(name) {
+    return this[PAIRS].filter(matching(name)).map(([, value]) => value);
+  }
+
+  /** @param {string} name */
+  get(name) {
+    return this[PAIRS].find(matching(name))?.[1] ?? null;
+  }
+
+  /** @type {(name: string, value?: string) => boolean} */
+  has(name, value) {
+    return this[PAIRS].some(matching(name, value));
+  }
+
+  /** @type {(name: string, value: string) => void} */
+  append(name, value) {
+    this[PAIRS].push([text(name), text(value)]);
+    this[ON_CHANGE]();
+  }
+
+  /** @type {(name: string, value: string) => void} */
+  set(name, value) {
+    const first = this[PAIRS].findIndex(matching(name));
+    this.delete(name);
+    this[PAIRS].splice(first < 0 ? Infinity : first, 0, [text(name), text(value)]);
+    this[ON_CHANGE]();
+  }
+
+  /** @type {(name: string, value?: string) => void} */
+  delete(name, value) {
+    const matches = matching(name, value);
+    this[PAIRS] = this[PAIRS].filter((pair) => !matches(pair));
+    this[ON_CHANGE]();
+  }
+
+  /** @returns {Generator<[string, string]>} */
+  *entries() {
+    for (const [name, value] of this[PAIRS]) yield [name, value];
+  }
+}
+
+/** @type {(name: string, value?: string) => (pair: string[]) => boolean} */
+function matching(name, value) {
+  return (pair) => pair[0] === text(name) && (value === undefined || pair[1] === text(value));
 }

@@ -1,97 +1,36 @@
 // URL and URLSearchParams.
 import { engine } from "../sdk/text.js";
-import { Iteration, pairsOf } from "./pairs.js";
+import { ON_CHANGE, PAIRS, PairList, pairsOf, text } from "./pairs.js";
 
 const PARTS = "href origin protocol username password host hostname port pathname search hash";
 
-const text = (/** @type {unknown} */ value) => String(value).toWellFormed();
 const parseQuery = (/** @type {unknown} */ query) =>
   engine.parseQuery(text(query).replace(/^\?/, ""));
 
-/** @type {(params: URLSearchParams, query: string, onChange: () => void) => void} */
-let link;
-
-export class URLSearchParams extends Iteration {
-  /** @type {string[][]} */
-  #pairs;
-  #onChange = () => {};
-
-  static {
-    link = (params, query, onChange) => {
-      params.#pairs = parseQuery(query);
-      params.#onChange = onChange;
-    };
-  }
-
+export class URLSearchParams extends PairList {
   /** @param {string | PairsInit} init */
   constructor(init = "") {
     super();
-    this.#pairs =
+    this[PAIRS] =
       typeof init === "object" ? pairsOf(init ?? []).map((it) => it.map(text)) : parseQuery(init);
   }
 
   get size() {
-    return this.#pairs.length;
-  }
-
-  /** @param {string} name */
-  getAll(name) {
-    return this.#pairs.filter(matching(name)).map(([, value]) => value);
-  }
-
-  /** @param {string} name */
-  get(name) {
-    return this.#pairs.find(matching(name))?.[1] ?? null;
-  }
-
-  /** @type {(name: string, value?: string) => boolean} */
-  has(name, value) {
-    return this.#pairs.some(matching(name, value));
-  }
-
-  /** @type {(name: string, value: string) => void} */
-  append(name, value) {
-    this.#pairs.push([text(name), text(value)]);
-    this.#onChange();
-  }
-
-  /** @type {(name: string, value: string) => void} */
-  set(name, value) {
-    const first = this.#pairs.findIndex(matching(name));
-    this.delete(name);
-    this.#pairs.splice(first < 0 ? this.size : first, 0, [text(name), text(value)]);
-    this.#onChange();
-  }
-
-  /** @type {(name: string, value?: string) => void} */
-  delete(name, value) {
-    const matches = matching(name, value);
-    this.#pairs = this.#pairs.filter((pair) => !matches(pair));
-    this.#onChange();
+    return this[PAIRS].length;
   }
 
   sort() {
-    this.#pairs.sort(([a], [b]) => Number(a > b) - Number(a < b));
-    this.#onChange();
-  }
-
-  /** @returns {Generator<[string, string]>} */
-  *entries() {
-    for (const [name, value] of this.#pairs) yield [name, value];
+    this[PAIRS].sort(([a], [b]) => Number(a > b) - Number(a < b));
+    this[ON_CHANGE]();
   }
 
   toString() {
-    return engine.formatQuery(this.#pairs);
+    return engine.formatQuery(this[PAIRS]);
   }
 
   get [Symbol.toStringTag]() {
     return "URLSearchParams";
   }
-}
-
-/** @type {(name: string, value?: string) => (pair: string[]) => boolean} */
-function matching(name, value) {
-  return (pair) => pair[0] === text(name) && (value === undefined || pair[1] === text(value));
 }
 
 /** @type {(url: unknown, base?: unknown) => Record<string, string> | undefined} */
@@ -148,7 +87,8 @@ export class URL {
 
   /** @param {URLSearchParams} params */
   #link(params) {
-    link(params, this.#parts.search, () => this.#change("search", params));
+    params[PAIRS] = parseQuery(this.#parts.search);
+    params[ON_CHANGE] = () => this.#change("search", params);
     return params;
   }
 
