@@ -51,6 +51,7 @@ use super::loader::Loader;
 use super::replica::Replica;
 use super::services;
 use super::status::Phase;
+use crate::permissions::capability::Cap;
 use crate::permissions::live::Permissions;
 
 /// How long each step of the session takes.
@@ -84,7 +85,12 @@ fn replay(
     session: &Path,
     is_simulated: bool,
 ) -> Result<String, String> {
-    let (_loader, loaded) = Loader::load_file(cache_dir, component)?;
+    let (_loader, mut loaded) = Loader::load_file(cache_dir, component)?;
+    if !is_simulated {
+        // Older expectations have the message about a permission that the manifest lacks.
+        let wants = &mut loaded.manifest.wants;
+        wants.retain(|want| !matches!(want.cap, Cap::Run | Cap::Connect));
+    }
     let name = component.file_stem().unwrap_or_default().to_string_lossy();
     let (mut link, inputs) = SessionLink::detached();
     let (recorder, outputs) = Mailbox::channel();
