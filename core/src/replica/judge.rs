@@ -595,6 +595,13 @@ fn check_close(node: &Node, change: &Change) -> Result<(), Refusal> {
         // Somebody may be typing in it.
         return Err(Refusal::Refused("only `Del` deletes a console".into()));
     }
+    let is_terminal = body.is_some_and(|id| node.state().term(id.term()).is_some());
+    if is_terminal && windows::focus_view(node).and_then(ViewId::window) == Some(*window) {
+        // The next keys would land in a file.
+        return Err(Refusal::Refused(
+            "the terminal has the keyboard, so it stays open".into(),
+        ));
+    }
     let is_shared = body.is_some_and(|body| node.state().own_windows_of(body).nth(1).is_some());
     let body = body.and_then(|body| node.state().buffer(body));
     if body.is_some_and(Buffer::is_unsaved) && !is_shared && !node.state().is_side(*window) {

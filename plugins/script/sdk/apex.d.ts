@@ -678,7 +678,7 @@ declare module "apex" {
     readonly pid: number | undefined;
     /** Returns its last lines (1,000). Needs `shard.follow` for "term:PROGRAM". */
     read(lines?: number): string;
-    /** Closes its window, which otherwise stays after the exit. */
+    /** Closes its window, which otherwise stays after the exit. Fails while the user is in it. */
     close(): Promise<void>;
   }
 

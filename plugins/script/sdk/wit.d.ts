@@ -1461,7 +1461,8 @@ declare module "apex:tool/terminal@1.3.0" {
   export function started(process: bigint): OpenedTerminal | null;
   /**
    * Proposes to close the windows of a terminal that this instance has opened, and returns the id
-   * for `outcomes.decided`. Fails with not found (3) for any other. Since 1.3.
+   * for `outcomes.decided`. Fails with not found (3) for any other. The proposal is refused (10)
+   * while the user is in the terminal. Since 1.3.
    */
   export function close(id: TermId): bigint;
 }

@@ -30,6 +30,7 @@ fn a_terminal_takes_the_keyboard_only_on_request() {
     ui.wait_for("here one");
     ui.keys("\x1bxOne await sh('read a; echo $a $$ $0; cat', call)\rahead\r");
     ui.wait_for(" a $b; c");
+    probe.refuses(&[("last.close()", 10)]);
     ui.keys("\x03");
     probe.check(
         "return [(await last.exited).code, last.read().includes(`ahead ${last.pid} a`)]",
