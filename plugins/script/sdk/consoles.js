@@ -36,7 +36,10 @@ export function consoleOf(name, given = {}) {
   return explainMissing("console", result);
 }
 
-/** @type {apex.Events["input"]} */
+/**
+ * @param {string} name
+ * @param {string} text
+ */
 export function receiveInput(name, text) {
   guarded(() => inputHandlers.get(name)?.(text));
 }

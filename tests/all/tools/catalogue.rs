@@ -13,7 +13,7 @@ const DOWN: &str = "\x1b[B";
 /// Puts a version of the tool `hello` into the user's catalogue `team`.
 fn offer(home: &Home, version: u32) {
     let script = format!(
-        "// apex-tool\n// version = '{version}'\n// summary = \"Greets\\u001b[2J.\"\n\
+        "// apex-tool\n// version = '{version}'\n// summary = \"Greets\\u202e.\"\n\
          // want = [{{ cap = 'notify' }}]\n// keys = {{ Ctrl-Alt-K = 'Hello' }}\n\
          import apex from 'apex';\napex.command('Hello', '', () => {{}});"
     );
@@ -46,7 +46,7 @@ fn fails(home: &Home, arguments: &[&str], message: &str) {
 fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
     let home = user();
     let found = home.run(&["tool", "search", "greets"]);
-    assert!(found.text().contains("Show notices") && !found.text().contains('\x1b'));
+    assert!(found.text().contains("Show notices") && !found.text().contains('\u{202e}'));
     assert!(found.stderr.contains("cannot read the catalogue gone"));
     let install = ["tool", "install", "hello"];
     let index = fs::read_to_string(home.files().join("catalogue.toml")).unwrap();

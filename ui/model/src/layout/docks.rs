@@ -85,6 +85,10 @@ impl Docks {
         let [left, right] = [0, 1].map(|index| {
             let sizes = self.at(Side::ALL[index]).map(|it| it.size);
             let wanted = sizes.max().map(|size| match self.widths[index] {
+                // Prose needs more room than a list.
+                0 if size > 0 && self.at(Side::ALL[index]).any(|it| it.field.is_some()) => {
+                    size.min(area.width / 2).max(WIDTH_MIN)
+                }
                 0 => initial_width(size, area.width),
                 width => width,
             });

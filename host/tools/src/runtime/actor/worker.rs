@@ -383,7 +383,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 self.pending.set_lasting(input.receipt);
                 let applied = self.apply(vec![consoles::event(&name, &input.text)]).await;
                 applied.inspect_err(|_| {
-                    consoles::keep_unhandled(self.pending, name.clone(), &input.text)
+                    consoles::keep_unhandled(self.pending, name.clone(), &input.text);
                 })?;
             }
             consoles::update(self.pending, self.instance.guest(), &self.feed.state, &name);

@@ -14,7 +14,7 @@ use self::history::{History, Inputs, Known};
 use self::measure::{content, panes};
 use super::weights::set_heights;
 use crate::app::workspace::Workspace;
-use crate::layout::share::{self, Content, USABLE_ROWS};
+use crate::layout::share::{self, Content, Pane, USABLE_ROWS};
 
 /// Places new windows, reuses the rows of closed ones, and keeps the focused one usable.
 pub(crate) fn update(ws: &mut Workspace, is_paused: bool) {
@@ -140,6 +140,7 @@ fn share_column(history: &History, ws: &mut Workspace, index: usize, has_lost_wi
             share::grow(&mut panes, new, wanted);
         }
     }
+    divide_consoles(ws, index, &mut panes);
     set_heights(ws, index, panes.iter().map(|pane| pane.rows));
 }
 
@@ -160,7 +161,25 @@ fn expand(history: &History, ws: &mut Workspace, window: WindowId, body_rows: u1
     }
     share::limit_tags(&mut panes, index);
     if panes != before {
+        divide_consoles(ws, column, &mut panes);
         set_heights(ws, column, panes.iter().map(|pane| pane.rows));
+    }
+}
+
+/// Keeps both parts of each console in a column visible, since neither is of use alone.
+fn divide_consoles(ws: &Workspace, column: usize, panes: &mut [Pane]) {
+    for (index, pair) in ws.geometry.screen.columns[column]
+        .windows
+        .windows(2)
+        .enumerate()
+    {
+        let total = panes[index].rows + panes[index + 1].rows;
+        if total >= USABLE_ROWS
+            && ws.state().console_windows(pair[0].id) == Some([pair[0].id, pair[1].id])
+        {
+            panes[index + 1].rows = USABLE_ROWS.min(total / 2);
+            panes[index].rows = total - panes[index + 1].rows;
+        }
     }
 }
 

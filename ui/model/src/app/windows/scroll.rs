@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use apex_core::ids::{Version, ViewId, WindowId};
 use apex_core::model::decoration::{Kind, Layer, LayerId};
 use apex_core::model::entry::BufferKind;
+use apex_core::model::records::CONSOLE_TRANSCRIPT;
 use apex_core::text::Span;
 
 use super::geometry::catalog::is_help;
@@ -91,7 +92,10 @@ impl AutoScroll {
             has_left && is_below(ws, view, old.area, old.len.min(len))
         });
         let was_at_end = before.is_some_and(|old| shown.dot == Span::at(old.len) && old.len < len);
-        if was_at_end && follows_output(ws, view) {
+        // A full transcript loses as much text as it gains, so its length says nothing.
+        let is_transcript = CONSOLE_TRANSCRIPT.get(buffer).is_some();
+        let is_left_alone = ws.focus != Some(view) && shown.dot.is_empty() && !is_scrolled_back;
+        if was_at_end && follows_output(ws, view) || is_transcript && has_changed && is_left_alone {
             ws.set_dot(view, Span::at(len));
         }
         if has_changed && !is_scrolled_back && ws.dot(view) == Span::at(len) {
