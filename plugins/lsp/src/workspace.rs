@@ -243,7 +243,7 @@ impl Workspace {
 
     fn assign(&mut self, id: BufferId, is_patient: bool) -> Result<Served> {
         let buffer = session::buffer(id)?;
-        if !session::windows().iter().any(|window| window.body == id) {
+        if session::windows_of(id).is_empty() {
             return Err(Error::failed("the buffer has no window"));
         }
         let settings = buffer.settings()?;

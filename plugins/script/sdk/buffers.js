@@ -303,7 +303,7 @@ export class Window {
   }
 
   get body() {
-    const body = session.windows().find(({ id }) => id === this.id)?.body;
+    const body = session.window(this.id)?.body;
     return body ? bufferOf(body) : undefined;
   }
 
@@ -312,7 +312,7 @@ export class Window {
   }
 
   get terminal() {
-    return session.windows().find(({ id }) => id === this.id)?.term || undefined;
+    return session.window(this.id)?.term || undefined;
   }
 
   /**

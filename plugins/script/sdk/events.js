@@ -165,7 +165,7 @@ function emitEdit(buffer, edits) {
  */
 function emitIfOpen(name, window) {
   if (!handlers.has(name)) return;
-  if (session.windows().some(({ id }) => id === window)) emit(name, new Window(window));
+  if (session.window(window)) emit(name, new Window(window));
 }
 
 /** @param {import("apex:tool/types@1.3.0").Event} event */

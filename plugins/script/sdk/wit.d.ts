@@ -306,6 +306,10 @@ declare module "apex:tool/session@1.3.0" {
   export function buffers(): Array<BufferInfo>;
   /** Returns all windows, sorted by id. */
   export function windows(): Array<WindowInfo>;
+  /** Returns one of `windows`, if it is open. Since 1.3. */
+  export function window(id: WindowId): WindowInfo | null;
+  /** Returns the windows whose body is a buffer, sorted by id. Since 1.3. */
+  export function windowsOf(buffer: BufferId): Array<WindowId>;
   /** Returns the focused window, or 0 if there is none. */
   export function focus(): WindowId;
   /** Returns information about a buffer. Fails with not found (3) if it has been closed. */

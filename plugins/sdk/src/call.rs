@@ -22,10 +22,7 @@ impl Call {
 
     /// Returns the buffer in the body of the window where the command ran.
     pub fn body(&self) -> Result<BufferInfo> {
-        match session::windows()
-            .iter()
-            .find(|window| window.id == self.window)
-        {
+        match session::window(self.window) {
             Some(window) if window.body != 0 => session::buffer(window.body),
             _ => Err(Error::new(
                 ErrorKind::NotFound,
@@ -37,8 +34,11 @@ impl Call {
     /// Returns the root of the project of the command's window, else of the focused window, else
     /// of the newest one. Requires `dir.read`.
     pub fn project(&self) -> Result<String> {
+        if let Ok(root) = self.body().and_then(|body| files::root(&body.directory)) {
+            return Ok(root);
+        }
         let mut windows = session::windows();
-        windows.sort_by_key(|window| (window.id == self.window, window.focused));
+        windows.sort_by_key(|window| window.focused);
         let mut bodies = (windows.iter().rev()).filter_map(|it| session::buffer(it.body).ok());
         let root = bodies.find_map(|body| files::root(&body.directory).ok());
         root.ok_or_else(|| {

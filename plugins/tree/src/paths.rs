@@ -22,7 +22,7 @@ pub fn resolved(window: WindowId) -> Option<String> {
 }
 
 fn body_of(window: WindowId) -> Option<BufferInfo> {
-    let window = session::windows().into_iter().find(|it| it.id == window)?;
+    let window = session::window(window)?;
     session::buffer(window.body).ok()
 }
 

@@ -106,10 +106,9 @@ impl Watch {
             Some(Flag::Gone) => "gone-from-disk Put",
             None => "",
         };
-        let changes: Vec<_> = session::windows()
-            .iter()
-            .filter(|window| window.body == buffer)
-            .map(|window| Change::TagSegment((window.id, SEGMENT.into(), text.into())))
+        let changes: Vec<_> = session::windows_of(buffer)
+            .into_iter()
+            .map(|window| Change::TagSegment((window, SEGMENT.into(), text.into())))
             .collect();
         if !changes.is_empty() {
             let id = proposals::propose(&changes)?;

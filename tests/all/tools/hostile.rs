@@ -10,6 +10,7 @@ mod secrets;
 mod snapshots;
 mod streams;
 mod terminals;
+mod windows;
 
 use std::net::TcpListener;
 use std::os::unix::fs::symlink;

@@ -58,7 +58,7 @@ impl Highlights {
         let Some(window) = moved.filter(|window| *window == session::focus()) else {
             return Ok(());
         };
-        let body = session::windows().into_iter().find(|it| it.id == window);
+        let body = session::window(window);
         let Some(served) = body.and_then(|it| served(it.body)) else {
             self.clear();
             return Ok(());

@@ -99,7 +99,7 @@ impl Indicator {
     pub fn update(&mut self, workspace: &Workspace) {
         let summary = |server: &Rc<Server>| server.progress.borrow().summary();
         if self.due.take_if(|due| *due <= Instant::now()).is_some() {
-            let focused = session::windows().into_iter().find(|window| window.focused);
+            let focused = session::window(session::focus());
             self.show(focused.and_then(|window| {
                 let servers = &workspace.served().get(&window.body)?.servers;
                 Some((
