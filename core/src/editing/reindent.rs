@@ -157,16 +157,21 @@ impl<'a> Indenter<'a> {
         {
             return None;
         }
+        let mut rest = reader
+            .chars_from(at.q1)
+            .take_while(|c| !matches!(c, '\n' | '\r'));
+        let is_at_end = rest.all(is_closer);
+        // Only punctuation or a blank completes a closer or a clause.
+        if !is_at_end && typed.is_alphanumeric() {
+            return None;
+        }
         let rules = self.rules()?;
         let mut text = self.rest_of_line(start, len);
         let old = rules.lead(&text);
         text.push(narrow(typed));
         let new = rules.lead(&text);
-        let mut rest = reader
-            .chars_from(at.q1)
-            .take_while(|c| !matches!(c, '\n' | '\r'));
         let is_forced = matches!(new, Lead::Closer(_) | Lead::Clause(_));
-        if new == old || !is_forced && !rest.all(is_closer) {
+        if new == old || !is_forced && !is_at_end {
             return None;
         }
         let margins = self.margins()?;

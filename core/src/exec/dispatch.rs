@@ -363,12 +363,8 @@ pub fn commit_rename(node: &mut Node, last_window: Option<WindowId>) -> Result<(
     tags::commit_rename(node)?;
     let relative: Vec<(BufferId, String)> = node
         .state()
-        .buffers()
-        .filter(|(id, buffer)| {
-            buffer.kind() == BufferKind::File
-                && buffer.name().starts_with(|c| c != '/')
-                && node.leads(Shard::Buffer(*id))
-        })
+        .buffers_with_relative_names()
+        .filter(|(id, buffer)| buffer.kind() == BufferKind::File && node.leads(Shard::Buffer(*id)))
         .map(|(id, buffer)| (id, buffer.name().into()))
         .collect();
     for (id, name) in relative {

@@ -16,6 +16,7 @@ mod consoles;
 mod directory;
 mod error;
 mod excerpt;
+mod following;
 mod hash;
 mod names;
 mod panels;
@@ -183,6 +184,12 @@ impl State {
         component: &str,
     ) -> impl Iterator<Item = BufferId> + use<'a> {
         self.names.ending_in(component)
+    }
+
+    pub(crate) fn buffers_with_relative_names(&self) -> impl Iterator<Item = (BufferId, &Buffer)> {
+        self.names
+            .relative()
+            .filter_map(|id| Some((id, self.buffer(id)?)))
     }
 
     /// Returns the windows that show a buffer in their body, in order of id. Costs their number.

@@ -404,7 +404,7 @@ async fn run_command(
         Command::Compare(arguments) => Box::pin(compare::run(context, &arguments, output)).await,
         Command::History(arguments) => Box::pin(history::run(context, arguments, output)).await,
         Command::Notify(arguments) => notify::run(context, &arguments).await,
-        Command::Settings(arguments) => set::list::run(context, &arguments, output).await,
+        Command::Settings(arguments) => Box::pin(set::list::run(context, &arguments, output)).await,
         Command::Set(arguments) => set::run(context, &arguments).await,
         Command::Kill(arguments) => kill::run(context, &arguments).await,
         Command::Rename(arguments) => rename::run(context, &arguments).await,

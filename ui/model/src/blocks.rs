@@ -188,7 +188,8 @@ mod tests {
         }
     }
 
-    const SECTION: &str = "# Title\n\nSome *téxt* with [a link].\n\n- one\n\n- two\n\n> quote\n\n```\na\n\nb\n```\n\n";
+    const SECTION: &str = "# Title\n\nSome *téxt* with [a link].\n\n\
+        - one\n\n- two\n\n> quote\n\n```\na\n\nb\n```\n\n";
 
     fn check(blocks: &mut Blocks<String>, source: &str) -> usize {
         let (parsed, _) = blocks.update(source);
@@ -215,8 +216,8 @@ mod tests {
     #[test]
     fn any_edits_give_the_blocks_of_parsing_everything() {
         let pieces = concat!(
-            ",é,\n,\n\n,\r\n\r\n,\n    ,\n\t,\n- ,\n1. ,\n> ,\n```,\n---\n,\n===\n,\n...\n,\n<!--,-->,",
-            "\n<div>,\na|b\n-|-\n,\n\n[a link]: /c\n,[^n],\n[^n]: d\n"
+            ",é,\n,\n\n,\r\n\r\n,\n    ,\n\t,\n- ,\n1. ,\n> ,\n```,\n---\n,\n===\n,\n...\n,",
+            "\n<!--,-->,\n<div>,\na|b\n-|-\n,\n\n[a link]: /c\n,[^n],\n[^n]: d\n"
         );
         let pieces: Vec<_> = pieces.split(',').collect();
         let mut seed = 1_u64;

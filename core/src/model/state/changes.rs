@@ -5,14 +5,10 @@
 //!    that went its own way, it is not found, and everything counts as changed.
 //! 3. Consecutive edits of one text share an item, so typing adds nothing.
 
-use alloc::collections::BTreeSet;
-
 use rpds::ListSync;
 use triomphe::Arc;
 
-use super::State;
-use crate::ids::{BufferId, Shard, WindowId};
-use crate::model::layout::Layout;
+use crate::ids::{BufferId, WindowId};
 
 /// How many changes a reader can certainly be behind without having to read everything.
 pub(super) const KEPT_COUNT: usize = 512;
@@ -49,8 +45,12 @@ impl Changes {
         newer.push_front_mut(change);
     }
 
+    pub(super) fn end(&self) -> Bookmark {
+        Bookmark(self.0[0].clone())
+    }
+
     /// Returns the changes after a bookmark if all are known, and moves it to the end.
-    fn since<'a>(
+    pub(super) fn since<'a>(
         &'a self,
         bookmark: &mut Bookmark,
     ) -> Option<impl Iterator<Item = Change> + use<'a>> {
@@ -60,71 +60,5 @@ impl Changes {
         let count = all().position(|it| core::ptr::eq(it, last))?;
         let may_have_recurred = matches!(last, Change::Text(_));
         Some(all().take(count + usize::from(may_have_recurred)).copied())
-    }
-}
-
-impl State {
-    /// Internal: returns a bookmark for the changes that are still to come.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn bookmark(&self) -> Bookmark {
-        Bookmark(self.changes.0[0].clone())
-    }
-
-    /// Internal: returns the buffers and terminals' texts that may have been created, changed or
-    /// deleted since a bookmark, and moves it. `known` are those that the reader has data about.
-    #[doc(hidden)]
-    pub fn changed_buffers(
-        &self,
-        bookmark: &mut Bookmark,
-        known: impl IntoIterator<Item = BufferId>,
-    ) -> BTreeSet<BufferId> {
-        let Some(changes) = self.changes.since(bookmark) else {
-            return self.texts().map(|(id, _)| id).chain(known).collect();
-        };
-        let buffers = changes.filter_map(|change| match change {
-            Change::Text(id) | Change::Buffer(id) => Some(id),
-            Change::Window(_) => None,
-        });
-        buffers.collect()
-    }
-
-    /// Internal: like [`Self::changed_buffers`], for windows. A change to a window's buffers
-    /// counts, unless it is only to the text. A move within the layout does not.
-    #[doc(hidden)]
-    pub fn changed_windows(
-        &self,
-        bookmark: &mut Bookmark,
-        known: impl IntoIterator<Item = WindowId>,
-    ) -> BTreeSet<WindowId> {
-        let Some(changes) = self.changes.since(bookmark) else {
-            let placed = self.layout().into_iter().flat_map(Layout::windows);
-            return self
-                .windows
-                .keys()
-                .copied()
-                .chain(placed)
-                .chain(known)
-                .collect();
-        };
-        let mut windows = BTreeSet::new();
-        for change in changes {
-            match change {
-                Change::Text(_) => {}
-                Change::Buffer(id) => windows.extend(self.windows_with(id)),
-                Change::Window(id) => windows.extend([id]),
-            }
-        }
-        windows
-    }
-
-    /// Notes that a shard is deleted or replaced.
-    pub(super) fn note_shard(&mut self, shard: Shard) {
-        match shard {
-            Shard::Buffer(id) => self.changes.note(Change::Buffer(id)),
-            Shard::Term(id) => self.changes.note(Change::Buffer(id.text())),
-            Shard::Window(id) => self.changes.note(Change::Window(id)),
-            Shard::Meta | Shard::Layout => self.changes = Changes::default(),
-        }
     }
 }

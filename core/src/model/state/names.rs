@@ -34,6 +34,16 @@ impl Names {
         find(&self.0.last_components, component.into())
     }
 
+    /// Returns the buffers whose names are neither empty nor absolute.
+    pub(super) fn relative(&self) -> impl Iterator<Item = BufferId> {
+        let first = |name: &str| (EcoString::from(name), BufferId::new(0));
+        // The digit zero follows the slash.
+        let before = self.0.whole.range(first("\0")..first("/"));
+        before
+            .chain(self.0.whole.range(first("0")..))
+            .map(|(_, id)| *id)
+    }
+
     /// Takes a buffer up under the name that it has.
     pub(super) fn add(&mut self, id: BufferId, buffer: &Buffer) {
         if buffer.kind() != BufferKind::Tag {

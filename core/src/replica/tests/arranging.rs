@@ -17,6 +17,28 @@ fn is_shown(world: &World, buffer: BufferId) -> bool {
 }
 
 #[test]
+fn only_a_partly_closed_window_causes_a_scan_for_repairs() {
+    let (mut world, ui, ..) = with_tool();
+    let node = world.node(ui);
+    let windows = ["/tmp/a", "/tmp/b"].map(|name| {
+        let buffer = node.new_buffer(BufferKind::File, name).unwrap();
+        node.new_window(buffer, Placement::Active).unwrap()
+    });
+    let needs_scan = |node: &mut Node| {
+        let damage = &mut node.trackers.layout;
+        damage.needs_repair = false;
+        damage.has_deletions = true;
+        damage.check_deletions(&node.state);
+        damage.needs_repair
+    };
+    crate::replica::windows::close_window(node, windows[0]).unwrap();
+    assert!(!needs_scan(node));
+    node.append_layout(LayoutOp::WindowDel(windows[1])).unwrap();
+    node.delete_shard(Shard::Window(windows[1])).unwrap();
+    assert!(needs_scan(node), "its tag is left");
+}
+
+#[test]
 fn opening_a_file_does_not_scan_other_windows_for_repairs() {
     let (mut world, ui, _, _, view) = with_tool();
     let node = world.node(ui);

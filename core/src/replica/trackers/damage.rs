@@ -14,7 +14,7 @@ const CHECKED_COUNT_MAX: usize = 64;
 pub(in crate::replica) struct LayoutDamage {
     pub(in crate::replica) needs_repair: bool,
     /// Whether a shard was deleted since `checked`.
-    has_deletions: bool,
+    pub(in crate::replica) has_deletions: bool,
     checked: Bookmark,
 }
 

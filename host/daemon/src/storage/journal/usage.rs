@@ -1,9 +1,11 @@
 //! Decides when closed buffers take enough space in a journal to justify rewriting it.
 
-use apex_core::ids::{Place, Shard};
+use std::collections::BTreeMap;
+
+use apex_core::ids::{BufferId, Place, Shard};
 use apex_core::journal::Item;
 use apex_core::model::entry::{MetaOp, Op};
-use apex_core::model::state::State;
+use apex_core::model::state::{Bookmark, State};
 
 use super::records;
 
@@ -19,6 +21,8 @@ const SAMPLE_LEN: usize = 256 << 10;
 pub(crate) struct Usage {
     /// The size at the last measurement.
     live_len: u64,
+    lens: BTreeMap<BufferId, u64>,
+    measured: Bookmark,
     /// By how much the size has dropped since the last rewrite.
     freed_len: u64,
     /// Bytes of entries since the last measurement.
@@ -27,10 +31,9 @@ pub(crate) struct Usage {
 
 impl Usage {
     pub(crate) fn new(state: &State) -> Self {
-        Self {
-            live_len: live_len(state),
-            ..Self::default()
-        }
+        let mut usage = Self::default();
+        usage.measure(state);
+        usage
     }
 
     /// Accounts for the items that led to `state`. Returns whether to rewrite the journal.
@@ -44,19 +47,26 @@ impl Usage {
         if !has_closed && self.unmeasured_len < SAMPLE_LEN {
             return false;
         }
-        let len = live_len(state);
-        self.freed_len += self.live_len.saturating_sub(len);
-        (self.live_len, self.unmeasured_len) = (len, 0);
-        let is_due = has_closed && self.freed_len >= FREED_LEN_MIN.max(len / LIVE_PER_FREED_MAX);
+        let before = self.live_len;
+        self.measure(state);
+        self.freed_len += before.saturating_sub(self.live_len);
+        let is_due =
+            has_closed && self.freed_len >= FREED_LEN_MIN.max(self.live_len / LIVE_PER_FREED_MAX);
         if is_due {
             self.freed_len = 0;
         }
         is_due
     }
-}
 
-fn live_len(state: &State) -> u64 {
-    let buffers = state.buffers();
-    let lens = buffers.map(|(_, buffer)| buffer.text().len_bytes() + buffer.undo_len());
-    lens.sum()
+    fn measure(&mut self, state: &State) {
+        self.unmeasured_len = 0;
+        for id in state.changed_buffers(&mut self.measured, self.lens.keys().copied()) {
+            self.live_len -= self.lens.remove(&id).unwrap_or(0);
+            if let Some(buffer) = state.buffer(id).filter(|_| state.term(id.term()).is_none()) {
+                let len = buffer.text().len_bytes() + buffer.undo_len();
+                self.lens.insert(id, len);
+                self.live_len += len;
+            }
+        }
+    }
 }

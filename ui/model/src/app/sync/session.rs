@@ -75,13 +75,13 @@ impl Session {
 
     /// Returns whether this UI shares the session with another.
     pub(crate) fn has_company(&self) -> bool {
-        self.client.is_sharing() && {
-            let state = self.node().state();
-            let own = self.node().attachment();
+        self.client.node().is_some_and(|node| {
+            let state = node.state();
+            let own = node.attachment();
             // A UI that was killed stays attached for its grace period.
             let is_replaced = |ui| SUCCESSOR.at(ui).get(state.meta()) == Some(own);
-            sharing::uis(state).any(|ui| ui != own && !is_replaced(ui))
-        }
+            sharing::uis(state).any(|ui| ui != own && !is_replaced(ui)) && self.client.is_sharing()
+        })
     }
 
     /// Returns whether the daemon has admitted this UI only as a viewer.

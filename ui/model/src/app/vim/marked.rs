@@ -130,3 +130,53 @@ fn untouched(span: Span, edits: &[Splices]) -> Option<Span> {
         is_apart.then(|| Span::new(start, start + span.len()))
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use apex_core::ids::{AttachmentId, GroupId};
+    use apex_core::model::entry::{BufferKind, BufferOp};
+    use apex_core::model::state::State;
+    use apex_core::text::edit::Splice;
+
+    use super::*;
+
+    /// Visits 300 lines and edits after each, at a position that depends on the line's start and
+    /// the text's length. Returns the most runs that there were.
+    fn compare_with_anchors(place: fn(u64, u64) -> u64) -> usize {
+        let mut node = Node::mirror(AttachmentId::new(1), State::new(), &[], 1);
+        let id = node.new_buffer(BufferKind::File, "/f").unwrap();
+        let text = "abc\n".repeat(300);
+        node.append_buffer(id, BufferOp::Load { text }).unwrap();
+        let spans: Vec<_> = (0..300).map(|it| Span::new(it * 4, it * 4 + 4)).collect();
+        let revision = node.revision(id);
+        let mut marked = MarkedLines::new(revision, spans.clone());
+        let mut most = 0;
+        let edits = [(0, "x"), (4, ""), (1, "y\n"), (0, "z\n"), (2, "")];
+        for (span, (len, new)) in spans.into_iter().zip(edits.into_iter().cycle()) {
+            let expected = Line {
+                span: Anchor::new(revision, span, Gravity::Inward).get(&node),
+                start: Anchor::new(revision, span.q0, Gravity::Left).get(&node),
+            };
+            assert_eq!(marked.next_if(|_| true), Some(expected));
+            let end = node.shown(id).unwrap().text().len();
+            let q = place(expected.start, end);
+            let edit = BufferOp::Edit {
+                splices: Splice::new(Span::new(q, q + len).clamped(end), new).into(),
+                group: Some(GroupId::new(1)),
+                dot: None,
+            };
+            node.append_buffer(id, edit).unwrap();
+            marked.update(&node);
+            most = most.max(marked.runs.len());
+        }
+        assert_eq!(marked.next_if(|_| true), None);
+        most
+    }
+
+    #[test]
+    fn a_few_runs_follow_edits_as_an_anchor_for_each_line_would() {
+        assert!(compare_with_anchors(|start, _| start) <= 8);
+        assert!(compare_with_anchors(|_, end| end) <= 8);
+        assert!(compare_with_anchors(|start, end| start * 7919 % end) > 8);
+    }
+}
