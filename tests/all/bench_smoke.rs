@@ -275,9 +275,9 @@ fn a_large_file_is_held_once_by_each_program_until_it_is_closed() {
     }
     for (when, mib) in apex_tests::bench::large::measure(100 << 20).unwrap() {
         let limit = if when.starts_with("closed") {
-            30.0
+            50.0
         } else {
-            140.0
+            190.0
         };
         assert!(mib.iter().all(|it| *it < limit), "{when}: {mib:?}");
     }

@@ -70,7 +70,7 @@ fn measure() -> Result<Vec<Figure>, BenchError> {
     }
     for (when, mib) in large::measure(LARGE_LEN)? {
         let what = format!("{} MB {when}", LARGE_LEN / 1_000_000);
-        add(&what, Unit::Memory, mib);
+        add(&what, Unit::FileMemory, mib);
     }
     Ok(figures)
 }

@@ -8,7 +8,7 @@ use portable_pty::CommandBuilder;
 
 use super::BenchError;
 use super::keys::{SIGN, built, long_file, start_bundled_tools};
-use super::processes::{memory, wait_idle};
+use super::processes::{anonymous_memory, wait_idle};
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
 use crate::harness::Home;
@@ -51,7 +51,8 @@ pub fn measure(len: usize) -> Result<Vec<Stage>, BenchError> {
     let mut resident = |daemon: u32, shown: &str| {
         ui.until(|screen| screen.find(shown).is_some())?;
         wait_idle(&[daemon, ui.pid()?], QUIET)?;
-        Ok::<_, BenchError>([memory(daemon)?, memory(ui.pid()?)?])
+        // The kernel drops mapped code at any time, which would hide a part of the difference.
+        Ok::<_, BenchError>([anonymous_memory(daemon)?, anonymous_memory(ui.pid()?)?])
     };
     let exec = |command: &str| home.ok(&["window", "-w", &home.window_id(FILE), "exec", command]);
     let start = resident(daemon.pid(), "a small file")?;

@@ -9,7 +9,7 @@ use super::stats::now;
 
 /// How long processes may stay busy, and how often they are looked at meanwhile.
 const BUSY_MAX: Duration = Duration::from_secs(600);
-const IDLE_POLL: Duration = Duration::from_millis(3);
+const IDLE_POLL: Duration = Duration::from_millis(15);
 
 /// What a process has done since it began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -95,7 +95,7 @@ pub(super) fn wait_idle(pids: &[u32], quiet: Duration) -> Result<(), BenchError>
     let start = now();
     let mut busy_at = start;
     while busy_at.elapsed() < quiet {
-        std::thread::sleep(IDLE_POLL);
+        std::thread::sleep(IDLE_POLL.min(quiet / 10));
         for pid in pids {
             if is_busy(*pid)? {
                 busy_at = now();

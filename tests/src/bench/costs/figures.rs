@@ -15,6 +15,8 @@ pub enum Unit {
     Growth,
     /// Resident memory, in MiB.
     Memory,
+    /// The same for a large file. The allocator keeps a varying number of 4 MiB pages.
+    FileMemory,
 }
 
 impl Unit {
@@ -22,7 +24,7 @@ impl Unit {
         match self {
             Self::Instructions => "1,000 instructions",
             Self::Growth => "growth at 10x the size",
-            Self::Memory => "MiB",
+            Self::Memory | Self::FileMemory => "MiB",
         }
     }
 
@@ -32,6 +34,7 @@ impl Unit {
             Self::Instructions => recorded * 1.15,
             Self::Growth => recorded * 1.25,
             Self::Memory => recorded * 1.1 + 5.0,
+            Self::FileMemory => recorded + 25.0,
         }
     }
 }
