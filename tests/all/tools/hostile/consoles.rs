@@ -58,6 +58,7 @@ apex.command("Meddle", "", async (call) => call.print(await codes(
   () => chat.close(),
   () => apex.output("+chat", "x"),
   () => apex.output("+chat.input", "x"),
+  () => windowOf("+chat.input").execute("Undo"),
   () => apex.question("a", ["a"]),
   () => questions.withdraw(1n),
 ) + ` ${chat.exists}`));"#;
@@ -97,7 +98,7 @@ fn calls_are_checked_and_a_question_waits_for_one_answer_from_any_ui() {
     );
     exec(&home, "Chat");
     exec(&home, "Ask");
-    assert_eq!(exec(&home, "Meddle"), "10 3 3 3 3 10 10 1 0 false\n");
+    assert_eq!(exec(&home, "Meddle"), "10 3 3 3 3 10 10 10 1 0 false\n");
     let [mut first, mut second] = [(); 2].map(|()| {
         let mut ui = Pty::apex(&home, &[]);
         ui.wait_for("t asks: Run it?");

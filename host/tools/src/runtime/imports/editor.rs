@@ -52,6 +52,10 @@ impl wit::editor::Host for Guest {
     fn execute(&mut self, window: u64, text: String) -> Result<u64> {
         check_limit(text.len(), COMMAND_LEN_MAX, "bytes in a command")?;
         let body = self.readable(self.body_of(window)?.raw())?.name();
+        let console = self.state.console(self.body_of(window)?);
+        if console.is_some_and(|it| it.tool != &*self.identity.tool) {
+            return Err(Code::Refused.error(format!("{body} is another tool's console")));
+        }
         let (name, arguments) = text.split_once(' ').unwrap_or((&text, ""));
         let access = apex_core::exec::find(name).map_or(ToolAccess::Denied, |row| row.tool_access);
         match (access, arguments) {

@@ -46,9 +46,9 @@ fn a_click_opens_a_long_question_and_only_a_second_one_on_a_choice_answers() {
     rig.world.act(0, "b1 Run it?");
     rig.keys("Down Enter End");
     assert!(rig.world.uis[0].app.grid().to_text().contains("^[[2Jend"));
-    rig.world.act(0, "b1 Allow");
+    rig.world.act(0, "press1 Allow");
     assert!(answers(&rig).is_empty());
-    rig.world.act(0, "b1 Allow");
+    rig.world.act(0, "press1 Allow");
     assert_eq!(answers(&rig), [0]);
 }
 
