@@ -10,6 +10,7 @@ import apex from "apex";
 import * as drawing from "apex:tool/drawing@1.3.0";
 import * as session from "apex:tool/session@1.3.0";
 const item = (start, kind, text) => ({ start, end: start + 1, kind, text });
+apex.follow("buffer:*.txt");
 apex.on("open", (buffer) => buffer.draw("z", [item(0, "sign", "@")], { priority: 5 }));
 apex.command("Draw", "", ({ buffer, ui }) => {
   const denied = session.windows().find(({ body }) => body !== buffer.id).body;

@@ -23,6 +23,9 @@ pub(super) fn rows(ws: &Workspace, view: ViewId) -> Option<Vec<u64>> {
         starts.truncate(starts.len().saturating_sub(margin));
     }
     let skipped = if top.start > text.content_start() {
+        // The cursor is about to move, so the pins that it hides count too.
+        let mut flow = flow;
+        flow.decor.active = Some(&[]);
         margin.max(flow.pins(text, top, height).len())
     } else {
         0

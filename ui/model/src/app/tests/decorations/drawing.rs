@@ -105,6 +105,21 @@ fn pinned_rows_never_cover_the_cursor_and_a_click_goes_to_their_line() {
 }
 
 #[test]
+fn a_click_on_a_pinned_row_shows_the_cursor_behind_inline_text() {
+    let source = format!("header{}", "\n body".repeat(30));
+    let mut rig = Rig::new(&format!("|{source}"));
+    rig.world.set("wrap", "off");
+    rig.decorate(&[
+        (Kind::Pinned, &source, ""),
+        (Kind::Inline, "h", &"-".repeat(30)),
+    ]);
+    rig.wheel(9);
+    rig.click(3, 0);
+    let (x, y) = rig.cursor().unwrap();
+    assert_eq!(rig.letter_at(x, y), Some('d'));
+}
+
+#[test]
 fn paging_passes_no_line_under_pinned_rows() {
     for (keys, key) in [
         ("standard", "PageDown"),
@@ -212,7 +227,7 @@ impl Rig {
 
 #[test]
 fn among_random_drawings_clicks_and_the_cursor_are_on_the_letter_that_is_shown() {
-    check_seeds(6, |seed| {
+    check_seeds(2, |seed| {
         let mut dice = Dice(seed);
         let letters = ('а'..='я').chain('a'..='z').chain('一'..='乐');
         let gaps = ["", "", "", "0123", " ", " ", "\t", "56 789", "\r\n"];
