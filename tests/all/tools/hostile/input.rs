@@ -81,9 +81,13 @@ fn input_is_checked_and_the_end_of_a_mode_is_reported() {
 #[test]
 fn the_jump_example_passes_its_test() {
     let home = Home::new();
-    for name in ["jump.js", "jump.test"] {
-        let source = crate::docs::read(format!("plugins/script/examples/{name}"));
-        home.file(name, source.as_bytes());
-    }
+    home.file(
+        "jump.js",
+        include_bytes!("../../../../plugins/script/examples/jump.js"),
+    );
+    home.file(
+        "jump.test",
+        include_bytes!("../../../../plugins/script/examples/jump.test"),
+    );
     home.ok(&["tool", "test", "jump.js", "jump.test"]);
 }
