@@ -37,6 +37,9 @@ fn keys_stay_in_order_on_a_slow_link_and_keymaps_end_with_their_instance() {
     editor.ui.keys("\x1b[1;5F\x1bj");
     editor.ui.wait_for("[caller: m]");
     editor.ui.keys("k");
+    editor.ui.wait_for("it trapped");
+    // End clears the message about the unanswered key, and would not leave the mode.
+    editor.ui.keys("\x1b[F");
     wait_keymaps(&editor.home, 0);
     editor.sync();
     editor.ui.keys("w");

@@ -22,7 +22,7 @@ use crate::app::tools::{self, ToolCommand};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::{Code, Key, Sequence};
+use crate::input::key::{Code, Key};
 use crate::input::vim::command::Move;
 use crate::input::vim::word::{Mode, Token, Word};
 
@@ -307,6 +307,6 @@ impl Router {
 }
 
 fn unanswered(command: &ToolCommand, offer: &Offer) -> String {
-    let keys = Sequence::from(offer.keys.clone());
-    format!("{} did not answer {keys}", command.tool)
+    let keys: Vec<_> = offer.keys.iter().map(|key| key.label()).collect();
+    format!("{} did not answer {}", command.tool, keys.join(" "))
 }
