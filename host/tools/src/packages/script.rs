@@ -24,6 +24,7 @@ const ENGINE: &str = "script.engine";
 /// The files that the daemon keeps in the user's plugin directory.
 const SUPPORT: &[(&str, &str)] = &[
     ("apex.d.ts", embed!("sdk/apex.d.ts")),
+    ("web.d.ts", embed!("sdk/web.d.ts")),
     ("wit.d.ts", embed!("sdk/wit.d.ts")),
 ];
 pub(super) const EXAMPLES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/examples.rs"));

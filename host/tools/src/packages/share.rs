@@ -27,11 +27,11 @@ use super::install::{Installed, Pin, component_in, pins_in};
 use super::package::Package;
 use super::request::Request;
 use super::{script, watch};
-use crate::limits;
 use crate::log::visible;
 use crate::permissions::capability::Permission;
 use crate::permissions::grants::Grants;
 use crate::permissions::prompt::plain;
+use crate::{hash, limits};
 
 /// Each failure is only printed, so none needs a type of its own.
 type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -256,7 +256,11 @@ fn accept(cx: &Context<'_>, name: &str, offer: &Offer) -> Result {
     } else {
         download(name, &offer.source.parse()?)?
     };
-    let packed = Packed::verify(name, bytes, Some(&offer.package.sha256), cx.check)?;
+    if hash::sha256(&bytes) != offer.package.sha256 {
+        let advice = "if its owner has changed it, they must run `apex tool index`";
+        return Err(format!("{from} has the wrong digest for its catalogue; {advice}").into());
+    }
+    let packed = Packed::verify(name, bytes, None, cx.check)?;
     if packed.package.manifest != offer.package.manifest {
         let catalogue = &offer.catalogue;
         return Err(format!(

@@ -13,7 +13,7 @@ fn sleeper(start: &str, keys: &str, body: &str) -> Author {
     let author = Author::new("");
     let tables = format!("start = {{ {start} }}\n// keys = {{ {keys} }}");
     let header = HEADER
-        .replace("WANTS", "")
+        .replace("WANTS", "{ cap = 'keys.bind', scope = 'buffer:*' }")
         .replace("limits = { LIMITS }", &tables);
     fs::write(&author.script, header + body).unwrap();
     author.home.ok(&["tool", "grant", "t"]);
@@ -102,6 +102,17 @@ fn a_tool_that_fails_to_wake_says_why() {
     ui.keys("\x1bj");
     ui.wait_for("it has no command Missing");
     assert_eq!(state(&author.wait_note("start.commands")), "failed");
+}
+
+#[test]
+fn a_tool_that_only_commands_wake_cannot_start_with_vim_keys() {
+    let body = "apex.command('Say', '', () => {}); apex.bind({ vim: 'normal' }, { 'g s': 'Say' });";
+    let author = sleeper("commands = { Say = '' }", "Alt-J = 'Say'", body);
+    author.wait_command("Say");
+    let mut ui = Pty::apex(&author.home, &[text(&author.home.files().join("a.txt"))]);
+    ui.wait_for("a.txt");
+    ui.keys("\x1bj");
+    assert_eq!(state(&author.wait_note("has no vim keys")), "failed");
 }
 
 #[test]

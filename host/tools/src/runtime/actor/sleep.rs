@@ -7,6 +7,7 @@ use apex_core::editing::{BufferSettings, claims};
 use apex_core::ids::Shard;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, Exec};
+use apex_core::model::keymap::Scope;
 use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::text::wildcard;
@@ -181,6 +182,28 @@ impl<'a> Sleeper<'a> {
             .filter_map(|it| Cap::parse(it));
         caps.any(|cap| !self.config.tool.permissions.granted(cap).is_empty())
     }
+}
+
+/// Checks a `[start]` table against the instance that has just started.
+pub(super) fn check_triggers(
+    triggers: &Triggers,
+    commands: &[Command],
+    guest: &Guest,
+) -> Result<(), String> {
+    let mut promised = triggers.commands.keys();
+    if let Some(name) = promised.find(|name| commands.iter().all(|it| it.name != **name)) {
+        return Err(format!(
+            "it has no command {name}; remove that from start.commands"
+        ));
+    }
+    let wakes_with_files = triggers.events.contains(&FileEvent::Open)
+        || !triggers.languages.is_empty()
+        || !triggers.buffers.is_empty();
+    // While it slept, the keys of its sequences would run vim's own commands.
+    if !wakes_with_files && guest.keymaps.scopes().any(|it| matches!(it, Scope::Vim(_))) {
+        return Err("a sleeping tool has no vim keys; add \"open\" to start.events".into());
+    }
+    Ok(())
 }
 
 /// Returns whether an instance that has no work could end without anybody noticing.

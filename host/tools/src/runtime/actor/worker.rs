@@ -27,7 +27,7 @@ use super::feed::{Attempt, Feed, Step};
 use super::pending::PendingRequests;
 use super::renewal::Usage;
 use super::serving::Serving;
-use super::sleep::{Sleeper, holds_nothing};
+use super::sleep::{Sleeper, check_triggers, holds_nothing};
 use crate::log::visible;
 use crate::packages::keys;
 use crate::permissions::capability::Cap;
@@ -137,10 +137,9 @@ impl<'w, 'a> Worker<'w, 'a> {
         }
         let patterns = imports::followable(instance.guest(), &interest.follow).map_err(refused)?;
         let commands = instance.list_commands().await?;
-        let mut promised = manifest.start.iter().flat_map(|it| it.commands.keys());
-        if let Some(name) = promised.find(|name| commands.iter().all(|it| it.name != **name)) {
-            let why = format!("it has no command {name}; remove that from start.commands");
-            return Err(End::Failed(format!("failed to start: {why}")));
+        if let Some(triggers) = &manifest.start {
+            check_triggers(triggers, &commands, instance.guest())
+                .map_err(|why| End::Failed(format!("failed to start: {why}")))?;
         }
         instance.guest().effects.splice(..0, effects);
         pending.register_commands(&commands, &manifest.languages, &feed.state);
