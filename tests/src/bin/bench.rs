@@ -1,5 +1,5 @@
-//! `cargo xtask bench [NAME...]`: measures, and prints the table. With `costs [--record]`, it checks
-//! or records the costs instead.
+//! `cargo xtask bench [NAME...]`: measures, and prints the table. With `costs [--record]`, it
+//! checks or records the costs instead.
 //!
 //! Peers that run in this process, such as a bare rope, have the allocator of apex's programs too.
 

@@ -14,7 +14,6 @@ use crate::bench::BenchError;
 use crate::bench::keys::{LETTERS, SIGN, built, is_installed, long_file};
 use crate::bench::large::QUIET;
 use crate::bench::processes::wait_idle;
-use crate::bench::stats::Samples;
 use crate::bench::terminal::Terminal;
 use crate::harness::Home;
 use crate::harness::home::Daemon;
@@ -22,8 +21,8 @@ use crate::harness::home::Daemon;
 /// The bytes of the edited file, and the number of other open files, at scale 1.
 const FILE_LEN: usize = 100_000;
 const FILE_COUNT: usize = 10;
-/// Keys and opens are counted in rounds. Their median leaves out work that a timer starts.
-const ROUND_COUNT: usize = 5;
+/// Keys and opens are counted in rounds. The cheapest leaves out work that a timer starts.
+const ROUND_COUNT: usize = 3;
 /// How long both programs sleep between two inputs, so that they never handle two together.
 const PAUSE: Duration = Duration::from_millis(30);
 /// The library that lets the programs run under valgrind.
@@ -55,7 +54,7 @@ pub(super) fn measure(scale: usize) -> Result<[(&'static str, [f64; 2]); 3], Ben
     // The first key also changes the tag.
     let mut line = String::from("#");
     counted.press(&line, &format!("#{SIGN}"))?;
-    let key = counted.median(|counted, _| {
+    let key = counted.cheapest(|counted, _| {
         LETTERS.into_iter().try_for_each(|letter| {
             line.push(letter);
             counted.press(&letter.to_string(), &line)
@@ -63,7 +62,7 @@ pub(super) fn measure(scale: usize) -> Result<[(&'static str, [f64; 2]); 3], Ben
     })?;
     let key = key.map(|round| round / LETTERS.len() as f64);
 
-    let open = counted.median(|counted, number| {
+    let open = counted.cheapest(|counted, number| {
         let text = format!("opened as number {number}");
         home.file(&format!("new{number}.txt"), text.as_bytes());
         counted.press(&format!("{F8}New new{number}.txt\r"), &text)
@@ -139,19 +138,19 @@ impl<'a> Counted<'a> {
         Ok(())
     }
 
-    fn median(
+    fn cheapest(
         &mut self,
         mut round: impl FnMut(&mut Self, usize) -> Result<(), BenchError>,
     ) -> Result<[f64; 2], BenchError> {
-        self.take(QUIET)?;
-        let mut samples = [Samples::default(), Samples::default()];
+        let mut least = [f64::INFINITY; 2];
         for number in 0..ROUND_COUNT {
+            // After a pause, the file history stores the text of the last round.
+            self.take(QUIET)?;
             round(self, number)?;
             let [daemon, ui] = self.take(PAUSE)?;
-            samples[0].push(daemon);
-            samples[1].push(ui);
+            least = [least[0].min(daemon), least[1].min(ui)];
         }
-        Ok(samples.map(|it| it.median()))
+        Ok(least)
     }
 
     /// Waits until the programs are idle, and returns their counts since the last call.
