@@ -373,7 +373,7 @@ mod tests {
         };
         let sleeper: i32 = String::from_utf8(line).unwrap().trim().parse().unwrap();
         let stat = format!("/proc/{sleeper}/stat");
-        let sleeper = rustix::process::Pid::from_raw(sleeper).unwrap();
+        let sleeper = Pid::from_raw(sleeper).unwrap();
         rustix::process::test_kill_process(sleeper).unwrap();
         child.kill();
         assert_eq!(finish(children).await.2, Exited(-1, 9));
