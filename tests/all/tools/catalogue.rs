@@ -60,8 +60,9 @@ fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
     offer(&home, 1);
     home.ok(&install);
     home.ok(&["tool", "install", "bookmarks"]);
+    let installed = home.path().join("data/apex/plugins");
     let other = user();
-    let synced = other.ok(&["tool", "sync", text(&home.plugins().join("plugins.lock"))]);
+    let synced = other.ok(&["tool", "sync", text(&installed.join("plugins.lock"))]);
     assert!(synced.contains("installed hello 1") && synced.contains("installed bookmarks"));
     offer(&home, 2);
     assert!(
@@ -72,7 +73,7 @@ fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
     let clash = "bookmarks also has the key Ctrl-Alt-K, and bookmarks gets it";
     assert!(home.ok(&["tool", "grant", "hello"]).contains(clash));
     home.wait_tool("hello", |tool| note(tool).contains(clash));
-    fs::write(home.plugins().join("hello.js"), "my changes").unwrap();
+    fs::write(installed.join("hello.js"), "my changes").unwrap();
     fails(&home, &["tool", "update"], "edited here");
 }
 
