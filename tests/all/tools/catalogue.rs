@@ -56,7 +56,7 @@ fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
     );
     fails(&home, &install, "its manifest is not the one");
     home.file("hello.js", b"// apex-tool\n// summary = ''");
-    fails(&home, &install, "expected");
+    fails(&home, &install, "wrong digest");
     offer(&home, 1);
     home.ok(&install);
     home.ok(&["tool", "install", "bookmarks"]);
