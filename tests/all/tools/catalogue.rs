@@ -66,7 +66,8 @@ fn only_the_file_that_the_index_describes_is_installed_updated_or_synced() {
     assert!(synced.contains("installed hello 1") && synced.contains("installed bookmarks"));
     offer(&home, 2);
     assert!(
-        home.ok(&["tool", "update"])
+        home.run(&["tool", "update"])
+            .text()
             .contains("updated hello 1 to 2")
     );
     home.ok(&["tool", "grant", "bookmarks"]);
