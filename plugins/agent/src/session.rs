@@ -105,7 +105,7 @@ async fn begin(
 }
 
 fn mcp_server(root: &str) -> Result<Value> {
-    let apex = programs::apex_client()?;
+    let apex = programs::apex_command()?;
     let variable = |(name, value)| json!({"name": name, "value": value});
     Ok(json!({
         "name": "apex",

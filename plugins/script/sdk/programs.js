@@ -58,7 +58,7 @@ export async function run(argv, { input = "", ...options } = {}) {
 
 /** @type {apex.Apex["client"]} */
 export function client() {
-  const { program, environment } = programs.apexClient();
+  const { program, environment } = programs.apexCommand();
   return { program, env: Object.fromEntries(environment) };
 }
 

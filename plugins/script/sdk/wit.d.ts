@@ -1407,7 +1407,7 @@ declare module "apex:tool/programs@1.3.0" {
    * Returns that, for example to offer `apex mcp` to an agent. Requires a `process.run`
    * permission, and does not itself allow running anything. Since 1.3.
    */
-  export function apexClient(): Client;
+  export function apexCommand(): Client;
 }
 
 /** Tells a tool which of its optional permissions the user has granted. Since 1.2. */

@@ -56,7 +56,7 @@ const NEEDS: [(&str, &str, &[Cap]); 49] = [
     ("history", "changes", &[Cap::ReadHistory]),
     ("history", "changed-texts", &[Cap::ReadHistory]),
     ("history", "revert", &[Cap::ReadHistory]),
-    ("programs", "apex-client", &[Cap::Run]),
+    ("programs", "apex-command", &[Cap::Run]),
     ("consoles", "show", &[Cap::Propose]),
     ("questions", "ask", &[Cap::Notify]),
     ("status", "set-segment", &[Cap::Notify]),

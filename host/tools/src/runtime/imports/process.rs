@@ -28,7 +28,7 @@ impl wit::programs::Host for Guest {
         Ok(())
     }
 
-    fn apex_client(&mut self) -> Result<wit::programs::Client> {
+    fn apex_command(&mut self) -> Result<wit::programs::Client> {
         self.check_any(Cap::Run)?;
         let mut client = wit::programs::Client {
             program: "apex".into(),
