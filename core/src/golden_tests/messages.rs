@@ -761,7 +761,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with versions", read("with versions")),
         ("with secrets", read("with secrets")),
         ("with drawing", read("with drawing")),
-        ("with tool-terminals", Features::ALL),
+        ("with tool-terminals", read("with tool-terminals")),
+        ("with the catalogue", Features::ALL),
     ];
     check_lines(
         file,
