@@ -311,7 +311,9 @@ impl Reloads {
     }
 
     fn finish(&mut self, ctx: &mut Context, id: BufferId, requests: Requests, answer: &Response) {
+        // A buffer that the user has closed meanwhile needs no reload.
         if let Err(error) = answer
+            && ctx.state().buffer(id).is_some()
             && requests.clients.iter().any(|it| it.connection().is_none())
         {
             errors::show(ctx, id, error);

@@ -339,3 +339,19 @@ async fn an_open_during_an_unload_gets_a_buffer_that_stays() {
     let new = rig.opened().await;
     assert_eq!((rig.text(old), rig.text(new)), (None, Some("old\n".into())));
 }
+
+#[tokio::test]
+async fn a_buffer_that_closes_during_its_reload_causes_no_error() {
+    let mut rig = Rig::new();
+    let id = rig.load("a").await;
+    rig.write("a", "new\n");
+    let request = FileRequest::Reload(id);
+    rig.files.request(&mut rig.ctx, Reply::NOBODY, request);
+    rig.advance();
+    let node = rig.ctx.authority.node_mut();
+    node.delete_shard(Shard::Buffer(id)).unwrap();
+    rig.step().await;
+    rig.advance();
+    let mut buffers = rig.ctx.state().buffers();
+    assert!(buffers.all(|(_, it)| !it.name().ends_with("+Errors")));
+}
