@@ -112,8 +112,6 @@ fn prepare(editor: Editor, home: &Home, source: &str) -> PathBuf {
             home.wait_tool(tool, |tool| tool["state"] == "running");
         }
         home.ok(&["daemon", "stop"]);
-        // The daemon would wait to see whether files this new are still being written.
-        super::idle::rest(Duration::from_millis(500));
     }
     path
 }

@@ -19,7 +19,7 @@ const REST: Duration = Duration::from_secs(3);
     clippy::disallowed_methods,
     reason = "what is measured is that time passes"
 )]
-pub(super) fn rest(time: Duration) {
+fn rest(time: Duration) {
     thread::sleep(time);
 }
 
