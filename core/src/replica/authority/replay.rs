@@ -6,6 +6,7 @@ use super::proposals::History;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, Place, SERVER, Seq, Shard};
 use crate::journal::{Item, Kept, KeptParty, Reserved};
+use crate::limits;
 use crate::log::{LogError, Record};
 use crate::replica::node::{Node, NodeError};
 
@@ -59,6 +60,9 @@ impl Replay {
                 Item::Entries(records) => {
                     for record in &records {
                         replay_one(&mut node, place, record)?;
+                        // Otherwise a loaded file stays in the log until its next entry.
+                        let retention = (limits::KEPT_COUNT_MAX, limits::KEPT_LEN_MAX);
+                        node.log.bound(record.shard, retention);
                         applied.extend(record.entry.origin.map(|origin| (origin, record.shard)));
                     }
                 }
