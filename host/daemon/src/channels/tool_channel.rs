@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
 
 use apex_core::bytes::Bytes;
-use apex_core::ids::{AttachmentId, BufferId, RequestId};
+use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId};
 use apex_core::limits::APPEND_LEN_MAX;
 use apex_core::model::decoration::{Layer, LayerId};
 use apex_core::model::entry::Exec;
@@ -31,6 +31,8 @@ const OVERHEAD_LEN: usize = 64;
 const OUTLET_SHARE_LEN: usize = 64 << 10;
 /// The most messages that wait for one tool. Beyond that, the oldest is dropped.
 const TOOL_QUEUE_COUNT_MAX: usize = 256;
+/// The most commands whose requests are remembered.
+const COMMAND_COUNT_MAX: usize = 1024;
 /// The longest message from a UI, in bytes.
 pub(crate) const UI_MESSAGE_LEN_MAX: usize = 64 << 10;
 
@@ -45,6 +47,8 @@ struct Members {
     decorations: Arc<Exchange>,
     /// Each tool's latest message on each topic, for the UIs that subscribe later.
     published: BTreeMap<(AttachmentId, &'static str), Bytes>,
+    /// The request that carried each recent command.
+    requests: BTreeMap<ExecId, RequestId>,
     /// The buffers whose decorations viewers do not get. They get no other message at all.
     withheld: BTreeSet<BufferId>,
     /// Takes the messages in place of the UIs, in a dry run.
@@ -215,6 +219,16 @@ impl Channel {
         }
     }
 
+    /// Notes the request that carried a command, before its tool sees it. Nothing else tells the
+    /// origins of two commands with the same name and place apart.
+    pub fn note_command(&self, id: ExecId, request: RequestId) {
+        let requests = &mut lock(&self.0).requests;
+        requests.insert(id, request);
+        if requests.len() > COMMAND_COUNT_MAX {
+            requests.pop_first();
+        }
+    }
+
     /// Connects an instance of a tool.
     pub fn connect(&self, tool: AttachmentId) -> Port {
         let inbox = Arc::new(Inbox::default());
@@ -363,9 +377,11 @@ impl Port {
     /// Takes the origin that a UI sent ahead of a command, and drops its earlier ones, whose
     /// commands never arrived.
     pub fn take_origin(&self, exec: &Exec) -> Option<Origin> {
+        let request = *lock(&self.channel.0).requests.get(&exec.id)?;
+        let is_own = |origin: &Origin| origin.request == request && origin.describes(exec);
         let mut messages = lock(&self.inbox.messages);
         let origin = messages.iter().rev().find_map(|message| match message {
-            (ui, ToTool::Origin(_, origin)) if *ui == exec.asked_by && origin.describes(exec) => {
+            (ui, ToTool::Origin(_, origin)) if *ui == exec.asked_by && is_own(origin) => {
                 Some(origin.clone())
             }
             _ => None,
@@ -413,7 +429,7 @@ impl Drop for Port {
 
 #[cfg(test)]
 mod tests {
-    use apex_core::ids::Version;
+    use apex_core::ids::{Version, ViewId};
     use apex_core::model::decoration::{Item, Kind};
     use apex_core::protocol::v2::extension::overlay::{Event, Update};
     use apex_core::protocol::wire::Frames;
@@ -423,6 +439,32 @@ mod tests {
 
     const UI: AttachmentId = AttachmentId::new(1);
     const TOOL: AttachmentId = AttachmentId::new(2);
+
+    #[test]
+    fn commands_with_the_same_name_and_place_get_their_own_origins() {
+        let channel = Channel::default();
+        let port = channel.connect(TOOL);
+        let exec = |number| Exec {
+            id: ExecId::new(number),
+            asked_by: UI,
+            view: ViewId::Top,
+            buffer: BufferId::new(1),
+            version: Version::new(1),
+            at: Span::at(0),
+            text: "Git".into(),
+            argument: String::new(),
+            is_look: false,
+        };
+        for number in 1..=3 {
+            let origin = Origin::new(RequestId::new(number), &exec(0), None);
+            channel.send_to_tools(UI, &ToTool::Origin(TOOL, origin));
+        }
+        // The first command was refused.
+        for (id, request) in [(7, RequestId::new(2)), (8, RequestId::new(3))] {
+            channel.note_command(ExecId::new(id), request);
+            assert_eq!(port.take_origin(&exec(id)).unwrap().request, request);
+        }
+    }
 
     #[tokio::test]
     async fn a_ui_that_stops_reading_is_unsubscribed() {

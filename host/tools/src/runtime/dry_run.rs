@@ -274,6 +274,7 @@ impl Player {
         {
             let request = RequestId::new(exec.id.raw());
             let origin = Origin::new(request, exec, logged_selection(exec, state));
+            channel.note_command(exec.id, request);
             channel.send_to_tools(exec.asked_by, &ToTool::Origin(self.me, origin));
         }
     }

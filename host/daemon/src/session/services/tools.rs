@@ -11,7 +11,7 @@ use apex_core::ids::{AttachmentId, BufferId};
 use apex_core::log::SharedRecord;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::decoration::Viewport;
-use apex_core::model::entry::AttachmentKind;
+use apex_core::model::entry::{AttachmentKind, MetaOp, Op};
 use apex_core::model::proposal::Change;
 use apex_core::model::records::Setting;
 use apex_core::protocol::event::Topic;
@@ -97,6 +97,13 @@ impl Tools {
 
     pub(in crate::session) fn published(&mut self, ctx: &Context, records: Vec<SharedRecord>) {
         self.decorations.advance(ctx.authority.node());
+        for record in &records {
+            if let Op::Meta(MetaOp::Exec(exec)) = &record.entry.op
+                && let Some(cause) = ctx.authority.cause_of_program(exec.id)
+            {
+                self.link.channel.note_command(exec.id, cause.request);
+            }
+        }
         self.feed.publish(&ctx.authority, records);
     }
 
