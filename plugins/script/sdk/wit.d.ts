@@ -874,7 +874,7 @@ declare module "apex:tool/decorations@1.3.0" {
      * - 12 row style: paints the whole width of every line that the span touches, below other
      *   styles. A style without a background gets a shade of its text colour.
      *
-     * Since 1.3, `drawing` describes 13 to 17. Any other value fails with unsupported (7).
+     * Any other value fails with unsupported (7).
      */
     kind: number;
     /** An index into `styles`. Ignored for diagnostics and folds. */
@@ -926,6 +926,8 @@ declare module "apex:tool/decorations@1.3.0" {
  *   window. They never cover an active line.
  *
  * An edit inside the span of a cover, a label or concealed text removes that item.
+ *
+ * If several tools have called `panels.on-gutter-click`, the user chooses among their commands.
  */
 declare module "apex:tool/drawing@1.3.0" {
   export type AttachmentId = import("apex:tool/types@1.3.0").AttachmentId;
@@ -1276,7 +1278,7 @@ declare module "apex:tool/panels@1.3.0" {
    * Has a click in the gutter run a command line, in every file that the tool may follow. The
    * command's `at` is the clicked line without its line break, at the command's `version`, and the
    * selection does not move. An empty command line stops that. If several tools want the clicks of
-   * a file, the user chooses among their commands after each click.
+   * a file, the one whose name sorts first gets them.
    */
   export function onGutterClick(command: string): void;
 }
