@@ -85,7 +85,7 @@ pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
     let is_granted = |program: &Program| identity.permissions.needs_trust(program, "").is_ok();
     let is_listed = |text: String| {
         let table = text.parse().map(Value::Table);
-        table.is_ok_and(|table| lists(&table, &program.words.clone().into()))
+        table.is_ok_and(|table| lists(&table, &program.words))
     };
     let of_project = || {
         let root = project::root(&program.directory)?;
@@ -101,13 +101,25 @@ pub(super) fn permission_subject(guest: &Guest, program: &Program) -> Program {
     program.clone()
 }
 
-fn lists(value: &Value, command: &Value) -> bool {
+fn lists(value: &Value, command: &[String]) -> bool {
     match value {
         Value::Table(table) => {
-            table.get("command") == Some(command) || table.values().any(|item| lists(item, command))
+            let listed = table.get("command").and_then(Value::as_array);
+            listed.is_some_and(|it| covers(it, command))
+                || table.values().any(|item| lists(item, command))
         }
         Value::Array(items) => items.iter().any(|item| lists(item, command)),
         _ => false,
+    }
+}
+
+/// A last word `...` after the program allows further arguments.
+fn covers(listed: &[Value], command: &[String]) -> bool {
+    let listed: Vec<_> = listed.iter().map(Value::as_str).collect();
+    let command: Vec<_> = command.iter().map(|it| Some(it.as_str())).collect();
+    match listed.as_slice() {
+        [start @ .., Some("...")] if !start.is_empty() => command.starts_with(start),
+        _ => listed == command,
     }
 }
 
@@ -119,10 +131,28 @@ mod tests {
     fn only_whole_command_lines_are_listed() {
         let text = "[a.b]\ncommand = ['x', '*']\ncheck = ['z']\n[[c]]\ncommand = ['y']";
         let file = Value::Table(text.parse().unwrap());
-        let is_listed = |line: &str| lists(&file, &line.split(' ').collect::<Vec<_>>().into());
+        let is_listed =
+            |line: &str| lists(&file, &Vec::from_iter(line.split(' ').map(String::from)));
         assert!(is_listed("x *") && is_listed("y"));
         for line in ["x", "x a", "x * a", "z"] {
             assert!(!is_listed(line), "{line}");
+        }
+    }
+
+    #[test]
+    fn only_dots_after_a_program_allow_further_arguments() {
+        let command = ["a", "b", "c"].map(String::from);
+        for (listed, expected) in [
+            ("a b c", true),
+            ("a ...", true),
+            ("a b c ...", true),
+            ("a b", false),
+            ("a x ...", false),
+            ("a ... c", false),
+            ("...", false),
+        ] {
+            let words: Vec<Value> = listed.split(' ').map(Value::from).collect();
+            assert_eq!(covers(&words, &command), expected, "{listed}");
         }
     }
 }
