@@ -1,0 +1,60 @@
+//! Paths, and the files of open projects. Unit tests read the real disk instead of asking apex.
+
+use apex_sdk::{directories, files};
+
+const IS_TOOL: bool = cfg!(target_family = "wasm");
+
+pub fn read(path: &str) -> Option<String> {
+    match IS_TOOL {
+        true => files::read(path).ok(),
+        false => std::fs::read_to_string(path).ok(),
+    }
+}
+
+pub fn is_file(path: &str) -> bool {
+    match IS_TOOL {
+        true => files::kind(path) == Ok(1),
+        false => std::path::Path::new(path).is_file(),
+    }
+}
+
+/// Returns the sorted names in a directory.
+pub fn list(directory: &str) -> Vec<String> {
+    let mut names = Vec::new();
+    if !IS_TOOL {
+        let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
+        names.extend(entries.filter_map(|it| it.file_name().into_string().ok()));
+    } else if let Ok(listing) = directories::read_directory(directory) {
+        names.extend(listing.entries.into_iter().map(|it| it.name));
+    }
+    names.sort();
+    names
+}
+
+pub fn parent(path: &str) -> &str {
+    path.rsplit_once('/').map_or("", |it| it.0)
+}
+
+/// Returns a directory and those above it. A tool can read only those in a project.
+pub fn ancestors(directory: &str) -> impl Iterator<Item = &str> {
+    let all = std::iter::successors(Some(directory), |it| Some(parent(it)));
+    all.take_while(|it| !it.is_empty())
+}
+
+/// Returns the rest of a path that is inside a directory.
+pub fn inside<'a>(directory: &str, path: &'a str) -> Option<&'a str> {
+    path.strip_prefix(directory)?.strip_prefix('/')
+}
+
+/// Resolves a path, which may be relative, without looking at the disk.
+pub fn join(directory: &str, path: &str) -> String {
+    let mut joined = String::from(if path.starts_with('/') { "" } else { directory });
+    for part in path.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => joined.truncate(parent(&joined).len()),
+            _ => joined.extend(["/", part]),
+        }
+    }
+    joined
+}

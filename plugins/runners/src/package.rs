@@ -1,0 +1,214 @@
+//! A package's source files, and the command lines that run its tests.
+
+use std::rc::Rc;
+
+use crate::names::{self, Test};
+use crate::outline::{self, Item};
+use crate::runner::{Naming, Runner};
+use crate::{cargo, disk};
+
+/// Keeps a command line below the 64 KiB that a tool may use.
+const NAMES_LEN_MAX: usize = 16 << 10;
+
+/// A runner, and the directory in which it runs.
+#[derive(Clone, Debug)]
+pub struct Package {
+    pub runner: Rc<Runner>,
+    pub directory: String,
+}
+
+/// A file that can have tests.
+#[derive(Clone, Debug)]
+pub struct Source {
+    pub package: Package,
+    /// The smallest group that has all of them.
+    pub group: Test,
+}
+
+/// One start of a runner.
+#[derive(Debug)]
+pub struct Invocation {
+    /// What follows the runner's command.
+    pub arguments: Vec<String>,
+    /// The unit of results that name none.
+    pub unit: String,
+}
+
+impl Source {
+    pub fn items(&self, text: &str) -> Vec<Item> {
+        let text = text.trim_start_matches('\u{feff}');
+        outline::scan(&self.package.runner, &self.group, text)
+    }
+
+    /// Returns the innermost test or group around a line.
+    pub fn test_at(&self, text: &str, line: usize) -> Option<Test> {
+        let mut items = self.items(text).into_iter();
+        items.rfind(|it| it.lines.contains(&line)).map(|it| it.test)
+    }
+
+    /// Returns what to run for the whole file.
+    pub fn tests(&self, text: &str) -> Vec<Test> {
+        if self.package.runner.naming != Naming::Go {
+            return vec![self.group.clone()];
+        }
+        let all = self.items(text).into_iter().map(|it| it.test);
+        all.filter(|it| it.names.len() == 1).collect()
+    }
+}
+
+impl Package {
+    /// Returns a file as part of this package, if it can be.
+    pub fn source(&self, path: &str) -> Option<Source> {
+        let file = disk::inside(&self.directory, path).filter(|_| self.runner.is_for(path))?;
+        let (unit, names) = match self.runner.naming {
+            Naming::Titles | Naming::Pytest => (file.into(), Vec::new()),
+            Naming::Go if file.contains('/') => return None,
+            Naming::Go => (String::new(), Vec::new()),
+            Naming::Cargo => {
+                let target = cargo::target_of(path).filter(|it| it.directory == self.directory)?;
+                (target.root.clone(), target.module(path)?)
+            }
+        };
+        Some(Source {
+            package: self.clone(),
+            group: Test {
+                unit,
+                names,
+                is_group: true,
+            },
+        })
+    }
+
+    /// Returns the files in which a test can be defined, the likeliest first.
+    pub fn files_of(&self, test: &Test) -> Vec<String> {
+        let unit = disk::join(&self.directory, &test.unit);
+        let mut files = Vec::new();
+        match self.runner.naming {
+            Naming::Titles | Naming::Pytest => {}
+            Naming::Go => {
+                let names = disk::list(&unit)
+                    .into_iter()
+                    .filter(|it| it.ends_with("_test.go"));
+                files.extend(names.map(|it| disk::join(&unit, &it)));
+            }
+            Naming::Cargo => {
+                for count in (1..=test.names.len()).rev() {
+                    let module = disk::join(disk::parent(&unit), &test.names[..count].join("/"));
+                    files.extend([format!("{module}.rs"), format!("{module}/mod.rs")]);
+                }
+            }
+        }
+        files.push(unit);
+        files.retain(|it| disk::is_file(it));
+        files
+    }
+
+    /// Returns the starts that run these tests, or the whole package if there are none.
+    pub fn invocations(&self, tests: &[Test]) -> Vec<Invocation> {
+        let invocation = |tests: &[Test]| Invocation {
+            arguments: self.arguments(tests),
+            unit: tests.first().map(|it| it.unit.clone()).unwrap_or_default(),
+        };
+        if tests.is_empty() && self.runner.naming == Naming::Cargo {
+            // Cargo names a target on one stream and its results on the other, in no known order.
+            let targets = cargo::targets(&self.directory)
+                .into_iter()
+                .filter(cargo::Target::is_tested);
+            let whole = |unit| Test {
+                unit,
+                names: Vec::new(),
+                is_group: true,
+            };
+            return targets.map(|it| invocation(&[whole(it.root)])).collect();
+        }
+        if tests.is_empty() {
+            return vec![invocation(&[])];
+        }
+        let mut len = 0;
+        let batches = tests.chunk_by(|one, next| {
+            len += next.unit.len() + self.pattern(next).len();
+            let is_shared = len < NAMES_LEN_MAX
+                && self.template(one) == self.template(next)
+                && (one.unit == next.unit || self.runner.naming == Naming::Pytest);
+            if !is_shared {
+                len = 0;
+            }
+            is_shared
+        });
+        batches.map(invocation).collect()
+    }
+
+    /// Returns the arguments for tests of one unit and kind, or for the package if there are none.
+    pub fn arguments(&self, tests: &[Test]) -> Vec<String> {
+        let Some(first) = tests.first() else {
+            return self.runner.package.clone();
+        };
+        let pattern = Vec::from_iter(tests.iter().map(|it| self.pattern(it))).join("|");
+        let mut words = Vec::new();
+        for word in self.template(first) {
+            if word == "{target}" {
+                let mut targets = cargo::targets(&self.directory).into_iter();
+                let target = targets.find(|it| it.root == first.unit);
+                words.extend(target.iter().flat_map(cargo::Target::arguments));
+            } else {
+                let mut each = Vec::from_iter(tests.iter().map(|it| self.fill(word, it, &pattern)));
+                each.dedup();
+                words.extend(each);
+            }
+        }
+        words
+    }
+
+    /// Returns a test's names as its runner writes them.
+    pub fn name(&self, test: &Test) -> String {
+        match self.runner.naming {
+            Naming::Titles => test.names.join(" "),
+            Naming::Pytest => test.names.join("::").replacen("::[", "[", 1),
+            Naming::Go => test.names.join("/"),
+            Naming::Cargo => test.names.join("::"),
+        }
+    }
+
+    /// Returns the narrowest arguments that the runner has for a test.
+    fn template(&self, test: &Test) -> &[String] {
+        let runner = &self.runner;
+        let group = runner.group.as_ref().filter(|_| test.is_group);
+        // rustdoc splits its filters at spaces, which the name of every documentation test has.
+        let is_named = !test.names.is_empty() && test.unit != cargo::DOCTESTS;
+        let named = group.or(runner.test.as_ref()).filter(|_| is_named);
+        named.or(runner.file.as_ref()).unwrap_or(&runner.package)
+    }
+
+    /// Replaces the placeholders in one pass, because a name can look like one.
+    fn fill(&self, word: &str, test: &Test, pattern: &str) -> String {
+        let fill = |part: &str| match part.rsplit_once('{') {
+            // The runner would take these for an option, or for a file of arguments.
+            Some(("", "file}")) if test.unit.starts_with(['-', '@']) => format!("./{}", test.unit),
+            Some((before, "file}")) => format!("{before}{}", test.unit),
+            Some((before, "path}")) => format!("{before}{}/{}", self.directory, test.unit),
+            Some((before, "name}")) => format!("{before}{}", self.name(test)),
+            Some((before, "pattern}")) => format!("{before}{pattern}"),
+            _ => part.into(),
+        };
+        word.split_inclusive('}').map(fill).collect()
+    }
+
+    fn pattern(&self, test: &Test) -> String {
+        let names = Vec::from_iter(test.names.iter().map(|it| names::expression(it)));
+        match self.runner.naming {
+            Naming::Go => format!("^{}$", names.join("$/^")),
+            Naming::Pytest | Naming::Cargo => names::expression(&self.name(test)),
+            // Versions of vitest differ in the first space and in the separator.
+            Naming::Titles if test.is_group => format!("^ ?{} ", names.join("( >)? ")),
+            Naming::Titles => format!("^ ?{}$", names.join("( >)? ")),
+        }
+    }
+}
+
+/// Returns the interpreter of the nearest virtual environment in or above a directory.
+pub fn python(directory: &str) -> Option<String> {
+    let names = [".venv", "venv", ".env", "env"];
+    let mut all = disk::ancestors(directory).flat_map(|it| names.map(|name| disk::join(it, name)));
+    let environment = all.find(|it| disk::is_file(&format!("{it}/pyvenv.cfg")))?;
+    Some(format!("{environment}/bin/python"))
+}

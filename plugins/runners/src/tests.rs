@@ -1,0 +1,240 @@
+//! From a cursor in a project to a command line.
+
+use std::fs;
+
+use crate::{Runners, disk, python};
+
+struct Project(String);
+
+impl Project {
+    fn new(name: &str, files: &[(&str, &str)]) -> Self {
+        let root = std::env::temp_dir().join(format!("runners-{}-{name}", std::process::id()));
+        let project = Self(root.to_str().unwrap().into());
+        for (file, text) in files {
+            project.write(file, text);
+        }
+        project
+    }
+
+    fn write(&self, file: &str, text: &str) -> String {
+        let path = disk::join(&self.0, file);
+        fs::create_dir_all(disk::parent(&path)).unwrap();
+        fs::write(&path, text).unwrap();
+        path
+    }
+
+    /// Each `→` ends a line, and is followed by an argument for the test at that line, if any.
+    fn check(&self, file: &str, marked: &str) {
+        let lines = Vec::from_iter(marked.lines().map(|it| it.split(" →").next().unwrap()));
+        for text in [lines.join("\n"), format!("\u{feff}{}", lines.join("\r\n"))] {
+            let source = Runners::built_in()
+                .source(&self.write(file, &text))
+                .unwrap();
+            for (index, line) in marked.lines().enumerate() {
+                let Some((_, expected)) = line.split_once('→') else {
+                    continue;
+                };
+                let test = source.test_at(&text, index);
+                let words = test.map_or(vec![String::new()], |it| source.package.arguments(&[it]));
+                let mut values = words
+                    .iter()
+                    .map(|it| it.trim_start_matches("--testNamePattern="));
+                assert!(
+                    values.any(|it| it.trim() == expected.trim()),
+                    "{line}: {words:?}"
+                );
+            }
+        }
+    }
+
+    /// Returns the directory, the runner and the arguments for a whole file.
+    fn command(&self, file: &str) -> String {
+        let source = Runners::built_in()
+            .source(&disk::join(&self.0, file))
+            .unwrap();
+        let package = &source.package;
+        let words = package.arguments(&source.tests("")).join(" ");
+        format!("{} {} {words}", package.directory, package.runner.name).replace(&self.0, ".")
+    }
+}
+
+impl Drop for Project {
+    fn drop(&mut self) {
+        fs::remove_dir_all(&self.0).unwrap();
+    }
+}
+
+#[test]
+fn python_has_nested_classes_decorators_and_strings() {
+    let text = r#"class TestA: → a.py::TestA
+    class TestB:
+        @mark.parametrize( → a.py::TestA::TestB::test_é
+            "x", [1],
+        )
+        async def test_é(
+            self,
+        ):
+            text = """
+def test_quoted():
+"""
+# def test_commented():
+            def test_inner(): → a.py::TestA::TestB::test_é
+                pass
+    def helper(self): → a.py::TestA
+        pass
+def helper(): →
+def test_last(): pass → a.py::test_last"#;
+    let project = Project::new("python", &[]);
+    project.check("a.py", text);
+    project.check("-{name}.py", "def test_a(): → ./-{name}.py::test_a");
+}
+
+#[test]
+fn go_has_subtests() {
+    let text = r#"func TestMain(m *testing.M) {} →
+func TestA(t *testing.T) { → ^TestA$
+    t.Run("a+b (c)/d", func(t *testing.T) { → ^TestA$/^a\+b_\(c\)$/^d$
+    })
+outer:
+    cmd.Run() → ^TestA$
+    t.Run(tc.name, func(t *testing.T) {
+        t.Run("x", check) → ^TestA$/^[\s\S]*$/^x$
+    })
+}
+func helper(t *testing.T) {
+    t.Run("y", check) →
+}
+func ExampleA() {} → ^ExampleA$"#;
+    Project::new("go", &[]).check("a_test.go", text);
+}
+
+#[test]
+fn javascript_has_groups_tables_and_any_character_in_a_title() {
+    let text = r#"describe('a', () => { → ^ ?a
+  it('it\'s $(x) "|"', () => { → ^ ?a( >)? it's \$\(x\) "\|"$
+    expect(x).toMatch(/`/)
+  })
+  test.only.each([ → ^ ?a( >)? adds [\s\S]* to [\s\S]*$
+    [f(1), 2],
+  ])('adds %i to $b', () => {})
+  // it('commented', () => {}) → ^ ?a
+  it(
+    `t ${x}`,
+    () => {}, → ^ ?a( >)? t [\s\S]*$
+  )
+})
+describe(Foo.name, () => {
+  it('b' + c, () => {}) → ^ ?[\s\S]*( >)? [\s\S]*$
+})"#;
+    Project::new("js", &[("jest.config.js", "")]).check("a.test.tsx", text);
+}
+
+#[test]
+fn rust_has_modules_and_targets() {
+    let manifest = "package.name = 'p'\n\
+        test = [{name = 'own', path = 'it/root.rs', required-features = ['f']}]";
+    let files = [
+        ("Cargo.toml", "workspace.members = ['p']"),
+        ("p/Cargo.toml", manifest),
+        ("p/src/lib.rs", "mod a;"),
+        ("p/src/main.rs", "mod cli;"),
+        ("p/it/root.rs", ""),
+        ("p/tests/all/main.rs", "mod b;"),
+        ("p/examples/e.rs", ""),
+    ];
+    let project = Project::new("rust", &files);
+    let text = r##"fn f<'a>(c: &'a char) { '"'; } →
+#[cfg(test)]
+mod tests { → a::b::tests
+    #[tokio::test(start_paused = true)] → a::b::tests::one
+    #[ignore]
+    async fn one() {
+        r#"
+#[test] fn quoted() { " }
+"#; → a::b::tests::one
+    }
+    #[test] fn two() {} → a::b::tests::two
+    #[rstest]
+    fn cases() {} → a::b::tests::cases
+}"##;
+    project.check("p/src/a/b/mod.rs", text);
+    for (file, expected) in [
+        ("p/src/a.rs", "--lib -- a"),
+        ("p/src/cli.rs", "--bin=p -- cli"),
+        ("p/it/root.rs", "--test=own --features=f"),
+        ("p/tests/all/b/c.rs", "--test=all -- b::c"),
+        ("p/examples/e.rs", "--example=e"),
+    ] {
+        assert_eq!(
+            project.command(file),
+            format!("./p cargo --package=p {expected}")
+        );
+    }
+    let source = Runners::built_in()
+        .source(&project.write("p/src/a.rs", ""))
+        .unwrap();
+    let units = source
+        .package
+        .invocations(&[])
+        .into_iter()
+        .map(|it| it.unit);
+    let expected = "src/lib.rs src/main.rs it/root.rs tests/all/main.rs doctests";
+    assert_eq!(Vec::from_iter(units).join(" "), expected);
+}
+
+#[test]
+fn each_package_of_a_monorepo_has_its_runner_and_environment() {
+    let files = [
+        ("package.json", r#"{"devDependencies": {"jest": "1"}}"#),
+        ("old/package.json", "{}"),
+        ("new/package.json", r#"{"vitest": "1", "jest-dom": "1"}"#),
+        (".venv/pyvenv.cfg", ""),
+        ("api/venv/pyvenv.cfg", ""),
+        ("api/pyproject.toml", ""),
+    ];
+    let project = Project::new("mono", &files);
+    assert_eq!(
+        project.command("old/a.js"),
+        "./old jest --runTestsByPath ./old/a.js"
+    );
+    assert_eq!(project.command("new/s/a.ts"), "./new vitest ./new/s/a.ts");
+    assert_eq!(project.command("api/t/a.py"), "./api pytest t/a.py");
+    let path = |file| disk::join(&project.0, file);
+    assert_eq!(python(&path("api/t")), Some(path("api/venv/bin/python")));
+    assert_eq!(python(&path("old")), Some(path(".venv/bin/python")));
+}
+
+#[test]
+fn many_tests_are_split_over_command_lines() {
+    let project = Project::new("many", &[]);
+    let text = String::from_iter((0..3000).map(|it| format!("func Test{it}(t *T) {{}}\n")));
+    let source = Runners::built_in()
+        .source(&project.write("a_test.go", ""))
+        .unwrap();
+    let all = source.package.invocations(&source.tests(&text));
+    assert_eq!(all.len(), 2);
+    assert_eq!(
+        all.iter().flat_map(|it| it.arguments[1].split('|')).count(),
+        3000
+    );
+}
+
+#[test]
+fn a_bad_definition_is_named() {
+    for (text, expected) in [
+        ("\n[runners.a]", "line 2: unknown field"),
+        ("runner.go.comand = []", "runner.go: unknown field"),
+        ("runner.go.command = ['go']", "runner.go: write `command`"),
+        ("runner.go.find-test = '('", "runner.go: invalid regular"),
+        ("runner.go.files = ['[']", "runner.go: invalid pattern"),
+        ("runner.go.output = 'lines'", "runner.go: its results"),
+        ("runner.a.like = 'a'", "runner.a: `like`"),
+        (
+            "runner.jest.like = 'vitest'\n[runner.z]",
+            "runner.z: `files`",
+        ),
+    ] {
+        let error = Runners::with(text).err().unwrap();
+        assert!(error.starts_with(expected), "{error}");
+    }
+}
