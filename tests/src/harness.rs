@@ -27,6 +27,8 @@ pub mod home;
 
 pub mod servers;
 
+pub mod running;
+
 pub mod signals;
 
 pub mod disk;

@@ -56,6 +56,9 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         if names.is_empty() || names.iter().any(|name| name == "lsp") {
             toolchain::require_servers("rust-analyzer")?;
         }
+        if names.is_empty() || names.iter().any(|name| name == "running") {
+            toolchain::require_python_tools()?;
+        }
         for (package, program) in [("helix=25.07.1", "hx"), ("nvim=0.12.2", "nvim")] {
             let install = toolchain::of("conda").arg(package).arg(program);
             if let Err(error) = install.run_quietly() {

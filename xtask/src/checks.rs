@@ -79,6 +79,7 @@ fn set_up() -> Result<(), ChoreError> {
     web::set_up()?;
     browser::set_up()?;
     toolchain::of("sharing").run_quietly()?;
+    toolchain::require_python_tools()?;
     toolchain::require_servers(toolchain::USUAL_SERVERS)?;
     need_component("rustfmt", "fmt")?;
     need_component("clippy", "clippy")

@@ -29,6 +29,8 @@ const SUITES: [(&str, &str); 9] = [
 const INTEGRATION: [&str; 2] = ["all", "setup"];
 /// Parts of the names of the tests that start a language server.
 const WITH_SERVERS: [&str; 3] = ["lsp::real::", "lsp_bench", "docs::screenshot::"];
+/// The same for pytest and debugpy.
+const WITH_PYTHON: [&str; 3] = ["tools::testing::", "tools::debug", "running_bench"];
 
 /// Builds and runs the tests that match a filter.
 pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
@@ -70,6 +72,9 @@ fn prepare(prefix: &str, listed: &str) -> Result<(), ChoreError> {
     }
     if is_integration {
         daily::cargo("build").words(daily::PROGRAMS).run()?;
+    }
+    if WITH_PYTHON.iter().any(|name| listed.contains(name)) {
+        toolchain::require_python_tools()?;
     }
     if WITH_SERVERS.iter().any(|name| listed.contains(name)) {
         toolchain::require_servers(toolchain::USUAL_SERVERS)?;

@@ -27,6 +27,11 @@ pub(crate) fn require_servers(servers: &str) -> Result<(), ProcessError> {
     of("servers").words(servers).run_quietly()
 }
 
+/// Installs pytest and debugpy, which every run of the tests uses.
+pub(crate) fn require_python_tools() -> Result<(), ProcessError> {
+    of("running").arg("python").run_quietly()
+}
+
 /// Describes the compilers that `rust.sh` chooses from, and the variables that affect its choice.
 pub(crate) fn describe_rust() -> Result<String, ProcessError> {
     let rustc = Step::new("rustc").arg("--version").folder(&files::root());

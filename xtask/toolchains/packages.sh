@@ -18,6 +18,8 @@ packages() {
   pacman:cc) echo gcc ;;
   apt-get:go) echo golang-go ;;
   dnf:go) echo golang ;;
+  apt-get:lldb-dap-19) echo lldb-19 ;;
+  *:lldb-dap) echo lldb ;;
   *:node) echo nodejs ;;
   apt-get:python3) echo python3 python3-venv ;;
   pacman:python3) echo python ;;

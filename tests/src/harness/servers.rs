@@ -29,9 +29,12 @@ pub fn environment_with(extra: &[&str]) -> Vec<(&'static str, OsString)> {
         path.push(":");
     }
     path.push(env::var_os("PATH").unwrap_or_default());
+    vec![("PATH", path), ("RUSTUP_HOME", rustup_home())]
+}
+
+pub(super) fn rustup_home() -> OsString {
     let rustup = env::var_os("RUSTUP_HOME");
-    let rustup = rustup.unwrap_or_else(|| env::home_dir().unwrap().join(".rustup").into());
-    vec![("PATH", path), ("RUSTUP_HOME", rustup)]
+    rustup.unwrap_or_else(|| env::home_dir().unwrap().join(".rustup").into())
 }
 
 /// Writes the user's `tools/lsp.toml`.

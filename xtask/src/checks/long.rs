@@ -109,6 +109,18 @@ const PARTS: &[Part] = &[
         steps: &[Work::Named(INTEGRATION, "lsp::real:: lsp::unconfigured::")],
     },
     Part {
+        name: "running",
+        prepare: || {
+            toolchain::require("cc cmake top")?;
+            toolchain::of("go").run_quietly()?;
+            toolchain::of("running")
+                .words("node dlv gdb lldb-dap")
+                .run_quietly()?;
+            build_programs()
+        },
+        steps: &[Work::Named(INTEGRATION, "testing::real:: debug::real::")],
+    },
+    Part {
         name: "recipes",
         prepare: build_programs,
         steps: &[Work::Named(INTEGRATION, "language_packages::")],

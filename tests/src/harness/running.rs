@@ -1,0 +1,32 @@
+//! The test runners and debug adapters that `xtask/toolchains/running.sh` installs.
+
+use std::env;
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use super::home::target;
+use super::servers::rustup_home;
+
+/// Returns where one of them is installed.
+#[must_use]
+pub fn directory(name: &str) -> PathBuf {
+    let directory = target().join("toolchains/running").join(name);
+    assert!(
+        directory.is_dir(),
+        "run `sh xtask/toolchains/running.sh $PWD/target/toolchains {name}`"
+    );
+    directory
+}
+
+/// Returns the variables with which a test's user finds these, and the compilers.
+#[must_use]
+pub fn environment(names: &[&str]) -> Vec<(&'static str, OsString)> {
+    let mut path: Vec<_> = names.iter().map(|it| directory(it).join("bin")).collect();
+    path.push(target().join("toolchains/bin"));
+    path.extend(env::split_paths(&env::var_os("PATH").unwrap_or_default()));
+    vec![
+        ("PATH", env::join_paths(path).unwrap()),
+        ("RUSTUP_HOME", rustup_home()),
+        ("GOCACHE", target().join("toolchains/go-cache").into()),
+    ]
+}

@@ -1,0 +1,48 @@
+#!/bin/sh
+# Installs test runners and debug adapters, each in FOLDER/running/NAME: running.sh FOLDER NAME...
+set -eu
+here=$(dirname "$0")
+folder=$1/running
+shift
+
+# is_current PACKAGE... also compares the path, which a virtual environment's scripts contain.
+is_current() {
+  stamp="$prefix $*"
+  [ "$(cat "$prefix/installed" 2>/dev/null)" = "$stamp" ]
+}
+
+from_pypi() {
+  if is_current "$@"; then return; fi
+  python3 -c 'import ensurepip' 2>/dev/null || sh "$here/packages.sh" --missing python3
+  python3 -m venv --clear "$prefix"
+  "$prefix/bin/python" -m pip install -q --disable-pip-version-check "$@"
+  echo "$stamp" >"$prefix/installed"
+}
+
+from_npm() {
+  if is_current "$@"; then return; fi
+  sh "$here/js.sh"
+  npm install --prefix "$prefix" --no-audit --no-fund --silent "$@"
+  echo "$stamp" >"$prefix/installed"
+}
+
+install_lldb() {
+  program=lldb-dap
+  if command -v apt-get >/dev/null; then program=lldb-dap-19; fi
+  sh "$here/packages.sh" "$program"
+  mkdir -p "$prefix/bin"
+  ln -sf "$(command -v "$program")" "$prefix/bin/lldb-dap"
+}
+
+for name; do
+  prefix=$folder/$name
+  case $name in
+  python) from_pypi pytest==8.4.2 debugpy==1.8.23 ;;
+  node) from_npm vitest@3.2.4 jest@30.2.0 ;;
+  dlv) sh "$here/conda.sh" "$prefix" delve=1.26 dlv ;;
+  # Debian 12's gdb has no debug adapter.
+  gdb) sh "$here/conda.sh" "$prefix" gdb=18.1 gdb ;;
+  lldb-dap) install_lldb ;;
+  *) echo "unknown runner or adapter $name" >&2 && exit 2 ;;
+  esac
+done
