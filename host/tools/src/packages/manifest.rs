@@ -9,6 +9,7 @@ use serde::Deserialize;
 use super::start::Triggers;
 use crate::limits;
 use crate::permissions::capability::{self, Cap, Permission, is_variable};
+use crate::permissions::programs;
 use crate::permissions::prompt;
 
 /// A tool's description of itself, with the permissions that it requests.
@@ -249,6 +250,13 @@ fn permission(mut file: FilePermission) -> Result<Permission, ManifestError> {
     if is_place != (cap == Cap::Run) || (!is_place && !file.directory.is_empty()) {
         return Err(ManifestError::Directory);
     }
+    if programs::command_line(&file.scope) == programs::ANY
+        && file.directory != capability::TRUSTED_PROJECT
+    {
+        return Err(ManifestError::Toml(
+            r#"the scope @any needs directory = "trusted-project""#.into(),
+        ));
+    }
     if let Err(expected) = cap.check_scope(&file.scope) {
         return Err(ManifestError::Scope {
             cap: cap.name(),
@@ -406,6 +414,7 @@ mod tests {
                 "{cap} {directory}: {error}"
             );
         }
+        assert!(error(&want("process.run", "@any", "*")).contains("trusted-project"));
         let parse = |directory| {
             let want = want("process.run", "sort ...", directory);
             Manifest::parse(&format!("{HEAD}{want}")).unwrap()

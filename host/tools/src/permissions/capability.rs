@@ -190,7 +190,8 @@ impl Permission {
     pub(crate) fn covers_project_run(&self, program: &Program) -> bool {
         self.cap == Cap::Run
             && self.directory == TRUSTED_PROJECT
-            && program.is_covered(&self.scope, "*")
+            && (programs::command_line(&self.scope) == programs::ANY
+                || program.is_covered(&self.scope, "*"))
     }
 }
 

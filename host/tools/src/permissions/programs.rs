@@ -12,6 +12,9 @@ pub const EXPECTED: &str = "a command line such as \"rustfmt --edition * ...\"; 
                             glob, `...` allows further arguments, and a leading NAME=GLOB allows \
                             an environment variable";
 
+/// The scope that covers every command line, but only in a trusted project.
+pub(crate) const ANY: &str = "@any";
+
 /// The last word of a pattern that leaves all further words free.
 const REST: &str = "...";
 

@@ -130,6 +130,7 @@ fn action(group: &[&Permission]) -> String {
 fn programs(group: &[&Permission]) -> String {
     let want = group[0];
     let lines = group.iter().map(|want| match command_line(&want.scope) {
+        super::programs::ANY => "any program".into(),
         "@configured" => "the programs that you configure for it".into(),
         line => format!("`{line}`"),
     });

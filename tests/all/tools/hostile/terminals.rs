@@ -43,6 +43,23 @@ fn a_terminal_takes_the_keyboard_only_on_request() {
 }
 
 #[test]
+fn any_program_runs_only_in_a_trusted_project() {
+    let home = session();
+    let want = "{ cap = 'process.run', scope = '@any', directory = 'trusted-project' }";
+    let probe = Probe::start(&home, "One", want);
+    let made = home.files().join("made");
+    let run = format!(
+        "apex.run(['touch', 'made'], {{ directory: '{}' }})",
+        text(&home.files())
+    );
+    probe.refuses(&[(&run, 2)]);
+    assert!(!made.exists());
+    home.ok(&["trust"]);
+    probe.eval(&format!("await {run}"));
+    assert!(made.exists());
+}
+
+#[test]
 fn terminals_are_checked_and_limited() {
     let home = session();
     let probe = start(&home, "One");
