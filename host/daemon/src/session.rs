@@ -168,6 +168,7 @@ impl Session {
                 events.map(Event::Processes),
                 launcher.clone(),
                 tools.clone(),
+                daemon.trust.clone(),
             ),
             terminals: Terminals::new(events.map(Event::Terminals), launcher, holders, routes),
             tools: Tools::new(events.map(Event::Tools), tools.clone(), link),

@@ -58,6 +58,43 @@ fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
 }
 
 #[test]
+fn the_usual_command_runs_in_the_files_package() {
+    let home = project();
+    for program in ["python3", "make", "go"] {
+        home.add_program(program, "#!/bin/sh\necho b.c:1:2: wrong");
+    }
+    write(&home, "-a $b/c/b.c", "one\n");
+    home.ok(&["open", "./-a $b/c/b.c"]);
+    for (manifest, expected) in [
+        ("-a $b/c/setup.py", "$ cd './-a $b/c' && python3"),
+        ("-a $b/Makefile", "$ cd './-a $b' && make"),
+        ("Makefile", "$ make"),
+        ("-a $b/c/package.json", "$ make"),
+        ("-a $b/c/go.mod", "$ cd './-a $b/c' && go build"),
+    ] {
+        write(&home, manifest, "{}");
+        in_window(&home, "b.c", &["exec", "--wait", "Build"]);
+        let output = wait_output(&home, "+Build", "status 0\n");
+        assert!(output.starts_with(expected), "{manifest}: {output}");
+    }
+    in_window(&home, "a.c", &["exec", "NextError"]);
+    assert_eq!(current(&home), "-a $b/c/b.c:1:2");
+}
+
+#[test]
+fn a_build_uses_the_nearest_virtual_environment_of_a_trusted_project() {
+    let home = project();
+    write(&home, ".venv/pyvenv.cfg", "");
+    write(&home, "src/venv/pyvenv.cfg", "");
+    for is_trusted in [false, true] {
+        in_window(&home, "a.c", &["exec", "--wait", "Build echo $PATH"]);
+        let output = wait_output(&home, "+Build", "status 0\n");
+        assert_eq!(output.contains("/src/venv/bin:"), is_trusted, "{output}");
+        home.ok(&["trust"]);
+    }
+}
+
+#[test]
 fn the_walk_skips_missing_files_follows_edits_and_takes_the_latest_list() {
     let home = project();
     let noise = "gone.c:1: x\n".repeat(300);

@@ -1,6 +1,7 @@
 //! The process service: shell commands and builds, whose output goes to a window.
 
 mod build;
+mod packages;
 mod reader;
 mod variables;
 
@@ -35,6 +36,8 @@ use crate::config::OUTPUT_LEN_MAX;
 use crate::mailbox::Mailbox;
 use crate::process::{self, Group, Job, Way};
 use crate::session::context::{Context, Then};
+use crate::storage::files::name_of;
+use crate::trust::TrustStore;
 
 #[derive(Debug)]
 pub(in crate::session) struct Processes {
@@ -43,6 +46,7 @@ pub(in crate::session) struct Processes {
     mailbox: Mailbox<Event>,
     launcher: Launcher,
     tools: ToolHandle,
+    trust: Option<TrustStore>,
 }
 
 /// The kind of window that shows a command's output.
@@ -74,12 +78,14 @@ impl Processes {
         mailbox: Mailbox<Event>,
         launcher: Launcher,
         tools: ToolHandle,
+        trust: Option<TrustStore>,
     ) -> Self {
         Self {
             running: BTreeMap::new(),
             mailbox,
             launcher,
             tools,
+            trust,
         }
     }
 
@@ -149,6 +155,19 @@ impl Processes {
     /// Starts a build, which stops the project's previous one and discards its remaining output.
     fn build(&mut self, ctx: &mut Context, reply: &Reply, mut run: Run) -> Response {
         run.command = build::choose_command(ctx, &run)?;
+        // A virtual environment could replace any program, so it needs trust.
+        if let Some(venv) = build::virtual_environment(&run)
+            && self
+                .trust
+                .as_ref()
+                .is_some_and(|it| it.require(&run.directory).is_ok())
+        {
+            let inherited = self.launcher.environment(ctx, reply, &run.directory);
+            let venv = name_of(&venv);
+            let path = format!("{venv}/bin:{}", name_of(inherited.path().as_ref()));
+            run.environment
+                .extend([("PATH".into(), path), ("VIRTUAL_ENV".into(), venv)]);
+        }
         let window = Destination::Build.window(&run.directory);
         for command in self.running.values_mut() {
             if command.window.take_if(|name| *name == window).is_some() {

@@ -1,26 +1,18 @@
 //! Chooses a project's build command, and prepares its output window.
 
+use std::path::{Path, PathBuf};
+
 use apex_core::model::proposal::Change;
 use apex_core::model::records::{LAST_BUILD, PROJECT_SETTING, PathDigest};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, Run};
 
+use super::packages;
 use crate::channels::reply::Reply;
 use crate::session::context::{Context, Then};
 use crate::storage::files::path_of;
 
 /// The setting with the command for projects that have not been given one.
 const DEFAULT_SETTING: &str = "build.command";
-
-/// The usual command for each kind of project, by a file in its root.
-const CONVENTIONS: &[(&str, &str)] = &[
-    ("Cargo.toml", "cargo build"),
-    ("go.mod", "go build ./..."),
-    ("Makefile", "make"),
-    ("package.json", "npm run build"),
-    ("pom.xml", "mvn compile"),
-    ("gradlew", "./gradlew build"),
-    ("build.zig", "zig build"),
-];
 
 /// Returns the command to run. An explicit command is remembered for the project's next build.
 pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, ErrorMessage> {
@@ -40,10 +32,12 @@ pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, Err
         .or(own.get(meta))
         .or(default)
         .map(String::from);
-    configured.or_else(|| conventional(root)).ok_or_else(|| {
-        let message = format!("no build command yet; run `Build COMMAND` once for {root}");
-        ErrorMessage::new(ErrorCode::NotFound, message)
-    })
+    configured
+        .or_else(|| packages::command(&path_of(root), &directories(run)))
+        .ok_or_else(|| {
+            let message = format!("no build command yet; run `Build COMMAND` once for {root}");
+            ErrorMessage::new(ErrorCode::NotFound, message)
+        })
 }
 
 /// Replaces the previous build's output with the new command line.
@@ -64,9 +58,18 @@ pub(super) fn reset_window(ctx: &mut Context, client: &Reply, name: String, comm
     }
 }
 
-fn conventional(root: &str) -> Option<String> {
-    let found = CONVENTIONS
-        .iter()
-        .find(|(file, _)| path_of(root).join(file).exists());
-    found.map(|(_, command)| (*command).into())
+/// Returns the virtual environment that is nearest to the build's window.
+pub(super) fn virtual_environment(run: &Run) -> Option<PathBuf> {
+    let root = path_of(&run.directory);
+    let directories = directories(run).into_iter().map(|it| root.join(it));
+    let mut candidates = directories.flat_map(|it| [".venv", "venv"].map(|name| it.join(name)));
+    candidates.find(|it| it.join("pyvenv.cfg").is_file())
+}
+
+/// Returns the paths from the build's window up to the root, relative to the root.
+fn directories(run: &Run) -> Vec<PathBuf> {
+    let file = run.environment.iter().find(|(name, _)| name == "samfile");
+    let relative = file.and_then(|(_, name)| name.strip_prefix(&run.directory));
+    let path = path_of(relative.unwrap_or_default().trim_start_matches('/'));
+    path.ancestors().map(Path::to_owned).collect()
 }

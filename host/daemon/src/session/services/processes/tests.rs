@@ -17,7 +17,7 @@ impl Rig {
     fn new() -> Self {
         let (mut ctx, (mailbox, events)) = (Context::for_test(), Mailbox::channel());
         let client = ctx.attach(1, AttachmentKind::Tool);
-        let processes = Processes::new(mailbox, Launcher::default(), ToolHandle::new().0);
+        let processes = Processes::new(mailbox, Launcher::default(), ToolHandle::new().0, None);
         Self {
             ctx,
             client,
