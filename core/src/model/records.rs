@@ -92,6 +92,9 @@ registry! {
     /// attachment has left is void.
     TOOL_KEYMAP: Family<(AttachmentId, &'static str), Keymap> = "tool-keymap.*",
         Session, Tool, Attachment;
+    /// Internal: the texts of the terminals that a tool has opened, where its F keys apply.
+    #[doc(hidden)]
+    TOOL_TERMINALS: Family<AttachmentId, Buffers> = "tool-terminals.*", Session, Tool, Attachment;
     /// The rules in the user's `plumbing.toml`, by position.
     PLUMBING_RULE: Family<usize, Rule<'static>> = "plumbing.rule.*", Session, Daemon, Mirror;
     /// A value from a project's settings file, by the project's root and the key.

@@ -4,7 +4,7 @@
 //! belong to an id together with the place that the tool came from.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use super::bundled;
 use super::install::{Installed, Pin};
@@ -20,6 +20,7 @@ pub(crate) struct Owner {
     root: PathBuf,
     package: Arc<Package>,
     origin: PathBuf,
+    directory: OnceLock<PathBuf>,
 }
 
 impl Owner {
@@ -35,11 +36,16 @@ impl Owner {
             origin: pins.find(is_current).map_or(path, unversioned).to_owned(),
             root: root.to_owned(),
             package,
+            directory: OnceLock::new(),
         }
     }
 
     /// Returns the directory of the tool's values. This hashes a component that may be bundled.
     pub(crate) fn directory(&self) -> PathBuf {
+        self.directory.get_or_init(|| self.find_directory()).clone()
+    }
+
+    fn find_directory(&self) -> PathBuf {
         let (manifest, id) = (&self.package.manifest, &self.package.manifest.id);
         // A bundled tool moves with the daemon, and no other origin is empty.
         let origin = match bundled::is_bundled(manifest, &self.package.sha256) {

@@ -24,8 +24,20 @@ pub(crate) struct Triggers {
     pub(crate) events: Vec<FileEvent>,
     /// Capabilities that it requests as optional.
     pub(crate) permissions: Vec<String>,
+    /// The start of keys that it stores for projects.
+    pub(crate) stored: Option<String>,
+    pub(crate) gutter: Option<Gutter>,
     /// How long an instance stays without a call. By default it stays for good.
     pub(crate) idle_seconds: Option<u32>,
+}
+
+/// The command for a click in the gutter of some buffers.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Gutter {
+    pub(crate) command: String,
+    /// Globs of their names.
+    pub(crate) buffers: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -45,12 +57,14 @@ impl Triggers {
     ) -> Result<(), String> {
         let lists = [&self.languages, &self.buffers, &self.permissions];
         let count = self.commands.len() + self.events.len() + lists.into_iter().flatten().count();
-        if count == 0 {
+        if count == 0 && self.stored.is_none() {
             return Err(
                 "[start] names nothing that starts the tool; add commands or events".into(),
             );
         }
-        if count + self.prompts.len() > ITEM_COUNT_MAX {
+        let click = self.gutter.as_ref().map(|it| &it.command);
+        let clickable = self.gutter.as_ref().map_or(&[][..], |it| &it.buffers);
+        if count + self.prompts.len() + clickable.len() > ITEM_COUNT_MAX {
             return Err(format!("[start] has more than {ITEM_COUNT_MAX} items"));
         }
         if self.idle_seconds == Some(0) {
@@ -78,6 +92,7 @@ impl Triggers {
             .chain(&self.languages);
         require(words, is_word, "must be one short word")?;
         let lines = self.commands.values().chain(&self.buffers);
+        let lines = lines.chain(&self.stored).chain(click).chain(clickable);
         require(lines, is_line, "must be one short line")?;
         let used = self.prompts.iter().chain(keys.values());
         require(
@@ -85,6 +100,7 @@ impl Triggers {
             is_listed,
             "has a key or a prompt, so add it to start.commands",
         )?;
+        require(click.into_iter(), is_listed, "must be in start.commands")?;
         let caps = self.permissions.iter();
         require(
             caps,
@@ -122,6 +138,11 @@ mod tests {
                 "commands = { A = '' }\n[keys]\nF11 = 'B'",
                 "\"B\" has a key",
             ),
+            (
+                "stored = ''\ngutter = { command = 'B', buffers = [] }",
+                "must be in start",
+            ),
+            ("stored = \"\\n\"", "one short line"),
             ("permissions = ['file.put']", "optional permissions"),
             ("events = ['edit']\nidle-seconds = 0", "at least 1"),
         ] {

@@ -143,6 +143,9 @@ impl<'a> Actor<'a> {
     /// Lets a tool sleep from the beginning, unless it is needed or replaces a running version.
     async fn begin_asleep(&mut self, has_state: bool) -> Result<(), End> {
         let config = self.config;
+        if let Some(sleeper) = Sleeper::of(config) {
+            sleeper.offer_gutter(&mut self.pending);
+        }
         if let Some(sleeper) = Sleeper::of(config)
             && !(has_state || config.trial_end.is_some() || sleeper.is_needed(&self.feed.state))
         {

@@ -151,6 +151,20 @@ impl Storage {
     }
 }
 
+/// Returns the projects for which a tool has stored a key with this prefix. A damaged file has
+/// none, and is left for an instance to report.
+pub(super) fn projects_with(owner: &Owner, prefix: &str) -> Vec<String> {
+    let snapshot = Snapshot::try_read(&owner.directory(), Kind::Values);
+    let names = snapshot
+        .ok()
+        .flatten()
+        .unwrap_or_default()
+        .values
+        .into_keys();
+    let found = names.filter(|(_, key)| key.starts_with(prefix));
+    found.map(|(project, _)| project).collect()
+}
+
 const fn cost((project, key): &Name, value: &[u8]) -> usize {
     project.len() + key.len() + value.len() + OVERHEAD_LEN
 }

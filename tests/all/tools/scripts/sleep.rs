@@ -4,6 +4,7 @@ use std::fs;
 use std::time::Duration;
 
 use apex_tests::harness::home::{Ended, program, text};
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Peer, Proxy, Pty};
 
 use super::{Author, HEADER, assert_has, state};
@@ -142,4 +143,42 @@ fn tools_are_compiled_ahead_or_with_a_notice() {
     peer.wait(|peer| has_notice(peer).then_some(()));
     fs::remove_file(home.plugins().join("syntax.wasm")).unwrap();
     peer.wait(|peer| (!has_notice(peer)).then_some(()));
+}
+
+#[test]
+fn a_click_in_the_gutter_wakes_a_tool_and_so_does_what_it_has_stored() {
+    let start = "commands = { Mark = '' }, stored = 'mark', \
+        gutter = { command = 'Mark', buffers = ['*.c'] }";
+    let body = "apex.command('Mark', '', (call) => {
+            apex.projectStorage(call.buffer.name.replace('/b.c', '')).set('marks', 1);
+            call.print('marked');
+        });
+        apex.on('open', (buffer) => console.log(buffer.name));";
+    let author = sleeper(start, "", body);
+    let home = &author.home;
+    author.wait_command("Mark");
+    fs::create_dir(home.files().join("a")).unwrap();
+    let file = home.file("a/b.c", b"int x;\n");
+    let mut ui = Pty::apex(home, &[text(&file)]);
+    let (x, y) = ui.wait_for("int x;");
+    ui.click(Button::B1, (x - 2, y));
+    ui.wait_for("marked");
+    home.ok(&["window", "-w", &home.window_id("b.c"), "exec", "Del"]);
+    ui.kill();
+    home.ok(&["daemon", "stop"]);
+    home.ok(&["open", "a.txt"]);
+    wait_asleep(home);
+    home.ok(&["open", text(&file)]);
+    author.wait_log("b.c");
+}
+
+#[test]
+fn a_users_command_comes_before_a_bundled_one_that_starts_later() {
+    let body = "apex.command('Tree', '', (call) => call.print('mine'));";
+    let author = sleeper("commands = { Tree = '' }", "", body);
+    let home = &author.home;
+    home.add_tool("tree");
+    assert_eq!(author.exec("Tree").unwrap().trim(), "mine");
+    fs::remove_file(&author.script).unwrap();
+    Peer::follow(home).wait(|it| (it.state().meta().tool_of("Tree")? == "tree").then_some(()));
 }

@@ -198,6 +198,11 @@ impl Keymap {
         self.user.editor.hides(binding)
     }
 
+    /// Returns whether the user has given a key a meaning in terminals.
+    pub(crate) fn is_bound_for_terminals(&self, key: Key) -> bool {
+        self.user.terminal.lookup(&[key.canonical()]).is_some()
+    }
+
     /// Returns what `key` does after the keys `typed`. `tools` is asked last.
     pub(crate) fn lookup(
         &self,
@@ -363,8 +368,7 @@ impl Keymap {
 
     /// Returns whether the acme preset leaves a key to programs even if it is reserved by default.
     pub(crate) fn is_free_in_acme(&self, key: Key) -> bool {
-        matches!(key.code, Code::Char(_) | Code::F(10..))
-            && self.user.terminal.lookup(&[key.canonical()]).is_none()
+        matches!(key.code, Code::Char(_) | Code::F(10..)) && !self.is_bound_for_terminals(key)
     }
 
     /// Lists the user's bindings, one per line.

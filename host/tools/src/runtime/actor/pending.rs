@@ -8,6 +8,7 @@ use std::sync::Arc;
 use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::entry::MetaOp;
+use apex_core::model::meta::Meta;
 use apex_core::model::plumb;
 use apex_core::model::proposal::{Atomicity, Change, Proposal};
 use apex_core::model::records::{self, FilesQuestion, PathDigest, Question, Setting};
@@ -59,6 +60,8 @@ pub(super) struct PendingRequests {
     rules: Registrations<RuleId>,
     /// The keys to remove when the tool stops.
     settings: BTreeSet<String>,
+    /// The summaries of the general commands that it has registered, whoever has them now.
+    offers: BTreeMap<String, String>,
     /// For each question, the setting that removes it and the number of its notice.
     pub(super) trust: TrustGate<(Setting, u64)>,
 }
@@ -81,6 +84,7 @@ impl PendingRequests {
             notices: Registrations::default(),
             rules: Registrations::default(),
             settings: BTreeSet::new(),
+            offers: BTreeMap::new(),
         }
     }
 
@@ -109,14 +113,45 @@ impl PendingRequests {
     }
 
     /// Learns the ids of the tool's notices and rules. Each entry must be passed only once.
-    pub(super) fn observe(&mut self, op: &MetaOp) {
+    pub(super) fn observe(&mut self, op: &MetaOp, state: &State) {
         let me = self.identity.me;
         match *op {
             MetaOp::Notify { notice, owner, .. } if owner == me => self.notices.assigned(notice),
             MetaOp::RuleAdd { rule, owner, .. } if owner == me => self.rules.assigned(rule),
+            MetaOp::Setting { ref key, .. } => return self.settle_commands(key, state.meta()),
             _ => return,
         }
         self.send_removals();
+    }
+
+    /// Keeps a command with the user's tool, whichever started first, and gives it back to the
+    /// bundled one when that tool stops. `key` is a setting that has changed.
+    fn settle_commands(&mut self, key: &str, meta: &Meta) {
+        let names: Vec<String> = if let Some(name) = records::COMMAND.parameter(key) {
+            Vec::from_iter(self.offers.contains_key(name).then(|| name.into()))
+        } else if let Some(tool) = records::BUNDLED_TOOL.parameter(key) {
+            let names = self.offers.keys();
+            names
+                .filter(|it| holder(meta, it) == Some(tool))
+                .cloned()
+                .collect()
+        } else {
+            return;
+        };
+        let me = Arc::clone(&self.identity.tool);
+        for name in names {
+            let setting = records::COMMAND.at(&name).set((&me, &self.offers[&name]));
+            match holder(meta, &name) {
+                None if is_bundled(meta, &me) && !meta.settings.contains_key(key) => {
+                    self.set(setting)
+                }
+                Some(other) if outranks(meta, &me, other) => self.set(setting),
+                Some(other) if outranks(meta, other, &me) => {
+                    self.settings.remove(&setting.key);
+                }
+                _ => {}
+            }
+        }
     }
 
     pub(super) fn propose(&mut self, id: ProposalId, changes: Vec<Change>) {
@@ -220,9 +255,12 @@ impl PendingRequests {
                 words.push(name.as_str());
             } else if is_word {
                 let (record, tool) = (records::COMMAND.at(name), &self.identity.tool);
-                let setting = record.set((tool, &visible(summary, SUMMARY_LEN_MAX)));
+                let summary = visible(summary, SUMMARY_LEN_MAX);
+                let setting = record.set((tool, &summary));
+                let is_new = self.offers.insert(name.clone(), summary).is_none();
+                let meta = state.meta();
                 // A new instance does not take a command back from a tool that has replaced it.
-                if !self.settings.contains(&setting.key) || state.meta().tool_of(name).is_none() {
+                if holder(meta, name).is_none_or(|other| is_new && !outranks(meta, other, tool)) {
                     self.set(setting);
                 }
             } else {
@@ -240,6 +278,8 @@ impl PendingRequests {
     pub(super) fn offers_only_commands(&self) -> bool {
         let is_for_commands = |key: &String| {
             records::COMMAND.parameter(key).is_some()
+                || records::GUTTER_CLICK.parameter(key).is_some()
+                || records::TOOL_TERMINALS.parameter(key).is_some()
                 || records::DIALOG_COMMANDS.parameter(key).is_some()
                 || records::LANGUAGE_COMMANDS.parameter(key).is_some()
                 || records::TOOL_LANGUAGES.parameter(key).is_some()
@@ -309,7 +349,10 @@ impl PendingRequests {
     pub(super) fn remove_keymaps(&mut self, state: &State) {
         let owner = |key: &str| {
             let keymap = records::TOOL_KEYMAP.parameter(key);
-            Some(keymap.or_else(|| records::FOLLOW_ROWS.parameter(key))?.0)
+            let named = keymap.or_else(|| records::FOLLOW_ROWS.parameter(key));
+            named
+                .map(|it| it.0)
+                .or_else(|| records::TOOL_TERMINALS.parameter(key))
         };
         let own = self.settings.extract_if(.., |key| owner(key).is_some());
         let is_gone = |tool| !state.meta().attachments.contains_key(&tool);
@@ -455,6 +498,20 @@ impl PendingRequests {
             self.request(MetaOp::RuleDel(rule));
         }
     }
+}
+
+/// Returns the tool that has a general command. A killed daemon leaves records without a tool.
+fn holder<'a>(meta: &'a Meta, name: &str) -> Option<&'a str> {
+    let (tool, _) = records::COMMAND.at(name).get(meta)?;
+    meta.has_tool(tool).then_some(tool)
+}
+
+fn outranks(meta: &Meta, tool: &str, other: &str) -> bool {
+    !is_bundled(meta, tool) && is_bundled(meta, other)
+}
+
+fn is_bundled(meta: &Meta, tool: &str) -> bool {
+    records::BUNDLED_TOOL.at(tool).get(meta).is_some()
 }
 
 fn may_end_offers(message: &ClientMessage) -> bool {

@@ -3,6 +3,9 @@
 //! The actor keeps its attachment, its place in the log and its port. It leaves the entries that
 //! wake it unread, so the instance gets them once and in order, and UIs notice nothing.
 
+use std::cell::LazyCell;
+use std::path::Path;
+
 use apex_core::editing::{BufferSettings, claims};
 use apex_core::ids::Shard;
 use apex_core::model::buffer::Buffer;
@@ -22,6 +25,7 @@ use crate::permissions::capability::Cap;
 use crate::runtime::bindings::exports::commands::Command;
 use crate::runtime::events::ToolEvent;
 use crate::runtime::guest::Guest;
+use crate::runtime::storage;
 
 #[derive(Clone, Copy)]
 pub(super) struct Sleeper<'a> {
@@ -54,6 +58,24 @@ impl<'a> Sleeper<'a> {
         pending.claim_languages(languages);
     }
 
+    /// Publishes the command for clicks in the gutter, where the tool may read the buffer.
+    pub(super) fn offer_gutter(self, pending: &mut PendingRequests) {
+        let Some(gutter) = &self.triggers.gutter else {
+            return;
+        };
+        let tool = &self.config.tool;
+        let mut scopes = Vec::from_iter(gutter.buffers.iter().map(|it| format!("buffer:{it}")));
+        // A `?` in a permission would match the `*` of a wider glob.
+        let granted = tool.permissions.granted(Cap::Follow);
+        let plain = granted.iter().filter(|it| !it.scope.contains('?'));
+        scopes.retain(|scope| plain.clone().any(|it| it.covers(Cap::Follow, scope)));
+        let click = (
+            &*gutter.command,
+            scopes.iter().map(String::as_str).collect(),
+        );
+        pending.set(records::GUTTER_CLICK.at(&tool.name).set(click));
+    }
+
     /// Returns when the tool is needed, with the command that needs it, if any.
     pub(super) async fn sleep(
         self,
@@ -81,7 +103,7 @@ impl<'a> Sleeper<'a> {
                     return Ok(command.cloned());
                 }
                 let ops = batch.events().filter_map(ToolEvent::meta_op);
-                ops.for_each(|op| pending.observe(op));
+                ops.for_each(|op| pending.observe(op, state));
                 feed.commit(batch.state, batch.upto);
             }
             while let Some(mail) = connection.pop() {
@@ -101,7 +123,25 @@ impl<'a> Sleeper<'a> {
 
     /// Returns whether a lasting trigger applies, such as an open file.
     pub(super) fn is_needed(self, state: &State) -> bool {
-        self.has_permission() || state.buffers().any(|(_, it)| self.is_needed_by(it, state))
+        let buffers = || state.buffers().map(|(_, it)| it);
+        self.has_permission()
+            || buffers().any(|it| self.is_needed_by(it, state))
+            || self.has_stored_for(buffers())
+    }
+
+    /// Returns whether one of these is a file in a project that has the awaited stored key.
+    fn has_stored_for<'b>(self, buffers: impl IntoIterator<Item = &'b Buffer>) -> bool {
+        let (Some(prefix), Some(owner)) = (&self.triggers.stored, &self.config.tool.owner) else {
+            return false;
+        };
+        let roots = LazyCell::new(|| storage::projects_with(owner, prefix));
+        let is_inside = |name: &str| roots.iter().any(|root| Path::new(name).starts_with(root));
+        buffers.into_iter().any(|it| {
+            it.kind() == BufferKind::File
+                && !it.is_private()
+                && (is_inside(it.name()) || records::OPENED_PATH.get(it).is_some_and(is_inside))
+                && self.may_follow(it)
+        })
     }
 
     fn command<'e>(self, event: &'e ToolEvent, state: &State) -> Option<&'e Exec> {
@@ -127,7 +167,10 @@ impl<'a> Sleeper<'a> {
             Some(buffer) if is_awaited && buffer.kind() == BufferKind::File => {
                 self.may_follow(buffer)
             }
-            Some(buffer) => event.redetected().is_some() && self.is_needed_by(buffer, state),
+            Some(buffer) => {
+                event.redetected().is_some()
+                    && (self.is_needed_by(buffer, state) || self.has_stored_for([buffer]))
+            }
         }
     }
 

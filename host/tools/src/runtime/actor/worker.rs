@@ -7,6 +7,7 @@ use std::time::Duration;
 use apex_core::editing::claims;
 use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_core::model::entry::Exec;
+use apex_core::model::records::TOOL_TERMINALS;
 use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::highlight::Source;
@@ -407,7 +408,7 @@ impl<'w, 'a> Worker<'w, 'a> {
                 Step::Apply(batch, attempt) => {
                     if attempt == Attempt::First {
                         let ops = batch.events().filter_map(ToolEvent::meta_op);
-                        ops.for_each(|op| self.pending.observe(op));
+                        ops.for_each(|op| self.pending.observe(op, &batch.state));
                     }
                     self.apply_batch(batch).await?;
                     self.connection.send(self.pending).await?;
@@ -568,7 +569,13 @@ impl<'w, 'a> Worker<'w, 'a> {
             self.pending
                 .warn(format!("cannot show {}: {}", change.name, error.message));
         }
+        let terminal_count = requests.terminals.len();
         let callback = requests.replied(request, answer);
+        if requests.terminals.len() != terminal_count {
+            let texts = requests.terminals.iter().map(|it| it.text()).collect();
+            self.pending
+                .set(TOOL_TERMINALS.at(self.pending.identity.me).set(texts));
+        }
         self.pending.steps.awaits_comparison = requests.comparisons().next().is_some();
         match callback {
             // Otherwise a hook could propose the same fix again while its first is undecided.
@@ -670,7 +677,6 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {
         let word = exec.text.split_whitespace().next().unwrap_or_default();
-        // If two general tools offer a command, the later one owns it.
         let owner = claims::command_tool(&self.feed.state, word, exec.view);
         let is_own = owner.is_none_or(|owner| owner == &*self.config.tool.name);
         if is_own && self.command_names.iter().any(|name| name == word) {

@@ -110,7 +110,7 @@ impl Snapshot {
     }
 
     /// Returns `None` if the file is damaged.
-    fn try_read(directory: &Path, kind: Kind) -> io::Result<Option<Self>> {
+    pub(super) fn try_read(directory: &Path, kind: Kind) -> io::Result<Option<Self>> {
         let file = match File::open(directory.join(kind.name())) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 return Ok(Some(Self::default()));

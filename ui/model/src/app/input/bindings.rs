@@ -422,6 +422,13 @@ impl Bindings {
         let tools = self.tool_layers(ws, to, is_mapped);
         let scope = self.scope(ws, to, &tools, is_mapped);
         let is_first = self.typed.is_empty();
+        if is_first
+            && !(self.is_quoting || to == Keyboard::Overlay)
+            && let Some(found) = self.tools.in_own_terminal(ws, key)
+            && !self.keymap.is_bound_for_terminals(key)
+        {
+            return Some(found);
+        }
         let for_program = || Lookup::of(key);
         let found = self.keymap.lookup(scope, &self.typed, key, |keys| {
             if keys == [Key::new(Code::F(2))] && f2_takes_over(ws) {

@@ -484,6 +484,49 @@ impl Rig {
 }
 
 #[test]
+fn a_tools_f_keys_apply_only_in_its_own_terminal() {
+    use apex_core::model::keymap::{Binding, Keymap, Scope};
+    use apex_core::model::records::{COMMAND, TOOL_KEYMAP, TOOL_TERMINALS};
+
+    for (is_own, keys, sent, count) in [
+        (true, "F10", "", 1),
+        (true, "Shift-F5", "", 1),
+        (true, "Ctrl-K Shift-F9 Shift-F12 F10", "\x0b^[21~", 0),
+        (false, "F10", "^[21~", 0),
+    ] {
+        let mut rig = Rig::new("cat");
+        let tool = tool_keys::attach(&mut rig.world, ConnectionId::new(100), "t");
+        let mut keymap = Keymap::new(Scope::Everywhere);
+        for keys in ["F10", "Shift-F5", "Shift-F9", "Ctrl-K"] {
+            let mut binding = Binding::default();
+            (binding.keys, binding.command) = (keys.into(), "Go".into());
+            keymap.bindings.push(binding);
+        }
+        for setting in [
+            COMMAND.at("Go").set(("t", "")),
+            TOOL_KEYMAP.at((tool, "0")).set(keymap),
+            TOOL_TERMINALS
+                .at(tool)
+                .replace(is_own.then(|| vec![rig.term.text()])),
+        ] {
+            rig.world
+                .authority
+                .node_mut()
+                .append_meta(setting.into())
+                .unwrap();
+        }
+        rig.world.pass(0);
+        rig.world.keys(keys);
+        let execs = &rig.world.authority.node().state().meta().execs;
+        assert_eq!(
+            (&*rig.input(rig.term), execs.len()),
+            (sent, count),
+            "{keys}"
+        );
+    }
+}
+
+#[test]
 fn one_key_shows_and_hides_the_projects_terminal() {
     let mut rig = Rig::in_project("l s Alt-$ x Alt-$ Enter");
     assert_eq!(rig.input(rig.term), "ls\r");

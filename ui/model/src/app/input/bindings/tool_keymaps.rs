@@ -6,7 +6,7 @@ use apex_core::model::console::FIELD_SUFFIX;
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::keymap::{self, Scope, VimMode};
 use apex_core::model::preset;
-use apex_core::model::records::TOOL_KEYMAP;
+use apex_core::model::records::{TOOL_KEYMAP, TOOL_TERMINALS};
 use apex_core::model::state::State;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::channel::ToTool;
@@ -16,7 +16,7 @@ use crate::app::tools::{self, channel};
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
-use crate::input::keymap::{Binding, Keymap, Layer, Switch, Target, ToolLayers};
+use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Switch, Target, ToolLayers};
 use crate::input::vim::notation;
 use crate::input::vim::word::Mode;
 use crate::input::{Action, Input};
@@ -307,6 +307,23 @@ impl ToolKeymaps {
             name if name == mode => name.into(),
             name => format!("{name}: {mode}"),
         })
+    }
+
+    /// Returns the command for an F key of the tool that has opened the focused terminal.
+    pub(super) fn in_own_terminal(&self, ws: &Workspace, key: Key) -> Option<Lookup> {
+        // With Shift, these are a terminal's keys for help, commands, the clipboard and quoting.
+        let is_kept = key.shift && matches!(key.code, Code::F(1 | 8 | 9 | 12));
+        if is_kept || !matches!(key.code, Code::F(_)) {
+            return None;
+        }
+        let (term, _) = ws.terminal(ws.focus?)?;
+        let keymap = self.all.iter().find(|it| {
+            let own = TOOL_TERMINALS.at(it.tool).get(ws.state().meta());
+            it.published.scope == Scope::Everywhere
+                && own.is_some_and(|it| it.contains(&term.text()))
+        })?;
+        let input = keymap.layer.lookup(&[key.canonical()])?.into_input()?;
+        matches!(input, Input::Tool { .. }).then(|| Lookup::of(input))
     }
 
     /// Returns the input that a tool binds to the key for saving in a view.
