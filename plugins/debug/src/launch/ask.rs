@@ -1,0 +1,112 @@
+//! Asks the user who ran a command. An answer is none if the user cancels.
+
+use apex_sdk::overlays::{self, Item, Picker};
+use apex_sdk::{Call, Error, Event, OverlayEvent, Result, tasks};
+use serde_json::Value;
+
+use super::configuration::{list, text};
+use super::workspace::Command;
+
+const BATCH_COUNT_MAX: usize = 1000;
+
+/// Offers rows of a label, a detail and the value to return.
+pub async fn pick<T>(
+    call: &Call,
+    title: &str,
+    rows: Vec<(String, String, T)>,
+) -> Result<Option<T>> {
+    check_interactive(call)?;
+    let options = Picker {
+        title: title.into(),
+        query: String::new(),
+        directory: "/".into(),
+        live: false,
+        alternate: String::new(),
+    };
+    let picker = overlays::pick(call.call, &options)?;
+    let split = |(label, detail, value)| {
+        (
+            Item {
+                label,
+                detail,
+                location: None,
+            },
+            value,
+        )
+    };
+    let (items, values): (Vec<Item>, Vec<T>) = rows.into_iter().map(split).unzip();
+    for batch in items.chunks(BATCH_COUNT_MAX) {
+        overlays::add_items(picker, 0, batch, false)?;
+    }
+    overlays::add_items(picker, 0, &[], true)?;
+    let OverlayEvent::Picked(choice) = answer(picker).await else {
+        return Ok(None);
+    };
+    Ok(choice
+        .index
+        .and_then(|index| values.into_iter().nth(index as usize)))
+}
+
+/// Offers the user's processes, highest id first.
+pub async fn process(call: &Call, folder: &str) -> Result<Option<u32>> {
+    let words = ["ps", "xww", "-o", "pid=", "-o", "args="];
+    let listing = Command::new(&words, folder).output().await?;
+    let others = listing
+        .lines()
+        .rev()
+        .filter(|it| !it.ends_with(&words[1..].join(" ")));
+    let rows = others.filter_map(|line| {
+        let pid = line.split_whitespace().next()?.parse().ok()?;
+        Some((line.trim().chars().take(250).collect(), String::new(), pid))
+    });
+    pick(call, "Attach to", rows.collect()).await
+}
+
+/// Asks for one of the `inputs` of `launch.json`. A script gets its default.
+pub async fn input(call: &Call, input: &Value) -> Result<Option<String>> {
+    let title = text(input.get("description").unwrap_or(&input["id"]));
+    let default = text(&input["default"]);
+    if !call.is_interactive() && input.get("default").is_some() {
+        return Ok(Some(default));
+    }
+    if input["type"] == "pickString" {
+        let row = |option: &Value| {
+            let value = option.get("value").unwrap_or(option);
+            (
+                text(option.get("label").unwrap_or(value)),
+                String::new(),
+                text(value),
+            )
+        };
+        let mut rows: Vec<_> = list(&input["options"]).iter().map(row).collect();
+        rows.sort_by_key(|(_, _, value)| *value != default);
+        return pick(call, &title, rows).await;
+    }
+    check_interactive(call)?;
+    let prompt = if input["password"] == true {
+        apex_sdk::prompts::ask_secret(call.call, &title)?
+    } else {
+        overlays::prompt(call.call, &title, &default)?
+    };
+    Ok(match answer(prompt).await {
+        OverlayEvent::Submitted(text) => Some(text),
+        _ => None,
+    })
+}
+
+async fn answer(overlay: u64) -> OverlayEvent {
+    tasks::until(|event| match event {
+        Event::Overlay(id, answer) if *id == overlay => Some(answer.clone()),
+        _ => None,
+    })
+    .await
+}
+
+fn check_interactive(call: &Call) -> Result {
+    if !call.is_interactive() {
+        return Err(Error::failed(
+            "a script cannot be asked; use `Debug NAME`, `Debug file` or `Debug attach PID`",
+        ));
+    }
+    Ok(())
+}

@@ -1,0 +1,113 @@
+//! Builds a C or C++ file that has no configuration.
+
+use apex_sdk::{Error, Result};
+use serde_json::{Deserializer, Value};
+
+use super::configuration::{list, text};
+use super::path;
+use super::workspace::{Command, Workspace};
+
+/// Returns the program, and the directory to run it in.
+pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, String)> {
+    let directory = path::parent(file);
+    if let Some(source) = path::having("CMakeLists.txt", &directory, &workspace.folder).last()
+        && let Some(program) = build_with_cmake(workspace, &source, file).await?
+    {
+        return Ok((program.clone(), path::parent(&program)));
+    }
+    let program = workspace.build_directory(&workspace.folder).await? + "/program";
+    let (compiler, default, flags) = match path::extension(file) {
+        ".c" => ("CC", "cc", "CFLAGS"),
+        _ => ("CXX", "c++", "CXXFLAGS"),
+    };
+    let words = |name, default| shlex::split(workspace.variable(name).unwrap_or(default));
+    let mut command = Command::new(&[], &directory);
+    command
+        .words
+        .extend(words(compiler, default).unwrap_or_default());
+    command.words.extend(words(flags, "").unwrap_or_default());
+    command
+        .words
+        .extend(["-g", "-O0", "-o", &program, file, "-lm", "-pthread"].map(String::from));
+    command.build(workspace.say).await.inspect_err(|_| {
+        (workspace.say)("A program of several files needs CMake or .vscode/launch.json.\n");
+    })?;
+    Ok((program, directory))
+}
+
+/// Returns none if the file is not part of the build.
+async fn build_with_cmake(
+    workspace: &Workspace<'_>,
+    source: &str,
+    file: &str,
+) -> Result<Option<String>> {
+    let build = workspace.build_directory(source).await? + "/cmake";
+    let api = format!("{build}/.cmake/api/v1");
+    let query = r#"mkdir -p "$0/query" && : > "$0/query/codemodel-v2""#;
+    workspace.output(&["sh", "-c", query, &api]).await?;
+    let configure = [
+        "cmake",
+        "-S",
+        source,
+        "-B",
+        &build,
+        "-DCMAKE_BUILD_TYPE=Debug",
+    ];
+    Command::new(&configure, source)
+        .build(workspace.say)
+        .await?;
+    let reply = r#"find "$0/reply" -name 'target-*.json' -exec cat {} +"#;
+    let targets = workspace.output(&["sh", "-c", reply, &api]).await?;
+    let Some(target) = executable(&targets, source, file)? else {
+        return Ok(None);
+    };
+    let compile = [
+        "cmake",
+        "--build",
+        &build,
+        "--target",
+        &text(&target["name"]),
+    ];
+    Command::new(&compile, source).build(workspace.say).await?;
+    Ok(Some(path::join(
+        &build,
+        &text(&target["artifacts"][0]["path"]),
+    )))
+}
+
+/// Finds the program that has the file or, for a library's file, the only program.
+pub fn executable(targets: &str, source: &str, file: &str) -> Result<Option<Value>> {
+    let targets = Deserializer::from_str(targets)
+        .into_iter::<Value>()
+        .map_while(Result::ok);
+    let (mut programs, others): (Vec<_>, Vec<_>) =
+        targets.partition(|it| it["type"] == "EXECUTABLE");
+    programs.sort_by_key(|it| text(&it["name"]));
+    let has_file = |target: &Value| {
+        let mut sources = list(&target["sources"]).iter();
+        sources.any(|it| path::join(source, &text(&it["path"])) == file)
+    };
+    match programs.iter().position(has_file) {
+        Some(index) => Ok(Some(programs.remove(index))),
+        None if !others.iter().any(has_file) => Ok(None),
+        None if programs.len() == 1 => Ok(programs.pop()),
+        None => Err(Error::failed(
+            "this file is in a library; debug a program's or a test's file",
+        )),
+    }
+}
+
+/// Returns the name of the GoogleTest test that starts at or before a line.
+pub fn google_test(text: &str, line: usize) -> Option<String> {
+    let starts = text.lines().take(line + 1).filter_map(|line| {
+        let (kind, rest) = line.trim().split_once('(')?;
+        let (suite, name) = rest.split_once(')')?.0.split_once(',')?;
+        match kind {
+            "TEST" | "TEST_F" => Some(format!("{}.{}", suite.trim(), name.trim())),
+            "TEST_P" => Some(format!("*{}.{}/*", suite.trim(), name.trim())),
+            "TYPED_TEST" => Some(format!("{}/*.{}", suite.trim(), name.trim())),
+            _ => None,
+        }
+    });
+    starts.last()
+}

@@ -1,0 +1,183 @@
+//! One configuration. Reading a key removes it, so the keys that remain are the unsupported ones.
+
+use apex_sdk::{Error, Result, files};
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
+
+use super::environment::{self, Environment};
+use super::path::join;
+
+const TYPES: [&str; 7] = [
+    "debugpy", "python", "go", "lldb", "lldb-dap", "cppdbg", "gdb",
+];
+/// Keys that only arrange VS Code's windows, or ask for what apex does anyway.
+const COSMETIC: &str = "console consoleTitle externalConsole internalConsoleOptions presentation \
+    purpose runInTerminal terminal";
+/// Unsupported keys without which another program would run, or on another machine.
+const ESSENTIAL: &str = "coreDumpPath coreFile customLaunchSetupCommands debugServerPath \
+    pipeTransport processCreateCommands ssh targetCreateCommands";
+
+pub struct Configuration {
+    pub name: String,
+    /// Its `type`.
+    pub kind: String,
+    pub is_attach: bool,
+    pub warnings: Vec<String>,
+    keys: Map<String, Value>,
+}
+
+impl Configuration {
+    pub fn new(value: Value) -> Result<Self> {
+        let mut new = Self {
+            name: "launch.json".into(),
+            kind: String::new(),
+            is_attach: false,
+            warnings: Vec::new(),
+            keys: serde_json::from_value(value).unwrap_or_default(),
+        };
+        new.name = new.require("name")?;
+        if new.has("configurations") {
+            return Err(new.error("compounds are not supported; debug one of its configurations"));
+        }
+        new.kind = new.require("type")?;
+        if !TYPES.contains(&new.kind.as_str()) {
+            return Err(new.error(&format!(
+                "the type {:?} is not supported; run `Debug file`, or use one of {}",
+                new.kind,
+                TYPES.join(", ")
+            )));
+        }
+        new.is_attach = match new.require::<String>("request")?.as_str() {
+            "launch" => false,
+            "attach" => true,
+            other => return Err(new.error(&format!("the request {other:?} is not supported"))),
+        };
+        if let Some(key) = ESSENTIAL.split(' ').find(|key| new.has(key)) {
+            return Err(new.error(&format!("{key:?} is not supported")));
+        }
+        new.take_all(COSMETIC);
+        Ok(new)
+    }
+
+    pub fn error(&self, message: &str) -> Error {
+        Error::failed(format!("{}: {message}", self.name))
+    }
+
+    pub fn has(&self, key: &str) -> bool {
+        self.keys.get(key).is_some_and(|value| !is_blank(value))
+    }
+
+    /// Takes a key under each of its space-separated names, and returns the first value.
+    pub fn take<T: DeserializeOwned>(&mut self, names: &str) -> Result<Option<T>> {
+        let name = names.split(' ').find(|name| self.has(name));
+        let mut taken = self.take_all(names);
+        let Some((name, value)) = name.and_then(|name| taken.remove_entry(name)) else {
+            return Ok(None);
+        };
+        serde_json::from_value(value).map_err(|error| self.error(&format!("{name:?}: {error}")))
+    }
+
+    pub fn take_or_default<T: DeserializeOwned + Default>(&mut self, names: &str) -> Result<T> {
+        self.take(names).map(Option::unwrap_or_default)
+    }
+
+    pub fn require<T: DeserializeOwned>(&mut self, name: &str) -> Result<T> {
+        self.take(name)?
+            .ok_or_else(|| self.error(&format!("{name:?} is missing")))
+    }
+
+    pub fn take_all(&mut self, names: &str) -> Map<String, Value> {
+        let names = names.split_whitespace();
+        names
+            .filter_map(|name| self.keys.remove_entry(name))
+            .collect()
+    }
+
+    pub fn take_path(&mut self, names: &str, base: &str) -> Result<Option<String>> {
+        Ok(self.take::<String>(names)?.map(|it| join(base, &it)))
+    }
+
+    /// Takes a list of words, or a string that is split as by a shell.
+    pub fn take_words(&mut self, names: &str) -> Result<Vec<String>> {
+        let words = match self.take_or_default(names)? {
+            Value::Array(words) => words.iter().map(text).collect(),
+            line => shlex::split(&text(&line))
+                .ok_or_else(|| self.error(&format!("{line} has an unclosed quote")))?,
+        };
+        if let Some(word) = words
+            .iter()
+            .find(|it| ["<", ">", "2>", "|"].contains(&it.as_str()))
+        {
+            let warning = format!("redirection is not supported, so {word:?} is an argument");
+            self.warnings.push(warning);
+        }
+        Ok(words)
+    }
+
+    pub fn take_pid(&mut self) -> Result<Option<u32>> {
+        let value: Option<Value> = self.take("processId pid")?;
+        let error = |it| self.error(&format!("{it} is not a process id; use `Debug attach`"));
+        value
+            .map(|it| text(&it).parse().map_err(|_| error(it)))
+            .transpose()
+    }
+
+    /// Takes `envFile`, and then `env` or cppdbg's `environment`.
+    pub fn take_environment(&mut self, folder: &str, outer: &Environment) -> Result<Environment> {
+        let mut set = Environment::new();
+        for path in list(&self.take_or_default("envFile")?) {
+            let path = join(folder, &text(path));
+            let lines = files::read(&path).map_err(|error| error.message);
+            let result = lines.and_then(|lines| environment::read(&lines, outer, &mut set));
+            result.map_err(|why| self.error(&format!("cannot read the envFile {path}: {why}")))?;
+        }
+        for key in ["environment", "env"] {
+            match self.take_or_default(key)? {
+                Value::Object(all) => set.extend(all.iter().map(|(k, v)| (k.clone(), text(v)))),
+                all => {
+                    for item in list(&all) {
+                        let pair = item.as_str().and_then(|it| it.split_once('='));
+                        let pair = pair.or(item["name"].as_str().zip(item["value"].as_str()));
+                        let error = || self.error(&format!("{key:?} needs names with values"));
+                        let (name, value) = pair.ok_or_else(error)?;
+                        set.insert(name.into(), value.into());
+                    }
+                }
+            }
+        }
+        Ok(set)
+    }
+
+    /// Returns the warnings, with one for each key that nothing has read.
+    pub fn finish(mut self, adapter: &str) -> Vec<String> {
+        let unread = self
+            .keys
+            .iter()
+            .filter(|(_, it)| !is_blank(it) && **it != false);
+        let warn = |(key, _)| format!("{key:?} is not supported with {adapter}, and has no effect");
+        self.warnings.extend(unread.map(warn));
+        self.warnings
+    }
+}
+
+/// Templates fill unused keys with these values.
+fn is_blank(value: &Value) -> bool {
+    list(value).is_empty() || value == "" || value.as_object().is_some_and(Map::is_empty)
+}
+
+/// Returns the items of an array, or any other value as one item.
+pub fn list(value: &Value) -> &[Value] {
+    match value {
+        Value::Null => &[],
+        Value::Array(items) => items,
+        item => std::slice::from_ref(item),
+    }
+}
+
+pub fn text(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
+    }
+}

@@ -1,0 +1,217 @@
+//! C, C++ and Rust, with lldb-dap or gdb. Either can serve a configuration for the other.
+
+use apex_sdk::{ChildEvent, Error, Result, terminal};
+use serde_json::{Value, json};
+
+use super::adapters::Adapter;
+use super::configuration::{Configuration, list, text};
+use super::environment::Environment;
+use super::plan::Plan;
+use super::workspace::{Command, Running, Workspace};
+use super::{cargo, path};
+
+/// What the four types of configuration have in common.
+#[derive(Default)]
+struct Program {
+    path: Option<String>,
+    arguments: Vec<String>,
+    cwd: String,
+    environment: Environment,
+    pid: Option<u32>,
+    /// The address of a gdbserver.
+    server: Option<String>,
+    stops_at_entry: bool,
+    source_map: Vec<(String, String)>,
+    /// The directory of Rust's pretty printers.
+    printers: Option<String>,
+}
+
+pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -> Result<Plan> {
+    let mode = configuration
+        .take("MIMode")?
+        .unwrap_or(configuration.kind.clone());
+    let lldb_names = Adapter::named("lldb-dap").programs;
+    let lldb = lldb_names.iter().find(|it| workspace.is_installed(it));
+    if lldb.is_none() || !mode.starts_with("lldb") {
+        let named: Option<String> = configuration.take("miDebuggerPath gdbpath")?;
+        for gdb in named.as_deref().into_iter().chain(["gdb"]) {
+            let mut check = Command::new(&[gdb], &workspace.folder);
+            check.words.extend(Adapter::named("gdb").check);
+            if check.output().await.is_ok() {
+                let program = Program::build(workspace, &mut configuration).await?;
+                return with_gdb(workspace, gdb, program, configuration).await;
+            }
+            let warning = format!("{gdb} is missing or has no DAP, so another debugger is used");
+            configuration.warnings.push(warning);
+        }
+    }
+    let lldb = lldb.ok_or_else(|| {
+        Error::failed(Adapter::missing("lldb-dap").message + ", or install gdb 14 or later")
+    })?;
+    let program = Program::build(workspace, &mut configuration).await?;
+    with_lldb(
+        Command::new(&[lldb], &workspace.folder),
+        program,
+        configuration,
+    )
+}
+
+impl Program {
+    async fn build(workspace: &Workspace<'_>, configuration: &mut Configuration) -> Result<Self> {
+        let mut program = Self::read(&workspace.folder, configuration)?;
+        let languages: Vec<String> = configuration.take_or_default("sourceLanguages")?;
+        let has_crate = path::having("Cargo.toml", &program.cwd, &workspace.folder).count() > 0;
+        if has_crate || configuration.has("cargo") || languages.contains(&"rust".into()) {
+            let sysroot = workspace.output(&["rustc", "--print", "sysroot"]).await;
+            program.printers = sysroot.ok().map(|it| it + "/lib/rustlib/etc");
+        }
+        if let Some(cargo) = configuration.take("cargo")? {
+            let artifact = cargo::build(workspace, &cargo).await?;
+            program.path.take_if(|it| it.ends_with("${cargo:program}"));
+            program.path.get_or_insert(artifact.program);
+            program.arguments.splice(..0, artifact.arguments);
+            program
+                .environment
+                .insert("CARGO_MANIFEST_DIR".into(), artifact.package);
+        }
+        let set = configuration.take_environment(&workspace.folder, &workspace.environment)?;
+        program.environment.extend(set);
+        match &program.path {
+            _ if configuration.is_attach => Ok(program),
+            Some(path) if workspace.is_installed(path) => Ok(program),
+            Some(path) => {
+                Err(configuration.error(&format!("there is no program {path}; build it")))
+            }
+            None => Err(configuration.error("\"program\" is missing")),
+        }
+    }
+
+    fn read(folder: &str, configuration: &mut Configuration) -> Result<Self> {
+        let mut program = Self {
+            path: configuration.take_path("program executable", folder)?,
+            arguments: configuration.take_words("args arguments")?,
+            cwd: configuration
+                .take_path("cwd", folder)?
+                .unwrap_or(folder.into()),
+            pid: configuration.take_pid()?,
+            server: configuration.take("miDebuggerServerAddress")?,
+            stops_at_entry: configuration
+                .take_or_default("stopOnEntry stopAtEntry stopAtBeginningOfMainSubprogram")?,
+            ..Self::default()
+        };
+        // In the type gdb, `target` is a program, a process or an address.
+        configuration.take_all("remote");
+        match configuration.take::<String>("target")? {
+            Some(it) if !configuration.is_attach => program.path = Some(path::join(folder, &it)),
+            Some(it) if it.parse::<u32>().is_ok() => program.pid = it.parse().ok(),
+            address => program.server = program.server.or(address),
+        }
+        configuration.is_attach |= program.server.is_some();
+        program.source_map = match configuration.take_or_default("sourceMap sourceFileMap")? {
+            Value::Object(map) => (map.into_iter())
+                .map(|(from, to)| (from, text(to.get("editorPath").unwrap_or(&to))))
+                .collect(),
+            pairs => list(&pairs)
+                .iter()
+                .map(|it| (text(&it[0]), text(&it[1])))
+                .collect(),
+        };
+        Ok(program)
+    }
+}
+
+fn with_lldb(adapter: Command, program: Program, mut configuration: Configuration) -> Result<Plan> {
+    let mut commands = Vec::new();
+    if let Some(printers) = program.printers {
+        // With `?`, a command prints only its errors.
+        commands.push(format!(
+            "?command script import \"{printers}/lldb_lookup.py\""
+        ));
+        commands.push(format!(
+            "?command source -s true \"{printers}/lldb_commands\""
+        ));
+    }
+    commands.extend(configuration.take_or_default::<Vec<String>>("initCommands")?);
+    let env = program
+        .environment
+        .iter()
+        .map(|(name, value)| format!("{name}={value}"));
+    let arguments = json!({
+        "program": program.path, "args": program.arguments, "cwd": program.cwd,
+        "env": env.collect::<Value>(), "pid": program.pid, "initCommands": commands,
+        "attachCommands": program.server.map(|it| [format!("gdb-remote {it}")]),
+        "stopOnEntry": program.stops_at_entry,
+        "sourceMap": Some(program.source_map).filter(|it| !it.is_empty()),
+        "runInTerminal": !configuration.is_attach && !configuration.has("launchCommands"),
+    });
+    Ok(Plan::new("lldb-dap", adapter, arguments, configuration))
+}
+
+async fn with_gdb(
+    workspace: &Workspace<'_>,
+    gdb: &str,
+    program: Program,
+    mut configuration: Configuration,
+) -> Result<Plan> {
+    let mut commands = Vec::new();
+    if let Some(printers) = program.printers {
+        commands.push(format!(
+            "python import sys; sys.path.append({})",
+            json!(printers)
+        ));
+        commands.push(format!("add-auto-load-safe-path {printers}"));
+        commands.push(format!("directory {printers:?}"));
+    }
+    for (from, to) in &program.source_map {
+        commands.push(format!("set substitute-path {from:?} {to:?}"));
+    }
+    for command in list(&configuration.take_or_default("setupCommands autorun")?) {
+        match text(command.get("text").unwrap_or(command)).replace("-gdb-set ", "set ") {
+            it if it == "-enable-pretty-printing" => {}
+            it if it.starts_with('-') => configuration
+                .warnings
+                .push(format!("{it:?} is not supported")),
+            it => commands.push(it),
+        }
+    }
+    let mut terminal = None;
+    let arguments = if configuration.is_attach {
+        json!({"program": program.path, "pid": program.pid, "target": program.server})
+    } else {
+        let (running, tty) = open_terminal(workspace).await?;
+        terminal = Some(running.release());
+        // `set inferior-tty` would print a warning, because the terminal already has a session.
+        commands.push(format!("set exec-wrapper <>{tty} >&0 2>&0"));
+        // gdb replaces the whole environment.
+        let mut env = workspace.environment.clone();
+        env.extend(program.environment);
+        json!({
+            "program": program.path, "args": program.arguments, "cwd": program.cwd, "env": env,
+            "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
+        })
+    };
+    let mut adapter = Command::new(&[gdb, "-q", "-i", "dap"], &workspace.folder);
+    adapter
+        .words
+        .extend(commands.into_iter().flat_map(|it| ["-ex".into(), it]));
+    adapter.environment.push(("SHELL".into(), "/bin/sh".into()));
+    Ok(Plan {
+        terminal,
+        ..Plan::new("gdb", adapter, arguments, configuration)
+    })
+}
+
+/// Opens an idle terminal for gdb, which never asks for one, and returns its device.
+async fn open_terminal(workspace: &Workspace<'_>) -> Result<(Running, String)> {
+    let idle = ["sleep".into(), i32::MAX.to_string()];
+    let running = Running(terminal::open(&idle, &workspace.folder, &[], None)?);
+    if let ChildEvent::Stderr(why) = running.event().await {
+        return Err(Error::failed(String::from_utf8_lossy(&why)));
+    }
+    let closed = || Error::failed("the program's terminal was closed");
+    let pid = terminal::started(running.0).ok_or_else(closed)?.pid;
+    let name = workspace
+        .output(&["ps", "-o", "tty=", "-p", &pid.to_string()])
+        .await?;
+    Ok((running, format!("/dev/{name}")))
+}

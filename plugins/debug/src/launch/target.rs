@@ -1,0 +1,166 @@
+//! Decides what a command is to debug, and asks the user for what is missing.
+
+use apex_sdk::{BufferInfo, Call, Error, Result, Span, positions};
+use serde_json::{Value, json};
+
+use super::configuration::{Configuration, list, text};
+use super::variables::Variables;
+use super::workspace::Command;
+use super::{ask, path, vscode};
+
+const SELECTION_LEN_MAX: u64 = 64 << 10;
+
+#[derive(Clone)]
+pub struct Target {
+    pub(super) subject: Subject,
+    pub(super) variables: Variables,
+}
+
+#[derive(Clone)]
+pub enum Subject {
+    File,
+    /// The test at the cursor in this text. A restart finds the same test, even after edits.
+    Test(String),
+    Process(u32),
+    /// The name and index of a configuration. A restart reads it again.
+    Configured(String, usize),
+}
+
+/// Handles `Debug` and `DebugTest`. Returns none if the user cancels.
+pub async fn choose(call: &Call, root: &str) -> Result<Option<Target>> {
+    let mut variables = Variables {
+        folder: root.into(),
+        ..Variables::default()
+    };
+    let body = call.body().ok().filter(BufferInfo::is_file);
+    if let Some(body) = &body {
+        let Span { q0, q1 } = call.body_selection;
+        let q1 = q1.min(q0 + SELECTION_LEN_MAX).min(body.length);
+        let q0 = q0.min(q1);
+        variables.file.clone_from(&body.name);
+        variables.line = positions::to_line_column(body.id, q0, 0)?.line as usize;
+        variables.selection = body.read(Span { q0, q1 })?;
+    }
+    let pid = call
+        .arguments()
+        .strip_prefix("attach ")
+        .and_then(|it| it.trim().parse().ok());
+    let subject = match call.arguments() {
+        _ if call.name() == "DebugTest" => Some(Subject::Test(
+            body.map_or(Ok(String::new()), |it| it.text())?,
+        )),
+        _ if pid.is_some() => pid.map(Subject::Process),
+        "file" => Some(Subject::File),
+        "attach" => ask::process(call, root).await?.map(Subject::Process),
+        name => configured(call, name, &mut variables).await?,
+    };
+    Ok(subject.map(|subject| Target { subject, variables }))
+}
+
+async fn configured(call: &Call, name: &str, variables: &mut Variables) -> Result<Option<Subject>> {
+    let root = variables.folder.clone();
+    let nearest = path::having(".vscode/launch.json", &path::parent(&variables.file), &root).next();
+    let folder = nearest.unwrap_or(root);
+    let file = vscode::read(&folder, "launch.json")?;
+    let mut rows = offers(&file, name)?;
+    let subject = if rows.len() > 1 {
+        rows.push(("The current file".into(), String::new(), Subject::File));
+        ask::pick(call, "Debug", rows).await?
+    } else {
+        Some(rows.pop().map_or(Subject::File, |(_, _, subject)| subject))
+    };
+    let Some(Subject::Configured(name, index)) = &subject else {
+        return Ok(subject);
+    };
+    let system = Command::new(&["uname"], &folder).output().await?;
+    variables.platform = if system == "Darwin" { "osx" } else { "linux" };
+    variables.folder = folder;
+    let configuration = find(variables, name, *index)?;
+    // An unsupported configuration is refused before any question.
+    Configuration::new(configuration.clone())?;
+    let is_answered = ask_variables(call, &configuration, &file["inputs"], variables).await?;
+    Ok(subject.filter(|_| is_answered))
+}
+
+/// Returns the picker's rows for the configurations with a name, or for all if it is empty.
+pub fn offers(file: &Value, name: &str) -> Result<Vec<(String, String, Subject)>> {
+    let all = vscode::configurations(file);
+    let mut rows = Vec::new();
+    for (index, it) in all.iter().enumerate() {
+        if it["name"] == name || name.is_empty() && it["presentation"]["hidden"] != true {
+            let detail = Configuration::new((*it).clone()).map(|it| it.kind);
+            let subject = Subject::Configured(text(&it["name"]), index);
+            rows.push((
+                text(&it["name"]),
+                detail.unwrap_or("not supported".into()),
+                subject,
+            ));
+        }
+    }
+    if rows.is_empty() && !name.is_empty() {
+        let names: String = all.iter().map(|it| format!("{}, ", it["name"])).collect();
+        return Err(Error::failed(format!(
+            "there is no configuration {name:?}; Debug takes {names}`file` or `attach [PID]`"
+        )));
+    }
+    Ok(rows)
+}
+
+/// Reads a configuration. The index decides between equal names.
+pub fn find(variables: &Variables, name: &str, index: usize) -> Result<Value> {
+    let file = vscode::read(&variables.folder, "launch.json")?;
+    let all = vscode::configurations(&file);
+    let found = all
+        .get(index)
+        .into_iter()
+        .chain(&all)
+        .find(|it| text(&it["name"]) == name);
+    let missing = || Error::failed(format!("launch.json no longer has {name:?}; run Debug"));
+    let mut found = vscode::for_platform(found.ok_or_else(missing)?, variables.platform);
+    // This is how Go's template asks for a picker.
+    if found["processId"] == 0 {
+        found["processId"] = "${command:pickProcess}".into();
+    }
+    Ok(found)
+}
+
+/// Returns false if the user cancels.
+async fn ask_variables(
+    call: &Call,
+    configuration: &Value,
+    inputs: &Value,
+    variables: &mut Variables,
+) -> Result<bool> {
+    let source = configuration.to_string();
+    for (name, _) in source
+        .split("${")
+        .skip(1)
+        .filter_map(|it| it.split_once('}'))
+    {
+        let answer = match name.split_once(':') {
+            _ if variables.answers.contains_key(name) => continue,
+            Some((
+                "command",
+                "pickProcess" | "PickProcess" | "pickMyProcess" | "pickGoProcess",
+            )) => ask::process(call, &variables.folder)
+                .await?
+                .map(|pid| pid.to_string()),
+            Some(("command", "pickArgs")) => ask::input(call, &json!({"id": "Arguments"})).await?,
+            Some(("input", id)) => {
+                match list(inputs)
+                    .iter()
+                    .find(|it| it["id"] == id && it["type"] != "command")
+                {
+                    Some(input) => ask::input(call, &variables.expand(input)?).await?,
+                    None => continue,
+                }
+            }
+            _ => continue,
+        };
+        let Some(answer) = answer else {
+            return Ok(false);
+        };
+        variables.answers.insert(name.into(), answer);
+    }
+    Ok(true)
+}

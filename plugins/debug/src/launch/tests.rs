@@ -1,0 +1,215 @@
+//! Tests of the steps that need no daemon.
+
+use serde_json::{Value, json};
+
+use super::configuration::Configuration;
+use super::environment::{self, Environment};
+use super::variables::Variables;
+use super::workspace::Command;
+use super::{Plan, c, cargo, target, task, vscode};
+
+fn configuration(keys: &Value) -> apex_sdk::Result<Configuration> {
+    let base = json!({"name": "Run", "type": "go", "request": "launch", "linux": keys});
+    Configuration::new(vscode::for_platform(&base, "linux"))
+}
+
+fn variables(file: &str) -> Variables {
+    Variables {
+        folder: "/p".into(),
+        file: file.into(),
+        environment: [("HOME".into(), "/h".into())].into(),
+        platform: "linux",
+        ..Variables::default()
+    }
+}
+
+#[test]
+fn files_may_have_comments_trailing_commas_and_a_byte_order_mark() {
+    let text = "\u{feff}// a\r\n{\"a\": [\"http://b/*\", /* c */],}";
+    assert_eq!(vscode::parse(text), Ok(json!({"a": ["http://b/*"]})));
+    assert_eq!(vscode::parse("// nothing"), Ok(Value::Null));
+    assert!(
+        vscode::parse("{\n\"a\": ]}")
+            .unwrap_err()
+            .starts_with("2:6: ")
+    );
+    assert!(vscode::parse("[]").is_err());
+    assert!(vscode::parse(&"[".repeat(100_000)).is_err());
+}
+
+#[test]
+fn hidden_configurations_run_only_by_name() {
+    let hidden = json!({"name": "b", "presentation": {"hidden": true}});
+    let file = json!({"configurations": [{"name": "a"}, hidden]});
+    let offers =
+        |name| target::offers(&file, name).map(|it| it.into_iter().map(|it| it.0).collect());
+    assert_eq!(offers(""), Ok("a".to_owned()));
+    assert_eq!(offers("b"), Ok("b".to_owned()));
+    assert!(
+        offers("c")
+            .unwrap_err()
+            .message
+            .contains(r#"takes "a", "b", `file`"#)
+    );
+}
+
+#[test]
+fn what_is_unsupported_is_named() {
+    for (keys, word) in [
+        (json!({"type": "node"}), "\"node\""),
+        (json!({"type": 1}), "\"type\""),
+        (json!({"request": "custom"}), "\"custom\""),
+        (json!({"pipeTransport": {"a": 1}}), "\"pipeTransport\""),
+        (json!({"configurations": ["a"]}), "compounds"),
+    ] {
+        assert!(configuration(&keys).err().unwrap().message.contains(word));
+    }
+    let keys = json!({"postDebugTask": "a", "console": "b", "blank": [], "stopOnEntry": true});
+    let adapter = Command::new(&["dlv"], "/p");
+    let plan = Plan::new(
+        "dlv",
+        adapter,
+        json!({"pid": null}),
+        configuration(&keys).unwrap(),
+    );
+    assert_eq!(plan.arguments, json!({"stopOnEntry": true}));
+    assert_eq!(
+        plan.warnings,
+        ["\"postDebugTask\" is not supported with dlv, and has no effect"]
+    );
+}
+
+#[test]
+fn arguments_and_environments_have_several_forms() {
+    for keys in [
+        json!({"args": ["a b", 1], "env": {"A": "b=c"}}),
+        json!({"args": "'a b' 1", "env": ["A=b=c"]}),
+        json!({"args": "a\\ b 1", "environment": [{"name": "A", "value": "b=c"}]}),
+    ] {
+        let mut configuration = configuration(&keys).unwrap();
+        assert_eq!(configuration.take_words("args").unwrap(), ["a b", "1"]);
+        let set = configuration.take_environment("/p", &Environment::new());
+        assert_eq!(json!(set.unwrap()), json!({"A": "b=c"}));
+    }
+}
+
+#[test]
+fn env_files_have_quotes_comments_and_references() {
+    let read = |text| {
+        let mut set = Environment::new();
+        environment::read(text, &variables("").environment, &mut set).map(|()| json!(set))
+    };
+    let text =
+        "\u{feff}# a\r\nexport A = b c # d\nB='${A}' # e\nC=\"${A}\\n\\\"\n#\"\nD=${HOME}#$x";
+    let expected = json!({"A": "b c", "B": "${A}", "C": "b c\n\"\n#", "D": "/h#$x"});
+    assert_eq!(read(text), Ok(expected));
+    assert_eq!(read("\nsecret"), Err("line 2 is not NAME=VALUE".into()));
+    assert_eq!(read("A='b\nc"), Err("line 1 has an unclosed quote".into()));
+}
+
+#[test]
+fn variables_are_expanded_once() {
+    let at = variables("/p/a.d/${cwd}.b.py");
+    for (text, expected) in [
+        ("${workspaceFolder}${/}${relativeFileDirname}", "/p/a.d"),
+        (
+            "${fileBasenameNoExtension} ${fileExtname}:${lineNumber}",
+            "${cwd}.b .py:1",
+        ),
+        (
+            "${userHome}${env:UNSET} ${frame.pc} ${",
+            "/h ${frame.pc} ${",
+        ),
+    ] {
+        assert_eq!(
+            at.expand(&json!({"a": [text]})),
+            Ok(json!({"a": [expected]}))
+        );
+    }
+    for text in ["${file}", "${command:cmake.launchTargetPath}", "${input:a}"] {
+        assert!(
+            variables("")
+                .expand_text(text)
+                .unwrap_err()
+                .message
+                .contains(text)
+        );
+    }
+}
+
+#[test]
+fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
+    let name = "/p/a 'b\" $(c);.c";
+    let line = "printf %s/ ${file} \"${file}\" '${file}'";
+    let file = json!({"tasks": [
+        {"label": "all", "dependsOn": ["a", "b"]},
+        {"label": "a", "type": "shell", "command": line, "args": ["${file}", "x y"], "dependsOn": "b"},
+        {"label": "b", "command": "make", "options": {"cwd": "b"}, "dependsOn": "all"},
+    ]});
+    let variables = &variables(name);
+    let mut tasks = task::Tasks {
+        file,
+        variables,
+        shell: "sh",
+        seen: Vec::new(),
+    };
+    let commands = tasks.commands("all").unwrap();
+    assert_eq!(commands.len(), 2);
+    assert_eq!(commands[0].directory, "/p/b");
+    let output = std::process::Command::new("sh")
+        .args(&commands[1].words[1..])
+        .output();
+    assert_eq!(
+        output.unwrap().stdout,
+        (format!("{name}/").repeat(4) + "x y/").as_bytes()
+    );
+    assert!(tasks.commands("c").is_err());
+}
+
+#[test]
+fn cargo_only_builds() {
+    for (given, expected) in [
+        (
+            json!(["run", "--bin", "test", "--", "a"]),
+            "cargo build --bin test",
+        ),
+        (
+            json!({"args": ["test", "--no-run", "--lib", "--", "a"]}),
+            "cargo test --lib --no-run",
+        ),
+    ] {
+        let (command, arguments) = cargo::command(&given, "/p");
+        assert_eq!(command.words[..4].join(" "), expected);
+        assert_eq!(arguments, ["a"]);
+    }
+}
+
+#[test]
+fn cargo_must_build_one_matching_program() {
+    let line = |kind: &str| {
+        let target = json!({"name": "a_b", "kind": [kind]});
+        json!({"executable": kind, "target": target, "profile": {"test": kind == "test"}})
+    };
+    let report = format!("{}\nnoise\n{}", line("bin"), line("test"));
+    assert_eq!(cargo::select(&report, &Value::Null, true), Ok(line("test")));
+    let filter = json!({"name": "a-b", "kind": "bin"});
+    assert_eq!(cargo::select(&report, &filter, false), Ok(line("bin")));
+    assert!(cargo::select(&report, &Value::Null, false).is_err());
+}
+
+#[test]
+fn a_c_file_leads_to_its_program_and_its_test() {
+    let target = |kind, file| json!({"type": kind, "sources": [{"path": file}]});
+    let main = target("EXECUTABLE", "main.c");
+    let one = format!("{main}{}", target("STATIC_LIBRARY", "lib.c"));
+    let two = format!("{}{one}", target("EXECUTABLE", "test.c"));
+    assert_eq!(
+        c::executable(&two, "/p", "/p/main.c"),
+        Ok(Some(main.clone()))
+    );
+    assert_eq!(c::executable(&one, "/p", "/p/lib.c"), Ok(Some(main)));
+    assert_eq!(c::executable(&two, "/p", "/p/other.c"), Ok(None));
+    assert!(c::executable(&two, "/p", "/p/lib.c").is_err());
+    let text = "TEST(A, B) {}\nTEST_F(C, D) {\n  f(a, b);\n}\nTEST(E, F) {}";
+    assert_eq!(c::google_test(text, 2).unwrap(), "C.D");
+}

@@ -1,0 +1,104 @@
+//! VS Code's `${variables}`.
+
+use std::collections::BTreeMap;
+
+use apex_sdk::{Error, Result};
+use serde_json::Value;
+
+use super::configuration::text;
+use super::environment::{Environment, substitute};
+use super::{path, vscode};
+
+#[derive(Clone, Default)]
+pub struct Variables {
+    /// The directory that has `.vscode`, or else the project's root.
+    pub folder: String,
+    /// Empty if the command did not run in a file.
+    pub file: String,
+    /// The cursor's line, from 0.
+    pub line: usize,
+    pub selection: String,
+    /// The values that the user was asked for, by the variable's whole name.
+    pub answers: BTreeMap<String, String>,
+    pub environment: Environment,
+    /// The name of the section for this system.
+    pub platform: &'static str,
+}
+
+impl Variables {
+    pub fn expand(&self, value: &Value) -> Result<Value> {
+        Ok(match value {
+            Value::String(text) => self.expand_text(text)?.into(),
+            Value::Array(items) => items
+                .iter()
+                .map(|it| self.expand(it))
+                .collect::<Result<_>>()?,
+            Value::Object(keys) => (keys.iter())
+                .map(|(key, value)| Ok((self.expand_text(key)?, self.expand(value)?)))
+                .collect::<Result<_>>()?,
+            other => other.clone(),
+        })
+    }
+
+    pub fn expand_text(&self, text: &str) -> Result<String> {
+        substitute(text, |name| self.value(name))
+    }
+
+    pub fn value(&self, name: &str) -> Result<String> {
+        if let Some(answer) = self.answers.get(name) {
+            return Ok(answer.clone());
+        }
+        let error = |why| Error::failed(format!("the variable ${{{name}}} {why}"));
+        match name.split_once(':') {
+            Some(("env", name)) => Ok(self.environment.get(name).cloned().unwrap_or_default()),
+            Some(("workspaceFolder", it)) if it == path::name(&self.folder) => {
+                Ok(self.folder.clone())
+            }
+            Some(("command", "python.interpreterPath")) => {
+                Ok(runners::python(&self.folder).unwrap_or("python3".into()))
+            }
+            Some(("config", key)) => match &vscode::read(&self.folder, "settings.json")?[key] {
+                Value::Null => Err(error("is not set in .vscode/settings.json")),
+                value => substitute(&text(value), |name| self.predefined(name)),
+            },
+            Some(("command" | "input" | "workspaceFolder", _)) => {
+                Err(error("is not supported here; replace it with its value"))
+            }
+            _ => self.predefined(name),
+        }
+    }
+
+    fn predefined(&self, name: &str) -> Result<String> {
+        let file = self.file.as_str();
+        if file.is_empty() && (name.starts_with("file") || name.starts_with("relativeFile")) {
+            let message = format!("${{{name}}} needs a file; run the command in a file's window");
+            return Err(Error::failed(message));
+        }
+        let relative = file
+            .strip_prefix(&format!("{}/", self.folder))
+            .unwrap_or(file);
+        let stem = &file[..file.len() - path::extension(file).len()];
+        Ok(match name {
+            "workspaceFolder" | "workspaceRoot" | "fileWorkspaceFolder" | "cwd" => {
+                self.folder.clone()
+            }
+            "workspaceFolderBasename" | "workspaceRootFolderName" => {
+                path::name(&self.folder).into()
+            }
+            "file" => file.into(),
+            "fileBasename" => path::name(file).into(),
+            "fileBasenameNoExtension" => path::name(stem).into(),
+            "fileExtname" => path::extension(file).into(),
+            "fileDirname" => path::parent(file),
+            "fileDirnameBasename" => path::name(&path::parent(file)).into(),
+            "relativeFile" => relative.into(),
+            "relativeFileDirname" => relative.rsplit_once('/').map_or(".", |it| it.0).into(),
+            "lineNumber" => (self.line + 1).to_string(),
+            "selectedText" => self.selection.clone(),
+            "pathSeparator" | "/" => "/".into(),
+            "userHome" => self.value("env:HOME")?,
+            // Shells and lldb have variables of the same form.
+            _ => format!("${{{name}}}"),
+        })
+    }
+}

@@ -1,0 +1,156 @@
+//! Runs the programs that prepare a debugging session.
+
+use apex_sdk::{ChildEvent, Error, Event, ExitStatus, Result, process, programs, tasks};
+
+use super::environment::Environment;
+
+const CAPTURE_LEN_MAX: usize = 32 << 20;
+
+pub struct Workspace<'a> {
+    pub folder: String,
+    /// The variables that the project's programs inherit.
+    pub environment: Environment,
+    pub say: &'a dyn Fn(&str),
+}
+
+impl<'a> Workspace<'a> {
+    /// Fails unless the project is trusted.
+    pub async fn open(folder: &str, say: &'a dyn Fn(&str)) -> Result<Self> {
+        let all = Command::new(&["/usr/bin/env", "-0"], folder)
+            .output()
+            .await?;
+        let pairs = all.split('\0').filter_map(|it| it.split_once('='));
+        Ok(Self {
+            folder: folder.into(),
+            environment: pairs
+                .map(|(name, value)| (name.into(), value.into()))
+                .collect(),
+            say,
+        })
+    }
+
+    pub async fn output(&self, words: &[&str]) -> Result<String> {
+        Command::new(words, &self.folder).output().await
+    }
+
+    pub fn is_installed(&self, program: &str) -> bool {
+        programs::is_installed(&[program.into()], &self.folder) == Ok(true)
+    }
+
+    pub fn variable(&self, name: &str) -> Option<&str> {
+        self.environment
+            .get(name)
+            .map(String::as_str)
+            .filter(|it| !it.is_empty())
+    }
+
+    /// Returns a directory for what is built from `source`, so that the project stays clean.
+    pub async fn build_directory(&self, source: &str) -> Result<String> {
+        let default = format!("{}/.cache", self.variable("HOME").unwrap_or_default());
+        let cache = self.variable("XDG_CACHE_HOME").unwrap_or(&default);
+        let directory = format!("{cache}/apex/debug{source}/+build");
+        self.output(&["mkdir", "-p", "-m", "700", &directory])
+            .await?;
+        Ok(directory)
+    }
+}
+
+pub struct Command {
+    pub words: Vec<String>,
+    pub directory: String,
+    pub environment: Vec<(String, String)>,
+}
+
+impl Command {
+    pub fn new(words: &[&str], directory: &str) -> Self {
+        Self {
+            words: words.iter().map(|&word| word.into()).collect(),
+            directory: directory.into(),
+            environment: Vec::new(),
+        }
+    }
+
+    /// Runs a quick program unseen, and returns its standard output.
+    pub async fn output(&self) -> Result<String> {
+        let mut errors = String::new();
+        let output = self.run(true, &mut |text| errors += text).await?;
+        output.ok_or_else(|| Error::failed(format!("{} failed: {}", self.words[0], errors.trim())))
+    }
+
+    /// Runs a build, and shows its output.
+    pub async fn build(&self, say: &dyn Fn(&str)) -> Result {
+        self.run_visibly(false, say).await.map(drop)
+    }
+
+    /// Like [`Self::build`], but returns the standard output instead of showing it.
+    pub async fn build_with_report(&self, say: &dyn Fn(&str)) -> Result<String> {
+        self.run_visibly(true, say).await
+    }
+
+    async fn run_visibly(&self, captures: bool, mut say: &dyn Fn(&str)) -> Result<String> {
+        say(&format!("$ {}\n", self.words.join(" ")));
+        let output = self.run(captures, &mut say).await?;
+        output.ok_or_else(|| Error::failed("the build failed; its errors are in +Debug"))
+    }
+
+    /// Returns none if the program fails.
+    async fn run(&self, captures: bool, say: &mut dyn FnMut(&str)) -> Result<Option<String>> {
+        let running = Running(process::start(
+            &self.words,
+            &self.directory,
+            &self.environment,
+        )?);
+        programs::contain(running.0)?;
+        process::close_stdin(running.0);
+        let mut captured = Vec::new();
+        let mut unsaid = Vec::new();
+        while captured.len() <= CAPTURE_LEN_MAX {
+            match running.event().await {
+                ChildEvent::Stdout(bytes) if captures => captured.extend(bytes),
+                ChildEvent::Stdout(bytes) | ChildEvent::Stderr(bytes) => {
+                    unsaid.extend(bytes);
+                    // A piece may end inside a character.
+                    let partial = unsaid
+                        .utf8_chunks()
+                        .last()
+                        .map_or(0, |it| it.invalid().len());
+                    let whole = unsaid.drain(..unsaid.len() - partial);
+                    say(&String::from_utf8_lossy(whole.as_slice()));
+                }
+                ChildEvent::Writable => {}
+                ChildEvent::Exited(status) => {
+                    let output = String::from_utf8_lossy(&captured);
+                    return Ok((status == ExitStatus::Code(0)).then(|| output.trim().into()));
+                }
+            }
+        }
+        Err(Error::failed(format!(
+            "{} printed too much, and was stopped",
+            self.words[0]
+        )))
+    }
+}
+
+/// A program or terminal, which is killed if the user stops the preparation.
+pub struct Running(pub u64);
+
+impl Running {
+    pub async fn event(&self) -> ChildEvent {
+        tasks::until(|event| match event {
+            Event::Child(id, event) if *id == self.0 => Some(event.clone()),
+            _ => None,
+        })
+        .await
+    }
+
+    /// Leaves it to the caller to kill the program.
+    pub fn release(self) -> u64 {
+        std::mem::ManuallyDrop::new(self).0
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        process::kill(self.0);
+    }
+}
