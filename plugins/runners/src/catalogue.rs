@@ -47,6 +47,13 @@ impl Runners {
         Ok(Self(runners))
     }
 
+    /// Gives a package the current definition of its runner, if that still exists.
+    pub fn refresh(&self, package: &mut Package) {
+        if let Some(runner) = self.0.iter().find(|it| it.name == package.runner.name) {
+            package.runner = Rc::clone(runner);
+        }
+    }
+
     /// Returns a file with its runner and its package.
     pub fn source(&self, path: &str) -> Result<Source, String> {
         let name = path.rsplit('/').next().unwrap_or_default();

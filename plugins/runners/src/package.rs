@@ -159,6 +159,11 @@ impl Package {
         words
     }
 
+    /// Returns whether a result can be repeated only by running the whole package.
+    pub fn is_all(&self, test: &Test) -> bool {
+        test.unit.is_empty() && (test.names.is_empty() || self.runner.naming != Naming::Go)
+    }
+
     /// Returns a test's names as its runner writes them.
     pub fn name(&self, test: &Test) -> String {
         match self.runner.naming {

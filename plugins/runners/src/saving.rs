@@ -15,11 +15,7 @@ pub async fn save_project(root: &str) -> Result {
         let Some(name) = disk::inside(root, real).or(disk::inside(root, &buffer.name)) else {
             continue;
         };
-        // A second Put would overwrite the other program's change.
-        let result = match settings.contains_key("outdated") {
-            true => Err(Error::failed("it changed on disk; run Get or Merge first")),
-            false => put(&buffer).await,
-        };
+        let result = put(&buffer).await;
         result.map_err(|why| Error::failed(format!("cannot save {name}: {}", why.message)))?;
     }
     Ok(())

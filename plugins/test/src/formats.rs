@@ -1,0 +1,60 @@
+//! The formats in which runners report results.
+
+mod cargo;
+mod go;
+mod jest;
+mod lines;
+
+use std::rc::Rc;
+
+use runners::{Format, Runner};
+
+use crate::report::Report;
+
+/// Starts a [`Report`] in JSON, which ends with its line.
+const JSON_MARK: &str = "##apex ";
+
+pub enum Parser {
+    Json,
+    Lines(lines::Parser),
+    Go(go::Parser),
+    Cargo(cargo::Parser),
+    Jest(jest::Parser),
+}
+
+impl Parser {
+    pub fn new(runner: &Rc<Runner>) -> Self {
+        match runner.output {
+            Format::Json => Self::Json,
+            Format::Lines => Self::Lines(lines::Parser::new(Rc::clone(runner))),
+            Format::Go => Self::Go(go::Parser::default()),
+            Format::Cargo => Self::Cargo(cargo::Parser::default()),
+            Format::Jest => Self::Jest(jest::Parser::default()),
+        }
+    }
+
+    /// Reads a line without its end. If it is not meant for people, returns what to show instead.
+    pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) -> Option<String> {
+        match self {
+            Self::Json => {
+                let (before, json) = line.split_once(JSON_MARK)?;
+                reports.push(serde_json::from_str(json).ok()?);
+                return Some(before.into());
+            }
+            Self::Go(parser) => return parser.read(line, reports),
+            Self::Jest(parser) => return parser.read(line, reports),
+            Self::Cargo(parser) => parser.read(line, reports),
+            Self::Lines(parser) => parser.read(line, reports),
+        }
+        None
+    }
+
+    pub fn finish(&mut self, reports: &mut Vec<Report>) {
+        match self {
+            Self::Json | Self::Jest(_) => {}
+            Self::Go(parser) => parser.finish(reports),
+            Self::Cargo(parser) => parser.finish(reports),
+            Self::Lines(parser) => parser.finish(reports),
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! The JSON that jest prints at its end, and until then the lists of `--verbose`.
+
+use serde::Deserialize;
+
+use crate::report::{Report, Status, plain};
+
+#[derive(Default)]
+pub struct Parser {
+    /// The file whose list is being read.
+    file: Option<String>,
+    groups: Vec<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Run {
+    test_results: Vec<File>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct File {
+    name: String,
+    status: Status,
+    message: String,
+    assertion_results: Vec<Assertion>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Assertion {
+    ancestor_titles: Vec<String>,
+    title: String,
+    status: Status,
+    failure_messages: Option<Vec<String>>,
+}
+
+impl Parser {
+    pub fn read(&mut self, line: &str, reports: &mut Vec<Report>) -> Option<String> {
+        let Some(start) = line.find("{\"numFailedTestSuites\"") else {
+            reports.extend(self.progress(line));
+            return None;
+        };
+        let run: Run = serde_json::from_str(&line[start..]).ok()?;
+        for file in run.test_results {
+            let report = |names, status, detail: String| Report {
+                file: file.name.clone(),
+                names,
+                status,
+                message: cause(&plain(&detail)).into(),
+                detail,
+                is_provisional: false,
+            };
+            let tests = file.assertion_results;
+            if file.status == Status::Failed && tests.iter().all(|it| it.status != Status::Failed) {
+                reports.push(report(Vec::new(), Status::Failed, file.message));
+            }
+            for mut test in tests {
+                test.ancestor_titles.push(test.title);
+                let detail = test.failure_messages.unwrap_or_default().join("\n");
+                reports.push(report(test.ancestor_titles, test.status, detail));
+            }
+        }
+        Some(line[..start].into())
+    }
+
+    fn progress(&mut self, line: &str) -> Option<Report> {
+        let text = line.trim_start();
+        let depth = (line.len() - text.len()) / 2;
+        let timed = text.strip_suffix("s)").and_then(|it| it.rsplit_once(" ("));
+        let text = timed.map_or(text, |it| it.0);
+        let (word, rest) = text.split_once(' ').unwrap_or((text, ""));
+        if depth == 0 {
+            self.file = matches!(word, "PASS" | "FAIL").then(|| rest.trim().into());
+            return None;
+        }
+        let file = self.file.clone()?;
+        self.groups.truncate(depth - 1);
+        let status = match word {
+            "✓" => Status::Passed,
+            "✕" => Status::Failed,
+            _ => {
+                self.groups.push(text.into());
+                return None;
+            }
+        };
+        let names = self.groups.iter().cloned().chain([rest.into()]).collect();
+        Some(Report {
+            file,
+            names,
+            status,
+            is_provisional: true,
+            ..Report::default()
+        })
+    }
+}
+
+/// Returns a failure without its stack, and without a heading that every failure has.
+fn cause(detail: &str) -> &str {
+    if let Some(line) = detail
+        .lines()
+        .find(|it| it.trim_start().starts_with("SyntaxError: "))
+    {
+        return line;
+    }
+    let text = detail.split("    at ").next().unwrap_or_default().trim();
+    let has_heading = text.starts_with("Error: expect(") || text.starts_with('●');
+    text.split_once('\n')
+        .filter(|_| has_heading)
+        .map_or(text, |it| it.1)
+}

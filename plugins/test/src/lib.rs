@@ -1,0 +1,31 @@
+//! Runs tests and shows their results. The crate `runners` finds them.
+//!
+//! Read in this order; a module imports only modules above it.
+
+mod report;
+
+mod formats;
+
+mod output;
+
+mod places;
+
+mod results;
+
+mod program;
+
+mod run;
+
+mod document;
+
+mod marks;
+
+mod tree;
+
+mod keys;
+
+mod project;
+
+mod tool;
+
+apex_sdk::export_tool!(tool::Tests);

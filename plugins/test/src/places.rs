@@ -1,0 +1,98 @@
+//! The lines that a failure mentions, in the texts that were tested.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apex_sdk::session;
+use runners::{Package, disk};
+
+const PLACE_COUNT_MAX: usize = 16;
+/// Bounds the file lookups that one failure can cause.
+const MENTION_COUNT_MAX: usize = 100;
+/// Larger files are not searched for tests.
+pub const FILE_LEN_MAX: u64 = 2 << 20;
+
+#[derive(Debug)]
+pub struct Tested {
+    pub path: String,
+    pub text: String,
+}
+
+#[derive(Debug)]
+pub struct Place {
+    pub file: Rc<Tested>,
+    pub line: usize,
+}
+
+/// The files of one run by their paths, or none for a path that is not a file of the project.
+#[derive(Default)]
+pub struct Snapshot(BTreeMap<String, Option<Rc<Tested>>>);
+
+impl Snapshot {
+    /// Reads the open files now, because the user can edit and save them during the run.
+    pub fn take(package: &Package) -> Self {
+        let mut snapshot = Self::default();
+        for buffer in session::buffers() {
+            if buffer.length <= FILE_LEN_MAX && package.runner.is_for(&buffer.name) {
+                snapshot.file(buffer.name);
+            }
+        }
+        snapshot
+    }
+
+    pub fn places(&mut self, directory: &str, text: &str) -> Vec<Place> {
+        let places = mentions(text)
+            .take(MENTION_COUNT_MAX)
+            .filter_map(|(before, line)| {
+                // The path can have spaces and brackets, and cargo's start at the workspace.
+                let starts = before
+                    .rmatch_indices([' ', '\t', '('])
+                    .map(|it| it.0 + 1)
+                    .chain([0]);
+                let names = starts
+                    .take(4)
+                    .map(|it| before[it..].trim_start_matches("file://"));
+                let mut paths = names
+                    .flat_map(|name| disk::ancestors(directory).map(|it| disk::join(it, name)));
+                Some(Place {
+                    file: paths.find_map(|it| self.file(it))?,
+                    line,
+                })
+            });
+        places.take(PLACE_COUNT_MAX).collect()
+    }
+
+    fn file(&mut self, path: String) -> Option<Rc<Tested>> {
+        let read = |path: &String| {
+            Some(Rc::new(Tested {
+                text: disk::read(path)?,
+                path: path.clone(),
+            }))
+        };
+        self.0.entry(path).or_insert_with_key(read).clone()
+    }
+}
+
+/// Returns the first `FILE.EXTENSION:NUMBER` of each line: the text before the colon, and the line.
+pub fn mentions(text: &str) -> impl Iterator<Item = (&str, usize)> {
+    let is_own = |line: &&str| !line.contains("node_modules/") && !line.contains("-packages/");
+    text.lines().filter(is_own).filter_map(|line| {
+        line.match_indices(':').take(8).find_map(|(at, _)| {
+            let digits = line[at + 1..].split(|c: char| !c.is_ascii_digit()).next()?;
+            let number = digits.parse::<u32>().ok()?.checked_sub(1)?;
+            let (_, extension) = line[..at].rsplit_once('.')?;
+            extension
+                .chars()
+                .all(char::is_alphabetic)
+                .then_some((&line[..at], number as usize))
+        })
+    })
+}
+
+/// Removes a `FILE:LINE:` from the start of a message, which is shown at that line.
+pub fn without_place(message: &str) -> &str {
+    match message.trim_start().split_once(char::is_whitespace) {
+        Some((word, rest)) if mentions(word).next().is_some() => rest,
+        _ => message,
+    }
+}

@@ -1,0 +1,86 @@
+//! What a runner says about one test, in any format.
+
+use serde::Deserialize;
+
+/// The most bytes that are kept of one test's output.
+pub const DETAIL_LEN_MAX: usize = 16 << 10;
+const LINE_LEN_MAX: usize = 200;
+
+/// A group has the greatest status of its tests.
+#[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(rename_all = "lowercase")]
+pub enum Status {
+    #[serde(
+        alias = "pending",
+        alias = "todo",
+        alias = "disabled",
+        alias = "focused"
+    )]
+    Skipped,
+    Passed,
+    /// A run that includes it has not reported it.
+    #[serde(skip)]
+    Unknown,
+    #[default]
+    Failed,
+}
+
+impl Status {
+    /// Returns its sign and the style of that.
+    pub fn sign(self) -> (char, &'static str) {
+        match self {
+            Self::Skipped => ('○', "warning"),
+            Self::Passed => ('✓', "diff.plus"),
+            Self::Unknown => ('·', "ui.virtual"),
+            Self::Failed => ('✗', "error"),
+        }
+    }
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub struct Report {
+    /// Absolute, or relative to the package. Empty for the unit that was started.
+    pub file: String,
+    /// With none, the whole file has failed.
+    pub names: Vec<String>,
+    pub status: Status,
+    pub message: String,
+    /// Its output, in which the place of a failure comes before other places.
+    pub detail: String,
+    /// Whether it only shows progress until an exact report arrives.
+    #[serde(skip)]
+    pub is_provisional: bool,
+}
+
+/// Returns a text as one short line.
+pub fn one_line(text: &str) -> String {
+    let mut line = Vec::from_iter(text.split_whitespace().take(LINE_LEN_MAX)).join(" ");
+    if line.len() > LINE_LEN_MAX {
+        line.truncate(line.floor_char_boundary(LINE_LEN_MAX));
+        line.push('…');
+    }
+    line
+}
+
+/// Appends to a text. If that gets too long, its middle is left out.
+pub fn append(text: &mut String, more: &str, len_max: usize) {
+    text.push_str(more);
+    if text.len() > len_max {
+        let start = text.floor_char_boundary(len_max / 4);
+        let end = text.floor_char_boundary(text.len() - len_max / 2);
+        text.replace_range(start..end, "\n[output left out]\n");
+        text.shrink_to(2 * len_max);
+    }
+}
+
+/// Removes colours, which some projects turn on even for a pipe.
+pub fn plain(text: &str) -> String {
+    let mut parts = text.split("\x1b[");
+    let first = parts.next();
+    let rest = parts.map(|it| {
+        it.split_once(|c| ('@'..='~').contains(&c))
+            .map_or("", |it| it.1)
+    });
+    first.into_iter().chain(rest).collect()
+}

@@ -1,0 +1,150 @@
+//! The commands, and the tests that each of them selects.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apex_sdk::{Call, Error, Event, Progress, Result, Tool, config, positions, session};
+use runners::Runners;
+
+use crate::document::real_path;
+use crate::keys;
+use crate::places::FILE_LEN_MAX;
+use crate::project::{OUTPUT_SUFFIX, PANEL_SUFFIX, Project};
+use crate::results::{Selection, Suite};
+
+/// The projects by their roots.
+#[derive(Default)]
+pub struct Tests(BTreeMap<String, Project>);
+
+impl Tool for Tests {
+    const FOLLOW: &[&str] = &["buffer:*"];
+    const COMMANDS: &[(&str, &str)] = &[
+        (
+            "Test",
+            "run the test at the cursor, the file, the package or the failures",
+        ),
+        ("TestRow", "open the current row of the test results"),
+    ];
+
+    fn start(&mut self) -> Result {
+        // The panel of an earlier instance would go on saying that tests run.
+        for buffer in session::buffers().iter().filter(|it| !it.is_file()) {
+            if let Some(root) = buffer.name.strip_suffix(PANEL_SUFFIX) {
+                self.project(root).show(None)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn command(&mut self, call: Call) -> Result<Progress> {
+        if call.name() == "Test" && call.arguments().is_empty() {
+            return keys::open_menu(&call).map(|()| Progress::Done);
+        }
+        let name = call.body().map(|it| it.name).unwrap_or_default();
+        let own = name
+            .strip_suffix(PANEL_SUFFIX)
+            .or(name.strip_suffix(OUTPUT_SUFFIX));
+        let project = self.project(&own.map_or_else(|| call.project(), |it| Ok(it.into()))?);
+        match call.arguments() {
+            _ if call.name() == "TestRow" => project.activate(&call)?,
+            "stop" => project.stop(),
+            "next" => project.open_next_failure(&call)?,
+            "results" => project.show(Some(&call).filter(|it| it.is_interactive()))?,
+            "output" => project.show_output(&call)?,
+            "hide" => project.hide()?,
+            "clear" => project.clear()?,
+            _ => {
+                project.start(select(project, &call)?, call)?;
+                return Ok(Progress::Pending);
+            }
+        }
+        Ok(Progress::Done)
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        let event = Rc::new(event);
+        self.0.values_mut().for_each(|it| it.handle(&event));
+        Ok(())
+    }
+
+    fn flush(&mut self) -> Result {
+        let results = Vec::from_iter(self.0.values_mut().map(Project::flush));
+        results.into_iter().collect()
+    }
+}
+
+impl Tests {
+    fn project(&mut self, root: &str) -> &mut Project {
+        self.0
+            .entry(root.into())
+            .or_insert_with(|| Project::new(root))
+    }
+}
+
+fn select(project: &Project, call: &Call) -> Result<Vec<Selection>> {
+    let file = config::read()?;
+    let runners =
+        Runners::with(&file.text).map_err(|why| Error::failed(format!("{}: {why}", file.path)))?;
+    let suites = project.suites();
+    let mut selections = match (call.arguments(), project.node(call)) {
+        ("last", _) if project.last.is_empty() => {
+            return Err(Error::failed(
+                "no test has run yet; run `Test cursor` in one",
+            ));
+        }
+        ("last", _) => project.last.clone(),
+        ("failed", _) => suites.iter().filter_map(Suite::failed).collect(),
+        ("cursor", Some(node)) => vec![suites[node.suite].select(vec![node.test])],
+        ("file", Some(mut node)) => {
+            node.test.names.clear();
+            vec![suites[node.suite].select(vec![node.test])]
+        }
+        ("package", Some(node)) => vec![suites[node.suite].select(Vec::new())],
+        ("cursor" | "file" | "package", None) => vec![select_in_file(&runners, call)?],
+        _ => return Err(keys::usage()),
+    };
+    if selections.is_empty() {
+        return Err(Error::failed("no test has failed"));
+    }
+    selections
+        .iter_mut()
+        .for_each(|it| runners.refresh(&mut it.package));
+    Ok(selections)
+}
+
+fn select_in_file(runners: &Runners, call: &Call) -> Result<Selection> {
+    let buffer = call.body()?;
+    let path = real_path(&buffer)
+        .ok_or_else(|| Error::failed("go to a source file or to a result first"))?;
+    let source = runners.source(&path).map_err(Error::failed)?;
+    let (tests, problem) = match call.arguments() {
+        "package" => {
+            return Ok(Selection {
+                package: source.package,
+                tests: Vec::new(),
+            });
+        }
+        _ if buffer.length > FILE_LEN_MAX => {
+            (Vec::new(), "this file is over 2 MiB; use `Test package`")
+        }
+        "file" => (
+            source.tests(&buffer.text()?),
+            "this file has no tests; use `Test package`",
+        ),
+        _ => {
+            let line = positions::to_line_column(buffer.id, call.body_selection.q0, 0)?.line;
+            let test = source.test_at(&buffer.text()?, line as usize);
+            (
+                Vec::from_iter(test),
+                "the cursor is not in a test; use `Test file` or `Test last`",
+            )
+        }
+    };
+    if tests.is_empty() {
+        return Err(Error::failed(problem));
+    }
+    Ok(Selection {
+        package: source.package,
+        tests,
+    })
+}

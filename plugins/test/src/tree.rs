@@ -1,0 +1,160 @@
+//! The rows of the results panel. Failures come first, and a large suite stays collapsed.
+
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+
+use apex_sdk::panels::Row;
+use runners::{Test, disk};
+
+use crate::report::{Status, one_line};
+use crate::results::{Counts, Outcome, Suite};
+
+/// A suite with more results opens only the branches that have failures.
+const SMALL_COUNT: usize = 30;
+/// A branch shows this many children at first, and none opens by itself after this many rows.
+const PAGE_COUNT: usize = 100;
+/// Keeps the text below a panel's 2 MiB.
+const ROW_COUNT_MAX: usize = 4000;
+
+type Entry<'a> = (&'a Test, &'a Outcome);
+
+#[derive(Default)]
+pub struct Tree {
+    /// The user's choices, by the id of a row.
+    expanded: BTreeMap<String, bool>,
+    extra_pages: BTreeMap<String, usize>,
+    nodes: BTreeMap<String, Node>,
+    pub rows: Vec<Row>,
+    pub first_failure: Option<String>,
+}
+
+#[derive(Clone)]
+pub struct Node {
+    /// An index.
+    pub suite: usize,
+    pub test: Test,
+    is_expanded: bool,
+}
+
+/// The suite whose rows are being added.
+struct Context<'a> {
+    root: &'a str,
+    index: usize,
+    suite: &'a Suite,
+}
+
+impl Tree {
+    pub fn build(&mut self, root: &str, summary: &str, suites: &[Suite]) {
+        self.rows = vec![Row::new("summary", 0).text(one_line(summary), "")];
+        self.nodes.clear();
+        self.first_failure = None;
+        let mut suites = Vec::from_iter(suites.iter().enumerate());
+        suites.sort_by_key(|it| it.1.failures().next().is_none());
+        for (index, suite) in suites {
+            let context = Context { root, index, suite };
+            self.add_children(
+                &context,
+                &index.to_string(),
+                &Vec::from_iter(&suite.outcomes),
+                0,
+            );
+        }
+    }
+
+    pub fn node(&self, id: &str) -> Option<&Node> {
+        self.nodes.get(id)
+    }
+
+    /// Opens or closes a branch, or shows the rows that one stands for.
+    pub fn toggle(&mut self, id: String) {
+        match self.nodes.get(&id) {
+            Some(node) => drop(self.expanded.insert(id, !node.is_expanded)),
+            None => *self.extra_pages.entry(id).or_default() += 1,
+        }
+    }
+
+    /// Adds a row for each distinct start of `depth` names.
+    fn add_children(&mut self, context: &Context, parent: &str, entries: &[Entry], depth: usize) {
+        let is_same =
+            |a: &Entry, b: &Entry| a.0.unit == b.0.unit && a.0.names[..depth] == b.0.names[..depth];
+        let (mut children, others): (Vec<_>, Vec<_>) = entries
+            .chunk_by(is_same)
+            .partition(|it| status(it) == Status::Failed);
+        children.extend(others);
+        let more = format!("{parent} more");
+        let count_max = PAGE_COUNT * (1 + self.extra_pages.get(&more).unwrap_or(&0));
+        for (index, child) in children.iter().enumerate() {
+            if index == count_max || self.rows.len() >= ROW_COUNT_MAX {
+                let text = format!("{} more", children.len() - index);
+                self.rows
+                    .push(Row::new(more, depth as u32).text(text, "ui.virtual"));
+                return;
+            }
+            self.add(context, child, depth);
+        }
+    }
+
+    fn add(&mut self, context: &Context, entries: &[Entry], depth: usize) {
+        let (first, outcome) = entries[0];
+        let test = Test {
+            names: first.names[..depth].to_vec(),
+            ..first.clone()
+        };
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        let id = hasher
+            .hash_one((context.index, &test.unit, &test.names))
+            .to_string();
+        let status = status(entries);
+        let (sign, style) = status.sign();
+        let mut row = Row::new(&id, depth as u32)
+            .text(sign, style)
+            .text(format!(" {}", context.label(&test)), "");
+        let inner = &entries[usize::from(*first == test)..];
+        if *first == test && outcome.status() == Status::Failed {
+            row = row.text(format!("  {}", outcome.message), "error");
+            self.first_failure.get_or_insert_with(|| id.clone());
+        }
+        // A failure that runs again stays open, so that the current row stays on it.
+        let is_wanted = status == Status::Failed
+            || entries.iter().any(|it| !it.1.message.is_empty())
+            || context.suite.outcomes.len() <= SMALL_COUNT;
+        let chosen = self.expanded.get(&id).copied();
+        let is_expanded = chosen.unwrap_or(is_wanted && self.rows.len() < PAGE_COUNT);
+        if !inner.is_empty() {
+            let mut counts = Counts::default();
+            inner.iter().for_each(|it| counts.add(it.1.status()));
+            row = row
+                .branch(is_expanded)
+                .text(format!("  {}", counts.text()), "ui.virtual");
+        }
+        self.rows.push(row);
+        if is_expanded {
+            self.add_children(context, &id, inner, depth + 1);
+        }
+        self.nodes.insert(
+            id,
+            Node {
+                suite: context.index,
+                test,
+                is_expanded,
+            },
+        );
+    }
+}
+
+impl Context<'_> {
+    fn label(&self, test: &Test) -> String {
+        let package = &self.suite.package;
+        let path = disk::join(&package.directory, &test.unit);
+        let unit = disk::inside(self.root, &path).unwrap_or(&package.runner.name);
+        one_line(test.names.last().map_or(unit, |it| it))
+    }
+}
+
+fn status(entries: &[Entry]) -> Status {
+    entries
+        .iter()
+        .map(|it| it.1.status())
+        .max()
+        .unwrap_or(Status::Unknown)
+}
