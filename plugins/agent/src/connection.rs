@@ -4,7 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use apex_sdk::{
-    Child, ChildEvent, Error, ErrorKind, Event, ExitStatus, Level, Result, log, programs, tasks,
+    Child, ChildEvent, Error, ErrorKind, Event, ExitStatus, Level, Result, frame, log, programs,
+    tasks,
 };
 use serde_json::{Value, json};
 
@@ -279,17 +280,7 @@ impl Drop for Connection {
 /// JavaScript agents cut strings inside surrogate pairs. Dropping such a request would hang them.
 fn parse(line: &[u8]) -> Option<Value> {
     let line = String::from_utf8_lossy(line);
-    let without_surrogates = |_| {
-        let mut bytes = line.as_bytes().to_vec();
-        let mut index = 0;
-        while index < bytes.len() {
-            if let [b'\\', b'u', b'd' | b'D', b'8'..=b'f', _, _, ..] = bytes[index..] {
-                bytes[index + 2..index + 6].copy_from_slice(b"fffd");
-            }
-            index += if bytes[index] == b'\\' { 2 } else { 1 };
-        }
-        serde_json::from_slice(&bytes)
-    };
+    let without_surrogates = |_| serde_json::from_slice(&frame::without_surrogates(&line));
     let message = serde_json::from_str(&line).or_else(without_surrogates);
     message.ok().filter(Value::is_object)
 }

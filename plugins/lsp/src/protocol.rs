@@ -1,7 +1,6 @@
 //! The wire format of LSP 3.17. Nothing here calls the host.
 
 pub mod capabilities;
-pub mod frame;
 pub mod message;
 pub mod renames;
 pub mod types;

@@ -39,6 +39,8 @@ mod call;
 mod child;
 mod error;
 mod event;
+#[doc(hidden)]
+pub mod frame;
 mod layer;
 mod mirror;
 mod panel;

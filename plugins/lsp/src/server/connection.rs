@@ -3,13 +3,12 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
-use apex_sdk::{Child, Error, ErrorKind, Result};
+use apex_sdk::{Child, Error, ErrorKind, Result, frame};
 use futures::channel::oneshot;
 use lsp_types::error_codes::{CONTENT_MODIFIED, SERVER_CANCELLED};
 use lsp_types::notification::{Cancel, Notification};
 use serde_json::{Value, json};
 
-use crate::protocol::frame;
 use crate::protocol::message::{Json, Message, ResponseError};
 
 /// A server that leaves more input unread is killed.

@@ -4,6 +4,7 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use apex_sdk::frame::{Decoder, Frame, MESSAGE_LEN_MAX};
 use apex_sdk::{Child, ChildEvent, Error, Event, ExitStatus, Result};
 use futures::future;
 use lsp_types::notification::{DidChangeConfiguration, Exit, Initialized};
@@ -12,7 +13,6 @@ use serde_json::{Value, json};
 
 use super::{Server, Status, incoming, vue};
 use crate::markup::one_line;
-use crate::protocol::frame::{Decoder, Frame, MESSAGE_LEN_MAX};
 use crate::protocol::{capabilities, uri};
 use crate::tasks::{self, Events, Source};
 use crate::text::Encoding;

@@ -1,4 +1,4 @@
-//! Splits a server's output into messages by their `Content-Length` headers.
+//! Internal: splits a server's output into messages by their `Content-Length` headers.
 
 use std::mem::take;
 
@@ -96,6 +96,19 @@ impl Decoder {
 
 pub fn encode(body: &str) -> Vec<u8> {
     format!("Content-Length: {}\r\n\r\n{body}", body.len()).into_bytes()
+}
+
+/// Replaces the escaped surrogates in JSON that a lone one has made invalid.
+pub fn without_surrogates(json: &str) -> Vec<u8> {
+    let mut bytes = json.as_bytes().to_vec();
+    let mut index = 0;
+    while index < bytes.len() {
+        if let [b'\\', b'u', b'd' | b'D', b'8'..=b'f', _, _, ..] = bytes[index..] {
+            bytes[index + 2..index + 6].copy_from_slice(b"fffd");
+        }
+        index += if bytes[index] == b'\\' { 2 } else { 1 };
+    }
+    bytes
 }
 
 #[cfg(test)]
