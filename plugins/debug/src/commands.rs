@@ -1,0 +1,323 @@
+//! The commands. Each is a task, so that it can ask the user first.
+
+use std::cell::RefCell;
+
+use apex_sdk::{
+    BufferInfo, Call, Error, ErrorKind, Event, OverlayEvent, Result, overlays, panels, positions,
+    project, session, tasks,
+};
+
+use crate::console::INPUT;
+use crate::control::{Action, release_keys};
+use crate::debugger::Debugger;
+use crate::launch;
+use crate::outline::Item;
+use crate::sources::Place;
+use crate::stack;
+use crate::windows::Windows;
+
+pub const COMMANDS: &[(&str, &str)] = &[
+    ("Break", "set or remove a breakpoint"),
+    ("BreakAt", "set or remove a breakpoint"),
+    ("BreakIf", "stop at this line if a condition holds"),
+    ("BreakLog", "print a message at this line when debugging"),
+    ("Continue", "let the debugged program run"),
+    ("Debug", "debug this file or a configuration"),
+    ("DebugConsole", "evaluate in the debugged program"),
+    ("DebugPanel", "go to the variables or the stack"),
+    ("DebugRestart", "debug the last program again"),
+    ("DebugRow", "act on a row of the debugger"),
+    ("DebugStop", "end the program and close the debugger"),
+    ("DebugTest", "debug the test at the cursor"),
+    ("DebugWatch", "show an expression's value at each stop"),
+    ("Pause", "interrupt the debugged program"),
+    ("RunToCursor", "run the debugged program to this line"),
+    ("StepIn", "debug: step into a call"),
+    ("StepOut", "debug: run until the function returns"),
+    ("StepOver", "debug: run to the next line"),
+];
+pub const PROMPTS: [&str; 3] = ["BreakIf", "BreakLog", "DebugWatch"];
+
+/// When a command finishes.
+pub enum Finish {
+    Now,
+    /// When the panels show its result, so that the next keys find the new rows.
+    WhenDrawn,
+    /// `Control` has it.
+    AtStop,
+}
+
+pub async fn run(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
+    match call.name() {
+        "Debug" | "DebugTest" | "DebugRestart" => start(debugger, call).await,
+        "BreakIf" | "BreakLog" => edit_breakpoint(debugger, call).await,
+        "DebugWatch" => add_watch(debugger, call).await,
+        _ => run_at_once(&mut debugger.borrow_mut(), call),
+    }
+}
+
+fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
+    let mut resume = |action| push(debugger, action, Some(call)).map(|()| Finish::AtStop);
+    match (call.name(), call.arguments()) {
+        ("Continue", "") => return resume(Action::Resume("continue")),
+        ("StepOver", "") => return resume(Action::Resume("next")),
+        ("StepIn", "") => return resume(Action::Resume("stepIn")),
+        ("StepOut", "") => return resume(Action::Resume("stepOut")),
+        ("RunToCursor", "") => {
+            let (buffer, line) = line_of(call)?;
+            return resume(Action::RunTo(Place {
+                path: buffer.name,
+                line,
+            }));
+        }
+        ("Pause", "") => return pause(debugger, call),
+        ("Break", "clear") => debugger.workspace.breakpoints.remove(|_, _| true),
+        ("Break" | "BreakAt", "") => {
+            let (buffer, line) = line_of(call)?;
+            let all = &mut debugger.workspace.breakpoints;
+            if all.find(&buffer.name, line).is_some() {
+                all.remove(|path, it| path == buffer.name && it.is_at(line));
+            } else {
+                all.set(&buffer, line)?;
+            }
+        }
+        ("DebugStop", "") => debugger.leave()?,
+        ("DebugPanel", "") => {
+            let has_run = debugger.run.is_some();
+            let Windows {
+                variables, stack, ..
+            } = windows(debugger, call)?;
+            let wants_variables =
+                stack.is_origin_of(call) || has_run && !variables.is_origin_of(call);
+            if wants_variables { variables } else { stack }.show(Some(call))?;
+            return Ok(Finish::WhenDrawn);
+        }
+        ("DebugConsole", "") => windows(debugger, call)?.show_console(Some(call))?,
+        ("DebugConsole", expression) => {
+            push(debugger, Action::Evaluate(expression.into()), None)?;
+            windows(debugger, call)?.show_console(None)?;
+        }
+        ("DebugRow", verb @ ("" | "delete")) => {
+            let id = panels::row_of(call.call).unwrap_or_default();
+            if let Ok(item) = serde_json::from_str(&id) {
+                choose_item(debugger, item, verb == "delete")?;
+            } else if let Ok(id) = id.parse() {
+                choose_variable(debugger, id, verb == "delete")?;
+            }
+            return Ok(Finish::WhenDrawn);
+        }
+        (name, arguments) => {
+            let problem = format!("{name} does not take {arguments:?}; see `Help debugging`");
+            return Err(Error::failed(problem));
+        }
+    }
+    Ok(Finish::Now)
+}
+
+pub fn push(debugger: &mut Debugger, action: Action, call: Option<&Call>) -> Result {
+    match debugger.run.as_ref().filter(|it| !it.is_ending()) {
+        Some(run) => debugger.control.push(run, action, call),
+        None if debugger.is_preparing() => Err(Error::failed("the program has not started yet")),
+        None => Err(not_running()),
+    }
+}
+
+fn not_running() -> Error {
+    Error::failed("no program is running; Ctrl-F5 starts one, Shift-F5 closes the debugger")
+}
+
+async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
+    let last = debugger.borrow().last.clone();
+    let last = last.filter(|_| call.name() == "DebugRestart");
+    let root = last
+        .as_ref()
+        .map_or_else(|| call.project(), |it| Ok(it.0.clone()))?;
+    while let Err(error) = project::check_program(&["env".into()], &root) {
+        if error.kind() != ErrorKind::PendingGrant || !call.is_interactive() {
+            return Err(error);
+        }
+        release_keys(call);
+        tasks::until(|event| (*event == Event::Trust).then_some(())).await;
+    }
+    let target = match last {
+        Some((_, target)) => Some(target),
+        None => launch::choose(call, &root).await?,
+    };
+    let Some(target) = target else {
+        return Ok(Finish::Now);
+    };
+    runners::save_project(&root).await?;
+    debugger.borrow_mut().start(root, target, call)?;
+    Ok(Finish::AtStop)
+}
+
+fn pause(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
+    match &debugger.run {
+        None if !debugger.is_preparing() => Err(not_running()),
+        Some(run) if run.stack.is_some() => Ok(Finish::Now),
+        _ => {
+            debugger
+                .control
+                .pause(call.clone(), &debugger.workspace.console);
+            Ok(Finish::AtStop)
+        }
+    }
+}
+
+async fn edit_breakpoint(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
+    let (buffer, line) = line_of(call)?;
+    let old = debugger
+        .borrow()
+        .workspace
+        .breakpoints
+        .find(&buffer.name, line)
+        .cloned();
+    let old = old.unwrap_or_default();
+    let is_condition = call.name() == "BreakIf";
+    let answer = match is_condition {
+        true => argument(call, "Stop if", &old.condition),
+        false => argument(call, "Message with {expressions}", &old.message),
+    };
+    if let Some(text) = answer.await? {
+        let all = &mut debugger.borrow_mut().workspace.breakpoints;
+        let point = all.set(&session::buffer(buffer.id)?, line)?;
+        match is_condition {
+            true => point.condition = text,
+            false => point.message = text,
+        }
+    }
+    Ok(Finish::Now)
+}
+
+async fn add_watch(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
+    let file = call.body().ok().filter(BufferInfo::is_file);
+    let file = file.filter(|_| call.body_selection.range().len() <= 200);
+    let selection = file.map_or(Ok(String::new()), |it| it.read(call.body_selection))?;
+    if let Some(expression) = argument(call, "Watch", &selection)
+        .await?
+        .filter(|it| !it.is_empty())
+    {
+        let debugger = &mut debugger.borrow_mut();
+        windows(debugger, call)?.variables.show(None)?;
+        let watches = &mut debugger.workspace.preferences.watches;
+        watches.retain(|it| *it != expression);
+        watches.push(expression);
+        apply_preferences(debugger)?;
+    }
+    Ok(Finish::WhenDrawn)
+}
+
+fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result {
+    let workspace = &mut debugger.workspace;
+    match (item, &mut debugger.run) {
+        (Item::Breakpoint(id), _) if deletes => workspace.breakpoints.remove(|_, it| it.id == id),
+        _ if deletes => return Err(not_removable()),
+        (Item::Breakpoint(id), _) => {
+            if let Some((path, point)) = workspace.breakpoints.all().find(|it| it.1.id == id) {
+                stack::show(
+                    &Place {
+                        path: path.clone(),
+                        line: point.line(),
+                    },
+                    true,
+                )?;
+            }
+        }
+        (Item::Filter(index), _) => {
+            if let Some(filter) = workspace.filters.get(index) {
+                workspace.preferences.toggle(filter);
+                apply_preferences(debugger)?;
+            }
+        }
+        (Item::Thread { session, thread }, Some(run)) => {
+            if run.sessions.get(&session).is_some_and(|it| it.is_stopped) {
+                run.select_thread(session, thread);
+            }
+        }
+        (Item::Frame(index), Some(run)) => {
+            match run.stack.as_mut().filter(|it| index < it.frames.len()) {
+                Some(stack) => {
+                    stack.selected = Some(index);
+                    run.forget_variables(&mut workspace.variables);
+                    workspace.needs_drawing = true;
+                    run.place().map_or(Ok(()), |it| stack::show(&it, false))?;
+                }
+                None => run.request_frames(),
+            }
+        }
+        (_, None) => {}
+    }
+    Ok(())
+}
+
+fn choose_variable(debugger: &mut Debugger, id: u64, deletes: bool) -> Result {
+    let workspace = &mut debugger.workspace;
+    if deletes {
+        let watch = workspace.variables.watch(id).ok_or_else(not_removable)?;
+        workspace.preferences.watches.retain(|it| *it != watch.name);
+        return apply_preferences(debugger);
+    }
+    match workspace.variables.find(id) {
+        Some(node) if node.is_branch() => workspace.variables.toggle(id),
+        // The panel is too narrow for a long value.
+        Some(node) => {
+            workspace.console.line(INPUT, &format!("> {}", node.name));
+            workspace.console.line("", &node.value);
+        }
+        None => {}
+    }
+    Ok(())
+}
+
+fn not_removable() -> Error {
+    Error::failed("only breakpoints and watches can be removed")
+}
+
+fn apply_preferences(debugger: &mut Debugger) -> Result {
+    let workspace = &mut debugger.workspace;
+    let preferences = &workspace.preferences;
+    if let Some(run) = &mut debugger.run {
+        run.forget_variables(&mut workspace.variables);
+        run.sessions
+            .values_mut()
+            .for_each(|it| it.send_exceptions(preferences));
+    }
+    debugger
+        .windows
+        .iter()
+        .try_for_each(|it| preferences.store(&it.root))
+}
+
+fn windows<'a>(debugger: &'a mut Debugger, call: &Call) -> Result<&'a Windows> {
+    let root = debugger.windows.as_ref().map(|it| it.root.clone());
+    debugger.enter(&root.map_or_else(|| call.project(), Ok)?)
+}
+
+/// Returns the file and the line of the cursor, or of a click in the gutter.
+fn line_of(call: &Call) -> Result<(BufferInfo, usize)> {
+    let file = call.body().ok().filter(BufferInfo::is_file);
+    let file = file.ok_or_else(|| Error::failed("this needs a line; go to a source file first"))?;
+    let at = if call.name() == "BreakAt" {
+        call.at
+    } else {
+        call.body_selection
+    };
+    let line = positions::to_line_column(file.id, at.q0, 0)?.line;
+    Ok((file, line as usize))
+}
+
+/// Returns a command's arguments, or asks for them. The user may cancel.
+async fn argument(call: &Call, title: &str, initial: &str) -> Result<Option<String>> {
+    if !call.arguments().is_empty() {
+        return Ok(Some(call.arguments().into()));
+    }
+    let prompt = overlays::prompt(call.call, title, initial)?;
+    let answer = tasks::until(|event| match event {
+        Event::Overlay(id, OverlayEvent::Submitted(text)) if *id == prompt => {
+            Some(Some(text.trim().into()))
+        }
+        Event::Overlay(id, _) if *id == prompt => Some(None),
+        _ => None,
+    });
+    Ok(answer.await)
+}

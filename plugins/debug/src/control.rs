@@ -1,0 +1,218 @@
+//! Steps and evaluations in the order of their keys, and the move to the next stop.
+//!
+//! 1. A step can take for ever, so keys do not wait for it. Further steps wait here instead.
+//! 2. Its command stays unfinished until the stop. The UI then moves the cursor only if that
+//!    command is still the user's latest input.
+
+use std::collections::VecDeque;
+
+use apex_sdk::{Call, Error, Result, input};
+use serde_json::json;
+
+use crate::console::{Console, INPUT, PROBLEM};
+use crate::run::{Run, Workspace};
+use crate::session::{Phase, Purpose};
+use crate::sources::Place;
+use crate::stack::{self, Stack};
+
+const QUEUE_COUNT_MAX: usize = 32;
+
+pub enum Action {
+    /// The name of the request.
+    Resume(&'static str),
+    RunTo(Place),
+    Evaluate(String),
+}
+
+#[derive(Default)]
+pub struct Control {
+    /// The command that waits for the next stop.
+    caller: Option<Call>,
+    queue: VecDeque<(Action, Option<Call>)>,
+    is_stepping: bool,
+    /// Whether a pause waits for the program to start.
+    wants_pause: bool,
+}
+
+impl Control {
+    /// Has a command finish at the next stop.
+    pub fn await_stop(&mut self, call: Call) {
+        release_keys(&call);
+        self.finish(Ok(()));
+        self.caller = Some(call);
+    }
+
+    pub fn push(&mut self, run: &Run, action: Action, call: Option<&Call>) -> Result {
+        // A key that waited for a breakpoint could skip it, minutes later.
+        if run.stack.is_none() && !self.is_stepping && !matches!(action, Action::Evaluate(_)) {
+            return Err(Error::failed("the program is running; F6 pauses it"));
+        }
+        if self.queue.len() >= QUEUE_COUNT_MAX {
+            return Err(Error::failed(
+                "the last step has not finished; F6 pauses it",
+            ));
+        }
+        call.inspect(|it| release_keys(it));
+        self.queue.push_back((action, call.cloned()));
+        Ok(())
+    }
+
+    pub fn pause(&mut self, call: Call, console: &Console) {
+        self.drop_queue("the program was paused", console);
+        self.wants_pause = true;
+        self.await_stop(call);
+    }
+
+    pub fn end(&mut self, result: Result, console: &Console) {
+        self.finish(result);
+        self.drop_queue("the program has ended", console);
+        *self = Self::default();
+    }
+
+    pub fn advance(&mut self, run: &mut Run, workspace: &mut Workspace) {
+        if self.wants_pause && !run.is_starting() {
+            self.wants_pause = false;
+            let running = run.sessions.values_mut().filter(|it| !it.is_stopped);
+            for session in running.filter(|it| it.phase == Phase::Configured) {
+                session
+                    .link
+                    .request("threads", json!({}), Purpose::ThreadsToPause);
+            }
+        }
+        let is_new = run.stack.as_ref().is_some_and(|it| it.selected.is_none());
+        if is_new && !run.awaits(|it| *it == Purpose::Frames) {
+            self.arrive(run, workspace);
+        }
+        run.configure(workspace);
+        while self.is_ready(run)
+            && let Some((action, call)) = self.queue.pop_front()
+        {
+            self.perform(action, call, run, workspace);
+            run.configure(workspace);
+            workspace.needs_drawing = true;
+        }
+    }
+
+    fn is_ready(&self, run: &Run) -> bool {
+        match &run.stack {
+            _ if run.is_starting() || run.is_ending() => false,
+            None => !self.is_stepping,
+            Some(stack) => {
+                let is_busy = |it: &_| matches!(it, Purpose::Evaluate | Purpose::Breakpoints(_));
+                let session = run.sessions.get(&stack.session);
+                stack.selected.is_some() && session.is_some_and(|it| !it.awaits(is_busy))
+            }
+        }
+    }
+
+    fn perform(
+        &mut self,
+        action: Action,
+        call: Option<Call>,
+        run: &mut Run,
+        workspace: &mut Workspace,
+    ) {
+        let frame = run.stack.as_ref().and_then(Stack::frame).map(|it| it.id);
+        let is_running = run.stack.is_none();
+        let has_goal = run.goal.is_some();
+        let Some(session) = run.session() else {
+            return refuse(call, "the program has ended");
+        };
+        match (action, session.goal_rejection.take().filter(|_| has_goal)) {
+            (Action::Evaluate(expression), _) => {
+                workspace.console.line(INPUT, &format!("> {expression}"));
+                let mut arguments = json!({"expression": expression, "context": "repl"});
+                if let Some(frame) = frame {
+                    arguments["frameId"] = frame.into();
+                }
+                session
+                    .link
+                    .request("evaluate", arguments, Purpose::Evaluate);
+            }
+            _ if is_running => refuse(call, "the program is running"),
+            (Action::RunTo(place), _) => {
+                workspace.breakpoints.unsent.insert(place.path.clone());
+                run.goal = Some(place);
+                self.queue.push_front((Action::Resume("continue"), call));
+            }
+            (Action::Resume(_), Some(rejection)) => {
+                remove_goal(run, workspace);
+                refuse(call, &rejection);
+            }
+            (Action::Resume(command), None) => {
+                self.finish(Ok(()));
+                self.caller = call;
+                self.is_stepping = command != "continue" || has_goal;
+                run.resume(command);
+                if !self.is_stepping {
+                    run.show_any_stop();
+                }
+            }
+        }
+    }
+
+    /// Selects and shows the innermost frame that has a source file.
+    fn arrive(&mut self, run: &mut Run, workspace: &mut Workspace) {
+        self.is_stepping = false;
+        remove_goal(run, workspace);
+        run.forget_variables(&mut workspace.variables);
+        // This tells the host which command the jumps belong to.
+        let caller = self.caller.as_ref().filter(|it| it.print("").is_ok());
+        if let Some(stack) = &mut run.stack {
+            let shows = |it| stack::show(&run.sources.to_editor(it), false).is_ok();
+            let mut places = stack.frames.iter().map(|it| it.place.as_ref());
+            stack.selected = places.position(|it| it.is_some_and(shows)).or(Some(0));
+        }
+        let is_last = self.queue.is_empty();
+        let result = match caller.zip(run.place()) {
+            Some((call, place)) if !call.is_interactive() => {
+                call.print(&format!("{}:{}\n", place.path, place.line + 1))
+            }
+            // From a panel, the console or a terminal, the next keys are not meant for the file.
+            Some((call, place)) if is_last && call.body().is_ok_and(|it| it.is_file()) => {
+                stack::show(&place, true)
+            }
+            _ => Ok(()),
+        };
+        self.finish(result);
+        if run.exception().is_some() {
+            self.drop_queue(
+                "the program has stopped at an exception",
+                &workspace.console,
+            );
+        }
+    }
+
+    fn finish(&mut self, result: Result) {
+        if let Some(call) = self.caller.take() {
+            call.finish(result);
+        }
+    }
+
+    fn drop_queue(&mut self, reason: &str, console: &Console) {
+        for (action, call) in self.queue.drain(..) {
+            if let Action::Evaluate(expression) = action {
+                console.line(PROBLEM, &format!("> {expression}\nnot run: {reason}"));
+            }
+            refuse(call, reason);
+        }
+    }
+}
+
+pub fn release_keys(call: &Call) {
+    // It fails only for a script or an older UI, whose keys do not wait.
+    input::release_keys(call.call).ok();
+}
+
+fn refuse(call: Option<Call>, reason: &str) {
+    if let Some(call) = call {
+        call.finish(Err(Error::failed(format!("not run: {reason}"))));
+    }
+}
+
+fn remove_goal(run: &mut Run, workspace: &mut Workspace) {
+    workspace
+        .breakpoints
+        .unsent
+        .extend(run.goal.take().map(|it| it.path));
+}

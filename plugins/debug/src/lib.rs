@@ -1,0 +1,45 @@
+//! A client for the Debug Adapter Protocol, which debugs one program at a time.
+//!
+//! Read in this order; a module imports only modules above it.
+
+mod launch;
+
+mod json;
+
+mod lines;
+
+mod sources;
+
+mod breakpoints;
+
+mod preferences;
+
+mod console;
+
+mod link;
+
+mod variables;
+
+mod stack;
+
+mod session;
+
+mod processes;
+
+mod run;
+
+mod control;
+
+mod marks;
+
+mod outline;
+
+mod windows;
+
+mod debugger;
+
+mod commands;
+
+mod tool;
+
+apex_sdk::export_tool!(tool::DebugTool);

@@ -1,0 +1,106 @@
+//! The rows of `+Stack`: threads, frames, breakpoints and kinds of exception.
+
+use apex_sdk::panels::Row;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::console::NOTE;
+use crate::json::{brief, text};
+use crate::marks::{CURRENT, appearance};
+use crate::run::{Run, Workspace};
+use crate::sources::Place;
+use crate::stack::Stack;
+
+/// The meaning of a row. Its JSON is the row's id.
+#[derive(Serialize, Deserialize)]
+pub enum Item {
+    Thread { session: u64, thread: i64 },
+    Frame(usize),
+    Breakpoint(u64),
+    Filter(usize),
+}
+
+impl Item {
+    pub fn id(&self) -> String {
+        json!(self).to_string()
+    }
+}
+
+pub fn rows(run: Option<&Run>, workspace: &Workspace) -> Vec<Row> {
+    let mut rows = run.map(threads).unwrap_or_default();
+    rows.push(Row::new("breakpoints", 0).text("Breakpoints", "keyword"));
+    for (path, point) in workspace.breakpoints.all() {
+        let (sign, style, note) = appearance(point);
+        let place = Place {
+            path: path.clone(),
+            line: point.line(),
+        };
+        let row = Row::new(Item::Breakpoint(point.id).id(), 1).text(sign, style);
+        rows.push(
+            row.text(format!(" {} ", place.label()), "")
+                .text(note, NOTE),
+        );
+    }
+    for (index, filter) in workspace.filters.iter().enumerate() {
+        let mark = if workspace.preferences.stops_on(filter) {
+            'x'
+        } else {
+            ' '
+        };
+        let label = format!("[{mark}] {}", brief(text(&filter["label"]), 80));
+        rows.push(Row::new(Item::Filter(index).id(), 1).text(label, ""));
+    }
+    rows
+}
+
+fn threads(run: &Run) -> Vec<Row> {
+    let mut rows = Vec::new();
+    for (&id, session) in &run.sessions {
+        if !session.is_stopped {
+            let row = Row::new(id.to_string(), 0).text(&session.name, "");
+            rows.push(row.text(" running", NOTE));
+            continue;
+        }
+        let stack = run.stack.as_ref().filter(|it| it.session == id);
+        let mut threads = session.threads.clone();
+        // The thread that has stopped comes first, as there may be thousands.
+        let listed = threads.iter().position(|it| it.0 == session.thread);
+        let name = listed.map_or_else(|| "Thread".into(), |it| threads.remove(it).1);
+        threads.insert(0, (session.thread, name));
+        for (thread, name) in threads {
+            let stack = stack.filter(|it| it.thread == thread);
+            let row = Row::new(
+                Item::Thread {
+                    session: id,
+                    thread,
+                }
+                .id(),
+                0,
+            );
+            let mut row = row.branch(stack.is_some()).text(name, "keyword");
+            if run.sessions.len() > 1 {
+                row = row.text(format!(" {}", session.name), NOTE);
+            }
+            rows.push(row);
+            rows.extend(stack.into_iter().flat_map(frames));
+        }
+    }
+    rows
+}
+
+fn frames(stack: &Stack) -> impl Iterator<Item = Row> {
+    let row = |index| Row::new(Item::Frame(index).id(), 1);
+    let known = stack.frames.iter().enumerate().map(move |(index, frame)| {
+        let place = frame.place.as_ref().map(|it| brief(&it.label(), 40));
+        let style = if stack.selected == Some(index) {
+            CURRENT
+        } else {
+            ""
+        };
+        let row = row(index).text(format!("{} ", frame.name), style);
+        row.text(place.unwrap_or_default(), NOTE)
+    });
+    // It has the id of the frame that will replace it, so that the user keeps their place.
+    let more = row(stack.frames.len()).text("… more frames", NOTE);
+    known.chain(stack.has_more.then_some(more))
+}

@@ -1,0 +1,102 @@
+//! The adapters, connections and terminals of a run. The host kills them if the tool crashes.
+
+use std::collections::BTreeSet;
+
+use apex_sdk::{ChildEvent, Error, Result, process, programs, streams, terminal};
+use serde_json::Value;
+
+use crate::json::{items, text};
+use crate::launch::{Plan, Transport};
+
+const LISTEN_DEADLINE_MS: u32 = 60_000;
+
+pub struct Processes {
+    pub plan: Plan,
+    /// The terminals that have opened. Their windows outlive the run.
+    pub terminals: Vec<u64>,
+    adapter: Option<u64>,
+    running: BTreeSet<u64>,
+}
+
+impl Processes {
+    pub fn new(plan: Plan) -> Self {
+        let opened = plan.terminal.and_then(terminal::started);
+        Self {
+            terminals: Vec::from_iter(opened.map(|it| it.term)),
+            adapter: None,
+            running: BTreeSet::from_iter(plan.terminal.filter(|_| opened.is_some())),
+            plan,
+        }
+    }
+
+    /// Returns a program or a stream for a new session. debugpy names a port for a subprocess.
+    pub fn connect(&mut self, port: Option<u32>) -> Result<u64> {
+        let Plan {
+            command,
+            directory,
+            environment,
+            ..
+        } = &self.plan;
+        let id = match (self.adapter, port, &self.plan.transport) {
+            (Some(adapter), Some(port), _) => streams::connect(adapter, port, LISTEN_DEADLINE_MS)?,
+            (_, _, Transport::Stdio) => {
+                let id = process::start(command, directory, environment)?;
+                programs::contain(id)?;
+                *self.adapter.insert(id)
+            }
+            (_, _, &Transport::Terminal(port)) => {
+                if self.adapter.is_none() {
+                    self.adapter = Some(terminal::open(command, directory, environment, None)?);
+                    self.running.extend(self.adapter);
+                }
+                return self.connect(Some(port.into()));
+            }
+        };
+        self.running.insert(id);
+        Ok(id)
+    }
+
+    /// Takes the arguments of `runInTerminal`.
+    pub fn open_terminal(&mut self, arguments: &Value) -> Result<u64> {
+        let words = items(&arguments["args"]).iter();
+        let command = Vec::from_iter(words.map(|it| text(it).to_owned()));
+        let directory = match text(&arguments["cwd"]) {
+            "" => &self.plan.directory,
+            directory => directory,
+        };
+        let variables = arguments["env"].as_object().into_iter().flatten();
+        let variables =
+            variables.filter_map(|(name, it)| Some((name.clone(), it.as_str()?.into())));
+        let id = terminal::open(&command, directory, &Vec::from_iter(variables), None)
+            .map_err(|it| Error::failed(format!("cannot open a terminal: {}", it.message)))?;
+        self.running.insert(id);
+        Ok(id)
+    }
+
+    /// Returns whether the event is about one of these processes.
+    pub fn handle(&mut self, id: u64, event: &ChildEvent) -> bool {
+        match event {
+            _ if !self.running.contains(&id) => return false,
+            ChildEvent::Writable => self
+                .terminals
+                .extend(terminal::started(id).map(|it| it.term)),
+            ChildEvent::Exited(_) => drop(self.running.remove(&id)),
+            ChildEvent::Stdout(_) | ChildEvent::Stderr(_) => {}
+        }
+        true
+    }
+
+    pub fn kill(&self) {
+        self.running.iter().copied().for_each(process::kill);
+    }
+
+    pub fn have_exited(&self) -> bool {
+        self.running.is_empty()
+    }
+}
+
+impl Drop for Processes {
+    fn drop(&mut self) {
+        self.kill();
+    }
+}

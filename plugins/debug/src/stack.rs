@@ -1,0 +1,105 @@
+//! The frames of the stopped thread that the user is looking at.
+
+use apex_sdk::Result;
+use apex_sdk::proposals::{self, Change};
+use serde_json::{Value, json};
+
+use crate::json::{self, brief, count, items, text};
+use crate::sources::Place;
+
+const FIRST_PAGE_COUNT: usize = 20;
+/// More would not fit into a panel.
+const FRAME_COUNT_MAX: usize = 12_500;
+
+pub struct Frame {
+    pub id: i64,
+    pub name: String,
+    /// In the program's lines.
+    pub place: Option<Place>,
+}
+
+#[derive(Default)]
+pub struct Stack {
+    pub session: u64,
+    pub thread: i64,
+    pub frames: Vec<Frame>,
+    pub has_more: bool,
+    /// An index into the frames, once the first page has arrived.
+    pub selected: Option<usize>,
+}
+
+impl Stack {
+    pub fn frame(&self) -> Option<&Frame> {
+        self.frames.get(self.selected?)
+    }
+
+    /// Returns the arguments of the request for more frames.
+    pub fn next_page(&self) -> Value {
+        let start = self.frames.len();
+        json!({"threadId": self.thread, "startFrame": start, "levels": self.page_count()})
+    }
+
+    pub fn receive(&mut self, body: &Value) {
+        let page = items(&body["stackFrames"]);
+        let is_full = page.len() >= self.page_count();
+        self.frames.extend(page.iter().map(Frame::new));
+        self.frames.truncate(FRAME_COUNT_MAX);
+        let ends = [FRAME_COUNT_MAX, count(&body["totalFrames"])];
+        self.has_more = is_full && !ends.contains(&self.frames.len());
+    }
+
+    /// Pages grow, so that a few keys reach the start of a runaway recursion.
+    fn page_count(&self) -> usize {
+        FIRST_PAGE_COUNT.max(4 * self.frames.len())
+    }
+}
+
+impl Frame {
+    fn new(frame: &Value) -> Self {
+        let path = normalize(text(&frame["source"]["path"]));
+        let place = path.zip(json::line(&frame["line"]));
+        Self {
+            id: frame["id"].as_i64().unwrap_or_default(),
+            name: brief(text(&frame["name"]), 80),
+            place: place.map(|(path, line)| Place { path, line }),
+        }
+    }
+}
+
+/// Shows a place, and fails if its file does not exist.
+pub fn show(place: &Place, takes_focus: bool) -> Result {
+    let place = format!("{}:{}", place.path, place.line + 1);
+    let body = json!({"place": place, "focus": takes_focus, "existing": true});
+    proposals::propose(&[Change::Other(("jump".into(), body.to_string()))]).map(drop)
+}
+
+/// Compilers record paths such as `/src/build/../a.c`. A relative one is from another machine.
+fn normalize(path: &str) -> Option<String> {
+    let mut parts = Vec::new();
+    for part in path.strip_prefix('/')?.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => drop(parts.pop()),
+            _ => parts.push(part),
+        }
+    }
+    Some(format!("/{}", parts.join("/")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn five_pages_hold_ten_thousand_frames() {
+        let frame = json!({"line": 3, "source": {"path": "/src/build/.././a.c"}});
+        let mut stack = Stack::default();
+        let more = [(); 5].map(|()| {
+            let levels = count(&stack.next_page()["levels"]).min(10_000 - stack.frames.len());
+            stack.receive(&json!({"stackFrames": vec![&frame; levels]}));
+            stack.has_more
+        });
+        assert_eq!(more, [true, true, true, true, false]);
+        assert_eq!(stack.frames[9999].place.as_ref().unwrap().path, "/src/a.c");
+    }
+}

@@ -1,0 +1,165 @@
+//! Routes commands and events, and decides when to draw.
+
+use std::cell::RefCell;
+use std::mem::take;
+use std::rc::Rc;
+
+use apex_sdk::tasks::{self, Task};
+use apex_sdk::types::Saved;
+use apex_sdk::{Call, Event, Progress, Result, Tool, overlays, session, timers};
+use serde_json::Value;
+
+use crate::commands::{self, Finish};
+use crate::console::PROBLEM;
+use crate::control::Action;
+use crate::debugger::Debugger;
+use crate::json::text;
+use crate::marks::{self, StopMark};
+use crate::outline::{self, Item};
+use crate::session::Purpose;
+use crate::windows::Windows;
+
+/// The old stop stays on the screen for this long, so that a quick step does not flicker.
+const DRAWING_DELAY_MS: u64 = 200;
+
+#[derive(Default)]
+pub struct DebugTool {
+    debugger: Rc<RefCell<Debugger>>,
+    commands: Vec<Task<Option<Call>>>,
+    /// The commands that finish once the panels are complete.
+    waiting: Vec<Call>,
+    mark: StopMark,
+    timer: Option<Event>,
+    is_overdue: bool,
+}
+
+impl Tool for DebugTool {
+    const FOLLOW: &[&str] = &["buffer:*"];
+    const COMMANDS: &[(&str, &str)] = commands::COMMANDS;
+
+    fn start(&mut self) -> Result {
+        overlays::declare_commands(&commands::PROMPTS.map(String::from))?;
+        if let Some(root) = Windows::abandoned() {
+            self.debugger.borrow_mut().enter(&root)?;
+        }
+        for buffer in session::buffers() {
+            // One file's failure is no reason to stop the tool.
+            self.event(Event::Reset(buffer.id)).ok();
+        }
+        Ok(())
+    }
+
+    fn command(&mut self, call: Call) -> Result<Progress> {
+        let debugger = Rc::clone(&self.debugger);
+        let mut task = Task::default();
+        let waiting = task.start(async move {
+            match commands::run(&debugger, &call).await {
+                Ok(Finish::AtStop) => {}
+                Ok(Finish::WhenDrawn) => return Some(call),
+                result => call.finish(result.map(drop)),
+            }
+            None
+        });
+        self.waiting.extend(waiting.flatten());
+        self.commands.push(task);
+        Ok(Progress::Pending)
+    }
+
+    fn event(&mut self, event: Event) -> Result {
+        let event = Rc::new(event);
+        let finished = self.commands.iter_mut().filter_map(|it| it.handle(&event));
+        self.waiting.extend(finished.flatten());
+        self.commands.retain(Task::is_running);
+        self.is_overdue |= self.timer.take_if(|it| *it == *event).is_some();
+
+        let debugger = &mut *self.debugger.borrow_mut();
+        debugger.handle(&event);
+        debugger.windows.iter_mut().for_each(|it| it.handle(&event));
+        debugger.workspace.breakpoints.handle(&event)?;
+        match (&*event, &mut debugger.run) {
+            (Event::Reset(buffer) | Event::Saved(Saved { buffer, .. }), Some(run)) => {
+                debugger.workspace.needs_drawing = true;
+                session::buffer(*buffer).map_or(Ok(()), |it| run.sources.add(&it))?;
+            }
+            (Event::Edited(edit), _)
+                if self.mark.0 == Some(edit.buffer) && self.timer.is_none() =>
+            {
+                self.timer = Some(tasks::timer(DRAWING_DELAY_MS)?);
+            }
+            (Event::Other(other), _) if other.kind == "console-input" => {
+                let body: Value = serde_json::from_str(&other.body).unwrap_or_default();
+                evaluate(debugger, text(&body["text"]));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn flush(&mut self) -> Result {
+        let debugger = &mut *self.debugger.borrow_mut();
+        debugger.advance();
+        let workspace = &mut debugger.workspace;
+        workspace.needs_drawing |= marks::draw_breakpoints(&mut workspace.breakpoints)?;
+        workspace.breakpoints.store()?;
+        if let Some(windows) = &mut debugger.windows {
+            windows.print(&workspace.console)?;
+        }
+
+        let run = debugger.run.as_ref();
+        let is_loading = run.is_some_and(|it| it.awaits(Purpose::is_for_stack));
+        let is_running = run.is_some_and(|it| it.stack.is_none());
+        let is_wanted = !self.waiting.is_empty() || workspace.needs_drawing && !is_running;
+        if take(&mut self.is_overdue) || is_wanted && !is_loading {
+            let result = draw(debugger, &mut self.mark);
+            if let Some(Event::Timer(tag)) = self.timer.take() {
+                timers::cancel(tag);
+            }
+            for call in self.waiting.extract_if(.., |_| !is_loading) {
+                call.finish(result.clone());
+            }
+            return result;
+        }
+        if workspace.needs_drawing && self.timer.is_none() {
+            self.timer = Some(tasks::timer(DRAWING_DELAY_MS)?);
+        }
+        Ok(())
+    }
+}
+
+fn evaluate(debugger: &mut Debugger, expression: &str) {
+    if !expression.trim().is_empty()
+        && let Err(error) = commands::push(debugger, Action::Evaluate(expression.into()), None)
+    {
+        let problem = format!("> {expression}\n{}", error.message);
+        debugger.workspace.console.line(PROBLEM, &problem);
+    }
+}
+
+fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
+    let (status, hint) = debugger.status();
+    let workspace = &mut debugger.workspace;
+    workspace.needs_drawing = false;
+    let run = debugger.run.as_ref();
+    mark.draw(run, &workspace.variables)?;
+    let Some(windows) = &mut debugger.windows else {
+        return Ok(());
+    };
+    if run.is_none() {
+        workspace.variables.clear();
+    }
+    let selected = run.and_then(|it| it.stack.as_ref()?.selected);
+    if selected.is_none() {
+        workspace
+            .variables
+            .list_watches(&workspace.preferences.watches);
+    }
+    windows.set_status(&status, hint)?;
+    // Rows that have yet to arrive would take the user's place in the panel with them.
+    if !run.is_some_and(|it| it.awaits(|it| matches!(it, Purpose::Children(_)))) {
+        windows
+            .variables
+            .update(workspace.variables.rows(selected.is_some()), None)?;
+    }
+    let current = selected.map(|it| Item::Frame(it).id());
+    windows.stack.update(outline::rows(run, workspace), current)
+}

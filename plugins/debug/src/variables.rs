@@ -1,0 +1,311 @@
+//! The tree of a frame's watches, scopes and variables. Nothing here calls the host.
+//!
+//! A node's id is a hash of its path, so it stays expanded and current from one stop to the next.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::ops::Range;
+
+use apex_sdk::panels::Row;
+use serde_json::{Value, json};
+
+use crate::console::{NOTE, PROBLEM};
+use crate::json::{brief, count, items, text};
+use crate::link::Answer;
+
+/// The most elements or ranges under one row.
+const PAGE_COUNT: usize = 100;
+const ROW_COUNT_MAX: usize = 5000;
+const DEPTH_MAX: u32 = 100;
+/// The ids of the invisible parents.
+const SCOPES: u64 = 0;
+const WATCHES: u64 = 1;
+
+#[derive(Clone, Default)]
+pub struct Node {
+    id: u64,
+    pub name: String,
+    pub value: String,
+    is_error: bool,
+    /// Whether it is a scope that starts expanded.
+    is_local: bool,
+    /// The adapter's handle for the children, or 0.
+    reference: i64,
+    /// The children that can be requested in pages.
+    elements: Range<usize>,
+    has_fields: bool,
+    is_range: bool,
+}
+
+#[derive(Default)]
+pub struct Variables {
+    /// The nodes that the user has expanded, or collapsed if they start expanded.
+    toggled: BTreeSet<u64>,
+    /// A list is empty while it is being requested.
+    children: BTreeMap<u64, Vec<Node>>,
+}
+
+/// A command, its arguments, and the id to pass to [`Variables::receive`].
+pub type Query = (&'static str, Value, u64);
+
+impl Variables {
+    pub fn clear(&mut self) {
+        self.children.clear();
+    }
+
+    pub fn toggle(&mut self, id: u64) {
+        if !self.toggled.remove(&id) {
+            self.toggled.insert(id);
+        }
+    }
+
+    /// Returns the requests for whatever is visible and has not been requested.
+    pub fn queries(&mut self, frame: i64, watches: &[String]) -> Vec<Query> {
+        let mut queries = Vec::new();
+        if !self.children.contains_key(&SCOPES) {
+            self.insert(SCOPES, []);
+            self.list_watches(watches);
+            queries.push(("scopes", json!({"frameId": frame}), SCOPES));
+            for watch in self.below(WATCHES) {
+                let query = json!({"expression": watch.name, "frameId": frame, "context": "watch"});
+                queries.push(("evaluate", query, watch.id));
+            }
+        }
+        while let Some(node) = self.first_unrequested() {
+            let mut query = json!({"variablesReference": node.reference});
+            self.insert(node.id, node.ranges());
+            if node.elements.len() > PAGE_COUNT {
+                if !node.has_fields {
+                    continue;
+                }
+                query["filter"] = "named".into();
+            } else if node.is_range {
+                query["filter"] = "indexed".into();
+                query["start"] = node.elements.start.into();
+                query["count"] = node.elements.len().into();
+            }
+            queries.push(("variables", query, node.id));
+        }
+        queries
+    }
+
+    pub fn list_watches(&mut self, watches: &[String]) {
+        self.children.remove(&WATCHES);
+        self.insert(WATCHES, watches.iter().map(|it| Node::named(it)));
+    }
+
+    pub fn receive(&mut self, id: u64, answer: &Answer) {
+        let body = match answer {
+            Ok(body) => body,
+            Err(message) => return self.insert(id, [Node::error(message)]),
+        };
+        let scopes = items(&body["scopes"]).iter().enumerate();
+        self.insert(id, scopes.map(|(index, it)| Node::scope(index, it)));
+        let variables = items(&body["variables"]);
+        if variables.len() <= 5 * PAGE_COUNT {
+            return self.insert(id, variables.iter().map(Node::new));
+        }
+        // This adapter does not page.
+        for (index, page) in variables.chunks(PAGE_COUNT).enumerate() {
+            let start = index * PAGE_COUNT;
+            let range = Node::range(0, start..start + page.len());
+            self.insert(child_id(id, &range.name, 0), page.iter().map(Node::new));
+            self.insert(id, [range]);
+        }
+    }
+
+    pub fn receive_watch(&mut self, id: u64, answer: &Answer) {
+        let mut watches = self.children.get_mut(&WATCHES).into_iter().flatten();
+        if let Some(watch) = watches.find(|it| it.id == id) {
+            let new = answer.as_ref().map_or_else(|it| Node::error(it), Node::new);
+            *watch = Node {
+                id,
+                name: watch.name.clone(),
+                ..new
+            };
+        }
+    }
+
+    pub fn watch(&self, id: u64) -> Option<&Node> {
+        self.below(WATCHES).iter().find(|it| it.id == id)
+    }
+
+    pub fn find(&self, id: u64) -> Option<&Node> {
+        self.children.values().flatten().find(|it| it.id == id)
+    }
+
+    pub fn locals(&self) -> impl Iterator<Item = &Node> {
+        let scopes = self.below(SCOPES).iter().filter(|it| it.is_local);
+        scopes.flat_map(|it| self.below(it.id))
+    }
+
+    /// Values that are not current are dimmed.
+    pub fn rows(&self, is_current: bool) -> Vec<Row> {
+        let style = |style| if is_current { style } else { NOTE };
+        let mut rows = Vec::new();
+        for (depth, node) in self.visible() {
+            let mut row = Row::new(node.id.to_string(), depth);
+            row = row.text(brief(&node.name, 80), style("function"));
+            if node.is_error {
+                row = row.text(format!(" {}", brief(&node.value, 200)), style(PROBLEM));
+            } else if !node.value.is_empty() {
+                row = row.text(format!(" = {}", brief(&node.value, 200)), style(""));
+            }
+            if node.is_branch() {
+                row = row.branch(self.is_expanded(node));
+            }
+            rows.push(row);
+        }
+        if rows.len() == ROW_COUNT_MAX {
+            rows.push(Row::new("", 0).text("Collapse some rows to see the rest.", NOTE));
+        }
+        rows
+    }
+
+    fn below(&self, id: u64) -> &[Node] {
+        self.children.get(&id).map_or(&[], Vec::as_slice)
+    }
+
+    fn is_expanded(&self, node: &Node) -> bool {
+        node.is_branch() && node.is_local != self.toggled.contains(&node.id)
+    }
+
+    fn visible(&self) -> impl Iterator<Item = (u32, &Node)> {
+        let roots = self.below(WATCHES).iter().chain(self.below(SCOPES));
+        let mut rest = Vec::from_iter(roots.rev().map(|it| (0, it)));
+        let nodes = std::iter::from_fn(move || {
+            let (depth, node) = rest.pop()?;
+            if self.is_expanded(node) && depth < DEPTH_MAX {
+                rest.extend(self.below(node.id).iter().rev().map(|it| (depth + 1, it)));
+            }
+            Some((depth, node))
+        });
+        nodes.take(ROW_COUNT_MAX)
+    }
+
+    fn first_unrequested(&self) -> Option<Node> {
+        let is_wanted = |it: &&Node| self.is_expanded(it) && !self.children.contains_key(&it.id);
+        self.visible().map(|it| it.1).find(is_wanted).cloned()
+    }
+
+    fn insert(&mut self, parent: u64, nodes: impl IntoIterator<Item = Node>) {
+        let siblings = self.children.entry(parent).or_default();
+        for mut node in nodes {
+            // A variable can shadow another of the same name.
+            let occurrence = siblings.iter().filter(|it| it.name == node.name).count();
+            node.id = child_id(parent, &node.name, occurrence);
+            siblings.push(node);
+        }
+    }
+}
+
+impl Node {
+    fn new(variable: &Value) -> Self {
+        Self {
+            value: text(variable.get("result").unwrap_or(&variable["value"])).into(),
+            reference: variable["variablesReference"].as_i64().unwrap_or_default(),
+            elements: 0..count(&variable["indexedVariables"]),
+            has_fields: count(&variable["namedVariables"]) > 0,
+            ..Self::named(text(&variable["name"]))
+        }
+    }
+
+    fn named(name: &str) -> Self {
+        Self {
+            name: name.into(),
+            ..Self::default()
+        }
+    }
+
+    fn scope(index: usize, scope: &Value) -> Self {
+        let is_local = match text(&scope["presentationHint"]) {
+            "" => index == 0 && scope["expensive"] != true,
+            hint => hint != "registers" && hint != "globals",
+        };
+        Self {
+            is_local,
+            ..Self::new(scope)
+        }
+    }
+
+    fn error(message: &str) -> Self {
+        Self {
+            value: message.into(),
+            is_error: true,
+            ..Self::default()
+        }
+    }
+
+    fn range(reference: i64, elements: Range<usize>) -> Self {
+        Self {
+            name: format!("[{}..{}]", elements.start, elements.end - 1),
+            reference,
+            elements,
+            is_range: true,
+            ..Self::default()
+        }
+    }
+
+    pub fn is_branch(&self) -> bool {
+        self.reference > 0 || self.is_range
+    }
+
+    /// Divides the elements, if they are more than a page.
+    fn ranges(&self) -> Vec<Self> {
+        let Range { start, end } = self.elements;
+        if end - start <= PAGE_COUNT {
+            return Vec::new();
+        }
+        let step = PAGE_COUNT.pow((end - start - 1).ilog(PAGE_COUNT));
+        let range = |at| Self::range(self.reference, at..end.min(at + step));
+        (start..end).step_by(step).map(range).collect()
+    }
+}
+
+fn child_id(parent: u64, name: &str, occurrence: usize) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    (parent, name, occurrence).hash(&mut hasher);
+    hasher.finish()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn stop(tree: &mut Variables, locals: &Value) {
+        tree.clear();
+        tree.queries(1, &[]);
+        let scopes = json!({"scopes": [{"name": "Locals", "variablesReference": 1}]});
+        tree.receive(SCOPES, &Ok(scopes));
+        let id = tree.queries(1, &[])[0].2;
+        tree.receive(id, &Ok(json!({"variables": locals})));
+    }
+
+    fn expand_last(tree: &mut Variables) -> Vec<Query> {
+        tree.toggle(tree.visible().last().unwrap().1.id);
+        tree.queries(1, &[])
+    }
+
+    #[test]
+    fn a_million_elements_cost_one_page_which_stays_open_after_a_step() {
+        let mut tree = Variables::default();
+        let locals = json!([{"name": "a", "variablesReference": 7, "indexedVariables": 1_000_000}]);
+        stop(&mut tree, &locals);
+        assert_eq!(expand_last(&mut tree), []);
+        assert_eq!(expand_last(&mut tree), []);
+        let queries = expand_last(&mut tree);
+        assert_eq!(queries[0].1["start"], 999_900);
+        assert_eq!(queries[0].1["count"], 100);
+        stop(&mut tree, &locals);
+        assert_eq!(tree.queries(1, &[]), queries);
+    }
+
+    #[test]
+    fn an_unpaged_list_is_divided_and_equal_names_have_different_ids() {
+        let mut tree = Variables::default();
+        stop(&mut tree, &vec![json!({"name": "x"}); 1050].into());
+        assert_eq!(expand_last(&mut tree), []);
+        let ids = BTreeSet::from_iter(tree.rows(true).into_iter().map(|it| it.id));
+        assert_eq!(ids.len(), 1 + 11 + 50);
+    }
+}
