@@ -72,6 +72,16 @@ fn root_outside<'a>(directory: &'a Path, home: &Path) -> Option<&'a Path> {
         .or_else(|| Some(directory).filter(is_eligible))
 }
 
+/// Internal: returns the Python virtual environment in a directory.
+#[doc(hidden)]
+#[must_use]
+pub fn virtual_environment(directory: &Path) -> Option<PathBuf> {
+    let candidates = [".venv", "venv", ".env", "env"].map(|name| directory.join(name));
+    candidates
+        .into_iter()
+        .find(|it| it.join("pyvenv.cfg").is_file())
+}
+
 /// Returns whether a directory is the root of a repository.
 #[must_use]
 pub fn is_repository(directory: &Path) -> bool {

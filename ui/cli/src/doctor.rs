@@ -5,6 +5,7 @@ mod formatters;
 mod handshake;
 mod programs;
 mod report;
+mod running;
 mod servers;
 mod terminal;
 mod tools;
@@ -14,7 +15,7 @@ use crate::error::CliError;
 use crate::output::Output;
 use report::Report;
 
-/// Checks the terminal, clipboard, daemon, tools, formatters and servers, and suggests fixes.
+/// Checks the terminal, clipboard, daemon, tools and their programs, and suggests fixes.
 ///
 /// Starts the daemon if it is not running, and changes nothing else. Exits with 1 if it finds an
 /// error. Warnings, such as a missing formatter, do not affect the exit code.
@@ -44,6 +45,8 @@ pub(super) async fn run(context: &Context, output: &mut Output) -> Result<(), Cl
     }
     let programs = programs::Programs::new(&context.directory);
     report.add("formatters", formatters::check(&programs));
+    report.add("runners", running::check_runners(&programs).await);
+    report.add("debuggers", running::check_adapters(&programs).await);
     report.add("servers", servers::check(programs).await);
     output.text(&report.text())?;
     output.flush()?;

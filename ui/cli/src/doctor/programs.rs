@@ -50,6 +50,18 @@ impl Programs {
         candidates.find(|path| is_program(path))
     }
 
+    /// Returns the Python of the nearest virtual environment, or else the first on `PATH`.
+    pub(super) fn python(&self) -> Option<PathBuf> {
+        let root = project::root(&self.directory).unwrap_or(&self.directory);
+        let mut inside = self
+            .directory
+            .ancestors()
+            .take_while(|it| it.starts_with(root));
+        let own = inside.find_map(project::virtual_environment);
+        own.map(|it| it.join("bin/python"))
+            .or_else(|| self.find("python3"))
+    }
+
     /// Returns the untrusted project that has a program or a directory of programs. An activated
     /// virtual environment puts such a directory on `PATH`.
     pub(super) fn untrusted_owner(&self, path: &Path) -> Option<PathBuf> {

@@ -155,7 +155,7 @@ async fn start(server: &Server, path: &Path, programs: &Programs) -> Result<(), 
     handshake::run(command(path, &server.command), params, wait).await
 }
 
-async fn run_check(mut command: Command, wait: Duration) -> Result<(), String> {
+pub(super) async fn run_check(mut command: Command, wait: Duration) -> Result<(), String> {
     command.stdin(Stdio::null()).kill_on_drop(true);
     match tokio::time::timeout(wait, command.output()).await {
         Ok(Ok(output)) if output.status.success() => Ok(()),

@@ -61,9 +61,9 @@ pub(super) fn reset_window(ctx: &mut Context, client: &Reply, name: String, comm
 /// Returns the virtual environment that is nearest to the build's window.
 pub(super) fn virtual_environment(run: &Run) -> Option<PathBuf> {
     let root = path_of(&run.directory);
-    let directories = directories(run).into_iter().map(|it| root.join(it));
-    let mut candidates = directories.flat_map(|it| [".venv", "venv"].map(|name| it.join(name)));
-    candidates.find(|it| it.join("pyvenv.cfg").is_file())
+    directories(run)
+        .iter()
+        .find_map(|it| apex_sys::project::virtual_environment(&root.join(it)))
 }
 
 /// Returns the paths from the build's window up to the root, relative to the root.
