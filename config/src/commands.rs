@@ -10,6 +10,9 @@ use apex_core::model::meta::Meta;
 use apex_core::model::records::TOOL_COMMANDS;
 use toml::{Table, Value};
 
+/// The bundled tools whose names and commands users could give to their own in earlier releases.
+pub const LATECOMERS: [&str; 3] = ["agent", "debug", "test"];
+
 const COMMAND_COUNT_MAX: usize = 128;
 const NAME_LEN_MAX: usize = 64;
 
@@ -53,14 +56,16 @@ struct Bundled {
     keys: Table,
 }
 
-static BUNDLED: LazyLock<[Bundled; 7]> = LazyLock::new(|| {
+static BUNDLED: LazyLock<[Bundled; 9]> = LazyLock::new(|| {
     [
         ("agent", include_str!("../../plugins/agent/agent.toml")),
+        ("debug", include_str!("../../plugins/debug/debug.toml")),
         ("find", include_str!("../../plugins/find/find.toml")),
         ("fmt", include_str!("../../plugins/fmt/fmt.toml")),
         ("git", include_str!("../../plugins/git/git.toml")),
         ("lsp", include_str!("../../plugins/lsp/lsp.toml")),
         ("syntax", include_str!("../../plugins/syntax/syntax.toml")),
+        ("test", include_str!("../../plugins/test/test.toml")),
         ("tree", include_str!("../../plugins/tree/tree.toml")),
     ]
     .map(|(tool, manifest)| {
@@ -172,7 +177,11 @@ fn decode(record: &str) -> Declarations {
 pub fn effect(meta: &Meta, tool: &str, name: &str) -> Option<Effect> {
     match TOOL_COMMANDS.at(tool).get(meta) {
         Some(record) => decode(record).get(name)?.effect,
-        None => BUNDLED.iter().find_map(|it| it.commands.get(name))?.effect,
+        None => {
+            let bundled = BUNDLED.iter().find(|it| it.commands.contains_key(name))?;
+            let is_namesake = LATECOMERS.contains(&bundled.tool) && meta.offers(tool, name);
+            bundled.commands[name].effect.filter(|_| !is_namesake)
+        }
     }
 }
 
@@ -259,6 +268,10 @@ mod tests {
         assert_eq!(effect(&meta, "t", "tidy"), Some(Effect::Menu));
         assert_eq!(effect(&meta, "t", "Git"), None);
         assert_eq!(effect(&meta, "git", "Git"), Some(Effect::Menu));
+        assert_eq!(effect(&meta, "test", "Test"), Some(Effect::Menu));
+        meta.settings
+            .extend([COMMAND.at("Test").entry(("mine", ""))]);
+        assert_eq!(effect(&meta, "mine", "Test"), None);
     }
 
     #[test]

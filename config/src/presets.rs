@@ -2,9 +2,13 @@
 //!
 //! Unlike the `[keys]` of a manifest, they apply to whichever tool offers the command.
 
-/// VS Code's keys, which only the standard preset has, and their commands.
-pub const STANDARD_KEYS: [(&str, &str); 5] = [
+/// The keys that only the standard preset has, mostly VS Code's, and their commands.
+pub const STANDARD_KEYS: [(&str, &str); 9] = [
     ("F2", "Rename"),
+    ("F9", "Break"),
+    ("Ctrl-F5", "Debug"),
+    ("Ctrl-F6", "DebugTest"),
+    ("Alt-Shift-U", "Test"),
     ("Ctrl-Shift-E", "Tree"),
     ("Ctrl-Shift-F", "Grep"),
     ("Ctrl-Shift-H", "GrepReplace"),
@@ -42,6 +46,10 @@ pub const VIM_KEYS: &[(&str, &[VimKey])] = &[
         (Reach::Text, "<Space>=", "format the file", "Format"),
         (Reach::Everywhere, "<Space>g", "open the git menu", "Git"),
         (Reach::Everywhere, "<Space>A", "talk to a coding agent", "Agent"),
+        (Reach::Everywhere, "<Space>T", "open the test menu", "Test"),
+        (Reach::Normal, "<Space>B", "toggle a breakpoint", "Break"),
+        (Reach::Normal, "<Space>D", "debug the program", "Debug"),
+        (Reach::Normal, "<Space>U", "debug the test", "DebugTest"),
     ]),
     ("gf gx", &[
         (Reach::Normal, "gd <C-]>", "go to the definition", "Def"),

@@ -21,6 +21,9 @@ use crate::toolchain::{self, TARGET};
 const SDK: &str = "plugins/sdk";
 /// The library of the tools that rewrite files.
 const FORMATTING: &str = "plugins/formatting";
+/// The library of the tools that run tests.
+const RUNNERS: &str = "plugins/runners";
+const LIBRARIES: [&str; 3] = [SDK, FORMATTING, RUNNERS];
 /// The engine of one-file tools. It is built like a bundled tool, but has no manifest.
 pub(crate) const ENGINE: &str = "script";
 /// What a tool in Rust is built from, besides its own folder.
@@ -28,6 +31,7 @@ const RUST_SOURCES: &[&str] = &[
     "wit",
     SDK,
     FORMATTING,
+    RUNNERS,
     "plugins/Cargo.toml",
     "plugins/Cargo.lock",
     "xtask/toolchains/rust.sh",
@@ -169,7 +173,7 @@ pub(crate) fn files_of(name: &str) -> Vec<String> {
 /// Returns the directories of the bundled Rust tools and of their libraries.
 pub(crate) fn packages() -> Result<Vec<PathBuf>, GuestError> {
     let tools = bundled()?.into_iter().map(|tool| tool.folder);
-    let libraries = [SDK, FORMATTING].map(|path| files::root().join(path));
+    let libraries = LIBRARIES.map(|path| files::root().join(path));
     Ok(tools.chain(libraries).collect())
 }
 
@@ -268,7 +272,7 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
         let is_cargo = path.join("Cargo.toml").is_file();
         if is_cargo && (has_manifest || name == ENGINE) {
             tools.push((name.to_owned(), path));
-        } else if is_cargo && !path.ends_with(SDK) && !path.ends_with(FORMATTING) {
+        } else if is_cargo && !LIBRARIES.iter().any(|it| path.ends_with(it)) {
             let path = path.display();
             say(&format!(
                 "skipping {path}: its manifest {name}.toml is missing"

@@ -32,11 +32,13 @@ const CORE: Places = &[
     "core",
     "config",
     "plugins/agent/agent.toml",
+    "plugins/debug/debug.toml",
     "plugins/find/find.toml",
     "plugins/fmt/fmt.toml",
     "plugins/git/git.toml",
     "plugins/lsp/lsp.toml",
     "plugins/syntax/syntax.toml",
+    "plugins/test/test.toml",
     "plugins/tree/tree.toml",
 ];
 const HOST: Places = &[

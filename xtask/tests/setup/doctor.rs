@@ -40,7 +40,8 @@ fn add_program(home: &Home, name: &str) {
 fn a_complete_installation_has_no_problems() {
     let home = Home::new();
     let programs = "rustfmt gofmt black clang-format prettier xclip rust-analyzer gopls clangd \
-                    pyright-langserver typescript-language-server";
+                    pyright-langserver typescript-language-server python3 go cargo jest vitest \
+                    dlv gdb lldb-dap";
     for program in programs.split(' ') {
         add_program(&home, program);
     }
@@ -81,7 +82,9 @@ fn missing_optional_parts_are_warnings_with_fixes() {
         "fix: export LC_ALL=C.UTF-8",
         "fix: install the package wl-clipboard",
         "`apex tool grant tidy`",
-        "missing: agent, find, fmt, git, lsp, syntax, tree, watch fix: unset APEX_PLUGINS",
+        "missing: agent, debug, find, fmt, git, lsp, syntax, test, tree, watch fix: unset APEX_",
+        "pytest is not installed fix: python3 -m pip install pytest",
+        "warning debuggers debugpy is not installed fix:",
         "fix: rustup component add rustfmt",
         "black: /",
         "gopls does not run: it exited without an answer",

@@ -17,8 +17,8 @@ use std::process::Command;
 use apex_tests::harness::{Ended, Home};
 
 /// The bundled components.
-const TOOLS: [&str; 9] = [
-    "agent", "find", "fmt", "git", "lsp", "syntax", "tidy", "tree", "watch",
+const TOOLS: [&str; 11] = [
+    "agent", "debug", "find", "fmt", "git", "lsp", "syntax", "test", "tidy", "tree", "watch",
 ];
 
 fn root() -> PathBuf {
@@ -83,7 +83,7 @@ fn bundled_files() -> Vec<String> {
     let tools = sources
         .iter()
         .filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let libraries = ["formatting", "sdk"];
+    let libraries = ["formatting", "runners", "sdk"];
     let tools = tools.filter(|tool| !tool.contains('/') && !libraries.contains(tool));
     tools
         .flat_map(|tool| match tool {

@@ -19,14 +19,16 @@ use crate::permissions::programs::{command_line, inherited};
 const HISTORY: &str = include_str!("bundled/permissions.txt");
 /// The grants before the user has answered. None of these tools has network access or changes a
 /// file unless the user asks, and programs that run a project's code still need trust.
-const DEFAULTS: [(&str, Extent); 8] = [
+const DEFAULTS: [(&str, Extent); 10] = [
     ("org.apex.agent", Extent::All),
+    ("org.apex.debug", Extent::All),
     ("org.apex.find", Extent::All),
     // Its optional permission makes it format on save.
     ("org.apex.fmt", Extent::Needed),
     ("org.apex.git", Extent::All),
     ("org.apex.lsp", Extent::All),
     ("org.apex.syntax", Extent::All),
+    ("org.apex.test", Extent::All),
     ("org.apex.tree", Extent::All),
     ("org.apex.watch", Extent::All),
 ];

@@ -182,3 +182,26 @@ fn a_users_command_comes_before_a_bundled_one_that_starts_later() {
     fs::remove_file(&author.script).unwrap();
     Peer::follow(home).wait(|it| (it.state().meta().tool_of("Tree")? == "tree").then_some(()));
 }
+
+#[test]
+fn a_users_tool_named_test_replaces_the_bundled_one() {
+    let mut author = Author::new("");
+    author.script.set_file_name("test.js");
+    let home = &author.home;
+    home.add_tool("test");
+    author.write("apex.command('Test', '', (call) => call.print('mine'));");
+    home.wait_tool("test", |tool| tool["id"] != "org.apex.test");
+    home.ok(&["tool", "grant", "test"]);
+    author.wait_command("Test");
+    assert!(!home.ok(&["tools"]).contains("invalid"));
+    let mut ui = Pty::apex(home, &["a.txt"]);
+    ui.wait_for("a.txt");
+    ui.keys("\x1bUtyped\x1bxtest 1 = 1 && expr 1200 + 34\r");
+    for shown in ["mine", "typed", "1234"] {
+        ui.wait_for(shown);
+    }
+    fs::remove_file(&author.script).unwrap();
+    home.wait_tool("test", |tool| {
+        tool["id"] == "org.apex.test" && state(tool) == "running"
+    });
+}

@@ -141,15 +141,17 @@ impl PendingRequests {
         let me = Arc::clone(&self.identity.tool);
         for name in names {
             let setting = records::COMMAND.at(&name).set((&me, &self.offers[&name]));
+            let wants_back = is_bundled(meta, &me) || self.settings.contains(&setting.key);
             match holder(meta, &name) {
-                None if is_bundled(meta, &me) && !meta.settings.contains_key(key) => {
-                    self.set(setting)
-                }
+                None if wants_back => self.set(setting),
+                None => {}
                 Some(other) if outranks(meta, &me, other) => self.set(setting),
-                Some(other) if outranks(meta, other, &me) => {
+                Some(other) if other == &*me => {
+                    self.settings.insert(setting.key);
+                }
+                Some(_) => {
                     self.settings.remove(&setting.key);
                 }
-                _ => {}
             }
         }
     }

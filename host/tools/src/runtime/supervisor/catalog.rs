@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use apex_config::commands::LATECOMERS;
+
 use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version};
 use crate::log::ToolLog;
@@ -25,6 +27,8 @@ pub(super) struct Slot {
     pub(super) name: Arc<str>,
     /// The index of its directory.
     pub(super) rank: usize,
+    /// Whether it gives way to a user's tool of its name, which may be older than it.
+    yields: bool,
     /// Shared by all versions.
     pub(super) log: Arc<ToolLog>,
     pub(super) file: FileState,
@@ -73,8 +77,8 @@ impl Slot {
     }
 
     /// Among tools of one name the lowest wins: the earlier directory, and there the component.
-    fn precedence(&self) -> (usize, bool) {
-        (self.rank, is_script(&self.path))
+    fn precedence(&self) -> (bool, usize, bool) {
+        (self.yields, self.rank, is_script(&self.path))
     }
 
     fn replace(&mut self, file: FileState) {
@@ -148,10 +152,11 @@ impl Catalog {
         }
     }
 
-    /// Returns the slots by name, each winner before those that it hides.
+    /// Returns the slots by name, each winner before those that it hides and that do not yield.
     pub(super) fn slots(&self) -> Vec<&Slot> {
         let mut slots: Vec<&Slot> = self.slots.values().collect();
         slots.sort_by_key(|slot| (&slot.name, slot.precedence()));
+        slots.dedup_by(|later, first| later.yields && later.name == first.name);
         slots
     }
 
@@ -171,6 +176,7 @@ impl Catalog {
             path: path.clone(),
             name: Arc::clone(&name),
             rank,
+            yields: false,
             log: Arc::new(ToolLog::new()),
             file: FileState::Invalid {
                 why: String::new(),
@@ -190,6 +196,8 @@ impl Catalog {
                 Err(why) => slot.reject(why, contents.sha256),
                 Ok(package) if slot.package() == Some(&package) => return Plan::default(),
                 Ok(package) => {
+                    slot.yields = LATECOMERS.contains(&&*name)
+                        && package.manifest.id.strip_prefix("org.apex.") == Some(&*name);
                     for warning in &package.manifest.clamped {
                         slot.log.push_host(warning);
                     }
