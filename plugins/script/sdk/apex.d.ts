@@ -238,6 +238,8 @@ declare module "apex" {
     readKey(mode: string): Promise<string | undefined>;
     /** Has the key that ran the command, or that it read last, act as usual once it finishes. */
     passKey(): void;
+    /** Lets later keys go ahead while the command continues. */
+    releaseKeys(): void;
     /**
      * Ends a command with `effect = "motion"` at the start of a range, unless that text has changed
      * since its version. `reach` says what a vim operator takes. Needs `keys.bind`.

@@ -122,6 +122,10 @@ class Call {
     input.passKey(this.id);
   }
 
+  releaseKeys() {
+    input.releaseKeys(this.id);
+  }
+
   /** @param {apex.Range} target */
   moveTo(target, reach = "exclusive") {
     const code = codeOf("the reach", reach, ["exclusive", "inclusive", "lines"]);

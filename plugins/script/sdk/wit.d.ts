@@ -2109,6 +2109,11 @@ declare module "apex:tool/input@1.3.0" {
    */
   export function passKey(call: CallId): void;
   /**
+   * Lets later keys go ahead of a command that may take long. It stays unfinished, so its jump
+   * still counts as an answer, which the UI takes only if the user has not typed since.
+   */
+  export function releaseKeys(call: CallId): void;
+  /**
    * Moves the cursor to the start of `target`, for a command whose manifest entry has
    * `effect = "motion"`. With vim keys, this extends a selection or completes an operator. The
    * target is moved through any edits after `base`, and the UI refuses it if they changed its

@@ -43,6 +43,7 @@ apex.command("Try", "", async (call) => {
   const used = codes(
     () => input.readKey(id + 1n, "m"),
     () => input.passKey(id + 1n),
+    () => input.releaseKeys(id + 1n),
     () => input.moveTo(id + 1n, 0n, at, 0),
     () => input.readKey(id, "\x1b[2J"),
     () => input.moveTo(id, 999n, at, 0),

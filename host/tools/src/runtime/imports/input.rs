@@ -54,6 +54,11 @@ impl wit::Host for Guest {
         self.take_step(call, Step::PassKey)
     }
 
+    fn release_keys(&mut self, call: u64) -> Result {
+        ui_of(self, call)?;
+        self.take_step(call, Step::Background)
+    }
+
     fn move_to(&mut self, call: u64, base: u64, target: wit::Span, reach: u32) -> Result {
         let (id, buffer) = bindable_body(self, call)?;
         let version = Version::new(base);
