@@ -11,6 +11,7 @@ mod beside;
 mod catalogue;
 mod commands;
 mod conform;
+mod debug;
 mod decorations;
 mod directories;
 mod editor_access;

@@ -1,0 +1,118 @@
+//! The features that do not depend on the adapter, with debugpy.
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::{
+    BREAK, CONSOLE, CONTINUE, DEBUG, DOWN, ESCAPE, OVER, PANEL, PAUSE, Project, STOP, ZOOM,
+};
+
+const END: &str = "\x1b[F";
+const UP: &str = "\x1b[A";
+
+#[test]
+fn conditions_messages_watches_and_exceptions_with_vim_keys() {
+    let text = "for n in range(5):\n    a = n\n    b = n\n\ntry:\n    1 / 0\nexcept: pass\n";
+    let mut project = Project::python(text);
+    project.editor.home.ok(&["set", "keys", "vim"]);
+    project.see("NORMAL");
+    project.keys(&["j:BreakLog saw {n * 11}\rjj:BreakIf\rn == 3\r D"]);
+    project.see_stop("b = n");
+    project.read("+Debug", "saw 33\n");
+    project.read("+Stack", "◉ a.py:3 if n == 3");
+    project.keys(&[PANEL, "a[n + 100]\rgg\r"]);
+    project.read("+Variables", "0 = 103");
+    project.keys(&[PANEL, END, UP, UP, "\r", CONTINUE]);
+    project.see_stop("1 / 0");
+    project.see("ZeroDivisionError: division by zero");
+    project.keys(&[ESCAPE, CONTINUE]);
+    project.read("+Debug", "[exited with code 0]");
+    project.keys(&[CONTINUE]);
+    project.see("no program is running");
+    assert_eq!(project.read("a.py", ""), text);
+}
+
+#[test]
+fn a_stop_moves_the_cursor_only_if_no_key_has_followed_its_command() {
+    let text = "import os, time\nwhile not os.path.exists('go'): time.sleep(0.01)\na = 1\nb = 2\n#";
+    let mut project = Project::python(text);
+    project.keys_at(3, &[BREAK, DEBUG]);
+    project.keys_at(5, &[END, "before"]);
+    project.see("#before");
+    project.editor.home.file("go", b"");
+    project.see_stop("a = 1");
+    project.keys(&[" after", OVER]);
+    project.see_stop("b = 2");
+    let start = text.find("b = 2").unwrap() as u64;
+    project
+        .editor
+        .wait_selection(apex_core::text::Span::at(start));
+    assert_eq!(project.read("a.py", ""), format!("{text}before after"));
+}
+
+#[test]
+fn threads_a_deep_stack_and_a_flood() {
+    let text = "\
+import threading
+def down(n):
+    if n: down(n - 1)
+    return n
+threading.Thread(target=down, args=[150], name='Diver').start()
+spin = 0
+while True: spin = 1
+";
+    let mut project = Project::python(text);
+    project.keys_at(4, &[BREAK, DEBUG]);
+    project.see_stop("return n");
+    project.keys(&[
+        BREAK,
+        PANEL,
+        PANEL,
+        ZOOM,
+        &DOWN.repeat(20),
+        "\r",
+        DOWN,
+        "\r",
+    ]);
+    project.read("+Variables", "n = 21");
+    project.keys(&[&DOWN.repeat(80), "\r", ZOOM]);
+    project.read("+Stack", "<module>");
+    project.keys(&[
+        CONSOLE,
+        "'x' * 9_000_000\r",
+        "print('y\\n' * 200_000)\r6 * 7\r",
+    ]);
+    assert!(project.read("+Debug", "\n42\n").contains("lines skipped"));
+    project.keys(&[CONTINUE]);
+    project.read("+Stack", "running");
+    project.keys(&[PAUSE]);
+    project.read("+Stack", "MainThread");
+    project.keys(&[STOP]);
+    project.wait_no_process();
+}
+
+#[test]
+fn a_subprocess_is_debugged_and_nothing_outlives_the_adapter_or_the_tool() {
+    let text = "\
+import subprocess, sys
+if sys.argv[1:]:
+    child = 1
+else:
+    subprocess.Popen(['sleep', '1000'], start_new_session=True)
+    subprocess.run([sys.executable, __file__, 'child'])
+";
+    let mut project = Project::python(text);
+    project.keys_at(3, &[BREAK, DEBUG]);
+    project.see_stop("child = 1");
+    let processes = project.processes();
+    let adapter = processes.iter().find(|it| it.1.contains("debugpy.adapter"));
+    kill_process(Pid::from_raw(adapter.unwrap().0).unwrap(), Signal::KILL).unwrap();
+    project.read("+Debug", "the adapter has exited");
+    project.wait_no_process();
+    project.see_sign('●', "child = 1");
+
+    project.keys(&[DEBUG]);
+    project.see_stop("child = 1");
+    project.editor.restart_tool();
+    project.wait_no_process();
+    project.see_sign('●', "child = 1");
+}
