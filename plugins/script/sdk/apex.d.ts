@@ -64,7 +64,7 @@ declare module "apex" {
     /** Returns the window with the keyboard. */
     focused(): Window | undefined;
     /** Opens a file, given as "/path" or "/path:line", and places the cursor. Needs `file.open`. */
-    open(address: string): Promise<void>;
+    open(address: string, options?: { focus?: boolean; existing?: boolean }): Promise<void>;
     /** Shows text in an output window such as "+todo". Needs `shard.propose` for that name. */
     output(name: string, text: string, column?: number): Promise<Window>;
     /** Shows a notice, and returns a function that removes it. Needs `notify`. */

@@ -47,9 +47,10 @@ const apex = {
   buffers: () => session.buffers().map(({ id }) => bufferOf(id)),
   windows: () => session.windows().map(({ id }) => new Window(id)),
   focused: () => (session.focus() ? new Window(session.focus()) : undefined),
-  async open(address) {
+  async open(address, options = {}) {
     try {
-      await propose({ tag: "other", val: ["jump", JSON.stringify({ place: address })] });
+      const body = JSON.stringify({ ...options, place: address });
+      await propose({ tag: "other", val: ["jump", body] });
     } catch (error) {
       // A compiled tool may run on an older daemon.
       if (payloadOf(error)?.code !== Code.unsupported) throw error;

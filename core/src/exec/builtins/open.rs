@@ -15,6 +15,7 @@ use crate::exec::path::{expand_home, home, join};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
 use crate::model::buffer::Buffer;
+use crate::model::entry::BufferKind;
 use crate::model::records::PROJECT_TERMINAL;
 use crate::protocol::features::Feature;
 use crate::protocol::v2::extension::{self, Request};
@@ -42,6 +43,8 @@ pub(crate) struct Target {
     /// Whether to create a window even if the file has one.
     pub(crate) is_clone: bool,
     pub(crate) is_private: bool,
+    /// Whether to make it visible without the focus.
+    pub(crate) is_beside: bool,
     /// Whether to wait for the whole file even without an address.
     pub(crate) awaits_load: bool,
     /// The root of the project whose terminal it is.
@@ -168,7 +171,15 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         }
     };
     let view = ViewId::Body(window);
-    cx.focus(view, ROWS_MIN)?;
+    if target.is_beside {
+        cx.restore_focus()?;
+        if is_in_file(&cx.env) {
+            return Ok(());
+        }
+        cx.emit(Effect::Uncover(view));
+    } else {
+        cx.focus(view, ROWS_MIN)?;
+    }
 
     let name = cx.env.name(buffer).to_owned();
     after_acceptance(cx, window, move |cx, is_open| {
@@ -181,6 +192,15 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
                 "{name} was closed in another UI; open it again"
             )))
         }
+    })
+}
+
+/// Returns whether a file's window has the keyboard.
+pub(super) fn is_in_file(env: &Env<'_>) -> bool {
+    let body = env.focus.and_then(ViewId::window).map(ViewId::Body);
+    body.is_some_and(|it| {
+        env.buffer(it)
+            .is_ok_and(|(_, it)| it.kind() == BufferKind::File)
     })
 }
 

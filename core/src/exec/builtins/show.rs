@@ -27,11 +27,20 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
         let len = cx.env.buffer(view)?.1.text().len();
         return open::reveal(cx, view, at.clamped(len));
     }
+    if matches!(&change, Change::Open { address, .. } if Change::address_beside(address).is_some())
+    {
+        cx.task().right = Right::Expired;
+        if open::is_in_file(&cx.env) {
+            return Ok(());
+        }
+    }
     cx.with_lead(Vec::new(), move |cx| match change {
         Change::Open { path, address } => {
+            let beside = Change::address_beside(&address);
             let target = Target {
                 dialect: Some(Dialect::Raw),
-                ..Target::at(address)
+                is_beside: beside.is_some(),
+                ..Target::at(beside.unwrap_or(&address))
             };
             open::open(cx, "/", &path, target)
         }

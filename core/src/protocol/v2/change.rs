@@ -24,6 +24,7 @@ const CONSOLE_PREFIX: &str = "console:";
 const COMPARE_PREFIX: &str = "compare:\t";
 const TERMINAL_PREFIX: &str = "add-terminal:";
 const END_PREFIX: &str = "end-comparison:";
+const BESIDE_PREFIX: &str = "beside:";
 
 /// A proposed change as the leader sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,6 +118,9 @@ impl<'a> Operation<'a> {
                 (!is_optional).then_some(Feature::BufferSettings)
             }
             Self::AddTerminal(_) => Some(Feature::ToolTerminals),
+            Self::Plain(Change::Open { address, .. }) => {
+                Change::address_beside(address).map(|_| Feature::ToolTerminals)
+            }
             Self::Unload(_) => Some(Feature::Unload),
             Self::OpenConsole(_) => Some(Feature::Consoles),
             Self::Compare(_) | Self::EndComparison(..) => Some(Feature::Comparisons),
@@ -220,6 +224,22 @@ impl Change {
             Version::default(),
             format!("{TERMINAL_PREFIX}{}", term.raw()),
         )
+    }
+
+    /// Internal: returns a change that shows a place beside the panel, console or terminal that has
+    /// the keyboard. It travels as an `Open` with a reserved address.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn open_beside(path: String, address: &str) -> Self {
+        let address = format!("{BESIDE_PREFIX}{address}");
+        Self::Open { path, address }
+    }
+
+    /// Internal: decodes the address of such a change.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn address_beside(address: &str) -> Option<&str> {
+        address.strip_prefix(BESIDE_PREFIX)
     }
 
     /// Internal: returns a change that closes a UI's comparison, or for `SERVER` all of a name.

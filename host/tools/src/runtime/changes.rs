@@ -221,6 +221,12 @@ impl Builder<'_> {
         let invalid = || Code::OutOfRange.error("a jump needs a `place` such as \"/path:12\"");
         let (path, address) = self.place(body["place"].as_str().ok_or_else(invalid)?)?;
         let address = address::start_of(&address);
+        if body["existing"] == true && !path_of(&path).is_file() {
+            return Err(Code::NotFound.error(format!("there is no file {path}")));
+        }
+        if body["focus"] == false {
+            return Ok(Change::open_beside(path, &address));
+        }
         Ok(Change::Open { path, address })
     }
 

@@ -70,7 +70,7 @@ fn input_is_checked_and_the_end_of_a_mode_is_reported() {
     ui.keys("\x1bxTry\r\"");
     ui.wait_for("[t: any]");
     ui.keys("\x1b[27u");
-    ui.wait_for("01114446 33344448 \" one,end undefined 6");
+    ui.wait_for("01114446 333344448 \" one,end undefined 6");
     ui.keys("\x1bxEnter\r");
     ui.wait_for("[t: m]");
     ui.keys("\x1b[27u");

@@ -120,3 +120,28 @@ fn no_process_outlives_the_program_the_window_the_tool_or_the_daemon() {
         kill_process(pid, Signal::KILL).unwrap();
     });
 }
+
+#[test]
+fn a_place_is_shown_beside_a_terminal_but_never_over_the_focused_file() {
+    let home = session();
+    let _owner = start(&home, "One");
+    let probe = Probe::start(&home, "Two", "{ cap = 'file.open', scope = '*.txt' }");
+    home.file("b.txt", ("\n".repeat(200) + "target\n").as_bytes());
+    let show = |name: &str| {
+        let path = home.files().join(name);
+        format!(
+            "apex.open('{}:201', {{ focus: false, existing: true }})",
+            text(&path)
+        )
+    };
+    probe.refuses(&[(&show("c.txt"), 3), (&show("c.log"), 1)]);
+    let mut ui = screen(&home, &home.files().join("a.txt"));
+    ui.keys(&format!("\x1bxTwo await {}\rhere ", show("b.txt")));
+    ui.wait_for("here one");
+    ui.keys("\x1bxOne await sh('tr a-z A-Z', call)\rearly\r");
+    ui.wait_for("EARLY");
+    probe.eval(&format!("await {}", show("b.txt")));
+    ui.wait_for("target");
+    ui.keys("late\r");
+    ui.wait_for("LATE");
+}

@@ -11,6 +11,7 @@ pub(super) mod settings;
 
 use apex_core::exec::{Effect, Engine, Env, Kind};
 use apex_core::ids::{ViewId, WindowId};
+use apex_core::model::entry::BufferKind;
 use apex_core::replica::{rewriting, windows};
 use apex_core::text::Span;
 
@@ -107,6 +108,11 @@ impl Commands {
                 if !(at.q0..at.q1).contains(&ws.text(view)?.2.origin) {
                     reveal(ws, view, at.q0, Reveal::Quarter);
                 }
+            }
+            Effect::Uncover(view)
+                if ws.has_panes() && ws.buffer(view)?.kind() == BufferKind::File =>
+            {
+                super::windows::panes::show_beside(ws, view.window()?);
             }
             Effect::Uncover(view) => {
                 self.printed.extend(view.window());

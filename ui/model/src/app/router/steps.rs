@@ -210,6 +210,7 @@ impl Router {
     pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
         match follow_up {
             _ if !self.running.awaits_tool() => {}
+            FollowUp::Open { address, .. } if Change::address_beside(address).is_some() => {}
             FollowUp::Open { path, .. } => self.watch(ws, goal_of_opening(ws, path)),
             FollowUp::Look { .. } => self.watch(ws, Goal::Unknown),
             FollowUp::Put { .. } | FollowUp::Get(_) => {}
@@ -219,6 +220,7 @@ impl Router {
     /// Does the same for a window that is shown, and for a proposal that another UI has decided on.
     pub(super) fn expect_move(&mut self, ws: &Workspace) {
         match ws.causes.next_move().filter(|_| self.running.awaits_tool()) {
+            Some(Change::Open { address, .. }) if Change::address_beside(address).is_some() => {}
             Some(Change::Open { path, .. }) => self.watch(ws, goal_of_opening(ws, path)),
             Some(_) => self.watch(ws, Goal::Unknown),
             None => {}

@@ -95,6 +95,20 @@ pub(crate) fn hide_shared_dock(ws: &mut Workspace) -> bool {
     true
 }
 
+/// Shows a file in a pane that does not have the focus, which may be a new one, unless the focus
+/// is in a file.
+pub(crate) fn show_beside(ws: &mut Workspace, window: WindowId) {
+    let focused = ws.focused_body().and_then(|view| ws.buffer(view));
+    if focused.is_some_and(|it| it.kind() == BufferKind::File) {
+        return;
+    }
+    ws.geometry.panes.adopt(window);
+    ws.arrange();
+    let focus = ws.focused_window();
+    ws.geometry.panes.show_beside(window, focus);
+    ws.arrange();
+}
+
 pub(crate) fn close_others(ws: &mut Workspace) -> Result {
     focused(ws)?;
     ws.geometry.panes.shown.tree = ws.geometry.panes.active().map(Tree::Pane);

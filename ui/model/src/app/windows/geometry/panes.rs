@@ -227,6 +227,19 @@ impl Panes {
         }
     }
 
+    /// Shows a document without covering the focused window.
+    pub(crate) fn show_beside(&mut self, window: WindowId, focus: Option<WindowId>) {
+        let mut panes = self.active.into_iter().chain(self.shown.panes());
+        match panes.find(|it| Some(*it) != focus) {
+            _ if self.shown.in_pane(window) => {}
+            Some(other) => {
+                self.replaced.insert(window, other);
+                self.replace(other, window);
+            }
+            None => self.split(Axis::Down, window),
+        }
+    }
+
     fn focus(&mut self, state: &State, window: WindowId, recent: &RecentWindows) {
         let Some(active) = self.active.filter(|_| !self.shown.in_pane(window)) else {
             self.shown.tree.get_or_insert(Tree::Pane(window));
