@@ -91,6 +91,14 @@ fn the_lsp_bench_sees_definitions_and_completions() {
 }
 
 #[test]
+fn the_running_bench_types_during_each_load() {
+    let table = apex_tests::bench::running::run(100, 1).unwrap().to_string();
+    for what in ["100 tests", "array", "frames", "output", "goal"] {
+        assert!(table.contains(what), "{table}");
+    }
+}
+
+#[test]
 fn the_terminals_bench_sees_keys_and_output_come_back() {
     let table = terminals::run(1, 3, 200_000).unwrap().to_string();
     for what in [
@@ -200,7 +208,7 @@ fn an_unknown_bench_is_told_with_those_that_are() {
     let known = "edit, scale, snapshot, regexp, keys, vim, typists, selections, highlight, \
                  colours, lsp, terminals, tools, entries, beside, languages, journal, history, \
                  followers, attach, open, files, global, reload, link, find, diff, compare, \
-                 status, tree, idle, memory, large, scripts, recovery";
+                 status, tree, idle, memory, large, scripts, running, recovery";
     assert!(error.ends_with(known), "{error}");
 }
 

@@ -82,6 +82,8 @@ pub mod costs;
 
 pub mod scripts;
 
+pub mod running;
+
 pub mod beside;
 
 use std::io::Write;
@@ -92,7 +94,7 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 35] = [
+pub const NAMES: [&str; 36] = [
     "edit",
     "scale",
     "snapshot",
@@ -127,6 +129,7 @@ pub const NAMES: [&str; 35] = [
     "memory",
     "large",
     "scripts",
+    "running",
     "recovery",
 ];
 
@@ -195,6 +198,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "tree" => tree::run(21, 100_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,
+        "running" => running::run(1, 200)?,
         "memory" => memory::run()?,
         "large" => large::run(100_000_000)?,
         "recovery" => recovery::run(10_000_000)?,
