@@ -1,7 +1,9 @@
 //! The `debug` tool, by keyboard against real adapters.
 
 mod breakpoints;
+mod launch;
 mod python;
+mod real;
 mod scenario;
 
 use std::fs;
@@ -10,6 +12,7 @@ use apex_tests::harness::home::{Daemon, Patience};
 use apex_tests::harness::{Editor, Home, Peer, Proxy, Pty, running};
 
 const DEBUG: &str = "\x1b[15;5~";
+const DEBUG_TEST: &str = "\x1b[17;5~";
 const CONTINUE: &str = "\x1b[15~";
 const STOP: &str = "\x1b[15;2~";
 const RESTART: &str = "\x1b[15;6~";

@@ -1,0 +1,52 @@
+//! Choosing what to debug.
+
+use super::{BREAK, DEBUG, DEBUG_TEST, Project, RESTART};
+
+const LAUNCH: &str = r#"{
+  // The first needs an adapter that apex lacks.
+  "configurations": [
+    {"name": "Browser", "type": "chrome", "request": "launch"},
+    {
+      "name": "Greeting", "type": "python", "request": "launch", "program": "${file}",
+      "args": ["${input:who}"], "envFile": "${workspaceFolder}/.env",
+      "linux": {"env": {"B": "2"}}, "windows": {"program": "${command:none}"},
+      "preLaunchTask": "check", "postDebugTask": "clean",
+    },
+  ],
+  "inputs": [{"id": "who", "type": "promptString", "description": "Whom"}],
+}"#;
+
+#[test]
+fn a_configuration_is_picked_built_and_run_as_it_is() {
+    let text = "import os, sys\nseen = sys.argv[1] + os.environ['A'] + os.environ['B']\nend = 1\n";
+    let tasks = r#"{"tasks": [{"label": "check", "type": "shell", "command": "cat built"}]}"#;
+    let files = [
+        ("a.py", text),
+        (".env", "A=1\nB=0\n"),
+        (".vscode/launch.json", LAUNCH),
+        (".vscode/tasks.json", tasks),
+    ];
+    let mut project = Project::new(&["python"], &files);
+    project.editor.command("Debug Browser");
+    project.see("\"chrome\" is not supported");
+    project.keys_at(3, &[BREAK, DEBUG, "Greet\ryou $x\r"]);
+    assert!(
+        project
+            .read("+Debug", "the build failed")
+            .contains("cat: built:")
+    );
+    project.editor.home.file("built", b"");
+    project.keys(&[RESTART]);
+    project.read("+Variables", "you $x12");
+    project.read("+Debug", "\"postDebugTask\" is not supported");
+    assert_eq!(project.read("a.py", ""), text);
+}
+
+#[test]
+fn only_the_test_at_the_cursor_runs() {
+    let text = "def test_a():\n    input()\n\ndef test_b():\n    assert 0\n";
+    let files = [("p/test_a.py", text), ("p/pytest.ini", "")];
+    let mut project = Project::new(&["python"], &files);
+    project.keys_at(5, &[BREAK, DEBUG_TEST]);
+    project.see_stop("assert 0");
+}

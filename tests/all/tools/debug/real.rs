@@ -1,0 +1,222 @@
+//! delve, lldb-dap and gdb, and attaching. They are part of `--long running`.
+
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Command, Stdio};
+
+use apex_tests::harness::{self, running};
+
+use super::{BREAK, DEBUG, DEBUG_TEST, PANEL, Project, STOP, scenario};
+
+const GO_MODULE: (&str, &str) = ("go.mod", "module a\n\ngo 1.21\n");
+const GO: &str = r#"package main
+
+import "fmt"
+
+func twice(n int) int {
+	return n * 2 // inside
+}
+
+func main() {
+	a := 20 // first
+	b, d := a+1, 0
+	c := twice(b) // call
+	fmt.Scan(&d) // read
+	fmt.Println(c + d) // last
+}
+"#;
+
+const C: &str = r#"#include <stdio.h>
+
+int twice(int n) {
+    return n * 2; // inside
+}
+
+int main(void) {
+    int a = 20; // first
+    int b = a + 1, d = 0;
+    int c = twice(b); // call
+    scanf("%d", &d); // read
+    printf("%d\n", c + d); // last
+}
+"#;
+
+const RUST_TESTS: &str = r#"#[test]
+fn first() {
+    let big = vec![7; 1_000_000];
+    assert!(big.is_empty()); // here
+}
+#[test]
+fn first_too() {
+    std::process::abort();
+}
+"#;
+
+macro_rules! long_tests {
+    ($($name:ident: $body:expr;)*) => {$(
+        #[test]
+        fn $name() {
+            if !harness::is_left_to_long("running") {
+                $body;
+            }
+        }
+    )*};
+}
+
+long_tests! {
+    delve_passes_the_scenario: scenario::run(Project::new(&["dlv"], &[("a.go", GO), GO_MODULE]));
+    lldb_passes_the_scenario: scenario::run(Project::new(&["lldb-dap"], &[("a.c", C)]));
+    gdb_passes_the_scenario: scenario::run(c_with_gdb());
+    delve_stops_in_a_test: go_test();
+    lldb_stops_in_a_rust_test: rust_test("lldb-dap", DEBUG_TEST);
+    gdb_stops_in_a_rust_test: rust_test("gdb", DEBUG);
+    lldb_stops_in_a_cmake_target: cmake_test();
+    delve_attaches: attach_go();
+    lldb_attaches: attach_c("lldb-dap", "Debug attach");
+    gdb_attaches: attach_c("gdb", "Debug");
+    debugpy_attaches: attach_python();
+}
+
+/// Returns a `launch.json` that prefers gdb.
+fn cppdbg(keys: &str) -> String {
+    format!(r#"{{"configurations": [{{"name": "a", "type": "cppdbg", {keys}}}]}}"#)
+}
+
+fn c_with_gdb() -> Project {
+    let launch = cppdbg(r#""request": "launch", "program": "a.out", "preLaunchTask": "cc""#);
+    let tasks = r#"{"tasks": [{"label": "cc", "command": "cc", "args": ["-g", "${file}"]}]}"#;
+    let files = [
+        ("a.c", C),
+        (".vscode/launch.json", &launch),
+        (".vscode/tasks.json", tasks),
+    ];
+    Project::new(&["gdb"], &files)
+}
+
+fn go_test() {
+    let text = r#"package b
+import "testing"
+func TestFirstToo(t *testing.T) { panic(0) }
+func TestFirst(*testing.T) {
+	big := append([]int{7}, make([]int, 999999)...)
+	panic(len(big)) // here
+}
+"#;
+    stop_in_test(
+        Project::new(&["dlv"], &[("b/b_test.go", text), GO_MODULE]),
+        DEBUG_TEST,
+    );
+}
+
+fn rust_test(adapter: &'static str, key: &str) {
+    let manifest = "package.name = 'a'\nworkspace = {}\n";
+    let launch = cppdbg(r#""request": "launch", "cargo": ["test", "--", "--exact", "first"]"#);
+    let files = [
+        ("src/lib.rs", RUST_TESTS),
+        ("Cargo.toml", manifest),
+        (".vscode/launch.json", &launch),
+    ];
+    stop_in_test(Project::new(&[adapter], &files), key);
+}
+
+fn cmake_test() {
+    let text = "int f();\nint main() {\n  int big[1000000] = {f()};\n  return *big; // here\n}\n";
+    let build = "cmake_minimum_required(VERSION 3.14)\nproject(a CXX)\nadd_executable(a a.cc f.cc)";
+    let files = [
+        ("a.cc", text),
+        ("f.cc", "int f() { return 7; }"),
+        ("CMakeLists.txt", build),
+    ];
+    stop_in_test(Project::new(&["lldb-dap"], &files), DEBUG_TEST);
+}
+
+/// Also opens the variable `big`, which has a million elements.
+fn stop_in_test(mut project: Project, key: &str) {
+    project.keys_at(project.line(" here"), &[BREAK, key]);
+    project.see_stop(" here");
+    let rows = project.read("+Variables", "big =");
+    let row = rows.lines().position(|it| it.contains("big =")).unwrap();
+    project.keys(&[PANEL]);
+    project.keys_at(row + 1, &["\r"]);
+    project.read("+Variables", " = 7\n");
+    project.keys(&[STOP]);
+    project.wait_no_process();
+}
+
+// Each of these programs first allows any process to trace it, as Yama may require.
+
+fn attach_go() {
+    let text = r#"package main
+import ("fmt"; "os"; "syscall"; "time")
+func main() {
+	syscall.RawSyscall(syscall.SYS_PRCTL, 0x59616d61, ^uintptr(0), 0)
+	go func() { fmt.Println(); fmt.Scanln(); os.Exit(0) }()
+	for {
+		time.Sleep(1e7) // here
+	}
+}
+"#;
+    let project = Project::new(&["dlv"], &[("a.go", text), GO_MODULE]);
+    attach(
+        project,
+        "go build -buildvcs=false && exec ./a",
+        "Debug attach",
+    );
+}
+
+fn attach_c(adapter: &'static str, command: &str) {
+    let text = r#"#include <poll.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+int main(void) {
+    prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY);
+    write(1, "\n", 1);
+    while (poll(&(struct pollfd){0, POLLIN}, 1, 0) < 1)
+        usleep(10000); // here
+}
+"#;
+    let launch = cppdbg(r#""request": "attach", "processId": "${command:pickProcess}""#);
+    let project = Project::new(
+        &[adapter],
+        &[("a.c", text), (".vscode/launch.json", &launch)],
+    );
+    attach(project, "cc -g a.c && exec ./a.out", command);
+}
+
+fn attach_python() {
+    let text = "\
+import ctypes, select, time
+ctypes.CDLL(None).prctl(0x59616d61, ctypes.c_long(-1))
+print(flush=True)
+while not select.select([0], [], [], 0)[0]:
+    time.sleep(0.01)  # here
+";
+    attach(
+        Project::new(&["python", "gdb"], &[("a.py", text)]),
+        "exec python a.py",
+        "Debug attach",
+    );
+}
+
+/// The script's program prints a line, and exits at its first input, which it must live to read.
+fn attach(mut project: Project, script: &str, command: &str) {
+    // The picker must match no other process.
+    let mark = "zq".repeat(8);
+    let mut program = Command::new("sh")
+        .args(["-c", &format!("{script} {mark}$$")])
+        .current_dir(project.editor.home.files())
+        .envs(running::environment(&project.programs))
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut output = BufReader::new(program.stdout.take().unwrap());
+    assert_eq!(output.read_line(&mut String::new()).unwrap(), 1);
+    project.keys_at(project.line(" here"), &[BREAK]);
+    project.editor.command(command);
+    project.keys(&[&mark, &program.id().to_string(), "\r"]);
+    project.see_stop(" here");
+    project.keys(&[STOP]);
+    writeln!(program.stdin.take().unwrap()).unwrap();
+    project.wait_no_process();
+    assert!(program.wait().unwrap().success());
+}
