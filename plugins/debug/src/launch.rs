@@ -6,10 +6,10 @@
 mod adapters;
 mod environment;
 mod path;
+mod workspace;
 
 mod configuration;
 mod vscode;
-mod workspace;
 
 mod ask;
 mod c;
@@ -38,7 +38,8 @@ use workspace::Workspace;
 
 /// Builds the program, and returns how to debug it. `say` receives the output of the build.
 pub async fn plan(target: &Target, say: &dyn Fn(&str)) -> Result<Plan> {
-    let workspace = Workspace::open(&target.variables.folder, say).await?;
+    let mut workspace = Workspace::open(&target.variables.folder, say).await?;
+    workspace.has_password = target.variables.has_password;
     let mut variables = target.variables.clone();
     variables.environment.clone_from(&workspace.environment);
     let mut configuration = Configuration::new(match &target.subject {

@@ -288,11 +288,13 @@ impl Run {
         };
         workspace.needs_drawing = true;
         match (purpose, answer) {
-            (Purpose::Initialize(arguments), Ok(capabilities)) => {
-                session.launch(capabilities, arguments);
+            (Purpose::Initialize, Ok(capabilities)) => {
+                session.launch(capabilities);
                 workspace.filters = session.filters().into();
             }
-            (Purpose::Initialize(_) | Purpose::Launch, Err(why)) => self.fail(id, why, workspace),
+            // gdb 15 refuses `configurationDone` because the program already runs.
+            (Purpose::Launch, Err(why)) if why == "notStopped" => {}
+            (Purpose::Initialize | Purpose::Launch, Err(why)) => self.fail(id, why, workspace),
             (Purpose::Breakpoints(sent), answer) => {
                 session.receive_breakpoints(&mut workspace.breakpoints, sent, &answer);
             }
@@ -345,6 +347,11 @@ impl Run {
             }
             // lldb reports each thread that has reached a breakpoint.
             "stopped" if session.is_stopped && body["preserveFocusHint"] == true => {}
+            // Unlike the others, gdb leaves a program stopped after attaching.
+            "stopped" if body["reason"] == "attach" => {
+                let arguments = json!({"threadId": body["threadId"]});
+                session.link.request("continue", arguments, Purpose::Resume);
+            }
             "stopped" => {
                 session.stop(body);
                 if let Some(exception) = &session.exception {

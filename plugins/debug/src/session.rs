@@ -17,8 +17,7 @@ const THREAD_COUNT_MAX: usize = 2000;
 /// Why a request was sent.
 #[derive(PartialEq, Eq)]
 pub enum Purpose {
-    /// It has the arguments of `launch` or `attach`.
-    Initialize(Value),
+    Initialize,
     Launch,
     Breakpoints(Vec<Sent>),
     Threads,
@@ -74,6 +73,10 @@ pub struct Session {
     /// Why the adapter cannot stop at the line of `RunToCursor`.
     pub goal_rejection: Option<String>,
     is_attach: bool,
+    /// gdb 15 runs the program at `launch`, so gdb gets the breakpoints first.
+    launches_late: bool,
+    /// The arguments of `launch` or `attach`, until they are sent.
+    arguments: Option<Value>,
     /// By the adapter's id.
     sent: BTreeMap<i64, Sent>,
 }
@@ -92,7 +95,7 @@ impl Session {
             "supportsStartDebuggingRequest": true,
         });
         let mut link = Link::new(id);
-        link.request("initialize", client, Purpose::Initialize(arguments));
+        link.request("initialize", client, Purpose::Initialize);
         Self {
             name: brief(name, 60),
             link,
@@ -105,15 +108,25 @@ impl Session {
             exception: None,
             goal_rejection: None,
             is_attach,
+            launches_late: adapter == "gdb",
+            arguments: Some(arguments),
             sent: BTreeMap::new(),
         }
     }
 
-    pub fn launch(&mut self, capabilities: Value, arguments: Value) {
+    pub fn launch(&mut self, capabilities: Value) {
         self.capabilities = capabilities;
         self.phase = Phase::Launching;
+        if !self.launches_late {
+            self.send_launch();
+        }
+    }
+
+    fn send_launch(&mut self) {
         let command = if self.is_attach { "attach" } else { "launch" };
-        self.link.request(command, arguments, Purpose::Launch);
+        if let Some(arguments) = self.arguments.take() {
+            self.link.request(command, arguments, Purpose::Launch);
+        }
     }
 
     pub fn awaits(&self, matches: impl Fn(&Purpose) -> bool) -> bool {
@@ -147,6 +160,7 @@ impl Session {
         }
         if self.phase == Phase::Configuring && !self.awaits_breakpoints() {
             self.phase = Phase::Configured;
+            self.send_launch();
             if self.capabilities["supportsConfigurationDoneRequest"] == true {
                 self.link
                     .request("configurationDone", json!({}), Purpose::Launch);

@@ -148,7 +148,7 @@ async fn rust(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
         let program = workspace.build_directory(&workspace.folder).await? + "/program";
         let words = ["rustc", "-g", "--edition=2021", "-o", &program, file];
         Command::new(&words, &workspace.folder)
-            .build(workspace.say)
+            .build(workspace)
             .await?;
         return Ok(json!({"type": "lldb", "program": program, "sourceLanguages": ["rust"]}));
     };

@@ -29,7 +29,7 @@ pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, Str
     command
         .words
         .extend(["-g", "-O0", "-o", &program, file, "-lm", "-pthread"].map(String::from));
-    command.build(workspace.say).await.inspect_err(|_| {
+    command.build(workspace).await.inspect_err(|_| {
         (workspace.say)("A program of several files needs CMake or .vscode/launch.json.\n");
     })?;
     Ok((program, directory))
@@ -53,9 +53,7 @@ async fn build_with_cmake(
         &build,
         "-DCMAKE_BUILD_TYPE=Debug",
     ];
-    Command::new(&configure, source)
-        .build(workspace.say)
-        .await?;
+    Command::new(&configure, source).build(workspace).await?;
     let reply = r#"find "$0/reply" -name 'target-*.json' -exec cat {} +"#;
     let targets = workspace.output(&["sh", "-c", reply, &api]).await?;
     let Some(target) = executable(&targets, source, file)? else {
@@ -68,7 +66,7 @@ async fn build_with_cmake(
         "--target",
         &text(&target["name"]),
     ];
-    Command::new(&compile, source).build(workspace.say).await?;
+    Command::new(&compile, source).build(workspace).await?;
     Ok(Some(path::join(
         &build,
         &text(&target["artifacts"][0]["path"]),

@@ -17,7 +17,7 @@ pub struct Artifact {
 
 pub async fn build(workspace: &Workspace<'_>, cargo: &Value) -> Result<Artifact> {
     let (command, arguments) = command(cargo, &workspace.folder);
-    let report = command.build_with_report(workspace.say).await?;
+    let report = command.build_with_report(workspace).await?;
     let is_test = command.words.iter().any(|it| it == "--no-run");
     let artifact = select(&report, &cargo["filter"], is_test)?;
     if artifact["profile"]["opt_level"] != "0" {

@@ -6,9 +6,17 @@ use serde_json::{Map, Value};
 
 use super::environment::{self, Environment};
 use super::path::join;
+use super::workspace::Workspace;
 
-const TYPES: [&str; 7] = [
-    "debugpy", "python", "go", "lldb", "lldb-dap", "cppdbg", "gdb",
+const TYPES: [&str; 8] = [
+    "debugpy",
+    "python",
+    "go",
+    "lldb",
+    "lldb-dap",
+    "lldb-vscode",
+    "cppdbg",
+    "gdb",
 ];
 /// Keys that only arrange VS Code's windows, or ask for what apex does anyway.
 const COSMETIC: &str = "console consoleTitle externalConsole internalConsoleOptions presentation \
@@ -114,12 +122,25 @@ impl Configuration {
         Ok(words)
     }
 
-    pub fn take_pid(&mut self) -> Result<Option<u32>> {
-        let value: Option<Value> = self.take("processId pid")?;
-        let error = |it| self.error(&format!("{it} is not a process id; use `Debug attach`"));
-        value
-            .map(|it| text(&it).parse().map_err(|_| error(it)))
-            .transpose()
+    /// Takes the id of a process, or its name.
+    pub async fn take_pid(&mut self, workspace: &Workspace<'_>) -> Result<Option<u32>> {
+        let Some(name) = self.take("processId pid")?.as_ref().map(text) else {
+            return Ok(None);
+        };
+        if let Ok(pid) = name.parse() {
+            return Ok(Some(pid));
+        }
+        let found = workspace
+            .output(&["pgrep", "-x", "--", &name])
+            .await
+            .unwrap_or_default();
+        let count = found.lines().count();
+        let error = |_| {
+            self.error(&format!(
+                "{count} processes are named {name:?}; use `Debug attach`"
+            ))
+        };
+        found.parse().map(Some).map_err(error)
     }
 
     /// Takes `envFile`, and then `env` or cppdbg's `environment`.
@@ -127,6 +148,12 @@ impl Configuration {
         let mut set = Environment::new();
         for path in list(&self.take_or_default("envFile")?) {
             let path = join(folder, &text(path));
+            // It is often ignored by git, and so missing from a new clone.
+            if files::kind(&path) == Ok(0) {
+                self.warnings
+                    .push(format!("the envFile {path} does not exist"));
+                continue;
+            }
             let lines = files::read(&path).map_err(|error| error.message);
             let result = lines.and_then(|lines| environment::read(&lines, outer, &mut set));
             result.map_err(|why| self.error(&format!("cannot read the envFile {path}: {why}")))?;

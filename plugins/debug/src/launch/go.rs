@@ -24,7 +24,7 @@ pub async fn plan(
         .await
         .ok_or_else(|| Adapter::missing("dlv"))?;
     let arguments = if configuration.is_attach {
-        json!({"mode": "local", "processId": configuration.take_pid()?})
+        json!({"mode": "local", "processId": configuration.take_pid(workspace).await?})
     } else {
         launch(workspace, &mut configuration, &mode, file).await?
     };
@@ -65,7 +65,7 @@ async fn launch(
     let folder = &workspace.folder;
     let mut program = path::join(folder, &configuration.require::<String>("program")?);
     let env = configuration.take_environment(folder, &workspace.environment)?;
-    let is_file = mode == "exec" || apex_sdk::files::kind(&program) == Ok(1);
+    let is_file = mode == "exec" || runners::disk::is_file(&program);
     let package = if is_file {
         path::parent(&program)
     } else {
@@ -99,7 +99,7 @@ async fn launch(
             ".".into()
         });
         build.environment.extend(env.clone());
-        build.build(workspace.say).await?;
+        build.build(workspace).await?;
         if !workspace.is_installed(&output) {
             let missing = if is_test {
                 "tests"

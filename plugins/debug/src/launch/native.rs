@@ -59,6 +59,7 @@ pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -
 impl Program {
     async fn build(workspace: &Workspace<'_>, configuration: &mut Configuration) -> Result<Self> {
         let mut program = Self::read(&workspace.folder, configuration)?;
+        program.pid = program.pid.or(configuration.take_pid(workspace).await?);
         let languages: Vec<String> = configuration.take_or_default("sourceLanguages")?;
         let has_crate = path::having("Cargo.toml", &program.cwd, &workspace.folder).count() > 0;
         if has_crate || configuration.has("cargo") || languages.contains(&"rust".into()) {
@@ -93,7 +94,6 @@ impl Program {
             cwd: configuration
                 .take_path("cwd", folder)?
                 .unwrap_or(folder.into()),
-            pid: configuration.take_pid()?,
             server: configuration.take("miDebuggerServerAddress")?,
             stops_at_entry: configuration
                 .take_or_default("stopOnEntry stopAtEntry stopAtBeginningOfMainSubprogram")?,
@@ -176,7 +176,7 @@ async fn with_gdb(
     }
     let mut terminal = None;
     let arguments = if configuration.is_attach {
-        json!({"program": program.path, "pid": program.pid, "target": program.server})
+        json!({"pid": program.pid, "target": program.server})
     } else {
         let (running, tty) = open_terminal(workspace).await?;
         terminal = Some(running.release());
@@ -186,14 +186,18 @@ async fn with_gdb(
         let mut env = workspace.environment.clone();
         env.extend(program.environment);
         json!({
-            "program": program.path, "args": program.arguments, "cwd": program.cwd, "env": env,
+            // gdb 14 needs the name again, and gdb 15 splits it at spaces.
+            "program": program.path.as_ref().filter(|it| !it.contains(' ')),
+            "args": program.arguments, "cwd": program.cwd, "env": env,
             "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
         })
     };
     let mut adapter = Command::new(&[gdb, "-q", "-i", "dap"], &workspace.folder);
     adapter
         .words
-        .extend(commands.into_iter().flat_map(|it| ["-ex".into(), it]));
+        .extend(commands.into_iter().flat_map(|it| ["-iex".into(), it]));
+    // Breakpoints are set before the launch, and need its symbols.
+    adapter.words.extend(program.path);
     adapter.environment.push(("SHELL".into(), "/bin/sh".into()));
     Ok(Plan {
         terminal,

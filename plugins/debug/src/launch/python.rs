@@ -29,7 +29,7 @@ pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -
             return Err(configuration
                 .error("connecting to a port is not supported; use \"listen\" or \"processId\""));
         }
-        json!({"processId": configuration.take_pid()?, "subProcess": false})
+        json!({"processId": configuration.take_pid(workspace).await?})
     } else {
         let mut env = configuration.take_environment(folder, &workspace.environment)?;
         if let (Some((bin, _)), Some(rest)) = (python.rsplit_once('/'), workspace.variable("PATH"))

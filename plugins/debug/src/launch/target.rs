@@ -87,7 +87,7 @@ pub fn offers(file: &Value, name: &str) -> Result<Vec<(String, String, Subject)>
     let all = vscode::configurations(file);
     let mut rows = Vec::new();
     for (index, it) in all.iter().enumerate() {
-        if it["name"] == name || name.is_empty() && it["presentation"]["hidden"] != true {
+        if it["name"] == name || name.is_empty() {
             let detail = Configuration::new((*it).clone()).map(|it| it.kind);
             let subject = Subject::Configured(text(&it["name"]), index);
             rows.push((
@@ -151,7 +151,10 @@ async fn ask_variables(
                     .iter()
                     .find(|it| it["id"] == id && it["type"] != "command")
                 {
-                    Some(input) => ask::input(call, &variables.expand(input)?).await?,
+                    Some(input) => {
+                        variables.has_password |= input["password"] == true;
+                        ask::input(call, &variables.expand(input)?).await?
+                    }
                     None => continue,
                 }
             }

@@ -23,7 +23,7 @@ pub async fn run(workspace: &Workspace<'_>, variables: &Variables, label: &str) 
         seen: Vec::new(),
     };
     for command in tasks.commands(label)? {
-        command.build(workspace.say).await?;
+        command.build(workspace).await?;
     }
     Ok(())
 }
@@ -112,7 +112,7 @@ impl Tasks<'_> {
         Ok(command)
     }
 
-    /// Expands variables so that the shell takes a file name or the selection as text.
+    /// Expands variables so that the shell takes a file name, the selection or an answer as text.
     fn shell_text(&self, line: &str) -> Result<String> {
         let mut result = String::new();
         for piece in line.split_inclusive('}') {
@@ -122,7 +122,9 @@ impl Tasks<'_> {
             result += &substitute(piece, |name| {
                 let value = self.variables.value(name)?;
                 // Settings and the environment may hold several flags.
-                let is_code = name.contains(':') || value == format!("${{{name}}}");
+                let is_code = name.starts_with("env:")
+                    || name.starts_with("config:")
+                    || value == format!("${{{name}}}");
                 Ok(if is_code {
                     value
                 } else {

@@ -19,6 +19,7 @@ fn variables(file: &str) -> Variables {
         file: file.into(),
         environment: [("HOME".into(), "/h".into())].into(),
         platform: "linux",
+        answers: [("input:a".into(), file.into())].into(),
         ..Variables::default()
     }
 }
@@ -38,12 +39,11 @@ fn files_may_have_comments_trailing_commas_and_a_byte_order_mark() {
 }
 
 #[test]
-fn hidden_configurations_run_only_by_name() {
-    let hidden = json!({"name": "b", "presentation": {"hidden": true}});
-    let file = json!({"configurations": [{"name": "a"}, hidden]});
+fn configurations_are_offered_or_found_by_name() {
+    let file = json!({"configurations": [{"name": "a"}], "compounds": [{"name": "b"}]});
     let offers =
         |name| target::offers(&file, name).map(|it| it.into_iter().map(|it| it.0).collect());
-    assert_eq!(offers(""), Ok("a".to_owned()));
+    assert_eq!(offers(""), Ok("ab".to_owned()));
     assert_eq!(offers("b"), Ok("b".to_owned()));
     assert!(
         offers("c")
@@ -126,7 +126,7 @@ fn variables_are_expanded_once() {
             Ok(json!({"a": [expected]}))
         );
     }
-    for text in ["${file}", "${command:cmake.launchTargetPath}", "${input:a}"] {
+    for text in ["${file}", "${command:cmake.launchTargetPath}", "${input:b}"] {
         assert!(
             variables("")
                 .expand_text(text)
@@ -143,7 +143,7 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
     let line = "printf %s/ ${file} \"${file}\" '${file}'";
     let file = json!({"tasks": [
         {"label": "all", "dependsOn": ["a", "b"]},
-        {"label": "a", "type": "shell", "command": line, "args": ["${file}", "x y"], "dependsOn": "b"},
+        {"label": "a", "type": "shell", "command": line, "args": ["${input:a}", "x y"], "dependsOn": "b"},
         {"label": "b", "command": "make", "options": {"cwd": "b"}, "dependsOn": "all"},
     ]});
     let variables = &variables(name);

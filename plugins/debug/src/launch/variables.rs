@@ -20,6 +20,8 @@ pub struct Variables {
     pub selection: String,
     /// The values that the user was asked for, by the variable's whole name.
     pub answers: BTreeMap<String, String>,
+    /// Whether one of the answers is a password.
+    pub has_password: bool,
     pub environment: Environment,
     /// The name of the section for this system.
     pub platform: &'static str,

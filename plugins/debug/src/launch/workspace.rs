@@ -11,6 +11,8 @@ pub struct Workspace<'a> {
     /// The variables that the project's programs inherit.
     pub environment: Environment,
     pub say: &'a dyn Fn(&str),
+    /// Whether command lines must not be shown.
+    pub has_password: bool,
 }
 
 impl<'a> Workspace<'a> {
@@ -26,6 +28,7 @@ impl<'a> Workspace<'a> {
                 .map(|(name, value)| (name.into(), value.into()))
                 .collect(),
             say,
+            has_password: false,
         })
     }
 
@@ -78,17 +81,20 @@ impl Command {
     }
 
     /// Runs a build, and shows its output.
-    pub async fn build(&self, say: &dyn Fn(&str)) -> Result {
-        self.run_visibly(false, say).await.map(drop)
+    pub async fn build(&self, workspace: &Workspace<'_>) -> Result {
+        self.run_visibly(false, workspace).await.map(drop)
     }
 
     /// Like [`Self::build`], but returns the standard output instead of showing it.
-    pub async fn build_with_report(&self, say: &dyn Fn(&str)) -> Result<String> {
-        self.run_visibly(true, say).await
+    pub async fn build_with_report(&self, workspace: &Workspace<'_>) -> Result<String> {
+        self.run_visibly(true, workspace).await
     }
 
-    async fn run_visibly(&self, captures: bool, mut say: &dyn Fn(&str)) -> Result<String> {
-        say(&format!("$ {}\n", self.words.join(" ")));
+    async fn run_visibly(&self, captures: bool, workspace: &Workspace<'_>) -> Result<String> {
+        let mut say = workspace.say;
+        if !workspace.has_password {
+            say(&format!("$ {}\n", self.words.join(" ")));
+        }
         let output = self.run(captures, &mut say).await?;
         output.ok_or_else(|| Error::failed("the build failed; its errors are in +Debug"))
     }
