@@ -28,6 +28,8 @@ pub(crate) enum Right {
     Expired,
     /// The command is another UI's.
     Foreign,
+    /// The task shows a place, and leaves the keyboard where it is.
+    Waived,
 }
 
 /// The user's latest input.
@@ -98,7 +100,7 @@ impl Keyboard {
             Right::InPause(input, _) if input != self.count || self.has_queue => Ok(false),
             Right::InPause(_, start) if now < start => Err(start),
             Right::InPause(..) => Ok(true),
-            Right::Expired | Right::Foreign => Ok(false),
+            Right::Expired | Right::Foreign | Right::Waived => Ok(false),
         }
     }
 }

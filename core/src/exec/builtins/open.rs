@@ -11,6 +11,7 @@ use crate::exec::context::{Context, Purpose, Reply, ThenWith};
 use crate::exec::effect::Effect;
 use crate::exec::env::Env;
 use crate::exec::error::{Error, Result};
+use crate::exec::keyboard::Right;
 use crate::exec::path::{expand_home, home, join};
 use crate::ids::{BufferId, Shard, ViewId, WindowId};
 use crate::limits::GRACE_UI_MS;
@@ -43,8 +44,6 @@ pub(crate) struct Target {
     /// Whether to create a window even if the file has one.
     pub(crate) is_clone: bool,
     pub(crate) is_private: bool,
-    /// Whether to make it visible without the focus.
-    pub(crate) is_beside: bool,
     /// Whether to wait for the whole file even without an address.
     pub(crate) awaits_load: bool,
     /// The root of the project whose terminal it is.
@@ -171,7 +170,7 @@ fn show(cx: &mut Context<'_>, buffer: BufferId, target: Target) -> Result {
         }
     };
     let view = ViewId::Body(window);
-    if target.is_beside {
+    if cx.task().right == Right::Waived {
         cx.restore_focus()?;
         if is_in_file(&cx.env) {
             return Ok(());

@@ -29,7 +29,7 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
     }
     if matches!(&change, Change::Open { address, .. } if Change::address_beside(address).is_some())
     {
-        cx.task().right = Right::Expired;
+        cx.task().right = Right::Waived;
         if open::is_in_file(&cx.env) {
             return Ok(());
         }
@@ -39,7 +39,6 @@ pub(crate) fn follow(cx: &mut Context<'_>, right: Right, change: Change) -> Resu
             let beside = Change::address_beside(&address);
             let target = Target {
                 dialect: Some(Dialect::Raw),
-                is_beside: beside.is_some(),
                 ..Target::at(beside.unwrap_or(&address))
             };
             open::open(cx, "/", &path, target)

@@ -130,7 +130,7 @@ impl<'a> Sleeper<'a> {
     }
 
     /// Returns whether one of these is a file in a project that has the awaited stored key.
-    fn has_stored_for<'b>(self, buffers: impl IntoIterator<Item = &'b Buffer>) -> bool {
+    fn has_stored_for(self, buffers: impl IntoIterator<Item = &'a Buffer>) -> bool {
         let (Some(prefix), Some(owner)) = (&self.triggers.stored, &self.config.tool.owner) else {
             return false;
         };
