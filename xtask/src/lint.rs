@@ -126,6 +126,8 @@ fn checkers(path: &Path, first_line: &str) -> &'static [&'static str] {
 }
 
 fn is_test(path: &Path) -> bool {
+    // That is the name of a tool.
+    let path = path.strip_prefix("plugins/test").unwrap_or(path);
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     path.iter().any(|part| part == "tests" || part == "test")
         || stem.starts_with("test_")
