@@ -38,7 +38,7 @@ pub const SHORTCUTS: &str = "\
     Ctrl-Shift-Down Ctrl-Shift-End Ctrl-Shift-Enter Ctrl-Shift-Home Ctrl-Shift-K Ctrl-Shift-L \
     Ctrl-Shift-Left Ctrl-Shift-P Ctrl-Shift-Right Ctrl-Shift-Up Ctrl-Space Ctrl-Tab Ctrl-U Ctrl-Up \
     Ctrl-V Ctrl-W Ctrl-X Ctrl-Y Ctrl-Z Ctrl-\\ Ctrl-] Ctrl-^ Ctrl-` F1 F2 F3 F4 F5 F6 F7 F8 F9 \
-    Shift-F3 Shift-F6 Shift-F9";
+    Shift-F3 Shift-F6";
 
 /// The actions that a tool may run or bind, separated by spaces.
 pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-forward \

@@ -282,7 +282,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_acme("F3").in_terminal("Alt-!"),
         call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
             |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
-        call("allow-copy", "Shift-F9", "allow a program's request to set the clipboard",
+        call("allow-copy", "", "allow a program's request to set the clipboard",
             |ui, ws| ui.clipboard.accept_offer(ws))
             .in_acme("F9").in_terminal("Shift-F9").reserved(),
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",

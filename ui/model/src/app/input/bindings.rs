@@ -568,5 +568,12 @@ pub(crate) fn tool_layer(state: &State) -> Layer {
             layer.extend([Binding::new(keys, Input::command(command))]);
         }
     }
+    // Released tools may have this key, so outside terminals it is not among the defaults.
+    if let Ok(keys) = Sequence::parse("Shift-F9")
+        && !preset::is_acme(state)
+        && layer.lookup(&keys).is_none()
+    {
+        layer.extend([Binding::new(keys, Input::Action(Action::ALLOW_COPY))]);
+    }
     layer
 }

@@ -277,6 +277,20 @@ fn an_offered_key_acts_once_or_is_refused_with_those_after_it() {
 }
 
 #[test]
+fn f9_never_allows_a_copy_and_shift_f9_gives_way_to_a_manifest() {
+    let mut rig = Rig::new("|");
+    rig.set(COMMAND.at("Break").set(("t", "")));
+    rig.keys("Shift-F9");
+    assert!(rig.message().contains("clipboard"));
+    rig.set(TOOL_KEYS.at("t").set(vec![("Shift-F9", "Go")]));
+    for key in ["F9", "Shift-F9"] {
+        rig.keys(key);
+        rig.finish();
+    }
+    assert_eq!(rig.commands(), ["Break", "Go"]);
+}
+
+#[test]
 fn a_debuggers_keys_apply_in_every_file_and_never_execute_text() {
     let mut rig = Rig::new("|Del");
     rig.bind(
