@@ -59,11 +59,18 @@ fn build_runs_at_the_root_replaces_its_output_and_remembers_its_command() {
 
 #[test]
 fn the_usual_command_runs_in_the_files_package() {
-    let home = project();
-    for program in ["python3", "make", "go"] {
+    let home = Home::new();
+    for program in ["python3", "make", "go", "pnpm"] {
         home.add_program(program, "#!/bin/sh\necho b.c:1:2: wrong");
     }
     write(&home, "-a $b/c/b.c", "one\n");
+    write(&home, ".git/HEAD", "");
+    write(&home, "pnpm-lock.yaml", "");
+    write(&home, "x\ny/package.json", r#"{"scripts": {"build": ""}}"#);
+    home.ok(&["open", "x\ny/a.c"]);
+    let window = home.window_id("a.c");
+    home.ok(&["window", "-w", &window, "exec", "--wait", "Build"]);
+    assert!(wait_output(&home, "+Build", "status 0\n").contains("y' && pnpm run build"));
     home.ok(&["open", "./-a $b/c/b.c"]);
     for (manifest, expected) in [
         ("-a $b/c/setup.py", "$ cd './-a $b/c' && python3"),
@@ -77,7 +84,7 @@ fn the_usual_command_runs_in_the_files_package() {
         let output = wait_output(&home, "+Build", "status 0\n");
         assert!(output.starts_with(expected), "{manifest}: {output}");
     }
-    in_window(&home, "a.c", &["exec", "NextError"]);
+    in_window(&home, "b.c", &["exec", "NextError"]);
     assert_eq!(current(&home), "-a $b/c/b.c:1:2");
 }
 

@@ -8,6 +8,12 @@ use crate::storage::files::name_of;
 
 const MANIFEST_LEN_MAX: u64 = 1 << 20;
 const NPM: &str = "package.json";
+/// The programs that replace npm, by their lock files.
+const MANAGERS: [(&str, &str); 3] = [
+    ("pnpm-lock.yaml", "pnpm"),
+    ("yarn.lock", "yarn"),
+    ("bun.lock", "bun"),
+];
 const PYTHON: &str = r"python3 -m compileall -q -x '/(\.|venv/|node_modules/)' .";
 
 /// Which of several directories above a file is built.
@@ -49,9 +55,21 @@ pub(super) fn command(root: &Path, directories: &[PathBuf]) -> Option<String> {
         (_, command, Choice::Outermost) => found.iter().rfind(|it| it.1 == *command)?,
         nearest => nearest,
     };
+    let is_used = |lock| {
+        directory
+            .ancestors()
+            .any(|it| root.join(it).join(lock).is_file())
+    };
+    let command = match (
+        command.strip_prefix("npm "),
+        MANAGERS.iter().find(|it| is_used(it.0)),
+    ) {
+        (Some(arguments), Some((_, manager))) => format!("{manager} {arguments}"),
+        _ => (*command).into(),
+    };
     // `NextError` reads the directory from this line. The dot keeps `CDPATH` and options out.
     Some(match name_of(directory).trim_end_matches('/') {
-        "" => (*command).into(),
+        "" => command,
         name => format!("cd {} && {command}", quote(&format!("./{name}"))),
     })
 }
