@@ -440,7 +440,7 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
     let goals = [
         (
             "p50 relative to vim",
-            1.25,
+            1.1,
             relative(apex(Place::New), find(Program::Vim, Place::New)),
         ),
         (
