@@ -241,6 +241,9 @@ registry! {
     /// Internal: the root of the project whose panel shows the window's terminal.
     #[doc(hidden)]
     PROJECT_TERMINAL: Record<str> = "terminal.project", Window, Leader, Permanent;
+    /// Internal: the window is a tool's terminal that has not asked for the keyboard.
+    #[doc(hidden)]
+    OUTPUT_TERMINAL: Record<str> = "terminal.output", Window, Leader, Permanent;
     /// The alerts of the window's terminal when the user last looked at it.
     SEEN_ALERTS: Record<Alerts> = "terminal.seen", Window, Leader, Permanent;
 }

@@ -287,7 +287,9 @@ fn apply_changes(
             }
             Operation::AddTerminal(term) => {
                 if windows::window_of_buffer(node, term.text()).is_none() {
-                    windows::new_window(node, term.text(), Placement::LastColumn)
+                    let window = windows::new_window(node, term.text(), Placement::LastColumn)
+                        .map_err(refused)?;
+                    node.append_window(window, records::OUTPUT_TERMINAL.set("1").into())
                         .map_err(refused)?;
                 }
                 Landed::default()

@@ -18,6 +18,7 @@ fn records_have_the_released_encoding() {
             "terminal.seen",
             "2 7",
         ),
+        (OUTPUT_TERMINAL.entry("1"), "terminal.output", "1"),
         (CLAIM.at(window).entry(("a", "b")), "claim.4", "a: b"),
         (FROM_FILE.at("a.b").entry("c"), "from-file.a.b", "c"),
         (

@@ -56,6 +56,7 @@ pub fn is_shown(scope: Scope, key: &str) -> bool {
             key == records::COMPARISON.key()
                 || key == records::SEEN_ALERTS.key()
                 || key == records::PROJECT_TERMINAL.key()
+                || key == records::OUTPUT_TERMINAL.key()
         }
     }
 }

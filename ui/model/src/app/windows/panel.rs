@@ -15,7 +15,7 @@ use apex_core::replica::sharing;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::geometry::catalog::last_component;
+use super::geometry::catalog::{is_output_terminal, last_component};
 use super::{panes, scroll};
 use crate::app::failure::{Result, miss};
 use crate::app::part::Part;
@@ -93,7 +93,7 @@ impl Panel {
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some(buffer) = ws
                 .buffer(ViewId::Body(window))
-                .filter(|_| !is_terminal(ws, window))
+                .filter(|_| !is_terminal(ws, window) || is_output_terminal(ws.state(), window))
             else {
                 continue;
             };

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::layout::Layout;
-use apex_core::model::records::PROJECT_TERMINAL;
+use apex_core::model::records::{OUTPUT_TERMINAL, PROJECT_TERMINAL};
 use apex_core::model::state::{Bookmark, State};
 
 use super::sets::{Counts, include};
@@ -223,6 +223,12 @@ pub(crate) fn terminal_project(state: &State, window: WindowId) -> Option<&str> 
     PROJECT_TERMINAL.get(state.window(window)?)
 }
 
+pub(crate) fn is_output_terminal(state: &State, window: WindowId) -> bool {
+    state
+        .window(window)
+        .is_some_and(|it| OUTPUT_TERMINAL.get(it).is_some())
+}
+
 /// Returns whether a window is one that panes show.
 pub(crate) fn is_document(state: &State, window: WindowId) -> bool {
     state.window(window).is_some()
@@ -232,7 +238,7 @@ pub(crate) fn is_document(state: &State, window: WindowId) -> bool {
 }
 
 fn is_output(state: &State, window: WindowId) -> bool {
-    if terminal_project(state, window).is_some() {
+    if terminal_project(state, window).is_some() || is_output_terminal(state, window) {
         return true;
     }
     let id = state.buffer_of(ViewId::Body(window));
