@@ -5,12 +5,12 @@ use std::mem::take;
 
 use apex_sdk::types::Edited;
 use apex_sdk::{
-    BufferId, BufferInfo, Error, Event, Level, Mirror, Result, Rope, files, log, session, storage,
+    BufferId, BufferInfo, Event, Level, Mirror, Result, Rope, files, log, session, storage,
 };
 use serde::{Deserialize, Serialize};
 
 use crate::lines::Anchor;
-use crate::sources::{FILE_COUNT_MAX, is_loaded};
+use crate::sources::is_loaded;
 
 const KEY_PREFIX: &str = "breakpoints:";
 
@@ -128,11 +128,6 @@ impl Breakpoints {
 
     /// Returns a line's breakpoint for changing it, after adding it if there is none.
     pub fn set(&mut self, buffer: &BufferInfo, line: usize) -> Result<&mut Breakpoint> {
-        if buffer.length > FILE_COUNT_MAX {
-            return Err(Error::failed(
-                "a file of over 16 MiB cannot have breakpoints",
-            ));
-        }
         let root = root_of(buffer)?;
         self.load(&root)?;
         self.unsent.insert(buffer.name.clone());

@@ -11,8 +11,9 @@ use crate::console::INPUT;
 use crate::control::{Action, release_keys};
 use crate::debugger::Debugger;
 use crate::launch;
+use crate::lines::Anchor;
 use crate::outline::Item;
-use crate::sources::Place;
+use crate::sources::{CODE_POINTS, FILE_COUNT_MAX, Place};
 use crate::stack;
 use crate::windows::Windows;
 
@@ -37,11 +38,14 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("StepOver", "debug: run to the next line"),
 ];
 pub const PROMPTS: [&str; 3] = ["BreakIf", "BreakLog", "DebugWatch"];
+/// Each of these cancels an earlier one that still waits for the user.
+pub const EXCLUSIVE: [&str; 4] = ["Debug", "DebugTest", "DebugRestart", "DebugStop"];
+const TRUST_DEADLINE_MS: u64 = 60_000;
 
 /// When a command finishes.
 pub enum Finish {
     Now,
-    /// When the panels show its result, so that the next keys find the new rows.
+    /// When the rows that it has expanded are shown, because the next keys are meant for them.
     WhenDrawn,
     /// `Control` has it.
     AtStop,
@@ -90,7 +94,6 @@ fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
             let wants_variables =
                 stack.is_origin_of(call) || has_run && !variables.is_origin_of(call);
             if wants_variables { variables } else { stack }.show(Some(call))?;
-            return Ok(Finish::WhenDrawn);
         }
         ("DebugConsole", "") => windows(debugger, call)?.show_console(Some(call))?,
         ("DebugConsole", expression) => {
@@ -99,12 +102,13 @@ fn run_at_once(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
         }
         ("DebugRow", verb @ ("" | "delete")) => {
             let id = panels::row_of(call.call).unwrap_or_default();
+            debugger.workspace.needs_drawing = true;
             if let Ok(item) = serde_json::from_str(&id) {
-                choose_item(debugger, item, verb == "delete")?;
-            } else if let Ok(id) = id.parse() {
-                choose_variable(debugger, id, verb == "delete")?;
+                return choose_item(debugger, item, verb == "delete");
             }
-            return Ok(Finish::WhenDrawn);
+            if let Ok(id) = id.parse() {
+                return choose_variable(debugger, id, verb == "delete");
+            }
         }
         (name, arguments) => {
             let problem = format!("{name} does not take {arguments:?}; see `Help debugging`");
@@ -132,13 +136,7 @@ async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     let root = last
         .as_ref()
         .map_or_else(|| call.project(), |it| Ok(it.0.clone()))?;
-    while let Err(error) = project::check_program(&["env".into()], &root) {
-        if error.kind() != ErrorKind::PendingGrant || !call.is_interactive() {
-            return Err(error);
-        }
-        release_keys(call);
-        tasks::until(|event| (*event == Event::Trust).then_some(())).await;
-    }
+    await_trust(debugger, call, &root).await?;
     let target = match last {
         Some((_, target)) => Some(target),
         None => launch::choose(call, &root).await?,
@@ -149,6 +147,30 @@ async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
     runners::save_project(&root).await?;
     debugger.borrow_mut().start(root, target, call)?;
     Ok(Finish::AtStop)
+}
+
+/// Waits for the answer to the question about trust, unless the user gives up or moves on.
+async fn await_trust(debugger: &RefCell<Debugger>, call: &Call, root: &str) -> Result {
+    let check = || project::check_program(&["env".into()], root);
+    let is_open =
+        |result: &Result| matches!(result, Err(it) if it.kind() == ErrorKind::PendingGrant);
+    let first = check();
+    if !is_open(&first) || !call.is_interactive() {
+        return first;
+    }
+    release_keys(call);
+    let deadline = tasks::timer(TRUST_DEADLINE_MS)?;
+    // This binds Shift-F5.
+    windows(&mut debugger.borrow_mut(), call)?;
+    let answer = tasks::until(|event| match event {
+        Event::Trust => Some(check()).filter(|it| !is_open(it)),
+        _ => (*event == deadline).then(|| first.clone()),
+    });
+    let answer = answer.await;
+    if answer.is_err() && Windows::open_root().is_none() && debugger.borrow().run.is_none() {
+        debugger.borrow_mut().leave()?;
+    }
+    answer
 }
 
 fn pause(debugger: &mut Debugger, call: &Call) -> Result<Finish> {
@@ -173,6 +195,7 @@ async fn edit_breakpoint(debugger: &RefCell<Debugger>, call: &Call) -> Result<Fi
         .find(&buffer.name, line)
         .cloned();
     let old = old.unwrap_or_default();
+    let mut at = Anchor::new(&buffer.text()?.into(), line);
     let is_condition = call.name() == "BreakIf";
     let answer = match is_condition {
         true => argument(call, "Stop if", &old.condition),
@@ -180,7 +203,10 @@ async fn edit_breakpoint(debugger: &RefCell<Debugger>, call: &Call) -> Result<Fi
     };
     if let Some(text) = answer.await? {
         let all = &mut debugger.borrow_mut().workspace.breakpoints;
-        let point = all.set(&session::buffer(buffer.id)?, line)?;
+        // Another UI or a reload can move the line while the prompt is open.
+        let buffer = session::buffer(buffer.id)?;
+        at.relocate(&buffer.text()?.into());
+        let point = all.set(&buffer, at.line)?;
         match is_condition {
             true => point.condition = text,
             false => point.message = text,
@@ -204,10 +230,10 @@ async fn add_watch(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> 
         watches.push(expression);
         apply_preferences(debugger)?;
     }
-    Ok(Finish::WhenDrawn)
+    Ok(Finish::Now)
 }
 
-fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result {
+fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result<Finish> {
     let workspace = &mut debugger.workspace;
     match (item, &mut debugger.run) {
         (Item::Breakpoint(id), _) if deletes => workspace.breakpoints.remove(|_, it| it.id == id),
@@ -232,6 +258,7 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result {
         (Item::Thread { session, thread }, Some(run)) => {
             if run.sessions.get(&session).is_some_and(|it| it.is_stopped) {
                 run.select_thread(session, thread);
+                return Ok(Finish::WhenDrawn);
             }
         }
         (Item::Frame(index), Some(run)) => {
@@ -239,26 +266,31 @@ fn choose_item(debugger: &mut Debugger, item: Item, deletes: bool) -> Result {
                 Some(stack) => {
                     stack.selected = Some(index);
                     run.forget_variables(&mut workspace.variables);
-                    workspace.needs_drawing = true;
                     run.place().map_or(Ok(()), |it| stack::show(&it, false))?;
                 }
-                None => run.request_frames(),
+                None => {
+                    run.request_frames();
+                    return Ok(Finish::WhenDrawn);
+                }
             }
         }
         (_, None) => {}
     }
-    Ok(())
+    Ok(Finish::Now)
 }
 
-fn choose_variable(debugger: &mut Debugger, id: u64, deletes: bool) -> Result {
+fn choose_variable(debugger: &mut Debugger, id: u64, deletes: bool) -> Result<Finish> {
     let workspace = &mut debugger.workspace;
     if deletes {
         let watch = workspace.variables.watch(id).ok_or_else(not_removable)?;
         workspace.preferences.watches.retain(|it| *it != watch.name);
-        return apply_preferences(debugger);
+        return apply_preferences(debugger).map(|()| Finish::Now);
     }
     match workspace.variables.find(id) {
-        Some(node) if node.is_branch() => workspace.variables.toggle(id),
+        Some(node) if node.is_branch() => {
+            workspace.variables.toggle(id);
+            return Ok(Finish::WhenDrawn);
+        }
         // The panel is too narrow for a long value.
         Some(node) => {
             workspace.console.line(INPUT, &format!("> {}", node.name));
@@ -266,7 +298,7 @@ fn choose_variable(debugger: &mut Debugger, id: u64, deletes: bool) -> Result {
         }
         None => {}
     }
-    Ok(())
+    Ok(Finish::Now)
 }
 
 fn not_removable() -> Error {
@@ -275,6 +307,7 @@ fn not_removable() -> Error {
 
 fn apply_preferences(debugger: &mut Debugger) -> Result {
     let workspace = &mut debugger.workspace;
+    workspace.needs_drawing = true;
     let preferences = &workspace.preferences;
     if let Some(run) = &mut debugger.run {
         run.forget_variables(&mut workspace.variables);
@@ -297,12 +330,17 @@ fn windows<'a>(debugger: &'a mut Debugger, call: &Call) -> Result<&'a Windows> {
 fn line_of(call: &Call) -> Result<(BufferInfo, usize)> {
     let file = call.body().ok().filter(BufferInfo::is_file);
     let file = file.ok_or_else(|| Error::failed("this needs a line; go to a source file first"))?;
-    let at = if call.name() == "BreakAt" {
-        call.at
-    } else {
-        call.body_selection
+    let at = match call.name() {
+        "BreakAt" if call.version == file.version => call.at,
+        "BreakAt" => return Err(Error::failed("the file has just changed; click again")),
+        _ => call.body_selection,
     };
-    let line = positions::to_line_column(file.id, at.q0, 0)?.line;
+    if file.length > FILE_COUNT_MAX {
+        return Err(Error::failed(
+            "a file of over 16 MiB cannot have breakpoints",
+        ));
+    }
+    let line = positions::to_line_column(file.id, at.q0, CODE_POINTS)?.line;
     Ok((file, line as usize))
 }
 

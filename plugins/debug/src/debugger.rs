@@ -67,7 +67,7 @@ impl Debugger {
 
     /// Returns the state, and the keys that are of use in it.
     pub fn status(&self) -> (String, &'static str) {
-        let steps = "F5 continue  F10 over  F11 in  Shift-F11 out  F7 panels  Shift-F7 console";
+        let steps = "F5 run  F10 step  F7 panels  Shift-F5 stop  Shift-F7 console";
         match &self.run {
             Some(run) if run.stack.is_some() => match run.place() {
                 Some(place) => (format!("stopped at {}", place.label()), steps),
@@ -76,7 +76,7 @@ impl Debugger {
             Some(run) if !run.is_starting() => ("running".into(), "F6 pause  Shift-F5 stop"),
             None if !self.is_preparing() => (
                 self.outcome.clone().unwrap_or("not running".into()),
-                "Ctrl-Shift-F5 run again  Shift-F5 close",
+                "Shift-F5 close  Ctrl-Shift-F5 run again",
             ),
             _ => ("starting".into(), "Shift-F5 stop"),
         }

@@ -1,9 +1,6 @@
 //! Finds a line again after its text has changed. Nothing here calls the host.
 
-use std::ops::Range;
-
 use apex_sdk::{Rope, Splice};
-use gix_imara_diff::{Algorithm, Diff, InternedInput};
 use serde::{Deserialize, Serialize};
 
 /// How many characters identify a line.
@@ -93,36 +90,10 @@ fn nearest(
     same.min_by_key(|it| it.abs_diff(to))
 }
 
-/// The changed lines of one text, each with those that another has in their place.
-#[derive(Default)]
-pub struct LineMap(Vec<(Range<u32>, Range<u32>)>);
-
-impl LineMap {
-    pub fn new(from: &Rope, to: &Rope) -> Self {
-        if from == to {
-            return Self::default();
-        }
-        let [from, to] = [from, to].map(Rope::to_string);
-        let input = InternedInput::new(from.as_str(), to.as_str());
-        let diff = Diff::compute(Algorithm::Myers, &input);
-        Self(diff.hunks().map(|it| (it.before, it.after)).collect())
-    }
-
-    /// Returns a line's counterpart. If it has none, the error is the line that follows.
-    pub fn map(&self, line: usize) -> Result<usize, usize> {
-        let Some((from, to)) = self.0.iter().rfind(|it| it.0.start as usize <= line) else {
-            return Ok(line);
-        };
-        match line - from.start as usize {
-            offset if offset >= from.len() => Ok(to.end as usize + offset - from.len()),
-            offset if offset < to.len() => Ok(to.start as usize + offset),
-            _ => Err(to.end as usize),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::ops::Range;
+
     use super::*;
 
     /// Returns the line of an anchor on the second `b` after each edit.
@@ -167,12 +138,5 @@ mod tests {
         assert_eq!(anchor.line, 3);
         anchor.relocate(&"".into());
         assert_eq!(anchor.line, 0);
-    }
-
-    #[test]
-    fn only_added_lines_lack_a_counterpart() {
-        let map = LineMap::new(&"new\na\nB\nc\ne\n".into(), &"a\nb\nc\nd\ne\n".into());
-        let expected = [Err(0), Ok(0), Ok(1), Ok(2), Ok(4)];
-        assert_eq!([0, 1, 2, 3, 4].map(|it| map.map(it)), expected);
     }
 }

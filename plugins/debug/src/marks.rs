@@ -11,6 +11,7 @@ use crate::breakpoints::{Breakpoint, Breakpoints};
 use crate::console::{NOTE, PROBLEM};
 use crate::json::brief;
 use crate::run::Run;
+use crate::sources::CODE_POINTS;
 use crate::variables::Variables;
 
 /// Both are above the signs of diagnostics and tests.
@@ -92,7 +93,7 @@ fn draw_stop(run: &Run, variables: &Variables) -> Option<BufferId> {
             line: line as u64,
             column: 0,
         };
-        let q0 = positions::from_line_column(buffer.id, at, 0).ok()?;
+        let q0 = positions::from_line_column(buffer.id, at, CODE_POINTS).ok()?;
         Some(Span { q0, q1: q0 })
     };
     let at = start_of(place.line)?;

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use apex_sdk::{BufferId, BufferInfo, Result, Rope, session};
+use apex_sdk::{BufferId, BufferInfo, Result, session};
+use runners::LineMap;
 
-use crate::lines::LineMap;
-
+/// The unit of columns in `positions`.
+pub const CODE_POINTS: u32 = 0;
 /// Larger files are taken to be data, and are not copied.
 pub const FILE_COUNT_MAX: u64 = 16 << 20;
-/// The most characters in all copies.
-const TOTAL_COUNT_MAX: u64 = 32 << 20;
+/// The most bytes in all copies.
+const TOTAL_LEN_MAX: u64 = 32 << 20;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
@@ -31,7 +32,7 @@ struct Original {
     path: String,
     /// With symbolic links resolved, as some adapters report it.
     real_path: Option<String>,
-    text: Rope,
+    text: String,
 }
 
 impl Sources {
@@ -45,12 +46,12 @@ impl Sources {
             self.0.insert(buffer.id, original);
             return Ok(());
         }
-        let used: usize = self.0.values().map(|it| it.text.len_chars()).sum();
-        if used as u64 + buffer.length <= TOTAL_COUNT_MAX {
+        let used: usize = self.0.values().map(|it| it.text.len()).sum();
+        if used as u64 + buffer.length <= TOTAL_LEN_MAX {
             let original = Original {
                 path: buffer.name.clone(),
                 real_path: buffer.settings()?.remove("project.file"),
-                text: buffer.text()?.into(),
+                text: buffer.text()?,
             };
             self.0.insert(buffer.id, original);
         }
@@ -87,9 +88,8 @@ impl Sources {
 }
 
 impl Original {
-    fn now(&self, buffer: &BufferInfo) -> Rope {
-        let text = buffer.text();
-        text.map_or_else(|_| self.text.clone(), Rope::from)
+    fn now(&self, buffer: &BufferInfo) -> String {
+        buffer.text().unwrap_or_else(|_| self.text.clone())
     }
 }
 

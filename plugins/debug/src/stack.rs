@@ -2,6 +2,7 @@
 
 use apex_sdk::Result;
 use apex_sdk::proposals::{self, Change};
+use runners::disk;
 use serde_json::{Value, json};
 
 use crate::json::{self, brief, count, items, text};
@@ -56,7 +57,9 @@ impl Stack {
 
 impl Frame {
     fn new(frame: &Value) -> Self {
-        let path = normalize(text(&frame["source"]["path"]));
+        // Compilers record paths such as `/src/build/../a.c`. A relative one is a system library's.
+        let path = text(&frame["source"]["path"]);
+        let path = path.starts_with('/').then(|| disk::join("", path));
         let place = path.zip(json::line(&frame["line"]));
         Self {
             id: frame["id"].as_i64().unwrap_or_default(),
@@ -71,19 +74,6 @@ pub fn show(place: &Place, takes_focus: bool) -> Result {
     let place = format!("{}:{}", place.path, place.line + 1);
     let body = json!({"place": place, "focus": takes_focus, "existing": true});
     proposals::propose(&[Change::Other(("jump".into(), body.to_string()))]).map(drop)
-}
-
-/// Compilers record paths such as `/src/build/../a.c`. A relative one is from another machine.
-fn normalize(path: &str) -> Option<String> {
-    let mut parts = Vec::new();
-    for part in path.strip_prefix('/')?.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => drop(parts.pop()),
-            _ => parts.push(part),
-        }
-    }
-    Some(format!("/{}", parts.join("/")))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use apex_sdk::tasks::{self, Task};
 use apex_sdk::types::Saved;
-use apex_sdk::{Call, Event, Progress, Result, Tool, overlays, session, timers};
+use apex_sdk::{Call, Event, Progress, Result, Splice, Tool, overlays, session, timers};
 use serde_json::Value;
 
 use crate::commands::{self, Finish};
@@ -25,7 +25,7 @@ const DRAWING_DELAY_MS: u64 = 200;
 #[derive(Default)]
 pub struct DebugTool {
     debugger: Rc<RefCell<Debugger>>,
-    commands: Vec<Task<Option<Call>>>,
+    commands: Vec<(Call, Task<Option<Call>>)>,
     /// The commands that finish once the panels are complete.
     waiting: Vec<Call>,
     mark: StopMark,
@@ -39,7 +39,7 @@ impl Tool for DebugTool {
 
     fn start(&mut self) -> Result {
         overlays::declare_commands(&commands::PROMPTS.map(String::from))?;
-        if let Some(root) = Windows::abandoned() {
+        if let Some(root) = Windows::open_root() {
             self.debugger.borrow_mut().enter(&root)?;
         }
         for buffer in session::buffers() {
@@ -50,9 +50,15 @@ impl Tool for DebugTool {
     }
 
     fn command(&mut self, call: Call) -> Result<Progress> {
+        let is_exclusive = |call: &Call| commands::EXCLUSIVE.contains(&call.name());
+        self.commands.retain(|(_, task)| task.is_running());
+        let replaced = self
+            .commands
+            .extract_if(.., |it| is_exclusive(&call) && is_exclusive(&it.0));
+        replaced.for_each(|(earlier, _)| earlier.finish(Ok(())));
         let debugger = Rc::clone(&self.debugger);
-        let mut task = Task::default();
-        let waiting = task.start(async move {
+        let mut command = (call.clone(), Task::default());
+        let waiting = command.1.start(async move {
             match commands::run(&debugger, &call).await {
                 Ok(Finish::AtStop) => {}
                 Ok(Finish::WhenDrawn) => return Some(call),
@@ -61,15 +67,17 @@ impl Tool for DebugTool {
             None
         });
         self.waiting.extend(waiting.flatten());
-        self.commands.push(task);
+        self.commands.push(command);
         Ok(Progress::Pending)
     }
 
     fn event(&mut self, event: Event) -> Result {
         let event = Rc::new(event);
-        let finished = self.commands.iter_mut().filter_map(|it| it.handle(&event));
+        let finished = self
+            .commands
+            .iter_mut()
+            .filter_map(|it| it.1.handle(&event));
         self.waiting.extend(finished.flatten());
-        self.commands.retain(Task::is_running);
         self.is_overdue |= self.timer.take_if(|it| *it == *event).is_some();
 
         let debugger = &mut *self.debugger.borrow_mut();
@@ -81,10 +89,10 @@ impl Tool for DebugTool {
                 debugger.workspace.needs_drawing = true;
                 session::buffer(*buffer).map_or(Ok(()), |it| run.sources.add(&it))?;
             }
-            (Event::Edited(edit), _)
-                if self.mark.0 == Some(edit.buffer) && self.timer.is_none() =>
-            {
-                self.timer = Some(tasks::timer(DRAWING_DELAY_MS)?);
+            // Replacing the current line removes its mark, and Undo does not bring that back.
+            (Event::Edited(edit), _) if self.mark.0 == Some(edit.buffer) => {
+                let is_typing = |it: &Splice| it.at.range().len() <= 1 && !it.text.contains('\n');
+                debugger.workspace.needs_drawing |= !edit.splices.iter().all(is_typing);
             }
             (Event::Other(other), _) if other.kind == "console-input" => {
                 let body: Value = serde_json::from_str(&other.body).unwrap_or_default();
@@ -107,6 +115,8 @@ impl Tool for DebugTool {
 
         let run = debugger.run.as_ref();
         let is_loading = run.is_some_and(|it| it.awaits(Purpose::is_for_stack));
+        let is_for_rows = |it: &_| matches!(it, Purpose::Frames | Purpose::Children(_));
+        let lacks_rows = run.is_some_and(|it| it.awaits(is_for_rows));
         let is_running = run.is_some_and(|it| it.stack.is_none());
         let is_wanted = !self.waiting.is_empty() || workspace.needs_drawing && !is_running;
         if take(&mut self.is_overdue) || is_wanted && !is_loading {
@@ -114,7 +124,7 @@ impl Tool for DebugTool {
             if let Some(Event::Timer(tag)) = self.timer.take() {
                 timers::cancel(tag);
             }
-            for call in self.waiting.extract_if(.., |_| !is_loading) {
+            for call in self.waiting.extract_if(.., |_| !lacks_rows) {
                 call.finish(result.clone());
             }
             return result;

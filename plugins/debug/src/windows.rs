@@ -8,6 +8,7 @@ use apex_sdk::{Call, ErrorKind, Event, Result, consoles, input, session, status,
 
 use crate::console::Console;
 
+const EVERYWHERE: u32 = 0;
 const LEFT: u32 = 0;
 const BOTTOM: u32 = 2;
 const PANEL_WIDTH: u32 = 36;
@@ -56,7 +57,7 @@ pub struct List {
 
 impl Windows {
     pub fn new(root: &str) -> Result<Self> {
-        input::bind(0, &KEYS.map(binding))?;
+        input::bind(EVERYWHERE, &KEYS.map(binding))?;
         Ok(Self {
             root: root.into(),
             variables: List::new(format!("{root}/+Variables"))?,
@@ -67,8 +68,8 @@ impl Windows {
         })
     }
 
-    /// Returns the project of the panels that an earlier instance has left open.
-    pub fn abandoned() -> Option<String> {
+    /// Returns the project of the panels that are open, even from an earlier instance.
+    pub fn open_root() -> Option<String> {
         let mut buffers = session::buffers().into_iter();
         let panel = buffers.find(|it| !it.is_file() && panels::window_of(&it.name).is_some())?;
         Some(panel.name.rsplit_once('/')?.0.into())
@@ -116,7 +117,7 @@ impl Windows {
     }
 
     pub fn close(self) -> Result {
-        input::bind(0, &[])?;
+        input::bind(EVERYWHERE, &[])?;
         status::set_segment("/", "", "")?;
         panels::close(&self.variables.name)?;
         panels::close(&self.stack.name)?;

@@ -5,6 +5,8 @@
 
 pub mod disk;
 
+mod lines;
+
 mod saving;
 
 pub mod cargo;
@@ -23,6 +25,7 @@ mod catalogue;
 mod tests;
 
 pub use catalogue::Runners;
+pub use lines::LineMap;
 pub use names::{ANY, Test};
 pub use outline::Item;
 pub use package::{Invocation, Package, Source, python};

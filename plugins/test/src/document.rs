@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use apex_sdk::{BufferInfo, session};
-use gix_imara_diff::{Algorithm, Diff, Hunk, InternedInput};
-use runners::{Item, Test, disk};
+use runners::{Item, LineMap, Test, disk};
 
 use crate::places::{FILE_LEN_MAX, Place, Tested};
 use crate::results::{Outcome, Suite};
@@ -14,7 +13,7 @@ pub struct Document {
     pub text: String,
     pub items: Vec<Item>,
     /// The changes since the tested text that was last asked about.
-    changes: Option<(Rc<Tested>, Vec<Hunk>)>,
+    changes: Option<(Rc<Tested>, LineMap)>,
 }
 
 impl Document {
@@ -53,26 +52,13 @@ impl Document {
             return None;
         }
         self.changes.take_if(|it| !Rc::ptr_eq(&it.0, file));
-        let (_, hunks) = self.changes.get_or_insert_with(|| {
-            let input = InternedInput::new(file.text.as_str(), self.text.as_str());
-            (
-                Rc::clone(file),
-                Diff::compute(Algorithm::Histogram, &input)
-                    .hunks()
-                    .collect(),
-            )
-        });
-        let line = *line as u32;
-        let moved = match hunks.iter().rfind(|it| it.before.start <= line) {
-            None => line,
-            Some(Hunk { before, after }) if line >= before.end => {
-                after.end.saturating_add(line - before.end)
-            }
-            Some(Hunk { before, after }) => {
-                (after.start + line - before.start).min(after.end.saturating_sub(1))
-            }
-        };
-        Some(moved as usize)
+        let compare = || (Rc::clone(file), LineMap::new(&file.text, &self.text));
+        let (_, lines) = self.changes.get_or_insert_with(compare);
+        Some(
+            lines
+                .map(*line)
+                .unwrap_or_else(|next| next.saturating_sub(1)),
+        )
     }
 }
 

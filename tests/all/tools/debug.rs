@@ -103,7 +103,7 @@ impl Project {
 
     /// Gives the keyboard to the program's terminal.
     fn enter_terminal(&mut self) {
-        self.keys(&["\x1bw-\r"]);
+        self.keys(&[CONSOLE, "\x1b[1;3C"]);
     }
 
     #[track_caller]
@@ -141,7 +141,7 @@ impl Project {
             match text.unwrap_or_default() {
                 text if text.contains(words) => return text,
                 text => {
-                    patience.check(|| format!("no {words:?} in {text}{}", self.editor.ui.text()))
+                    patience.check(|| format!("no {words:?} in {text}{}", self.editor.ui.text()));
                 }
             }
         }

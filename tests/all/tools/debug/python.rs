@@ -19,7 +19,9 @@ fn conditions_messages_watches_and_exceptions_with_vim_keys() {
     project.see_stop("b = n");
     project.read("+Debug", "saw 33\n");
     project.read("+Stack", "◉ a.py:3 if n == 3");
-    project.keys(&[PANEL, "a[n + 100]\rgg\r"]);
+    project.keys(&[PANEL, "a[n + 100]\r"]);
+    project.see("= [103]");
+    project.keys(&["gg\r"]);
     project.read("+Variables", "0 = 103");
     project.keys(&[PANEL, END, UP, UP, "\r", CONTINUE]);
     project.see_stop("1 / 0");
@@ -104,7 +106,7 @@ else:
     project.keys_at(3, &[BREAK, DEBUG]);
     project.see_stop("child = 1");
     let processes = project.processes();
-    let adapter = processes.iter().find(|it| it.1.contains("debugpy.adapter"));
+    let adapter = processes.iter().find(|it| it.1.contains("debugpy/adapter"));
     kill_process(Pid::from_raw(adapter.unwrap().0).unwrap(), Signal::KILL).unwrap();
     project.read("+Debug", "the adapter has exited");
     project.wait_no_process();
