@@ -1,0 +1,211 @@
+//! From the output of runners to rows. The fixtures were recorded in a project at `/p`.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use runners::{Package, Runner, Runners, Test};
+
+use crate::document::Document;
+use crate::output::Output;
+use crate::places::{Place, Snapshot, Tested};
+use crate::results::{Counts, Recorder, Suite};
+use crate::tree::Tree;
+
+fn suite(name: &str) -> Suite {
+    let runner = Rc::new(Runner {
+        name: name.into(),
+        ..Runner::default()
+    });
+    let mut package = Package {
+        runner,
+        directory: "/p".into(),
+    };
+    Runners::with(include_str!("../fixtures/config-1.toml"))
+        .unwrap()
+        .refresh(&mut package);
+    Suite {
+        package,
+        outcomes: BTreeMap::new(),
+    }
+}
+
+fn test(unit: &str, names: &[&str]) -> Test {
+    Test {
+        unit: unit.into(),
+        names: names.iter().map(|it| it.to_string()).collect(),
+        is_group: false,
+    }
+}
+
+/// Returns the rows after a run, with its counts in the first.
+fn run(suite: &mut Suite, tests: &[Test], text: &str, code: i32) -> Vec<String> {
+    let mut recorder = Recorder::begin(suite, tests, Snapshot::default(), Counts::default());
+    let mut output = Output::new(&suite.package.runner);
+    let mut reports = Vec::from_iter(
+        text.as_bytes()
+            .chunks(7)
+            .flat_map(|it| output.read(0, it).reports),
+    );
+    reports.extend(output.finish(code).reports);
+    reports
+        .into_iter()
+        .for_each(|it| recorder.record(suite, "", it));
+    recorder.end(suite);
+    let mut tree = Tree::default();
+    tree.build("/p", &recorder.counts.text(), std::slice::from_ref(suite));
+    let rows = tree.rows.into_iter();
+    rows.map(|row| {
+        row.segments
+            .iter()
+            .fold(" ".repeat(row.depth as usize), |text, it| text + &it.text)
+    })
+    .collect()
+}
+
+#[track_caller]
+fn check(runner: &str, text: &str, expected: &[&str]) {
+    for text in [text, text.trim_end(), &text.replace('\n', "\r\n")] {
+        let rows = run(&mut suite(runner), &[], text, 1);
+        for row in expected {
+            assert!(rows.iter().any(|it| it == row), "{row} in {rows:#?}");
+        }
+    }
+}
+
+#[test]
+fn pytest_has_parameters_teardowns_and_collection_errors() {
+    let rows = [
+        "3 failed, 1 passed, 1 skipped",
+        "   ✓ [ok]",
+        " ✗ test_t  OSError: teardown",
+        "✗ test_b.py  ModuleNotFoundError: No module named 'nothing'",
+    ];
+    check("pytest", include_str!("../fixtures/pytest.txt"), &rows);
+}
+
+#[test]
+fn go_has_subtests_logs_and_panics() {
+    let rows = [
+        "2 failed, 1 passed, 1 skipped",
+        "  ✗ a_b  wrong",
+        " ✗ TestP  panic: boom [recovered, repanicked]",
+    ];
+    check("go", include_str!("../fixtures/go.txt"), &rows);
+    check(
+        "go",
+        r#"{"Action":"run","Test":"TestHung"}"#,
+        &[" ✗ TestHung  "],
+    );
+}
+
+#[test]
+fn cargo_has_doctests_and_output_that_looks_like_a_result() {
+    let rows = [
+        "2 failed, 1 passed, 1 skipped",
+        "  ✗ bad  assertion `left == right` failed left: 1 right: 2",
+        "  ✓ panics",
+        "  ✗ f (line 1)  assertion failed: false",
+    ];
+    check("cargo", include_str!("../fixtures/cargo.txt"), &rows);
+    check(
+        "cargo",
+        "test a ... noise\nok\ntest b ... ",
+        &[" ✓ a", "1 failed, 1 passed"],
+    );
+}
+
+#[test]
+fn jest_and_vitest_count_a_repeated_report_once() {
+    let rows = [
+        "2 failed, 1 passed, 1 skipped",
+        "  ✓ is \"1\"",
+        "  ○ two lines",
+        "✗ b.test.js  early",
+    ];
+    check("vitest", include_str!("../fixtures/vitest.txt"), &rows);
+    let text = include_str!("../fixtures/jest.txt");
+    check("jest", text, &rows);
+    check("jest", text, &["  ✗ is \"2\"  Expected: 1 Received: 2"]);
+    let early = Output::new(&suite("jest").package.runner).read(1, &text.as_bytes()[..200]);
+    assert_eq!(early.reports[1].names, ["Date", "is \"2\""]);
+}
+
+#[test]
+fn a_runner_of_the_user_is_read_by_its_expressions() {
+    let text = "\x1b[32mok\x1b[0m 1 a\nnot ok 2 b\nwrong\nok 3 c # skip\nok 4 b\n";
+    check("tap", text, &[" ✓ a", " ✗ b  wrong", " ○ c"]);
+}
+
+#[test]
+fn a_parent_does_not_pass_for_a_missing_subtest() {
+    let text = "{\"Action\":\"run\",\"Test\":\"A\"}\n{\"Action\":\"pass\",\"Test\":\"A\"}";
+    assert_eq!(
+        run(&mut suite("go"), &[test("", &["A", "b"])], text, 0),
+        [""]
+    );
+}
+
+#[test]
+fn a_run_replaces_only_its_results_and_a_broken_one_outdates_them() {
+    let suite = &mut suite("tap");
+    let b = [test("", &["b"])];
+    run(suite, &[], "ok 1 a\nok 2 b\n", 0);
+    assert_eq!(
+        run(suite, &b, "error: x\n", 1),
+        ["1 failed", "✗ tap  error: x  1 passed", " ✓ a", " · b"]
+    );
+    assert_eq!(run(suite, &b, "", 0), ["", "✓ tap  1 passed", " ✓ a"]);
+}
+
+#[test]
+fn failures_run_again_without_parameters_which_can_be_random() {
+    let suite = &mut suite("pytest");
+    run(suite, &[], include_str!("../fixtures/pytest.txt"), 1);
+    let all = suite.package.invocations(&suite.failed().unwrap().tests);
+    let words = Vec::from_iter(all.into_iter().flat_map(|it| it.arguments));
+    assert_eq!(
+        words,
+        ["test_a.py::TestA::test_p", "test_a.py::test_t", "test_b.py"]
+    );
+}
+
+#[test]
+fn ten_thousand_tests_and_a_flood_take_few_rows() {
+    let passes = String::from_iter((0..10_000).map(|it| format!("ok 1 t{it}\n")));
+    let suite = &mut suite("tap");
+    assert_eq!(run(suite, &[], &passes, 0).len(), 2);
+    let rows = run(
+        suite,
+        &[],
+        &(passes + "not ok 1 z\n" + &"é\n".repeat(20_000)),
+        1,
+    );
+    assert!(rows[2].starts_with(" ✗ z  é é"));
+    assert_eq!(rows[102..], [" 9901 more"]);
+    assert!(suite.outcomes[&test("", &["z"])].detail.len() <= 16 << 10);
+}
+
+#[test]
+fn a_failure_is_found_inside_its_test_after_edits() {
+    let text = "def helper():\n    assert 0\ndef test_a():\n    helper()\n";
+    let file = Rc::new(Tested {
+        path: "/p/a.py".into(),
+        text: text.into(),
+    });
+    let places = [1, 3].map(|line| Place {
+        file: Rc::clone(&file),
+        line,
+    });
+    for (now, expected) in [
+        (text.into(), Some(3)),
+        (format!("\n\n{text}"), Some(5)),
+        (text.replace("helper()\n", "other()\n"), Some(3)),
+        (String::new(), None),
+    ] {
+        let mut document = Document::new(&suite("pytest"), "/p/a.py", now);
+        assert_eq!(
+            document.line_in(&test("a.py", &["test_a", "[1]"]), &places),
+            expected
+        );
+    }
+}

@@ -1,0 +1,100 @@
+//! Runs that cannot start or do not end.
+
+use std::fs;
+use std::path::Path;
+
+use apex_tests::harness::home::Patience;
+use apex_tests::harness::running;
+
+use super::{MENU, Project};
+
+const CONFIG: &str = include_str!("../../../../plugins/test/fixtures/config-1.toml");
+
+fn configure(project: &Project, text: &str) {
+    let directory = project.editor.home.path().join("config/apex/tools");
+    fs::create_dir_all(&directory).unwrap();
+    fs::write(directory.join("test.toml"), text).unwrap();
+}
+
+#[test]
+fn a_run_needs_its_runner_trust_and_saved_files_and_nothing_is_not_a_pass() {
+    let mut project = Project::untrusted(&[("a.t", "touch ran\n")]);
+    let ran = project.editor.home.files().join("ran");
+    assert!(project.fail("Test file").contains("no test runner"));
+    configure(&project, &CONFIG.replace("\"sh\"", "\"absent\""));
+    assert!(project.fail("Test file").contains("apt install dash"));
+    configure(&project, CONFIG);
+    project.keys(&[MENU, "a"]);
+    project.see(&["waiting for you to trust"]);
+    assert!(!ran.exists());
+    project.editor.home.ok(&["trust"]);
+    project.wait_summary("no test matched");
+    assert!(project.fail("Test last").contains("no test matched"));
+
+    fs::remove_file(&ran).unwrap();
+    project.keys(&[" "]);
+    project.wait_text("a.t", |it| it.starts_with(' '));
+    fs::write(&project.editor.path, "touch ran too").unwrap();
+    for _ in 0..2 {
+        assert!(project.fail("Test file").contains("cannot save a.t"));
+    }
+    assert_eq!(fs::read(&project.editor.path).unwrap(), b"touch ran too");
+    assert!(!ran.exists());
+}
+
+#[test]
+fn the_nearest_virtual_environment_is_used_and_named_if_it_lacks_pytest() {
+    let project = Project::new(&[("a=b/p/test_a.py", ""), ("a=b/p/pytest.ini", "")]);
+    let python = running::directory("python").join("bin/python");
+    let arguments = ["-m", "venv", "--without-pip", "a=b/venv"];
+    assert!(
+        project
+            .editor
+            .home
+            .program(&python, &arguments)
+            .status()
+            .unwrap()
+            .success()
+    );
+    project.fail("Test file");
+    project.wait_text("+Tests", |it| {
+        it.contains("a=b/venv/bin/python -m pip install pytest")
+    });
+}
+
+#[test]
+fn no_process_outlives_a_rerun_a_stop_the_tool_or_the_daemon() {
+    let script = "setsid sleep 600 &\necho $! >>pids\necho ok 1 run$(wc -l <pids)\nyes flood\n";
+    let mut project = Project::new(&[("a.t", script)]);
+    configure(&project, CONFIG);
+    let pids = project.editor.home.files().join("pids");
+    let wait_alive = |count| {
+        let pids = fs::read_to_string(&pids).unwrap();
+        let patience = Patience::new();
+        while pids
+            .lines()
+            .filter(|it| Path::new("/proc").join(it).exists())
+            .count()
+            != count
+        {
+            patience.check(|| format!("{count} of {pids} should run"));
+        }
+    };
+    for round in 1..=4 {
+        project.keys(&[MENU, "f"]);
+        project.see(&[&format!("✓ run{round}")]);
+        wait_alive(1);
+        match round {
+            1 => continue,
+            2 => project.keys(&[MENU, "s"]),
+            3 => project.editor.restart_tool(),
+            _ => project.editor.kill_daemon(),
+        }
+        wait_alive(0);
+        project.wait_summary(if round == 2 {
+            "stopped, 1 passed"
+        } else {
+            "no results"
+        });
+    }
+}
