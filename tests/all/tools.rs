@@ -44,6 +44,7 @@ mod spell;
 mod syntax;
 mod templates;
 mod terminals;
+mod testing;
 mod todo;
 mod tree;
 mod upgrades;

@@ -2,6 +2,7 @@
 
 use apex_sdk::{directories, files};
 
+const REGULAR_FILE: u32 = 1;
 const IS_TOOL: bool = cfg!(target_family = "wasm");
 
 pub fn read(path: &str) -> Option<String> {
@@ -13,7 +14,7 @@ pub fn read(path: &str) -> Option<String> {
 
 pub fn is_file(path: &str) -> bool {
     match IS_TOOL {
-        true => files::kind(path) == Ok(1),
+        true => files::kind(path) == Ok(REGULAR_FILE),
         false => std::path::Path::new(path).is_file(),
     }
 }

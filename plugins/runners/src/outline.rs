@@ -17,7 +17,7 @@ pub struct Item {
     pub test: Test,
     /// The line with its name.
     pub line: usize,
-    /// With its decorators or attributes.
+    /// With the decorators, attributes and comments before it.
     pub lines: Range<usize>,
 }
 
@@ -26,6 +26,7 @@ struct Line<'a> {
     indent: usize,
     /// Empty if the line starts in a comment or a string.
     code: &'a str,
+    is_ignored: bool,
 }
 
 impl Line<'_> {
@@ -114,6 +115,7 @@ fn lines(text: &str, ignored: impl Iterator<Item = Range<usize>>) -> Vec<Line<'_
             offset,
             indent,
             code,
+            is_ignored,
         });
         offset += line.len() + 1;
     }
@@ -128,7 +130,12 @@ fn extent(lines: &[Line], first: usize, named: usize) -> Range<usize> {
         (code.starts_with('@') || code.starts_with("#[")) && !code.ends_with('}')
     });
     let end = (named + 1..lines.len()).find(|it| lines[*it].starts_at(indent));
-    decorators.last().unwrap_or(first)..end.unwrap_or(lines.len())
+    let start = decorators.last().unwrap_or(first);
+    let comments = lines[..start]
+        .iter()
+        .rev()
+        .take_while(|it| it.is_ignored && it.indent == indent);
+    start - comments.count()..end.unwrap_or(lines.len())
 }
 
 /// Returns the value of an identifier or a string literal, as far as the text tells it.

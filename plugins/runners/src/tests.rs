@@ -117,7 +117,7 @@ fn javascript_has_groups_tables_and_any_character_in_a_title() {
   test.only.each([ → ^ ?a( >)? adds [\s\S]* to [\s\S]*$
     [f(1), 2],
   ])('adds %i to $b', () => {})
-  // it('commented', () => {}) → ^ ?a
+  // it('commented', () => {}) → ^ ?a( >)? t [\s\S]*$
   it(
     `t ${x}`,
     () => {}, → ^ ?a( >)? t [\s\S]*$

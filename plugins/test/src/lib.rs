@@ -28,4 +28,7 @@ mod project;
 
 mod tool;
 
+#[cfg(test)]
+mod tests;
+
 apex_sdk::export_tool!(tool::Tests);

@@ -1,8 +1,5 @@
 //! Turns the bytes from one start of a runner into reports and readable text.
 
-#[cfg(test)]
-mod tests;
-
 use std::rc::Rc;
 
 use runners::Runner;

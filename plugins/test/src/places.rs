@@ -9,6 +9,8 @@ use runners::{Package, disk};
 const PLACE_COUNT_MAX: usize = 16;
 /// Bounds the file lookups that one failure can cause.
 const MENTION_COUNT_MAX: usize = 100;
+/// After this many bytes of paths and texts, failures in other files have no line.
+const SNAPSHOT_LEN_MAX: usize = 32 << 20;
 /// Larger files are not searched for tests.
 pub const FILE_LEN_MAX: u64 = 2 << 20;
 
@@ -26,7 +28,10 @@ pub struct Place {
 
 /// The files of one run by their paths, or none for a path that is not a file of the project.
 #[derive(Default)]
-pub struct Snapshot(BTreeMap<String, Option<Rc<Tested>>>);
+pub struct Snapshot {
+    files: BTreeMap<String, Option<Rc<Tested>>>,
+    len: usize,
+}
 
 impl Snapshot {
     /// Reads the open files now, because the user can edit and save them during the run.
@@ -63,13 +68,18 @@ impl Snapshot {
     }
 
     fn file(&mut self, path: String) -> Option<Rc<Tested>> {
-        let read = |path: &String| {
-            Some(Rc::new(Tested {
-                text: disk::read(path)?,
-                path: path.clone(),
-            }))
-        };
-        self.0.entry(path).or_insert_with_key(read).clone()
+        if self.len < SNAPSHOT_LEN_MAX && !self.files.contains_key(&path) {
+            let text = disk::read(&path);
+            self.len += path.len() + text.as_ref().map_or(0, String::len);
+            let file = text.map(|text| {
+                Rc::new(Tested {
+                    path: path.clone(),
+                    text,
+                })
+            });
+            self.files.insert(path.clone(), file);
+        }
+        self.files.get(&path)?.clone()
     }
 }
 

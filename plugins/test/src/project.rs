@@ -17,6 +17,7 @@ use crate::{document, keys};
 
 pub const PANEL_SUFFIX: &str = "/+Tests";
 pub const OUTPUT_SUFFIX: &str = "/+TestOutput";
+const BOTTOM: u32 = 2;
 /// The least time between two updates. It grows by a millisecond for every ten results.
 const INTERVAL_MS: u64 = 100;
 
@@ -87,7 +88,7 @@ impl Project {
     pub fn show(&mut self, focus: Option<&Call>) -> Result {
         let panel = Panel {
             name: self.panel(),
-            side: 2,
+            side: BOTTOM,
             size: 8,
             activate: "TestRow".into(),
             toggle: "TestRow toggle".into(),

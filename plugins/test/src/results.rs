@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use runners::{ANY, Package, Test, disk};
+use runners::{ANY, Naming, Package, Test, disk};
 
 use crate::places::{Place, Snapshot, without_place};
 use crate::report::{DETAIL_LEN_MAX, Report, Status, append, one_line, plain};
@@ -94,6 +94,12 @@ impl Suite {
             .iter()
             .filter(|it| it.1.reported == Status::Failed);
         let mut tests = Vec::from_iter(failed.map(|it| it.0.clone()));
+        if self.package.runner.naming == Naming::Pytest {
+            // Parameters can be random or edited, and pytest runs nothing if one is missing.
+            for test in &mut tests {
+                test.names.pop_if(|it| it.starts_with('['));
+            }
+        }
         tests.dedup_by(|next, kept| kept.covers(next));
         (!tests.is_empty()).then(|| self.select(tests))
     }

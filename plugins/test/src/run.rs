@@ -17,6 +17,8 @@ const LOG_LEN_MAX: usize = 512 << 10;
 /// A runner has to wait after this much output, so that a flood does not keep a core busy.
 const BURST_LEN: usize = 512 << 10;
 const PAUSE_MS: u64 = 100;
+/// A later answer must not save files and start tests that the user has forgotten about.
+const TRUST_WAIT_MS: u64 = 120_000;
 
 /// What the runs of a project have produced.
 #[derive(Default)]
@@ -143,7 +145,17 @@ async fn await_trust(state: &RefCell<State>, package: &Package, caller: &mut Cal
         }
         state.borrow_mut().enter(Phase::Untrusted);
         caller.release_keys();
-        tasks::until(|event| (*event == Event::Trust).then_some(())).await;
+        let end = tasks::timer(TRUST_WAIT_MS)?;
+        let late = || {
+            Err(Error::failed(
+                "the project is not trusted; trust it and run `Test last`",
+            ))
+        };
+        tasks::until(|event| match event {
+            Event::Trust => Some(Ok(())),
+            _ => (*event == end).then(late),
+        })
+        .await?;
     }
 }
 

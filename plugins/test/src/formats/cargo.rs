@@ -34,6 +34,12 @@ impl Parser {
             let is_message =
                 |line: &&str| !line.starts_with("note: run") && *line != "stack backtrace:";
             failure.message = Vec::from_iter(cause.lines().take_while(is_message)).join("\n");
+            // The line of a panic in a documentation test is one of generated code.
+            if failure.names[0].contains('.')
+                && let Some((_, rest)) = failure.message.split_once(":\n")
+            {
+                failure.message = rest.into();
+            }
             reports.push(failure);
         }
     }

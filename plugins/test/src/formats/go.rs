@@ -6,6 +6,9 @@ use serde::Deserialize;
 
 use crate::report::{DETAIL_LEN_MAX, Report, Status, append};
 
+/// Further parallel tests have a result, but no output of their own.
+const RUNNING_COUNT_MAX: usize = 10_000;
+
 #[derive(Default)]
 pub struct Parser {
     running: BTreeMap<String, Running>,
@@ -35,7 +38,9 @@ impl Parser {
             output,
         } = serde_json::from_str(line).ok()?;
         match (action.as_str(), test) {
-            ("run", Some(name)) => drop(self.running.insert(name, Running::default())),
+            ("run", Some(name)) if self.running.len() < RUNNING_COUNT_MAX => {
+                drop(self.running.insert(name, Running::default()))
+            }
             ("pass", Some(name)) => reports.extend(self.end(&name, Status::Passed)),
             ("skip", Some(name)) => reports.extend(self.end(&name, Status::Skipped)),
             ("fail", Some(name)) => reports.extend(self.end(&name, Status::Failed)),
@@ -60,7 +65,7 @@ impl Parser {
     }
 
     fn end(&mut self, name: &str, status: Status) -> Option<Report> {
-        let Running { output, inner } = self.running.remove(name)?;
+        let Running { output, inner } = self.running.remove(name).unwrap_or_default();
         for (end, _) in name.match_indices('/') {
             if let Some(parent) = self.running.get_mut(&name[..end]) {
                 parent.inner = parent.inner.max(Some(status));

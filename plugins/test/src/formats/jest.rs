@@ -105,7 +105,11 @@ fn cause(detail: &str) -> &str {
     }
     let text = detail.split("    at ").next().unwrap_or_default().trim();
     let has_heading = text.starts_with("Error: expect(") || text.starts_with('●');
-    text.split_once('\n')
+    let text = text
+        .split_once('\n')
         .filter(|_| has_heading)
-        .map_or(text, |it| it.1)
+        .map_or(text, |it| it.1);
+    // An excerpt of the source can follow.
+    let excerpt = text.find(" | ").and_then(|it| text[..it].rfind("\n\n"));
+    &text[..excerpt.unwrap_or(text.len())]
 }

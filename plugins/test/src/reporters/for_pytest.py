@@ -54,7 +54,7 @@ def main() -> int:
     try:
         pytest = importlib.import_module("pytest")
     except ModuleNotFoundError:
-        python = shlex.quote(sys.executable)
+        python = shlex.quote(os.path.abspath(sys.executable))
         sys.exit(f"error: pytest is not installed; run `{python} -m pip install pytest`")
     code = int(pytest.main(sys.argv[1:], plugins=[Reporter()]))
     return 0 if code == NO_TESTS else code
