@@ -137,11 +137,15 @@ fn a_screen_over_ssh_loses_its_connection_under_typing_and_nothing_else() {
     assert_eq!(buffer, typed);
     assert!(!machines.here.socket().exists(), "no daemon runs here");
     let log = fs::read_to_string(machines.path("log")).unwrap();
-    let first = "-T -oServerAliveInterval=5 -oConnectTimeout=15 -- there apex proxy";
+    let first = "-T -oServerAliveInterval=5 -oConnectTimeout=15 -- there ";
     let behind_screen = format!("-oBatchMode=yes {first}");
     for (number, arguments) in log.lines().enumerate() {
         let expect = if number == 0 { first } else { &behind_screen };
-        assert_eq!(arguments, expect, "a password is asked for once");
+        assert!(
+            arguments.starts_with(expect),
+            "only the first may ask for a password: {log}"
+        );
+        assert!(arguments.ends_with(" apex proxy"), "{log}");
     }
 }
 

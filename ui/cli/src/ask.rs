@@ -61,8 +61,18 @@ impl Context {
     /// # Errors
     /// [`CliError::Link`], or as [`Asker::ask`].
     pub async fn afar(route: Route, session: String) -> Result<Self, CliError> {
+        let link = route.connect_or_start().await?;
+        Self::connected(route, session, link).await
+    }
+
+    /// Like [`Self::afar`], with a connection that is open already.
+    pub(crate) async fn connected(
+        route: Route,
+        session: String,
+        link: Link,
+    ) -> Result<Self, CliError> {
         let mut context = Self::new(route, session, "/".into());
-        let mut asker = Asker::connect(&context, Missing::Start).await?;
+        let mut asker = Asker::new(link);
         match asker.figures().await {
             Ok(mut figures) => context.directory.extend(figures.remove("home")),
             // ssh has been forced to run `apex proxy --read-only`.
@@ -137,11 +147,15 @@ impl Asker {
             Missing::Start => context.route.connect_or_start().await?,
             Missing::Fail => context.route.connect().await?,
         };
-        Ok(Self {
+        Ok(Self::new(link))
+    }
+
+    fn new(link: Link) -> Self {
+        Self {
             link,
             last_request: RequestId::default(),
             aside: VecDeque::new(),
-        })
+        }
     }
 
     /// Sends a message that has no answer, or whose answer is received with [`Self::receive`].

@@ -5,7 +5,8 @@ mod terminals;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-pub(super) use self::terminals::start_for_terminals;
+pub(super) use self::private::unsaved_private;
+pub(super) use self::terminals::{start_for_terminals, terminal_count};
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::output::Output;
@@ -91,7 +92,7 @@ pub(super) async fn run(
 }
 
 /// Ends the daemon, and returns when it has closed the connection: its sessions are kept then.
-async fn stop(mut asker: Asker, keeps_terminals: bool) -> Result<(), CliError> {
+pub(super) async fn stop(mut asker: Asker, keeps_terminals: bool) -> Result<(), CliError> {
     let what = "the process id request";
     let figures = asker.figures().await?;
     let process = figures.get("process").and_then(|id| id.parse().ok());

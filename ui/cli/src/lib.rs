@@ -3,12 +3,14 @@
 //! This crate is internal. Other programs use its items through `apex-ui`.
 
 use std::ffi::OsString;
+use std::io::{self, IsTerminal as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use apex_client::link::remote::{Destination, Remote};
 use apex_client::link::route::Route;
 use apex_client::link::start::Launch;
+use apex_client::link::{Link, LinkError};
 use apex_config::settings;
 use apex_core::protocol::v2::Takeover;
 use apex_core::timeouts::{self, Timeouts};
@@ -76,6 +78,8 @@ mod daemon;
 
 mod proxy;
 
+mod remote;
+
 mod log;
 
 mod export;
@@ -124,8 +128,8 @@ const SESSION_DEFAULT: &str = "main";
 /// colon-separated list of extra tool directories. The daemon's socket is in $APEX_RUNTIME_DIR, or
 /// else in $XDG_RUNTIME_DIR/apex, or else in /tmp/apex-UID.
 ///
-/// With --ssh, the daemon, files and commands are on another machine, which must have apex
-/// installed. Set $APEX_SSH to connect with a program other than `ssh`.
+/// With --ssh, the daemon, files and commands are on another machine, where apex offers to install
+/// itself. Set $APEX_SSH to connect with a program other than `ssh`.
 #[derive(Debug, Parser)]
 #[command(name = "apex", version, after_help = EXIT_CODES)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
@@ -144,6 +148,9 @@ struct Arguments {
         allow_hyphen_values = true
     )]
     ssh: Option<Destination>,
+    /// With --ssh, installs apex on that machine without asking, if it is missing or older.
+    #[arg(long, global = true)]
+    install: bool,
     /// Opens the session only to look at it, until you press F2.
     #[arg(long, conflicts_with = "steal")]
     watch: bool,
@@ -151,7 +158,7 @@ struct Arguments {
     #[arg(long)]
     steal: bool,
     /// Views an existing session, without the right to change or run anything.
-    #[arg(long, conflicts_with_all = ["watch", "steal", "wait", "files"])]
+    #[arg(long, conflicts_with_all = ["watch", "steal", "wait", "files", "install"])]
     read_only: bool,
     /// The name that the session's other UIs see (default: $APEX_NAME, or your user name).
     #[arg(long, value_name = "NAME")]
@@ -204,6 +211,7 @@ enum Command {
     Tutor(tutor::Arguments),
     Doctor(doctor::Arguments),
     Daemon(daemon::Arguments),
+    Remote(remote::Arguments),
     Proxy(proxy::Arguments),
     Completions(generate::Completions),
     Man(generate::Manual),
@@ -235,8 +243,9 @@ pub fn main() -> ExitCode {
     ExitCode::from(error.exit_code())
 }
 
-/// Parses a command line. Without one of their own commands, `language` and `web` are the names of
-/// files, as in earlier releases. So is `compare` unless two paths follow, and `history` alone.
+/// Parses a command line. Without one of their own commands, `language`, `remote` and `web` are the
+/// names of files, as in earlier releases. So is `compare` unless two paths follow, and `history`
+/// alone.
 fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
     let parsed = Arguments::try_parse_from(words);
     if let Ok(arguments) = &parsed
@@ -247,7 +256,14 @@ fn parse(words: &[OsString]) -> Result<Arguments, clap::Error> {
         return Ok(files);
     }
     parsed.or_else(|error| {
-        let mut names = [compare::NAME, history::NAME, language::NAME, web::NAME].into_iter();
+        let mut names = [
+            compare::NAME,
+            history::NAME,
+            language::NAME,
+            remote::NAME,
+            web::NAME,
+        ]
+        .into_iter();
         names
             .find_map(|name| parse_as_files(words, name))
             .ok_or(error)
@@ -287,6 +303,9 @@ async fn run(arguments: Arguments) -> Result<(), CliError> {
         return Err(CliError::Usage(
             "--read-only, --name and --keys cannot be used before a command".into(),
         ));
+    }
+    if arguments.install && arguments.ssh.is_none() {
+        return Err(CliError::Usage("--install needs --ssh HOST".into()));
     }
     let is_local = matches!(
         arguments.command,
@@ -344,13 +363,15 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
             )
         }
         Some(destination) => {
-            let route = Route::Ssh(Remote::find(destination).await);
+            let remote = Remote::find(destination).await;
+            let route = Route::Ssh(remote.clone());
             match &arguments.command {
                 // A gateway can be stopped while its session's machine is unreachable.
                 Some(Command::Web(web)) if !web.is_start() && !is_per_project => {
                     Context::new(route, session, "/".into())
                 }
-                _ => Context::afar(route, session).await?,
+                Some(Command::Remote(_)) => Context::new(route, session, "/".into()),
+                _ => Context::connected(route, session, connect(&remote, arguments).await?).await?,
             }
         }
         None => {
@@ -366,6 +387,7 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
             | Command::Completions(_)
             | Command::Language(_)
             | Command::Man(_)
+            | Command::Remote(_)
             | Command::Replay(_),
         ) => return Ok(context),
         Some(Command::Tool(ref tool)) if tool.is_test() => return Ok(context),
@@ -388,6 +410,20 @@ async fn context(arguments: &Arguments) -> Result<Context, CliError> {
         project::select(&mut context, path, missing).await?;
     }
     Ok(context)
+}
+
+/// Makes the first connection to another machine. Only a UI asks whether to install apex there.
+async fn connect(remote: &Remote, arguments: &Arguments) -> Result<Link, CliError> {
+    let is_ui = arguments.command.is_none()
+        && io::stdin().is_terminal()
+        && io::stdout().is_terminal()
+        && io::stderr().is_terminal();
+    let permission = match (arguments.install, is_ui) {
+        (true, _) => remote::Permission::Given,
+        (false, true) => remote::Permission::Ask,
+        (false, false) => return Ok(remote.connect(true).await.map_err(LinkError::Remote)?),
+    };
+    Box::pin(remote::connect(remote, permission, is_ui)).await
 }
 
 async fn run_command(
@@ -419,6 +455,7 @@ async fn run_command(
         Command::Replay(arguments) => replay::run(&arguments, output),
         Command::Status(arguments) => status::run(context, &arguments, output).await,
         Command::Daemon(arguments) => daemon::run(context, &arguments, output).await,
+        Command::Remote(arguments) => Box::pin(remote::run(context, &arguments, output)).await,
         Command::Proxy(arguments) => proxy::run(context, &arguments).await,
         Command::Window(arguments) => window::run(context, &arguments, output).await,
         Command::Term(arguments) => Box::pin(term::run(context, &arguments, output)).await,
@@ -494,6 +531,7 @@ mod tests {
             (&["--session", "x", "a:12"], &["a:12"]),
             (&["language"], &["language"]),
             (&["web"], &["web"]),
+            (&["remote", "a"], &["remote", "a"]),
             (&["compare"], &["compare"]),
             (&["compare", "a"], &["compare", "a"]),
             (&["history"], &["history"]),

@@ -40,6 +40,9 @@ pub mod start;
 
 #[doc(hidden)]
 pub mod login;
+#[doc(hidden)]
+pub mod ssh;
+
 pub mod remote;
 
 pub mod route;
@@ -89,7 +92,7 @@ impl Link {
             let mut ended = 0;
             loop {
                 let opened = match connect_bare(dir).await {
-                    Ok(stream) => Self::open(stream).await,
+                    Ok(stream) => Self::open(stream, &[]).await,
                     Err(error) => Err(error),
                 };
                 match &opened {
@@ -116,8 +119,9 @@ impl Link {
     }
 
     /// Exchanges first frames with a peer. One that ends before, or says too much else, is refused
-    /// with [`WireError::Magic`] and what it said.
-    async fn open(stream: UnixStream) -> Result<Self, LinkError> {
+    /// with [`WireError::Magic`] and what it said. `start` has been read already, and ends before
+    /// the preamble does.
+    async fn open(stream: UnixStream, start: &[u8]) -> Result<Self, LinkError> {
         let mut link = Self {
             stream,
             peer: Preamble::new(""),
@@ -132,6 +136,7 @@ impl Link {
             is_compressed: false,
         };
         let mut handshake = Handshake::default();
+        handshake.push(start)?;
         let agreed = loop {
             match (link.try_read()?, handshake.noise()) {
                 (Some(0), Some(noise)) => return Err(WireError::Magic(noise.to_vec()).into()),

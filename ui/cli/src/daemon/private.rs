@@ -1,5 +1,6 @@
 //! The warning that stopping the daemon drops unsaved private text.
 
+use apex_core::ids::SessionId;
 use apex_core::model::entry::AttachmentKind;
 use apex_core::protocol::v2::Answer;
 use apex_core::protocol::v2::extension::Request;
@@ -14,11 +15,6 @@ use crate::output::complain;
 pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
     let mut is_at_risk = false;
     for session in asker.sessions().await.unwrap_or_default() {
-        let request = Request::UnsavedPrivate(session.id);
-        let answer = asker.ask_extension("the private buffer request", request);
-        let Ok(Answer::Lines(names)) = answer.await else {
-            continue;
-        };
         let mut clients = session.attachments.iter();
         let has_ui = clients.any(|(_, kind, ..)| *kind == AttachmentKind::Ui);
         let fate = if has_ui {
@@ -26,7 +22,7 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
         } else {
             "is lost when the daemon stops"
         };
-        for name in names {
+        for name in unsaved_private(asker, session.id).await {
             complain(&format!("warning: unsaved private text in {name} {fate}\n"));
             is_at_risk = true;
         }
@@ -35,4 +31,16 @@ pub(super) async fn warn(asker: &mut Asker) -> Result<(), CliError> {
         super::terminals::confirm()?;
     }
     Ok(())
+}
+
+/// Returns the names of a session's unsaved private buffers.
+pub(crate) async fn unsaved_private(asker: &mut Asker, session: SessionId) -> Vec<String> {
+    let request = Request::UnsavedPrivate(session);
+    match asker
+        .ask_extension("the private buffer request", request)
+        .await
+    {
+        Ok(Answer::Lines(names)) => names,
+        _ => Vec::new(),
+    }
 }

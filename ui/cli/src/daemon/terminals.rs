@@ -8,12 +8,17 @@ use crate::output::{self, complain};
 
 /// Returns whether to start a missing daemon: only it can reach the terminals of a killed one.
 pub(crate) fn start_for_terminals(context: &Context) -> Missing {
-    let sockets = state_dir("terminals").and_then(std::fs::read_dir);
-    if !context.route.is_remote() && sockets.is_ok_and(|mut sockets| sockets.next().is_some()) {
+    if !context.route.is_remote() && terminal_count() > 0 {
         Missing::Start
     } else {
         Missing::Fail
     }
+}
+
+/// Returns how many terminals on this machine can outlive their daemon.
+pub(crate) fn terminal_count() -> usize {
+    let sockets = state_dir("terminals").and_then(std::fs::read_dir);
+    sockets.map_or(0, Iterator::count)
 }
 
 pub(super) fn warn_too_old() -> Result<(), CliError> {

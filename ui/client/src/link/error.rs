@@ -358,7 +358,8 @@ impl RemoteError {
                 Some("install OpenSSH, or set APEX_SSH to the path of ssh".into())
             }
             Self::NoApex { destination } => Some(format!(
-                "install apex and apexd there, so that `ssh {destination} apex --version` works"
+                "add --install, or install apex there yourself so that \
+                 `ssh {destination} apex --version` works"
             )),
             Self::Mismatch { destination, .. } => Some(format!(
                 "install the same version here and on {destination}, and stop any older apexd \

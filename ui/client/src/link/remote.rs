@@ -6,31 +6,34 @@
 //!    says beside is passed on. Behind a screen it must not ask, and its last line is the reason.
 //! 3. Nobody ends the ssh of a link that is dropped: it still carries what was written, and ends at
 //!    the end of its input.
+//! 4. `sh` finds the server's apex. A restricted login or a substitute for ssh may only be able to
+//!    run the plain command `apex proxy`, so that is tried next.
 
 use std::env;
 use std::ffi::OsString;
-use std::io::{self, Write as _};
-use std::os::fd::OwnedFd;
 use std::process::{ExitStatus, Stdio};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use apex_core::protocol::wire::WireError;
-use tokio::io::AsyncReadExt as _;
 use tokio::net::UnixStream;
-use tokio::process::{Child, ChildStderr, Command};
+use tokio::process::Command;
 use tokio::time::timeout;
 
 pub use super::destination::Destination;
 pub use super::error::RemoteError;
 use super::error::SSH_CONNECT_MS;
+use super::ssh::{Ssh, lines};
 use super::{Link, LinkError};
 
-/// How long ssh may take to end once it is of no use, in milliseconds.
-const END_MS: u64 = 1_000;
-/// Most lines that an error shows of what was printed in place of a first frame.
-const LINE_COUNT_MAX: usize = 10;
-/// Most bytes that are kept of what ssh says.
-const SAID_LEN_MAX: usize = 16 << 10;
+/// Internal: shell commands that set `apex_bin` to the server's apex. They pass through any login
+/// shell in single quotes, because they have no newline, backslash or `!`.
+#[doc(hidden)]
+pub const FIND_APEX: &str =
+    r#"apex_bin=$HOME/.apex-remote/current/apex; [ -x "$apex_bin" ] || apex_bin=apex"#;
+
+/// The exit code of an apex that cannot reach its daemon.
+const NO_DAEMON: i32 = 5;
 /// The exit code of ssh for its own failures.
 const SSH_FAILED: i32 = 255;
 /// The exit code of shells that do not find a program.
@@ -67,6 +70,17 @@ pub struct Remote {
     options: Vec<String>,
     /// Whether ssh may ask the user something.
     is_attended: bool,
+    /// Whether commands can go through `sh`, once a connection has shown that.
+    has_shell: Arc<OnceLock<bool>>,
+}
+
+/// An ssh that did not reach a daemon.
+struct Failure {
+    error: LinkError,
+    status: Option<ExitStatus>,
+    /// The end of its standard error, and whether the user has seen that.
+    said: Vec<String>,
+    is_shown: bool,
 }
 
 impl Remote {
@@ -84,6 +98,7 @@ impl Remote {
             options: open_options(&String::from_utf8_lossy(&configured)),
             destination,
             is_attended: true,
+            has_shell: Arc::default(),
         }
     }
 
@@ -101,44 +116,71 @@ impl Remote {
     /// # Errors
     /// [`RemoteError`].
     pub async fn connect(&self, is_started: bool) -> Result<Link, RemoteError> {
-        let spawned = self.spawn(is_started);
-        let (stream, mut child, mut stderr) = spawned.map_err(|source| RemoteError::Spawn {
+        let ssh = self.start(&self.locate(proxy_command(is_started)))?;
+        Box::pin(self.connect_through(ssh, is_started)).await
+    }
+
+    /// Internal: starts a command of the server's login shell.
+    #[doc(hidden)]
+    pub fn start(&self, command: &str) -> Result<Ssh, RemoteError> {
+        Ssh::spawn(&self.words(command), self.is_attended).map_err(|source| RemoteError::Spawn {
             program: self.program.clone(),
             source,
-        })?;
-        let mut said = Vec::new();
-        let opened = {
-            let opening = self.open(stream);
-            tokio::pin!(opening);
-            tokio::select! {
-                opened = &mut opening => opened,
-                () = self.listen(&mut stderr, &mut said) => opening.await,
-            }
-        };
-        let error = match opened {
+        })
+    }
+
+    /// Internal: notes that the server runs `sh`, so that the plain command is never tried.
+    #[doc(hidden)]
+    pub fn note_shell_access(&self) {
+        self.has_shell.set(true).ok();
+    }
+
+    /// Internal: like [`Self::connect`], with an ssh whose command should become `apex proxy`.
+    #[doc(hidden)]
+    pub async fn connect_through(&self, ssh: Ssh, is_started: bool) -> Result<Link, RemoteError> {
+        let first = match self.greet(ssh).await {
             Ok(link) => {
-                // It would stand still if nobody read what it says.
-                tokio::spawn(async move {
-                    drop(tokio::io::copy(&mut stderr, &mut tokio::io::sink()).await);
-                });
+                self.note_shell_access();
                 return Ok(link);
             }
-            Err(error) => error,
+            Err(failure) => failure,
         };
-        let limit = Duration::from_millis(END_MS);
-        let (ended, _) = tokio::join!(
-            timeout(limit, child.wait()),
-            // A program that it left behind may hold its standard error open.
-            timeout(limit, self.listen(&mut stderr, &mut said)),
-        );
-        let status = match ended {
-            Ok(status) => status.ok(),
-            Err(_) => {
-                child.kill().await.ok();
-                None
+        let code = first.status.and_then(|status| status.code());
+        if self.has_shell.get().is_some()
+            || matches!(code, None | Some(SSH_FAILED | NO_DAEMON))
+            || !matches!(first.error, LinkError::Wire(WireError::Magic(_)))
+        {
+            return Err(self.explain(*first));
+        }
+        let mut ssh = self.start(proxy_command(is_started))?;
+        // The user has seen the banner and the login script's messages.
+        ssh.process.is_shown = false;
+        let link = self.greet(ssh).await.map_err(|mut failure| {
+            failure.is_shown = first.is_shown && failure.said == first.said;
+            self.explain(*failure)
+        })?;
+        self.has_shell.set(false).ok();
+        Ok(link)
+    }
+
+    async fn greet(&self, mut ssh: Ssh) -> Result<Link, Box<Failure>> {
+        let opening = self.open(ssh.stream, &ssh.printed);
+        match ssh.process.during(opening).await {
+            Ok(link) => {
+                ssh.process.detach();
+                Ok(link)
             }
-        };
-        Err(self.explain(error, status, &lines(&said)))
+            Err(error) => {
+                let is_shown = ssh.process.is_shown;
+                let (status, said) = ssh.process.end().await;
+                Err(Box::new(Failure {
+                    error,
+                    status,
+                    said,
+                    is_shown,
+                }))
+            }
+        }
     }
 
     /// Internal: returns the machine that this connects to.
@@ -147,44 +189,32 @@ impl Remote {
         &self.destination
     }
 
-    /// Internal: returns the program and arguments that run a shell command on the other machine.
+    /// Internal: returns the program and arguments that run `apex ...` on the other machine.
     #[doc(hidden)]
     pub fn command_line(&self, command: &str) -> Vec<OsString> {
-        let arguments = self.arguments(command).map(OsString::from);
-        [self.program.clone()]
-            .into_iter()
-            .chain(arguments)
-            .collect()
+        self.words(&self.locate(command))
     }
 
-    fn arguments<'a>(&'a self, command: &'a str) -> impl Iterator<Item = &'a str> {
+    /// Makes the command `apex ...` prefer the apex that `--ssh` installed.
+    fn locate(&self, command: &str) -> String {
+        if self.has_shell.get() == Some(&false) {
+            return command.into();
+        }
+        format!(r#"sh -c '{FIND_APEX}; shift; exec "$apex_bin" "$@"' sh {command}"#)
+    }
+
+    fn words(&self, command: &str) -> Vec<OsString> {
         let batch = (!self.is_attended).then_some("-oBatchMode=yes");
         let options = self.options.iter().map(String::as_str);
         let rest = ["--", &self.destination.0, command];
-        batch.into_iter().chain(["-T"]).chain(options).chain(rest)
-    }
-
-    fn spawn(&self, is_started: bool) -> io::Result<(UnixStream, Child, ChildStderr)> {
-        let (ours, theirs) = std::os::unix::net::UnixStream::pair()?;
-        ours.set_nonblocking(true)?;
-        let proxy = if is_started {
-            "apex proxy"
-        } else {
-            "apex proxy --no-start"
-        };
-        let mut child = Command::new(&self.program)
-            .args(self.arguments(proxy))
-            .stdin(OwnedFd::from(theirs.try_clone()?))
-            .stdout(OwnedFd::from(theirs))
-            .stderr(Stdio::piped())
-            .spawn()?;
-        let stderr = child.stderr.take().expect("its standard error is a pipe");
-        Ok((UnixStream::from_std(ours)?, child, stderr))
+        let arguments = batch.into_iter().chain(["-T"]).chain(options).chain(rest);
+        let program = [self.program.clone()].into_iter();
+        program.chain(arguments.map(OsString::from)).collect()
     }
 
     /// A user who is asked for a password has all the time that he wants.
-    async fn open(&self, stream: UnixStream) -> Result<Link, LinkError> {
-        let opening = Link::open(stream);
+    async fn open(&self, stream: UnixStream, start: &[u8]) -> Result<Link, LinkError> {
+        let opening = Link::open(stream, start);
         if self.is_attended {
             return opening.await;
         }
@@ -196,26 +226,13 @@ impl Remote {
         })
     }
 
-    /// Takes what ssh says until it has no more to say.
-    async fn listen(&self, stderr: &mut ChildStderr, said: &mut Vec<u8>) {
-        let mut chunk = [0; 1 << 10];
-        while let Ok(len @ 1..) = stderr.read(&mut chunk).await {
-            if self.is_attended {
-                // Without a standard error of ours nobody misses it.
-                io::stderr().write_all(&chunk[..len]).ok();
-            }
-            said.extend(&chunk[..len]);
-            let skipped = said.len().saturating_sub(SAID_LEN_MAX);
-            said.drain(..skipped);
-        }
-    }
-
-    fn explain(
-        &self,
-        error: LinkError,
-        status: Option<ExitStatus>,
-        said: &[String],
-    ) -> RemoteError {
+    fn explain(&self, failure: Failure) -> RemoteError {
+        let Failure {
+            error,
+            status,
+            said,
+            is_shown,
+        } = failure;
         let destination = self.destination.clone();
         let printed = match error {
             LinkError::Remote(error) => return error,
@@ -243,9 +260,17 @@ impl Remote {
         RemoteError::Ended {
             destination,
             status,
-            reason: reason.filter(|_| !self.is_attended),
+            reason: reason.filter(|_| !is_shown),
             printed,
         }
+    }
+}
+
+const fn proxy_command(is_started: bool) -> &'static str {
+    if is_started {
+        "apex proxy"
+    } else {
+        "apex proxy --no-start"
     }
 }
 
@@ -263,16 +288,6 @@ fn open_options(configured: &str) -> Vec<String> {
     open.map(|(option, _, value)| format!("-o{option}={value}"))
         .chain(overrides.map(|(_, option)| (*option).to_owned()))
         .collect()
-}
-
-/// Returns the last lines that say something, without what a terminal would act on.
-fn lines(bytes: &[u8]) -> Vec<String> {
-    let text = String::from_utf8_lossy(bytes);
-    let bare = |line: &str| line.chars().filter(|c| !c.is_control()).collect();
-    let lines = text.lines().map(bare);
-    let mut lines: Vec<String> = lines.filter(|line: &String| !line.is_empty()).collect();
-    let skipped = lines.len().saturating_sub(LINE_COUNT_MAX);
-    lines.split_off(skipped)
 }
 
 #[cfg(test)]
@@ -303,13 +318,5 @@ mod tests {
         ] {
             assert_eq!(open_options(configured), options, "{configured:?}");
         }
-    }
-
-    #[test]
-    fn lines_of_strangers_are_few_and_do_nothing_to_a_terminal() {
-        let noise = "one\n".repeat(LINE_COUNT_MAX) + "\r\n\x1b[2Jtwo\x07\r\n\0apex";
-        let shown = lines(noise.as_bytes());
-        assert_eq!(shown.len(), LINE_COUNT_MAX);
-        assert_eq!(shown[LINE_COUNT_MAX - 3..], ["one", "[2Jtwo", "apex"]);
     }
 }

@@ -1,0 +1,103 @@
+//! Decides whether a server gets this version of apex.
+
+use std::cmp::Ordering;
+
+use apex_client::link::Link;
+use apex_client::link::remote::Remote;
+
+use super::shell::Shell;
+use super::version::VERSION;
+use super::{archive, consent};
+use crate::error::CliError;
+use crate::output::complain;
+
+/// Whether the user allows an installation.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Permission {
+    Given,
+    Ask,
+}
+
+/// Connects to the daemon, after installing apex if it is missing or older. `takes_keys` says that
+/// a UI follows, for which the user may be typing already.
+pub(crate) async fn connect(
+    remote: &Remote,
+    permission: Permission,
+    takes_keys: bool,
+) -> Result<Link, CliError> {
+    let connecting = async {
+        let mut shell = Shell::open(remote, true).await?;
+        if shell.is_waiting && shell.version.is_none_or(Ordering::is_lt) {
+            match permission {
+                Permission::Given => send(&mut shell).await?,
+                Permission::Ask => offer(&mut shell, remote).await?,
+            }
+        }
+        shell.connect().await
+    };
+    let link = connecting.await;
+    if link.is_err() && takes_keys {
+        // The user's shell would run them.
+        consent::discard_keys().ok();
+    }
+    link
+}
+
+/// Runs `apex remote install`, and returns its report.
+pub(super) async fn install(remote: &Remote) -> Result<String, CliError> {
+    let destination = remote.destination();
+    let mut shell = require_shell(remote).await?;
+    if shell.version == Some(Ordering::Greater) {
+        return Ok(format!("{destination} already has a newer apex"));
+    }
+    send(&mut shell).await?;
+    Ok(format!("installed apex in ~/.apex-remote on {destination}"))
+}
+
+/// Runs `apex remote remove`, and returns its report.
+pub(super) async fn remove(remote: &Remote) -> Result<String, CliError> {
+    let destination = remote.destination();
+    Ok(if require_shell(remote).await?.remove().await? {
+        format!("removed apex from {destination}; your sessions and settings there were kept")
+    } else {
+        format!("{destination} has no apex in ~/.apex-remote")
+    })
+}
+
+async fn require_shell(remote: &Remote) -> Result<Shell<'_>, CliError> {
+    let shell = Shell::open(remote, false).await?;
+    if shell.is_waiting {
+        return Ok(shell);
+    }
+    let restricted = shell.failure("run sh on", "this login can only run `apex proxy`");
+    Err(shell.connect().await.err().unwrap_or(restricted))
+}
+
+async fn send(shell: &mut Shell<'_>) -> Result<(), CliError> {
+    let server = shell.describe().await?;
+    let path = archive::find(&server.system);
+    let path = path.map_err(|advice| shell.failure("install apex on", &advice))?;
+    shell.install(&server, &path).await
+}
+
+async fn offer(shell: &mut Shell<'_>, remote: &Remote) -> Result<(), CliError> {
+    let destination = remote.destination();
+    if consent::was_declined(destination) {
+        return Ok(());
+    }
+    let state = match shell.version {
+        Some(_) => format!("{destination} has an older apex"),
+        None => format!("{destination} does not have apex"),
+    };
+    let server = shell.describe().await?;
+    match archive::find(&server.system) {
+        Ok(path) => {
+            let question = format!("{state}. Install {VERSION} in ~/.apex-remote there?");
+            if consent::ask(destination, &question).map_err(CliError::System)? {
+                shell.install(&server, &path).await?;
+            }
+        }
+        Err(advice) => complain(&format!("apex: {state}, and {advice}\n")),
+    }
+    Ok(())
+}
