@@ -5,21 +5,21 @@ use std::fs::{File, Metadata};
 use std::io;
 use std::os::unix::fs::{MetadataExt as _, fchown};
 
-use rustix::fs::{self, IFlags, XattrFlags};
+use rustix::fs::{self, XattrFlags};
 use rustix::io::Errno;
+
+use crate::kernel::{COMPUTED_ATTRIBUTES, Flags};
 
 /// Linux's limit for an attribute's value and for the list of names, in bytes.
 const XATTR_LEN_MAX: usize = 64 << 10;
-/// Checksums that the kernel maintains. A copy would be wrong for the new contents.
-const COMPUTED: [&[u8]; 2] = [b"security.ima", b"security.evm"];
 
 /// A file's metadata at one moment.
 #[derive(Debug)]
 pub struct Attributes {
     metadata: Metadata,
-    /// Includes the ACL and the security label.
+    /// On Linux, includes the ACL and the security label.
     extended: BTreeMap<Vec<u8>, Vec<u8>>,
-    flags: IFlags,
+    flags: Flags,
 }
 
 impl Attributes {
@@ -28,12 +28,10 @@ impl Attributes {
     /// # Errors
     /// An extended attribute cannot be read.
     pub fn of(file: &File) -> io::Result<Self> {
-        let settable =
-            IFlags::NODUMP | IFlags::NOATIME | IFlags::SYNC | IFlags::NOCOW | IFlags::COMPRESSED;
         Ok(Self {
             metadata: file.metadata()?,
             extended: extended(file)?,
-            flags: fs::ioctl_getflags(file).map_or(IFlags::empty(), |flags| flags & settable),
+            flags: Flags::of(file)?,
         })
     }
 
@@ -82,7 +80,7 @@ pub fn write_extended(file: &File, name: &str, value: &[u8]) -> io::Result<()> {
 }
 
 fn extended(file: &File) -> io::Result<BTreeMap<Vec<u8>, Vec<u8>>> {
-    let mut scratch = vec![0_u8; XATTR_LEN_MAX];
+    let mut scratch = vec![0_u8; XATTR_LEN_MAX + 1];
     let names = match fs::flistxattr(file, scratch.as_mut_slice()) {
         Ok(len) => scratch[..len].to_vec(),
         Err(Errno::NOTSUP | Errno::NOSYS) => Vec::new(),
@@ -90,8 +88,12 @@ fn extended(file: &File) -> io::Result<BTreeMap<Vec<u8>, Vec<u8>>> {
     };
     let mut all = BTreeMap::new();
     for name in names.split(|byte| *byte == 0) {
-        if !name.is_empty() && !COMPUTED.contains(&name) {
+        if !name.is_empty() && !COMPUTED_ATTRIBUTES.contains(&name) {
             let len = fs::fgetxattr(file, name, scratch.as_mut_slice())?;
+            // macOS returns the start of a longer resource fork instead of an error.
+            if len > XATTR_LEN_MAX {
+                return Err(Errno::RANGE.into());
+            }
             all.insert(name.to_vec(), scratch[..len].to_vec());
         }
     }

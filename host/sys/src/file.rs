@@ -2,18 +2,20 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
-use std::os::fd::AsRawFd as _;
 use std::path::Path;
 
-use rustix::fs::{CWD, MemfdFlags, Mode, OFlags, RenameFlags, memfd_create, renameat_with};
+use rustix::fs::{CWD, Mode, OFlags, RenameFlags, renameat_with};
 use rustix::io::Errno;
 
-/// Creates a file in memory that has no path. The label only serves debugging.
+use crate::{kernel, layer};
+
+/// Creates a file in memory that has no path. The label only serves debugging. On the portable
+/// layer, it is a deleted temporary file.
 ///
 /// # Errors
 /// The process has no descriptors or memory left.
 pub fn anonymous(label: &str) -> io::Result<File> {
-    Ok(memfd_create(label, MemfdFlags::CLOEXEC)?.into())
+    layer::anonymous(label)
 }
 
 /// Reads a regular file of at most `len_max` bytes. Never waits for a pipe or a device.
@@ -54,9 +56,29 @@ pub(crate) fn read_opened(file: File, len_max: u64) -> io::Result<Vec<u8>> {
 #[doc(hidden)]
 #[must_use]
 pub fn is_process_memory(file: &File) -> bool {
-    let path = || fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).ok();
-    rustix::fs::fstatfs(file).is_ok_and(|it| it.f_type == rustix::fs::PROC_SUPER_MAGIC)
-        && path().is_none_or(|path| path.ends_with("mem") || path.ends_with("kcore"))
+    kernel::is_process_memory(file)
+}
+
+/// Internal: like [`File::sync_all`], but also works on the network volumes of macOS.
+#[doc(hidden)]
+pub fn sync_all(file: &File) -> io::Result<()> {
+    file.sync_all().or_else(|error| sync_plainly(file, error))
+}
+
+/// Internal: the same for [`File::sync_data`].
+#[doc(hidden)]
+pub fn sync_data(file: &File) -> io::Result<()> {
+    file.sync_data().or_else(|error| sync_plainly(file, error))
+}
+
+/// On macOS the standard library uses `F_FULLFSYNC`, which SMB, WebDAV and FUSE volumes refuse.
+fn sync_plainly(file: &File, error: io::Error) -> io::Result<()> {
+    match Errno::from_io_error(&error) {
+        Some(Errno::NOTSUP | Errno::NOTTY | Errno::INVAL) if layer::IS_PORTABLE => {
+            Ok(rustix::fs::fsync(file)?)
+        }
+        _ => Err(error),
+    }
 }
 
 /// Renames a file without replacing another.
@@ -66,28 +88,10 @@ pub fn is_process_memory(file: &File) -> bool {
 pub fn rename_new(from: &Path, to: &Path) -> io::Result<()> {
     match renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE) {
         // Some network file systems lack the flag.
-        Err(Errno::INVAL | Errno::NOSYS) => match to.symlink_metadata() {
+        Err(Errno::INVAL | Errno::NOSYS | Errno::NOTSUP) => match to.symlink_metadata() {
             Ok(_) => Err(Errno::EXIST.into()),
             Err(_) => fs::rename(from, to),
         },
         result => Ok(result?),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::TempDir;
-
-    #[test]
-    fn memory_is_recognized_by_the_file_and_not_by_its_name() {
-        let dir = TempDir::new();
-        fs::write(dir.join("mem"), "").unwrap();
-        std::os::unix::fs::symlink("/proc/thread-self/mem", dir.join("link")).unwrap();
-        let paths = [dir.join("link"), dir.join("mem"), "/proc/self/stat".into()];
-        assert_eq!(
-            paths.map(|it| is_process_memory(&File::open(it).unwrap())),
-            [true, false, false]
-        );
     }
 }

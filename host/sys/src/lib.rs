@@ -7,6 +7,12 @@ mod sync;
 #[cfg(test)]
 mod testing;
 
+mod status;
+
+mod kernel;
+
+mod layer;
+
 pub mod xdg;
 
 pub mod errors;
@@ -16,9 +22,14 @@ pub mod allocator;
 
 pub mod attributes;
 
+#[doc(hidden)]
+pub mod case;
+
 pub mod file;
 
 pub mod private;
+
+mod descendants;
 
 pub mod process;
 
@@ -29,4 +40,11 @@ pub mod project;
 
 pub mod socket;
 
+#[doc(hidden)]
+pub mod terminal;
+
 pub mod watch;
+
+/// Internal: whether this build avoids the calls that only Linux has.
+#[doc(hidden)]
+pub const IS_PORTABLE: bool = layer::IS_PORTABLE;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
 
-use crate::file::{open_without_waiting, read_opened, rename_new};
+use crate::file::{open_without_waiting, read_opened, rename_new, sync_all};
 
 /// Creates a directory and its missing parents with mode 0700.
 ///
@@ -132,9 +132,9 @@ impl Draft {
     }
 
     fn commit(self, rename: fn(&Path, &Path) -> io::Result<()>) -> io::Result<()> {
-        self.file.sync_all()?;
+        sync_all(&self.file)?;
         rename(&self.temporary, &self.target)?;
-        File::open(directory_of(&self.target))?.sync_all()
+        sync_all(&File::open(directory_of(&self.target))?)
     }
 }
 

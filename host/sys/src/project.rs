@@ -1,6 +1,5 @@
 //! Finds the root of the project that a directory belongs to. Trust applies to such a root.
 
-use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
@@ -111,7 +110,7 @@ pub fn is_vcs_metadata(path: &Path) -> bool {
 #[must_use]
 pub fn resolve(path: &Path) -> PathBuf {
     let resolved = path.ancestors().find_map(|existing| {
-        let mut real = fs::canonicalize(existing).ok()?;
+        let mut real = crate::case::canonicalize(existing).ok()?;
         real.extend(path.strip_prefix(existing).ok()?);
         Some(real)
     });
@@ -120,6 +119,8 @@ pub fn resolve(path: &Path) -> PathBuf {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
     use crate::testing::TempDir;
 

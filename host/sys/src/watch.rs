@@ -11,8 +11,10 @@
 //! - [`Watcher::path`] also watches the directory entries that lead to a path, which covers one
 //!   that is missing, deleted, recreated or replaced by a rename.
 //! - If the kernel refuses a watch, [`Watch::check`] says so, and the subscriber polls or gives up.
+//! - The portable layer polls, except for [`Watcher::directory`], and reports more keys in vain.
 
 mod backend;
+mod poller;
 #[cfg(test)]
 mod tests;
 
@@ -27,6 +29,8 @@ use notify::event::EventKindMask as Events;
 use rustix::io::Errno;
 
 use self::backend::{Callback, ENTRIES, REMOVALS, Subscription, WRITES};
+use self::poller::{Detail, Polled};
+use crate::layer::IS_PORTABLE;
 use crate::sync::lock;
 
 /// The kernel's limit on symbolic links in one path.
@@ -52,6 +56,7 @@ struct Inbox<K> {
 #[must_use]
 pub struct Watch {
     subscriptions: Vec<Subscription>,
+    _polled: Option<Arc<Polled>>,
     error: Option<Errno>,
 }
 
@@ -92,6 +97,13 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
     pub fn path(&self, key: K, path: &Path, depth: Depth) -> Watch {
         let (mut watch, callback) = (Watch::default(), self.callback(key));
         let path = std::path::absolute(path).unwrap_or_default();
+        if IS_PORTABLE {
+            let detail = match depth {
+                Depth::Entries => Detail::Attributes,
+                Depth::Contents => Detail::Contents,
+            };
+            return self.poll(&path, detail, callback);
+        }
         let mut resolved = PathBuf::from("/");
         let mut rest: Vec<OsString> = path.iter().rev().map(OsString::from).collect();
         let mut link_count = 0;
@@ -136,6 +148,9 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
 
     /// Watches for the deletion or renaming of a directory or of an entry in it.
     pub fn removals(&self, key: K, directory: &Path) -> Watch {
+        if IS_PORTABLE && directory.exists() {
+            return self.poll(directory, Detail::Names, self.callback(key));
+        }
         let mut watch = Watch::default();
         self.add(
             &mut watch,
@@ -181,6 +196,19 @@ impl<K: Clone + Ord + Send + Sync + 'static> Watcher<K> {
                 waker.wake();
             }
         })
+    }
+
+    fn poll(&self, path: &Path, detail: Detail, callback: Callback) -> Watch {
+        let polled = if self.is_exhausted {
+            Err(Errno::NOSPC)
+        } else {
+            poller::subscribe(path, detail, callback)
+        };
+        Watch {
+            subscriptions: Vec::new(),
+            error: polled.as_ref().err().copied(),
+            _polled: polled.ok(),
+        }
     }
 
     fn add<'a>(

@@ -26,6 +26,14 @@ pub(super) const ENTRIES: Events = REMOVALS.union(Events::CREATE).union(Events::
 /// A file is written, or is closed after it was open for writing.
 pub(super) const WRITES: Events = Events::MODIFY_DATA.union(Events::ACCESS_CLOSE);
 
+/// FSEvents allows few paths and restarts for each, except for those below a recursive watch. The
+/// table ignores the additional events.
+const MODE: RecursiveMode = if cfg!(target_os = "macos") {
+    RecursiveMode::Recursive
+} else {
+    RecursiveMode::NonRecursive
+};
+
 /// The event threads lock this, so it must not be held during a call to `notify`.
 pub(super) static TABLE: Mutex<Table> = Mutex::new(Table(BTreeMap::new()));
 
@@ -97,11 +105,16 @@ impl Drop for Subscription {
         // Dropping a callback runs the subscriber's destructors, which must not hold a lock.
         let _subscriber = lock(&TABLE).0.remove(key);
         let mut watcher = lock(source.watcher());
-        let is_used = lock(&TABLE)
-            .at(&key.path)
-            .any(|row| row.1.source == *source);
-        if !is_used && let Some(watcher) = &mut *watcher {
-            // This fails if `notify` has already dropped the watch.
+        let Some(watcher) = &mut *watcher else { return };
+        let is_own = |row: Row<'_>| row.1.source == *source;
+        // Unwatching fails if `notify` has no such watch, or has already dropped it.
+        if MODE == RecursiveMode::Recursive {
+            // A tree's root goes last, or each of its directories would restart the stream.
+            let is_unused = |path: &&Path| !lock(&TABLE).tree(path).any(is_own);
+            for path in key.path.ancestors().take_while(is_unused) {
+                watcher.unwatch(path).ok();
+            }
+        } else if !lock(&TABLE).at(&key.path).any(is_own) {
             watcher.unwatch(&key.path).ok();
         }
     }
@@ -126,7 +139,7 @@ impl Source {
             Some(watcher) => watcher,
             none => none.insert(create().map_err(refusal)?),
         }
-        .watch(path, RecursiveMode::NonRecursive);
+        .watch(path, MODE);
         watched.map_err(refusal)
     }
 
