@@ -23,6 +23,8 @@ pub mod deadlines;
 
 mod observations;
 
+pub mod processes;
+
 pub mod home;
 
 pub mod servers;

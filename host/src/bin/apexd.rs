@@ -361,7 +361,8 @@ fn leave_terminal() {
 fn raise_file_limit() {
     use rustix::process::{Resource, getrlimit, setrlimit};
     let mut limit = getrlimit(Resource::Nofile);
-    limit.current = limit.maximum;
+    // macOS reports no maximum, but may refuse more than its `OPEN_MAX`.
+    limit.current = limit.maximum.or(limit.current.map(|it| it.max(10_240)));
     if let Err(error) = setrlimit(Resource::Nofile, limit) {
         tracing::debug!("cannot raise the limit of open files: {error}");
     }

@@ -15,6 +15,9 @@ use crate::layer::IS_PORTABLE;
 /// Returns the same text for all spellings that such a file system takes for one name.
 #[must_use]
 pub fn fold(name: &str) -> String {
+    if name.is_ascii() {
+        return name.to_ascii_lowercase();
+    }
     let upper = name.nfd().flat_map(char::to_uppercase);
     upper.flat_map(char::to_lowercase).nfc().collect()
 }

@@ -106,14 +106,9 @@ fn a_file_in_a_missing_directory_is_refused_by_put_and_stays_in_the_window() {
 fn what_is_neither_file_nor_directory_is_refused_by_name() {
     let home = Home::new();
     let path = home.files().join("fifo");
-    rustix::fs::mknodat(
-        rustix::fs::CWD,
-        &path,
-        rustix::fs::FileType::Fifo,
-        rustix::fs::Mode::from_raw_mode(0o600),
-        0,
-    )
-    .unwrap();
+    #[expect(clippy::disallowed_methods, reason = "rustix lacks it on macOS")]
+    let made = std::process::Command::new("mkfifo").arg(&path).status();
+    assert!(made.unwrap().success());
     let ended = home.run(&["open", "fifo"]);
     assert_ne!(ended.code, Some(0));
     assert!(ended.stderr.contains("fifo"), "{}", ended.stderr);
@@ -222,8 +217,7 @@ fn a_file_that_may_not_be_written_is_refused_with_the_reason() {
     };
     let path = place.join("a.txt");
     fs::write(&path, b"one\n").unwrap();
-    let read_only_again = rustix::mount::MountFlags::RDONLY;
-    rustix::mount::mount_remount(disk.path(), read_only_again, c"size=1m").unwrap();
+    disk.make_read_only();
     read_only(&home, &path);
 }
 

@@ -95,6 +95,7 @@ fn what_may_not_be_read_is_refused_by_name_and_nothing_opens() {
 }
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs /proc")]
 fn a_file_that_cannot_be_read_to_its_end_is_never_overwritten_with_a_part_of_it() {
     let home = Home::new();
     home.ok(&["new", "main"]);

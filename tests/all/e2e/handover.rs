@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use apex_tests::harness::home::{Daemon, Patience};
+use apex_tests::harness::processes::is_running;
 use apex_tests::harness::{Ended, Home};
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -13,10 +14,6 @@ fn replace(home: &Home) -> Daemon {
     let mut command = home.daemon_after(":");
     command.arg("--replace");
     Home::start(command)
-}
-
-fn is_running(pid: &str) -> bool {
-    fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(|stat| !stat.contains(") Z "))
 }
 
 fn wait_for_exit(pids: &str) {
@@ -127,7 +124,7 @@ fn del_spares_detached_jobs_and_ends_the_others() {
     const DETACHED: &str = "nohup sleep 60 & echo $! >>spared; \
         setsid sh -c 'echo $$ >>spared; exec sleep 60' & \
         until [ $(wc -l <spared) = 2 ]; do :; done; \
-        until grep -q sleep /proc/$(head -n1 spared)/comm; do :; done";
+        until ps -o comm= -p $(head -n1 spared) | grep -q sleep; do :; done";
     for (shell, disown) in [
         ("bash --norc", "sleep 60 & echo $! >>spared; disown $!"),
         ("dash", ":"),

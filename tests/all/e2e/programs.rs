@@ -4,7 +4,9 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
+use apex_sys::process::Process;
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::processes::command_line;
 use apex_tests::harness::{Home, Pty, of_run};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
@@ -52,13 +54,10 @@ fn a_pager_searches_and_a_shell_completes() {
 
 /// Returns how many processes have an argument.
 fn count_with(argument: &str) -> usize {
-    let processes = fs::read_dir("/proc").unwrap().flatten();
-    let commands = processes.filter_map(|entry| fs::read(entry.path().join("cmdline")).ok());
-    let has_it = |command: &Vec<u8>| {
-        let mut words = command.split(|byte| *byte == 0);
-        words.any(|word| word == argument.as_bytes())
-    };
-    commands.filter(has_it).count()
+    let commands = Process::all().filter_map(|it| Some(command_line(it.status()?.pid)));
+    commands
+        .filter(|it| it.split(' ').any(|word| word == argument))
+        .count()
 }
 
 #[test]
@@ -248,7 +247,7 @@ fn a_fork_bomb_disturbs_nobody_else_and_ends_with_its_window() {
     let (user, running) = if is_root {
         ("setpriv --reuid 54321 --clear-groups", 0)
     } else {
-        ("", fs::read_dir("/proc").unwrap().count() * 8)
+        ("", Process::all().count() * 8)
     };
     let limit = running + COUNT;
     pty.keys(&format!(

@@ -10,7 +10,7 @@ use apex_core::replica::node::windows::Placement;
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::signals;
 use apex_tests::harness::{Home, Peer, Pty};
-use rustix::process::Signal;
+use rustix::process::{Pid, Signal, test_kill_process};
 
 use super::{TO_END, text};
 
@@ -42,7 +42,8 @@ pub(crate) fn execute_in_tag(pty: &mut Pty, command: &str) {
 }
 
 fn is_alive(pid: &str) -> bool {
-    fs::metadata(format!("/proc/{}", pid.trim())).is_ok()
+    let pid = Pid::from_raw(pid.trim().parse().unwrap()).unwrap();
+    test_kill_process(pid).is_ok()
 }
 
 #[test]

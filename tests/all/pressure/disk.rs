@@ -6,7 +6,6 @@ use apex_tests::harness::disk::Disk;
 use apex_tests::harness::history::History;
 use apex_tests::harness::home::{Daemon, Patience, tag_of, text};
 use apex_tests::harness::{Home, Peer, Pty, skip};
-use rustix::process::{Pid, Resource, Rlimit, prlimit};
 
 use crate::e2e::{PUT, TO_END, screen, wait_end};
 
@@ -27,12 +26,11 @@ impl Narrow {
 
     /// Sets how long files of a daemon may get.
     fn limit(daemon: &Daemon, len: Option<u64>) {
-        let pid = i32::try_from(daemon.pid()).ok().and_then(Pid::from_raw);
-        let limit = Rlimit {
-            current: len,
-            maximum: None,
-        };
-        prlimit(pid, Resource::Fsize, limit).unwrap();
+        let len = len.map_or("unlimited".into(), |len| len.to_string());
+        #[expect(clippy::disallowed_methods, reason = "it needs no home")]
+        let mut command = std::process::Command::new("prlimit");
+        command.args([format!("--pid={}", daemon.pid()), format!("--fsize={len}:")]);
+        assert!(command.status().unwrap().success());
     }
 
     /// From now on there is no room.
@@ -85,6 +83,7 @@ const NOT_KEPT: &str = "edits are not journaled";
 const KEPT_AGAIN: &str = "edits are journaled again";
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs tmpfs or prlimit")]
 fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
     let narrow = Narrow::new();
     let home = &narrow.home;
@@ -154,6 +153,7 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
 }
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs tmpfs or prlimit")]
 fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let narrow = Narrow::new();
     let Some(disk) = &narrow.disk else {
@@ -191,6 +191,7 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
 }
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs tmpfs or prlimit")]
 fn on_a_full_disk_saving_goes_on_and_its_version_is_stored_once_there_is_room() {
     let narrow = Narrow::new();
     let Some(disk) = &narrow.disk else {

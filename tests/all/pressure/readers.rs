@@ -54,6 +54,7 @@ fn memory_len_max(process: u32) -> u64 {
 }
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs /proc")]
 fn who_does_not_read_delays_nobody_costs_a_bound_and_has_all_of_it_when_he_does() {
     let home = Home::new();
     let path = home.file("a.txt", b"");

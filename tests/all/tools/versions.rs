@@ -133,6 +133,7 @@ fn own_memory(pid: u32) -> f64 {
 }
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs /proc")]
 fn new_versions_one_after_the_other_leave_nothing_behind() {
     let home = Home::new();
     let daemon = home.daemon();

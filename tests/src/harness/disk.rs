@@ -1,11 +1,9 @@
 //! Small disks of their own, for what happens when one is full.
 
-use std::ffi::CString;
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
-
-use rustix::mount::{MountFlags, UnmountFlags, mount, unmount};
+use std::process::Command;
 
 /// The file that takes all the room.
 pub const FILLER: &str = "filler";
@@ -16,18 +14,30 @@ pub struct Disk(PathBuf);
 
 impl Disk {
     /// Mounts one on a directory, which is made if it is not there. None, and no directory, where
-    /// this user may not: only root does.
+    /// this user may not: only root on Linux does.
     #[must_use]
     pub fn mount(path: &Path, options: &str) -> Option<Self> {
         fs::create_dir_all(path).unwrap();
-        let options = CString::new(options).unwrap();
-        match mount("tmpfs", path, "tmpfs", MountFlags::empty(), &*options) {
-            Ok(()) => Some(Self(path.to_owned())),
-            Err(_) => {
-                fs::remove_dir(path).unwrap();
-                None
-            }
+        let is_mounted = cfg!(target_os = "linux")
+            && run("mount", &["-t", "tmpfs", "-o", options, "tmpfs"], path);
+        if !is_mounted {
+            fs::remove_dir(path).unwrap();
         }
+        is_mounted.then(|| Self(path.to_owned()))
+    }
+
+    /// Forbids writing.
+    pub fn make_read_only(&self) {
+        assert!(run("mount", &["-o", "remount,ro"], &self.0));
+    }
+
+    /// Mounts another file over one on this disk.
+    pub fn bind(&self, source: &Path, name: &str) {
+        assert!(run(
+            "mount",
+            &["--bind", source.to_str().unwrap()],
+            &self.0.join(name)
+        ));
     }
 
     /// Where it is mounted.
@@ -50,6 +60,12 @@ impl Disk {
 
 impl Drop for Disk {
     fn drop(&mut self) {
-        unmount(&self.0, UnmountFlags::DETACH).ok();
+        run("umount", &["-l"], &self.0);
     }
+}
+
+#[expect(clippy::disallowed_methods, reason = "it needs no home")]
+fn run(program: &str, options: &[&str], path: &Path) -> bool {
+    let output = Command::new(program).args(options).arg(path).output();
+    output.unwrap().status.success()
 }

@@ -106,9 +106,8 @@ impl Editor {
     pub fn kill_daemon(&mut self) {
         self.sync();
         self.ui.signal(Signal::KILL);
-        let socket = UnixStream::connect(self.home.socket()).unwrap();
-        let daemon = rustix::net::sockopt::socket_peercred(socket).unwrap();
-        kill_process(daemon.pid, Signal::KILL).unwrap();
+        let daemon = super::processes::listener(&self.home.socket()).unwrap();
+        kill_process(daemon, Signal::KILL).unwrap();
         let patience = Patience::new();
         while UnixStream::connect(self.home.socket()).is_ok() {
             patience.check(|| "the killed daemon still listens".into());

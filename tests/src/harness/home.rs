@@ -437,13 +437,10 @@ impl Home {
 
 impl Drop for Home {
     fn drop(&mut self) {
-        let peer = UnixStream::connect(self.socket())
-            .ok()
-            .and_then(|stream| rustix::net::sockopt::socket_peercred(stream).ok());
-        if let Some(peer) = peer
-            && peer.pid.as_raw_nonzero().get().unsigned_abs() != std::process::id()
+        if let Some(pid) = super::processes::listener(&self.socket())
+            && pid != rustix::process::getpid()
         {
-            rustix::process::kill_process(peer.pid, rustix::process::Signal::KILL).ok();
+            rustix::process::kill_process(pid, rustix::process::Signal::KILL).ok();
         }
         if std::thread::panicking() {
             let stderr = std::io::stderr();

@@ -114,6 +114,9 @@ struct Tui {
 
 impl Tui {
     fn enter() -> io::Result<Self> {
+        if let Some(device) = apex_sys::terminal::replacement(stdin()) {
+            rustix::stdio::dup2_stdin(device)?;
+        }
         let mut terminal = Terminal::enter(depth())?;
         // Until the theme is known, the terminal's own background avoids a flash.
         terminal.set_theme(Theme::Terminal);

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use apex_core::model::state::State;
-use apex_core::replica::private::is_private_name;
 use apex_core::text::Text;
 
 use crate::storage::files::{name_of, paths};
@@ -39,6 +38,6 @@ impl Buffers {
 
     /// Returns whether a file is open privately or matches a private pattern.
     pub fn is_private(&self, canonical: &Path) -> bool {
-        self.private.contains(canonical) || is_private_name(&self.state, &name_of(canonical))
+        self.private.contains(canonical) || paths::is_private(&self.state, &name_of(canonical))
     }
 }

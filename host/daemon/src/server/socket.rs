@@ -13,7 +13,6 @@ use apex_sys::private;
 use apex_sys::watch::{Watch, Watcher};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{AtFlags, CWD, Mode, Timestamps, UTIME_NOW, futimens, utimensat};
-use rustix::net::sockopt::socket_acceptconn;
 use rustix::process::{Pid, geteuid, umask};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::time::Instant;
@@ -331,7 +330,7 @@ fn check_socket(listener: StdListener, socket: &Path) -> Result<UnixListener, So
     if !address.is_ok_and(|address| address.as_pathname() == Some(socket)) {
         return refuse("it has a different address");
     }
-    if !socket_acceptconn(&listener).unwrap_or(false) {
+    if !apex_sys::socket::is_listening(&listener) {
         return refuse("it is not listening");
     }
     listener.set_nonblocking(true).map_err(system(socket))?;

@@ -311,7 +311,7 @@ pub(crate) fn follow_links(path: &Path) -> Result<PathBuf, DiskError> {
 /// failure is only logged.
 pub(crate) fn sync_dir(target: &Path) {
     let Some(dir) = target.parent() else { return };
-    if let Err(error) = File::open(dir).and_then(|dir| dir.sync_all()) {
+    if let Err(error) = File::open(dir).and_then(|dir| apex_sys::file::sync_all(&dir)) {
         tracing::warn!("cannot sync {}: {error}", dir.display());
     }
 }

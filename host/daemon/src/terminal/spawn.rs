@@ -115,7 +115,9 @@ impl Launch {
     fn command(&self) -> CommandBuilder {
         let mut command = CommandBuilder::from_argv(self.arguments.clone());
         command.cwd(&self.directory);
-        command.umask(self.umask);
+        // A mode has 16 bits on macOS.
+        let mask = self.umask.map(u64::from);
+        command.umask(mask.and_then(|it| it.try_into().ok()));
         command.env_clear();
         for (name, value) in &self.variables {
             command.env(name, value);

@@ -8,6 +8,7 @@
 use std::fs::Metadata;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::os::unix::fs::MetadataExt as _;
+use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, Weak};
@@ -45,7 +46,8 @@ pub(super) struct Polled {
     path: PathBuf,
     detail: Detail,
     fingerprint: AtomicU64,
-    callback: Callback,
+    /// It only adds a key to a set.
+    callback: AssertUnwindSafe<Callback>,
 }
 
 impl fmt::Debug for Polled {
@@ -59,7 +61,7 @@ pub(super) fn subscribe(path: &Path, detail: Detail, callback: Callback) -> Resu
         path: path.to_owned(),
         detail,
         fingerprint: fingerprint(path, detail).into(),
-        callback,
+        callback: AssertUnwindSafe(callback),
     });
     let mut all = lock(&POLLED);
     if all.is_empty() {
@@ -87,7 +89,7 @@ fn run() {
         for polled in round.iter().filter_map(Weak::upgrade) {
             let now = fingerprint(&polled.path, polled.detail);
             if polled.fingerprint.swap(now, Ordering::Relaxed) != now {
-                (polled.callback)();
+                (polled.callback.0)();
             }
         }
         cost = used().saturating_sub(start);

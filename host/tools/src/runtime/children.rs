@@ -372,13 +372,12 @@ mod tests {
             panic!("it prints first");
         };
         let sleeper: i32 = String::from_utf8(line).unwrap().trim().parse().unwrap();
-        let stat = format!("/proc/{sleeper}/stat");
         let sleeper = Pid::from_raw(sleeper).unwrap();
         rustix::process::test_kill_process(sleeper).unwrap();
         child.kill();
         assert_eq!(finish(children).await.2, Exited(-1, 9));
         // An orphan stays a zombie until its new parent reaps it.
-        while std::fs::read_to_string(&stat).is_ok_and(|stat| !stat.contains(") Z ")) {
+        while apex_sys::process::Process::from(sleeper).is_running() {
             tokio::task::yield_now().await;
         }
     }

@@ -83,7 +83,8 @@ async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
         signal(SignalKind::quit())?,
     ];
     let mut exited = signal(SignalKind::child())?;
-    let _descendants = Descendants::adopt()?;
+    let mut descendants = Descendants::adopt()?;
+    descendants.mark(&mut program);
     let child = Pid::from_child(&program.spawn()?);
     while getppid() == Some(daemon) {
         while let Some((pid, status)) = wait(WaitOptions::NOHANG)? {

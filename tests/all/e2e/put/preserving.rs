@@ -88,7 +88,7 @@ fn a_bind_mounted_file_is_written_in_place() {
         return skip("needs root to mount a file");
     };
     let (source, mounted) = (home.file("source", b"old"), home.file("disk/a", b""));
-    rustix::mount::mount_bind(&source, &mounted).unwrap();
+    disk.bind(&source, "a");
     edit(&home, &mounted, "c");
     assert_eq!(fs::read(source).unwrap(), b"cold");
     assert_eq!(fs::read_dir(disk.path()).unwrap().count(), 1);

@@ -1,6 +1,7 @@
 //! Messages, questions, and the agent's process.
 
 use apex_tests::harness::Pty;
+use apex_tests::harness::processes::is_running;
 use apex_tests::harness::proxy::Proxy;
 
 use super::*;
@@ -15,7 +16,7 @@ const DETACH: &str = "sh setsid sleep 600 & echo $! $PPID > ../pids";
 fn wait_for_exits(project: &Project) {
     let patience = Patience::new();
     for pid in project.sh("cat ../pids").split_whitespace() {
-        while fs::read_link(format!("/proc/{pid}/exe")).is_ok() {
+        while is_running(pid) {
             patience.check(|| format!("process {pid} was left behind"));
         }
     }

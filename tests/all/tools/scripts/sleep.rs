@@ -78,6 +78,7 @@ fn a_tool_gets_the_event_that_wakes_it() {
 }
 
 #[test]
+#[cfg_attr(target_os = "macos", ignore = "needs /proc")]
 fn a_sleeping_tool_loads_no_code_and_wakes_as_the_version_that_was_granted() {
     let body = "apex.command('Say', '', (call) => call.print('granted'));";
     let author = sleeper("commands = { Say = '' }", "", body);

@@ -1,9 +1,5 @@
 //! Checks that the daemon responds and is the one that belongs to this installation.
 
-use std::fs;
-use std::os::unix::fs::MetadataExt as _;
-use std::path::Path;
-
 use apex_client::link::start::Launch;
 use apex_core::protocol::v2::{Answer, Query, ToolInfo};
 use apex_sys::process::Process;
@@ -52,12 +48,8 @@ impl Daemon {
                 return Finding::warning(text, error.hint());
             }
         };
-        let identity = |path: &Path| fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
-        let running = process
-            .parse::<u32>()
-            .ok()
-            .and_then(|pid| identity(&Process::from(pid).executable()));
-        if running.is_some() && running != identity(&installed) {
+        let running = process.parse::<u32>().map(Process::from);
+        if running.is_ok_and(|it| it.runs_other_than(&installed)) {
             let installed = installed.display();
             let text = format!("process {process} is not running the current {installed}");
             return Finding::warning(text, RESTART);

@@ -195,7 +195,9 @@ pub(super) async fn run_script(context: &Context, run: &Run) -> Result<(), CliEr
     let mut signals = Signals::catch().map_err(CliError::System)?;
     let sandbox = Sandbox::of_process();
     let sandbox = sandbox.ok_or_else(|| CliError::Usage("use `apex tool test`".into()))?;
-    let _descendants = Descendants::adopt().map_err(CliError::System)?;
+    let mut descendants = Descendants::adopt().map_err(CliError::System)?;
+    let runtime = env::var_os("APEX_RUNTIME_DIR").unwrap_or_default();
+    descendants.recognize_by("APEX_RUNTIME_DIR", &runtime);
     let (open, closed) = oneshot::channel::<()>();
     std::thread::spawn(move || {
         io::copy(&mut io::stdin(), &mut io::sink()).ok();

@@ -130,7 +130,8 @@ impl Arguments {
         let is_set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
         let has_browser = ["BROWSER", "DISPLAY", "WAYLAND_DISPLAY"]
             .into_iter()
-            .any(is_set);
+            .any(is_set)
+            || (cfg!(target_os = "macos") && !is_set("SSH_CONNECTION"));
         let mut redirect_directory = None;
         if has_browser && !self.no_open && !self.read_only {
             let runtime = discovery::runtime_dir()?;

@@ -37,7 +37,7 @@ impl Upload {
     }
 
     pub(super) fn commit(self) -> io::Result<()> {
-        self.file.sync_all()?;
+        apex_sys::file::sync_all(&self.file)?;
         if self.replaces {
             fs::rename(&self.temporary, &self.target)
         } else {

@@ -14,7 +14,7 @@ impl Browser {
     pub fn open(&mut self, url: String) {
         self.0.spawn(async move {
             let configured = std::env::var("BROWSER").unwrap_or_default();
-            for opener in configured.split(':').chain(["xdg-open"]) {
+            for opener in configured.split(':').chain(system_opener()) {
                 if run(&command_line(opener, &url)).await {
                     return None;
                 }
@@ -31,6 +31,16 @@ impl Browser {
             }
         }
     }
+}
+
+fn system_opener<'a>() -> Option<&'a str> {
+    if !cfg!(target_os = "macos") {
+        return Some("xdg-open");
+    }
+    // Over ssh, the page would open on a screen that the user is not at.
+    std::env::var_os("SSH_CONNECTION")
+        .is_none()
+        .then_some("open")
 }
 
 /// Returns an entry of `$BROWSER` as words, with the URL in place of `%s` or at the end.

@@ -196,9 +196,18 @@ fn find(has: impl Fn(&str) -> bool, path: &OsStr) -> Option<&'static Programs> {
         let name = words.split(' ').next().unwrap_or_default();
         env::split_paths(path).any(|folder: std::path::PathBuf| is_program(&folder.join(name)))
     };
-    PROGRAMS
+    let mut usable = PROGRAMS
         .iter()
-        .find(|programs| programs.variable.is_none_or(&has) && is_there(programs.copy))
+        .filter(|programs| programs.variable.is_none_or(&has) && is_there(programs.copy));
+    if !cfg!(target_os = "macos") {
+        usable.next()
+    } else if has("SSH_CONNECTION") {
+        // The user is not at this Mac.
+        usable.find(|programs| programs.variable.is_some())
+    } else {
+        // XQuartz sets `DISPLAY` for every program.
+        usable.min_by_key(|programs| programs.variable.is_some())
+    }
 }
 
 fn is_program(path: &Path) -> bool {
@@ -214,6 +223,10 @@ fn command(words: &str) -> Command {
     let mut words = words.split(' ');
     let mut command = Command::new(words.next().unwrap_or_default());
     command.args(words).kill_on_drop(true);
+    if cfg!(target_os = "macos") {
+        // pbcopy and pbpaste take their encoding from the locale.
+        command.env("LC_ALL", "en_US.UTF-8");
+    }
     command.stdin(Stdio::null()).stderr(Stdio::null());
     command
 }

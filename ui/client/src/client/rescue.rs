@@ -59,6 +59,6 @@ fn write(dir: &Path, name: &str, pieces: impl IntoIterator<Item: AsRef<[u8]>>) -
     for piece in pieces {
         file.write_all(piece.as_ref())?;
     }
-    file.sync_all()?;
-    File::open(dir)?.sync_all()
+    apex_sys::file::sync_all(&file)?;
+    apex_sys::file::sync_all(&File::open(dir)?)
 }

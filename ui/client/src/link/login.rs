@@ -2,13 +2,15 @@
 
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::shell::{Login, ShellRequest};
-use apex_sys::process::Process;
+use apex_sys::process::{Descendants, Process};
 
 use crate::path::name_of;
 
 /// Returns the request that carries the variables and the umask.
 pub fn request() -> Request {
-    let variables = std::env::vars_os().map(|(name, value)| (name_of(name), name_of(value)));
+    let variables = std::env::vars_os()
+        .filter(|(name, _)| name != Descendants::MARK)
+        .map(|(name, value)| (name_of(name), name_of(value)));
     Request::Shell(ShellRequest::Login(Login {
         variables: variables.collect(),
         umask: Process::current().umask(),

@@ -31,7 +31,7 @@ impl Backup {
         let copy = Temporary::beside(&directory.join(INCOMPLETE), 0o600)?;
         let mut file = copy.file.try_clone()?;
         io::copy(&mut original, &mut file)?;
-        file.sync_all()?;
+        apex_sys::file::sync_all(&file)?;
         let name = format!(
             "{}-{}",
             uuid::Uuid::new_v4().simple(),

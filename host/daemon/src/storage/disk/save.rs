@@ -9,6 +9,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use apex_sys::attributes::Attributes;
+use apex_sys::file::sync_all;
 
 use super::backup::{Backup, copy_all};
 use super::temporary::{self, Temporary};
@@ -44,7 +45,7 @@ pub(crate) fn save(
         // Writing clears set-id bits and capabilities.
         attributes.apply(&copy.file).map_err(&fail)?;
     }
-    copy.file.sync_all().map_err(&fail)?;
+    sync_all(&copy.file).map_err(&fail)?;
     match fs::rename(&copy.path, &target) {
         Ok(()) => {}
         Err(error) if attributes.is_some() && forbids_replacing(&error) => {
@@ -135,7 +136,7 @@ fn overwrite<T>(mut file: &File, write: impl FnOnce(&File) -> io::Result<T>) -> 
     let result = write(file)?;
     let len = file.stream_position()?;
     file.set_len(len)?;
-    file.sync_all()?;
+    sync_all(file)?;
     Ok(result)
 }
 

@@ -6,8 +6,6 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use rustix::fs::{CWD, Mode, mkfifoat};
-
 /// A directory that is deleted on drop.
 pub(crate) struct TempDir(PathBuf);
 
@@ -49,7 +47,9 @@ pub(crate) fn mode(path: &Path) -> u32 {
 }
 
 pub(crate) fn make_fifo(path: &Path) {
-    mkfifoat(CWD, path, Mode::RUSR | Mode::WUSR).unwrap();
+    #[expect(clippy::disallowed_methods, reason = "rustix lacks it on macOS")]
+    let status = std::process::Command::new("mkfifo").arg(path).status();
+    assert!(status.unwrap().success());
 }
 
 /// Checks that a result is an error whose message contains `part`, and returns the error.

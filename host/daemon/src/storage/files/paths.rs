@@ -1,10 +1,13 @@
-//! Internal: resolves names as the kernel does. All but `join` read the file system and may
-//! block.
+//! Internal: resolves names as the kernel does. Most functions read the file system and may block.
 
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
+use apex_core::model::state::State;
+use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING, is_private_name};
+use apex_core::text::wildcard::matches_file;
 use apex_core::{exec, limits};
+use apex_sys::case;
 use rustix::io::Errno;
 
 use super::{NameError, name_of, path_of};
@@ -27,7 +30,7 @@ pub(crate) fn expand_home(name: &str) -> PathBuf {
 }
 
 /// Removes `.`, `..` and extra slashes from an absolute name without changing what it refers to.
-/// Symbolic links stay in the name, unless `..` follows one.
+/// Symbolic links stay in the name, unless `..` follows one. It gets the disk's spelling.
 pub(crate) fn normalize(name: &str) -> Result<String, DiskError> {
     let path = path_of(name);
     let fail = disk::system("open", &path);
@@ -50,7 +53,7 @@ pub(crate) fn normalize(name: &str) -> Result<String, DiskError> {
         }
         normal.pop();
     }
-    Ok(name_of(&normal))
+    Ok(name_of(&case::stored(normal)))
 }
 
 /// Returns the path without symbolic links. For a missing file, this is where Put would create it.
@@ -64,12 +67,26 @@ pub(crate) fn canonical_names(names: &[String]) -> Vec<String> {
     names.iter().map(|name| name_of(&canonical(name))).collect()
 }
 
+/// Like [`is_private_name`], but matches patterns as [`matches_any_spelling`] does. Never blocks.
+pub(crate) fn is_private(state: &State, canonical: &str) -> bool {
+    let patterns = state.meta().settings.get(PATTERNS_SETTING);
+    let mut patterns = patterns.map_or(PATTERNS_DEFAULT, String::as_str).split(':');
+    is_private_name(state, canonical)
+        || (apex_sys::IS_PORTABLE && patterns.any(|it| matches_any_spelling(it.trim(), canonical)))
+}
+
+/// Matches a pattern that protects files. On the portable layer it ignores case. Never blocks.
+pub(crate) fn matches_any_spelling(pattern: &str, name: &str) -> bool {
+    matches_file(pattern, name)
+        || (apex_sys::IS_PORTABLE && matches_file(&case::fold(pattern), &case::fold(name)))
+}
+
 fn resolve(path: &Path) -> Option<PathBuf> {
     let mut existing = path.to_owned();
     let mut missing = Vec::new();
     // Bounded, because links can change while they are followed.
     for _ in 0..limits::NAME_LEN_MAX {
-        match existing.canonicalize() {
+        match case::canonicalize(&existing) {
             Ok(mut found) => {
                 found.extend(missing.iter().rev());
                 return Some(found);

@@ -16,6 +16,7 @@ const FORMAT: u32 = 2;
 const CHAIN_COUNT_MAX: u64 = 128;
 /// With `EXTRA`, a commit also syncs the removal of its rollback journal.
 const PRAGMAS: &str = "PRAGMA secure_delete = ON; PRAGMA synchronous = EXTRA; \
+    PRAGMA fullfsync = ON; \
     PRAGMA temp_store = MEMORY; PRAGMA cell_size_check = ON;";
 
 #[derive(Debug)]

@@ -8,10 +8,9 @@ use apex_config::settings::{SETTINGS, truth};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
-use apex_core::text::wildcard;
 use apex_sys::project;
 
-use crate::storage::files::name_of;
+use crate::storage::files::{name_of, paths};
 
 pub(super) const DAY_MS: u64 = 24 * 3600 * 1000;
 pub(super) const PRIVATE: &str = "it is private";
@@ -72,7 +71,7 @@ impl Policy {
         let name = name_of(path);
         let matches = |all: &str| {
             all.split(':')
-                .any(|it| wildcard::matches_file(it.trim(), &name))
+                .any(|it| paths::matches_any_spelling(it.trim(), &name))
         };
         let is_temporary = |dir: &Path| project::is_shared(dir) || dir == std::env::temp_dir();
         if matches(

@@ -119,7 +119,9 @@ impl Folder for Directory {
     }
 
     fn sync(&mut self, name: &str) -> Result<(), DirectoryError> {
-        let synced = self.file(name).and_then(|file| file.sync_data());
+        let synced = self
+            .file(name)
+            .and_then(|file| apex_sys::file::sync_data(file));
         if synced.is_err() {
             // The file's contents on disk are unknown from here on.
             self.open = None;
@@ -137,7 +139,8 @@ impl Folder for Directory {
     }
 
     fn sync_names(&mut self) -> Result<(), DirectoryError> {
-        let synced = File::open(&self.path).and_then(|directory| directory.sync_all());
+        let synced =
+            File::open(&self.path).and_then(|directory| apex_sys::file::sync_all(&directory));
         synced.map_err(in_file(&self.path, ""))
     }
 }

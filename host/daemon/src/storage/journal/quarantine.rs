@@ -97,6 +97,6 @@ fn warning(dir: &Path) -> io::Result<String> {
 fn preserve(from: &Path, to: &Path) -> io::Result<()> {
     fs::hard_link(from, to).or_else(|_| {
         fs::copy(from, to)?;
-        File::open(to)?.sync_all()
+        apex_sys::file::sync_all(&File::open(to)?)
     })
 }

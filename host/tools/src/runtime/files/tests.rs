@@ -83,6 +83,7 @@ async fn a_report_is_repeated_until_the_file_is_reloaded_or_restored() {
 }
 
 #[tokio::test]
+#[cfg_attr(target_os = "macos", ignore = "needs inotify")]
 async fn a_change_is_found_after_the_event_queue_overflows() {
     let mut open = Open::new(Watcher::default()).await;
     let limit = fs::read_to_string("/proc/sys/fs/inotify/max_queued_events").unwrap();

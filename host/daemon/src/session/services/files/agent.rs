@@ -27,7 +27,7 @@ use crate::project::buffers::Buffers;
 use crate::project::search::{Case, LineMatch, Query, Search};
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::known::KnownFiles;
-use crate::storage::files::paths::canonical;
+use crate::storage::files::paths::{self, canonical};
 use crate::storage::files::{self, Found, name_of, path_of};
 
 /// The largest file that an agent may load, in bytes.
@@ -129,7 +129,7 @@ impl Scope<'_> {
         } else if project::is_vcs_metadata(&path) {
             "it is version control metadata"
         } else if is_private_name(self.state, &given)
-            || is_private_name(self.state, &name_of(&path))
+            || paths::is_private(self.state, &name_of(&path))
             || self.open.iter().any(is_open_privately)
         {
             "it is private"

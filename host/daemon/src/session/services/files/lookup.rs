@@ -10,6 +10,7 @@ use apex_core::model::format::{ENCODING, EOL};
 use apex_core::model::records::{EDITORCONFIG, OPENED_PATH, UNWRITABLE};
 use apex_core::model::state::State;
 use apex_core::text::charset::Charset;
+use apex_sys::case;
 
 use crate::storage::disk::{DiskError, sudo};
 use crate::storage::files::decoding::TextFile;
@@ -175,6 +176,17 @@ pub(super) fn buffers_at(state: &State, canonical: &Path) -> impl Iterator<Item 
         .filter(|(_, it)| is_link(it));
     let mut candidates: BTreeSet<_> = links.map(|(id, _)| id).collect();
     candidates.extend(state.buffers_ending_in(&last));
+    if apex_sys::IS_PORTABLE {
+        // Another program may have created or renamed the file with a different spelling.
+        let folded = case::fold(&last);
+        let is_alike = |name: &str| {
+            name.rsplit_terminator('/')
+                .take(1)
+                .any(|it| case::fold(it) == folded)
+        };
+        let alike = on_disk(state).filter(|(_, it)| is_alike(it.name()));
+        candidates.extend(alike.map(|(id, _)| id));
+    }
     candidates.into_iter().filter(move |id| {
         let buffer = state.buffer(*id);
         buffer.is_some_and(|it| is_on_disk(it) && paths::canonical(it.name()) == canonical)

@@ -15,7 +15,6 @@ use apex_core::model::proposal::Change;
 use apex_core::protocol::v2::adapter::NO_REPLY;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::node::NodeError;
-use apex_core::replica::private::is_private_name;
 use apex_core::replica::{buffers, windows};
 
 use self::windowless::Windowless;
@@ -268,7 +267,7 @@ fn create_buffer(
     opener: &Opener,
 ) -> Result<BufferId, NodeError> {
     let is_private =
-        matches!(opener, Opener::Private(_)) || is_private_name(ctx.state(), &unopened.canonical);
+        matches!(opener, Opener::Private(_)) || paths::is_private(ctx.state(), &unopened.canonical);
     let node = ctx.authority.node_mut();
     let buffer = if matches!(unopened.contents, Contents::Directory(_)) {
         let name = format!("{}/", unopened.name.trim_end_matches('/'));

@@ -11,6 +11,7 @@ use apex_core::model::entry::{SaveCause, Saved};
 use apex_core::model::proposal::{Change, Landed, Outcome};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
+use apex_sys::case;
 
 use super::loading::NO_CONTENT;
 use super::lookup;
@@ -33,6 +34,16 @@ pub(super) enum Operation {
     Delete(PathBuf),
     CreateDirectory(PathBuf),
     Trash(PathBuf),
+}
+
+impl Operation {
+    /// Spells an existing entry as the disk does, so that its buffers are found. Blocks.
+    fn respell(&mut self) {
+        if let Self::Rename(Move { from: path, .. }) | Self::Delete(path) | Self::Trash(path) = self
+        {
+            *path = case::stored(std::mem::take(path));
+        }
+    }
 }
 
 /// The new names of buffers whose files were moved.
@@ -94,12 +105,13 @@ impl Operations {
 
     pub(super) fn start_next(&mut self, state: &State) {
         if matches!(self.stage, Stage::Idle)
-            && let Some((tool, operation)) = self.queue.pop_front()
+            && let Some((tool, mut operation)) = self.queue.pop_front()
         {
             self.stage = Stage::Running;
             let state = state.clone();
             let history = self.history.clone();
             self.mailbox.post_result(move || {
+                operation.respell();
                 let result = run(&state, &history, &operation);
                 if result.is_ok() {
                     record(&history, &operation, tool.attachment);
@@ -230,7 +242,7 @@ fn create(state: &State, path: &Path, text: &str) -> Result<(), OperationError> 
     let mut file = fs::File::create_new(path)?;
     let written = file
         .write_all(text.as_bytes())
-        .and_then(|()| file.sync_all());
+        .and_then(|()| apex_sys::file::sync_all(&file));
     Ok(written.inspect_err(|_| drop(fs::remove_file(path)))?)
 }
 
@@ -242,8 +254,13 @@ fn create_directory(state: &State, path: &Path) -> Result<(), OperationError> {
 fn rename(state: &State, moved: &Move) -> Result<Names, OperationError> {
     check_unprotected(state, &moved.from)?;
     let names = new_names(state, moved);
-    prepare_target(state, &moved.to)?;
-    apex_sys::file::rename_new(&moved.from, &moved.to)?;
+    if moved.to != moved.from && case::stored(moved.to.clone()) == moved.from {
+        // Only the spelling changes, so the file at the new path is this one.
+        fs::rename(&moved.from, &moved.to)?;
+    } else {
+        prepare_target(state, &moved.to)?;
+        apex_sys::file::rename_new(&moved.from, &moved.to)?;
+    }
     crate::storage::disk::sync_dir(&moved.to);
     Ok(names)
 }
@@ -271,7 +288,15 @@ fn delete(state: &State, history: &History, path: &Path) -> Result<(), Operation
 
 fn trash(state: &State, history: &History, path: &Path) -> Result<(), OperationError> {
     prepare_removal(state, history, path)?;
-    trash::delete(path).map_err(|error| match error {
+    let context = &mut trash::TrashContext::default();
+    // The default asks the Finder, which needs a desktop and the user's permission.
+    #[cfg(target_os = "macos")]
+    trash::macos::TrashContextExtMacos::set_delete_method(
+        context,
+        trash::macos::DeleteMethod::NsFileManager,
+    );
+    context.delete(path).map_err(|error| match error {
+        #[cfg(target_os = "linux")]
         trash::Error::FileSystem { path, source } => {
             OperationError::Trash(format!("{}: {source}", path.display()))
         }
