@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use apex_sdk::{ChildEvent, Error, Result, process, programs, streams, terminal};
+use apex_sdk::{ChildEvent, Error, Result, files, process, programs, streams, terminal};
 use serde_json::Value;
 
 use crate::json::{items, text};
@@ -59,10 +59,16 @@ impl Processes {
     /// Takes the arguments of `runInTerminal`.
     pub fn open_terminal(&mut self, arguments: &Value) -> Result<u64> {
         let words = items(&arguments["args"]).iter();
-        let command = Vec::from_iter(words.map(|it| text(it).to_owned()));
+        let mut command = Vec::from_iter(words.map(|it| text(it).to_owned()));
         let directory = match text(&arguments["cwd"]) {
             "" => &self.plan.directory,
-            directory => directory,
+            inside if files::root(inside) == files::root(&self.plan.directory) => inside,
+            // The code is the trusted project's, even if it works in a build directory or in /tmp.
+            outside => {
+                let change = ["sh", "-c", r#"cd "$0" && exec "$@""#, outside];
+                command.splice(..0, change.map(String::from));
+                &self.plan.directory
+            }
         };
         let variables = arguments["env"].as_object().into_iter().flatten();
         let variables =

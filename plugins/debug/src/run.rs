@@ -236,6 +236,10 @@ impl Run {
             }
             (ChildEvent::Stdout(bytes), _) => self.read(*id, bytes, workspace),
             (ChildEvent::Writable, Some(session)) => session.link.child.flush(),
+            // Ctrl-C or closing the window ends only the process that keeps gdb's terminal open.
+            (ChildEvent::Exited(_), None) if self.processes.plan.terminal == Some(*id) => {
+                self.end()
+            }
             (ChildEvent::Exited(status), Some(session)) => {
                 if session.phase != Phase::Disconnecting && *id == self.main {
                     let (ExitStatus::Code(code) | ExitStatus::Signal(code)) = status;

@@ -81,7 +81,7 @@ async fn launch(
     };
     if mode != "exec" {
         let words: &[&str] = if is_test {
-            &["go", "test", "-c"]
+            &["go", "test", "-c", "-vet=off"]
         } else {
             &["go", "build"]
         };

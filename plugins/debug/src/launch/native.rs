@@ -49,11 +49,9 @@ pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -
         Error::failed(Adapter::missing("lldb-dap").message + ", or install gdb 14 or later")
     })?;
     let program = Program::build(workspace, &mut configuration).await?;
-    with_lldb(
-        Command::new(&[lldb], &workspace.folder),
-        program,
-        configuration,
-    )
+    // Otherwise `n` or `c` in the console could be taken for a command that resumes the program.
+    let adapter = Command::new(&[lldb, "--repl-mode", "variable"], &workspace.folder);
+    with_lldb(adapter, program, configuration)
 }
 
 impl Program {
@@ -121,9 +119,9 @@ impl Program {
 }
 
 fn with_lldb(adapter: Command, program: Program, mut configuration: Configuration) -> Result<Plan> {
-    let mut commands = Vec::new();
+    // Resizing the terminal must not stop the program. With `?`, a command prints only its errors.
+    let mut commands = vec!["?process handle SIGWINCH -s false -n false -p true".into()];
     if let Some(printers) = program.printers {
-        // With `?`, a command prints only its errors.
         commands.push(format!(
             "?command script import \"{printers}/lldb_lookup.py\""
         ));
@@ -181,7 +179,9 @@ async fn with_gdb(
         let (running, tty) = open_terminal(workspace).await?;
         terminal = Some(running.release());
         // `set inferior-tty` would print a warning, because the terminal already has a session.
-        commands.push(format!("set exec-wrapper <>{tty} >&0 2>&0"));
+        commands.push(format!(
+            r#"set exec-wrapper /bin/sh -c 'exec "$0" "$@" <>{tty} >&0 2>&0'"#
+        ));
         // gdb replaces the whole environment.
         let mut env = workspace.environment.clone();
         env.extend(program.environment);
@@ -207,7 +207,12 @@ async fn with_gdb(
 
 /// Opens an idle terminal for gdb, which never asks for one, and returns its device.
 async fn open_terminal(workspace: &Workspace<'_>) -> Result<(Running, String)> {
-    let idle = ["sleep".into(), i32::MAX.to_string()];
+    let idle = [
+        "sh",
+        "-c",
+        r"printf '\033]2;program\007'; exec sleep 2147483647",
+    ]
+    .map(String::from);
     let running = Running(terminal::open(&idle, &workspace.folder, &[], None)?);
     if let ChildEvent::Stderr(why) = running.event().await {
         return Err(Error::failed(String::from_utf8_lossy(&why)));

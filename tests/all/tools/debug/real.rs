@@ -5,9 +5,8 @@ use std::process::{Command, Stdio};
 
 use apex_tests::harness::{self, running};
 
-use super::{BREAK, DEBUG, DEBUG_TEST, PANEL, Project, STOP, scenario};
+use super::{BREAK, DEBUG, DEBUG_TEST, DOWN, PANEL, Project, STOP, scenario};
 
-const GO_MODULE: (&str, &str) = ("go.mod", "module a\n\ngo 1.21\n");
 const GO: &str = r#"package main
 
 import "fmt"
@@ -63,7 +62,7 @@ macro_rules! long_tests {
 }
 
 long_tests! {
-    delve_passes_the_scenario: scenario::run(Project::new(&["dlv"], &[("a.go", GO), GO_MODULE]));
+    delve_passes_the_scenario: scenario::run(go_project("a.go", GO));
     lldb_passes_the_scenario: scenario::run(Project::new(&["lldb-dap"], &[("a.c", C)]));
     gdb_passes_the_scenario: scenario::run(c_with_gdb());
     delve_stops_in_a_test: go_test();
@@ -92,6 +91,19 @@ fn c_with_gdb() -> Project {
     Project::new(&["gdb"], &files)
 }
 
+fn go_project(name: &str, text: &str) -> Project {
+    // The first unoptimized build of the standard library can outlast a test's patience.
+    let built = Command::new("go")
+        .args(["build", "-gcflags=all=-N -l", "testing/..."])
+        .envs(running::environment(&[]))
+        .status();
+    assert!(built.unwrap().success());
+    Project::new(
+        &["dlv"],
+        &[(name, text), ("go.mod", "module a\n\ngo 1.21\n")],
+    )
+}
+
 fn go_test() {
     let text = r#"package b
 import "testing"
@@ -101,10 +113,7 @@ func TestFirst(*testing.T) {
 	panic(len(big)) // here
 }
 "#;
-    stop_in_test(
-        Project::new(&["dlv"], &[("b/b_test.go", text), GO_MODULE]),
-        DEBUG_TEST,
-    );
+    stop_in_test(go_project("b/b_test.go", text), DEBUG_TEST);
 }
 
 fn rust_test(adapter: &'static str, key: &str) {
@@ -136,7 +145,7 @@ fn stop_in_test(mut project: Project, key: &str) {
     let rows = project.read("+Variables", "big =");
     let row = rows.lines().position(|it| it.contains("big =")).unwrap();
     project.keys(&[PANEL]);
-    project.keys_at(row + 1, &["\r"]);
+    project.keys_at(row + 1, &["\r", DOWN, "\r", DOWN, "\r"]);
     project.read("+Variables", " = 7\n");
     project.keys(&[STOP]);
     project.wait_no_process();
@@ -155,7 +164,7 @@ func main() {
 	}
 }
 "#;
-    let project = Project::new(&["dlv"], &[("a.go", text), GO_MODULE]);
+    let project = go_project("a.go", text);
     attach(
         project,
         "go build -buildvcs=false && exec ./a",
