@@ -23,6 +23,7 @@ mod routes;
 mod screen;
 mod screen_log;
 mod spawn;
+mod terminfo;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

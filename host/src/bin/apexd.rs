@@ -312,7 +312,7 @@ fn start_tools(arguments: &Arguments, paths: &Paths) -> ToolHandle {
 fn plugin_dirs(given: &[PathBuf], paths: &Paths) -> Vec<PathBuf> {
     let mut dirs = given.to_vec();
     if dirs.is_empty()
-        && let Ok(apexd) = std::env::current_exe()
+        && let Ok(apexd) = apex_sys::program::path()
     {
         dirs = bundled_directories(&apexd);
     }

@@ -13,6 +13,11 @@ mod kernel;
 
 mod layer;
 
+mod musl;
+
+#[doc(hidden)]
+pub mod program;
+
 pub mod xdg;
 
 pub mod errors;

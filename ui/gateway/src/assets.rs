@@ -38,7 +38,7 @@ impl Assets {
     pub(crate) fn find() -> Result<Self, GatewayError> {
         let directories = match env::var_os("APEX_WEB_ASSETS").filter(|it| !it.is_empty()) {
             Some(directory) => vec![directory.into()],
-            None => directories(&env::current_exe().map_err(GatewayError::System)?),
+            None => directories(&apex_sys::program::path().map_err(GatewayError::System)?),
         };
         let directory = directories.iter().find(|it| it.join(INDEX).is_file());
         let directory = directory.ok_or(GatewayError::NoAssets)?;

@@ -32,7 +32,7 @@ pub(super) async fn answer(
 }
 
 async fn share(verb: &str, options: Vec<String>, operand: String) -> Result<Vec<u8>, ErrorMessage> {
-    let mut command = Command::new(std::env::current_exe().map_err(unusable)?);
+    let mut command = Command::new(apex_sys::program::path().map_err(unusable)?);
     command
         .args(["share", verb])
         .args(options)

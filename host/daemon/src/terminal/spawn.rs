@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::error::TerminalError;
+use super::terminfo;
 use crate::process::exit_code;
 use crate::storage::files;
 use crate::systemd;
@@ -65,12 +66,13 @@ impl Launch {
         }
         variables.remove(OsStr::new(systemd::NOTIFY_VARIABLE));
         for (name, value) in [
-            ("TERM", "xterm-256color"),
+            ("TERM", terminfo::NAME),
             ("COLORTERM", "truecolor"),
             ("TERM_PROGRAM", "apex"),
         ] {
             variables.insert(name.into(), value.into());
         }
+        terminfo::offer(&mut variables);
         for (name, value) in &run.environment {
             variables.insert(name.into(), files::path_of(value).into());
         }

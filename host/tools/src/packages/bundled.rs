@@ -42,7 +42,7 @@ pub(crate) static RECEIPTS: OnceLock<Receipts> = OnceLock::new();
 /// Returns whether a component, given by its manifest and hash, ships with this daemon.
 pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
     let name = manifest.id.strip_prefix("org.apex.");
-    let (Some(name), Ok(daemon)) = (name, std::env::current_exe()) else {
+    let (Some(name), Ok(daemon)) = (name, apex_sys::program::path()) else {
         return false;
     };
     let receipts = RECEIPTS.get().cloned().unwrap_or_default();
@@ -58,7 +58,7 @@ pub(super) fn is_bundled(manifest: &Manifest, sha256: &str) -> bool {
 
 /// Returns whether a file is the daemon's own copy of a bundled tool. It is not read.
 pub(super) fn is_original(manifest: &Manifest, path: &Path) -> bool {
-    let (Some(parent), Ok(daemon)) = (path.parent(), std::env::current_exe()) else {
+    let (Some(parent), Ok(daemon)) = (path.parent(), apex_sys::program::path()) else {
         return false;
     };
     let name = manifest.id.strip_prefix("org.apex.");

@@ -55,7 +55,7 @@ impl Scripts {
     /// # Errors
     /// The script cannot be written.
     pub fn add(&self, name: &str, file: &Path) -> io::Result<()> {
-        let apexd = std::env::current_exe()?;
+        let apexd = apex_sys::program::path()?;
         let [apexd, file] = [&apexd, file].map(quoted);
         let script = format!("#!/bin/sh\nexec {apexd} filter -- {file} \"$@\"\n");
         // Aside first: at no moment is there none, or one that cannot run.

@@ -4,7 +4,7 @@
 //! comment would not do, because a scope such as `/home/*/src` would end it.
 
 use std::path::{Path, PathBuf};
-use std::{env, fs, io};
+use std::{fs, io};
 
 use apex_sys::private;
 
@@ -42,7 +42,7 @@ pub(crate) fn is_source(bytes: &[u8]) -> bool {
 /// Returns the engine that was installed with this daemon. One in any other plugin directory would
 /// run with the permissions of every script, although nobody granted it any.
 pub(crate) fn find_engine() -> Option<PathBuf> {
-    let directories = bundled::directories(&env::current_exe().ok()?);
+    let directories = bundled::directories(&apex_sys::program::path().ok()?);
     let mut paths = directories.iter().map(|directory| directory.join(ENGINE));
     paths.find(|path| path.is_file())
 }

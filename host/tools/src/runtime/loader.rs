@@ -127,7 +127,7 @@ impl Loader {
             engine: tool_engine,
             linker,
             cache: Cache::open(cache_dir),
-            program: std::env::current_exe().ok().and_then(|it| Stamp::of(&it)),
+            program: apex_sys::program::path().ok().and_then(|it| Stamp::of(&it)),
             permits: Arc::new(Semaphore::new(cores.saturating_sub(1).max(1))),
             script_engine: Mutex::default(),
         })

@@ -212,7 +212,7 @@ pub(super) fn make(directory: &Path, language: Language, name: &str) -> Result<P
 
 /// Returns a file that tells `make test` where this program is, unless it is the `apex` on `PATH`.
 fn local_makefile() -> Option<(String, String)> {
-    let program = env::current_exe().ok()?.canonicalize().ok()?;
+    let program = apex_sys::program::path().ok()?.canonicalize().ok()?;
     let path = env::var_os("PATH").unwrap_or_default();
     let mut found = env::split_paths(&path).flat_map(|bin| bin.join("apex").canonicalize());
     if found.next().as_ref() == Some(&program) {

@@ -165,7 +165,7 @@ async fn spawn(
     signals: &mut Signals,
 ) -> Result<bool, CliError> {
     let apexd = Launch::of_process().map_err(LinkError::from)?.program;
-    let apex = env::current_exe().map_err(CliError::System)?;
+    let apex = apex_sys::program::path().map_err(CliError::System)?;
     let sandbox = Sandbox::create().map_err(|source| CliError::File {
         doing: "create a directory for the test in",
         path: env::temp_dir(),

@@ -56,7 +56,7 @@ pub(super) fn directories() -> Result<Vec<Directory>, CliError> {
 
 /// Returns the gateway's program, which is beside this one.
 pub(super) fn program() -> Result<PathBuf, CliError> {
-    let program = std::env::current_exe()
+    let program = apex_sys::program::path()
         .map_err(CliError::System)?
         .with_file_name(PROGRAM);
     if !program.is_file() {

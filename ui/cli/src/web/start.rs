@@ -177,7 +177,7 @@ async fn ensure_gateway(
                 complain("apex: the gateway needs ssh to log in without a prompt; use ssh-agent\n");
             })?;
     }
-    let apex = std::env::current_exe().map_err(CliError::System)?;
+    let apex = apex_sys::program::path().map_err(CliError::System)?;
     let transfer = beside_daemon(context, &apex, &[super::NAME, "transfer"]);
     let config = Config {
         directory: directory.clone(),

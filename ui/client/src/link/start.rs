@@ -52,7 +52,7 @@ impl Launch {
     pub fn of_process() -> Result<Self, StartError> {
         let program = match env::var_os("APEXD").filter(|path| !path.is_empty()) {
             Some(path) => std::path::absolute(path).map_err(StartError::Surroundings)?,
-            None => env::current_exe()
+            None => apex_sys::program::path()
                 .map_err(StartError::Surroundings)?
                 .with_file_name("apexd"),
         };

@@ -45,7 +45,7 @@ impl Launcher {
         let ui = client.connection().filter(|_| is_sharing);
         let mut environment = self.environments.lookup_for(ui, &path_of(directory));
         environment.extend_path(&self.filters_dir);
-        if let Ok(daemon) = std::env::current_exe()
+        if let Ok(daemon) = apex_sys::program::path()
             && let Some(programs) = daemon.parent()
         {
             environment.extend_path(programs);

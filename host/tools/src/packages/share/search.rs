@@ -28,7 +28,7 @@ pub(super) fn search(
     let receipts = bundled::RECEIPTS.get_or_init(|| Receipts::open(&paths.cache_dir));
     let mut files = files.to_vec();
     if files.is_empty() {
-        files = watch::tool_files(&bundled::directories(&std::env::current_exe()?));
+        files = watch::tool_files(&bundled::directories(&apex_sys::program::path()?));
         files.extend(watch::tool_files(&[paths.plugins()]));
     }
     let mut tools = BTreeMap::new();

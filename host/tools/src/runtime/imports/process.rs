@@ -36,7 +36,7 @@ impl wit::programs::Host for Guest {
         };
         // A replay must not depend on this machine.
         if self.identity.port.is_live() {
-            let beside = std::env::current_exe().map(|it| it.with_file_name("apex"));
+            let beside = apex_sys::program::path().map(|it| it.with_file_name("apex"));
             if let Some(program) = beside.ok().filter(|it| it.is_file()) {
                 client.program = name_of(&program);
             }
