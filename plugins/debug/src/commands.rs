@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 
 use apex_sdk::{
-    BufferInfo, Call, Error, ErrorKind, Event, OverlayEvent, Result, overlays, panels, positions,
-    project, session, tasks,
+    BufferInfo, Call, Error, ErrorKind, Event, OverlayEvent, Result, files, overlays, panels,
+    positions, project, session, tasks,
 };
 
 use crate::console::INPUT;
@@ -151,7 +151,12 @@ async fn start(debugger: &RefCell<Debugger>, call: &Call) -> Result<Finish> {
 
 /// Waits for the answer to the question about trust, unless the user gives up or moves on.
 async fn await_trust(debugger: &RefCell<Debugger>, call: &Call, root: &str) -> Result {
-    let check = || project::check_program(&["env".into()], root);
+    let is_inside =
+        |it: &BufferInfo| it.is_file() && files::root(&it.directory).is_ok_and(|it| it == root);
+    let check = || match session::buffers().into_iter().find(is_inside) {
+        Some(file) => project::require_trust(file.id, "a debugger"),
+        None => project::check_program(&["env".into()], root),
+    };
     let is_open =
         |result: &Result| matches!(result, Err(it) if it.kind() == ErrorKind::PendingGrant);
     let first = check();

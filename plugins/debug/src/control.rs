@@ -190,12 +190,16 @@ impl Control {
     }
 
     fn drop_queue(&mut self, reason: &str, console: &Console) {
+        let mut calls = Vec::new();
         for (action, call) in self.queue.drain(..) {
             if let Action::Evaluate(expression) = action {
                 console.line(PROBLEM, &format!("> {expression}\nnot run: {reason}"));
             }
-            refuse(call, reason);
+            calls.extend(call);
         }
+        // One message is enough for a key that was held down.
+        refuse(calls.pop(), reason);
+        calls.iter().for_each(|it| it.finish(Ok(())));
     }
 }
 

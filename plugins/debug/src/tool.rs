@@ -164,8 +164,9 @@ fn draw(debugger: &mut Debugger, mark: &mut StopMark) -> Result {
             .list_watches(&workspace.preferences.watches);
     }
     windows.set_status(&status, hint)?;
-    // Rows that have yet to arrive would take the user's place in the panel with them.
-    if !run.is_some_and(|it| it.awaits(|it| matches!(it, Purpose::Children(_)))) {
+    // The old locals stay until the new ones arrive, so that the user keeps their row.
+    let is_loading = run.is_some_and(|it| it.awaits(|it| matches!(it, Purpose::Children(_))));
+    if !is_loading || workspace.variables.locals().next().is_some() {
         windows
             .variables
             .update(workspace.variables.rows(selected.is_some()), None)?;

@@ -15,6 +15,8 @@ use crate::link::Answer;
 
 /// The most elements or ranges under one row.
 const PAGE_COUNT: usize = 100;
+/// The most children that are requested at once if their number is unknown.
+const BATCH_COUNT: usize = 500;
 const ROW_COUNT_MAX: usize = 5000;
 const DEPTH_MAX: u32 = 100;
 /// The ids of the invisible parents.
@@ -33,6 +35,8 @@ pub struct Node {
     reference: i64,
     /// The children that can be requested in pages.
     elements: Range<usize>,
+    /// The first child to request if their number is unknown, as for lldb's watches.
+    uncounted_from: Option<usize>,
     has_fields: bool,
     is_range: bool,
 }
@@ -83,6 +87,9 @@ impl Variables {
                 query["filter"] = "indexed".into();
                 query["start"] = node.elements.start.into();
                 query["count"] = node.elements.len().into();
+            } else if let Some(start) = node.uncounted_from {
+                query["start"] = start.into();
+                query["count"] = BATCH_COUNT.into();
             }
             queries.push(("variables", query, node.id));
         }
@@ -102,8 +109,12 @@ impl Variables {
         let scopes = items(&body["scopes"]).iter().enumerate();
         self.insert(id, scopes.map(|(index, it)| Node::scope(index, it)));
         let variables = items(&body["variables"]);
-        if variables.len() <= 5 * PAGE_COUNT {
-            return self.insert(id, variables.iter().map(Node::new));
+        if variables.len() <= BATCH_COUNT {
+            let rest = self
+                .find(id)
+                .and_then(Node::rest)
+                .filter(|_| variables.len() == BATCH_COUNT);
+            return self.insert(id, variables.iter().map(Node::new).chain(rest));
         }
         // This adapter does not page.
         for (index, page) in variables.chunks(PAGE_COUNT).enumerate() {
@@ -201,11 +212,13 @@ impl Variables {
 
 impl Node {
     fn new(variable: &Value) -> Self {
+        let counts = ["indexedVariables", "namedVariables"].map(|it| &variable[it]);
         Self {
             value: text(variable.get("result").unwrap_or(&variable["value"])).into(),
             reference: variable["variablesReference"].as_i64().unwrap_or_default(),
-            elements: 0..count(&variable["indexedVariables"]),
-            has_fields: count(&variable["namedVariables"]) > 0,
+            elements: 0..count(counts[0]),
+            uncounted_from: counts.iter().all(|it| it.is_null()).then_some(0),
+            has_fields: count(counts[1]) > 0,
             ..Self::named(text(&variable["name"]))
         }
     }
@@ -244,6 +257,16 @@ impl Node {
             is_range: true,
             ..Self::default()
         }
+    }
+
+    /// Returns the node for the children after a full batch.
+    fn rest(&self) -> Option<Self> {
+        let start = self.uncounted_from? + BATCH_COUNT;
+        Some(Self {
+            reference: self.reference,
+            uncounted_from: Some(start),
+            ..Self::named(&format!("[{start}..]"))
+        })
     }
 
     pub fn is_branch(&self) -> bool {
@@ -298,6 +321,14 @@ mod tests {
         assert_eq!(queries[0].1["count"], 100);
         stop(&mut tree, &locals);
         assert_eq!(tree.queries(1, &[]), queries);
+    }
+
+    #[test]
+    fn children_of_an_unknown_number_come_in_batches() {
+        let mut tree = Variables::default();
+        stop(&mut tree, &vec![json!({"name": "x"}); BATCH_COUNT].into());
+        let expected = json!({"variablesReference": 1, "start": 500, "count": 500});
+        assert_eq!(expand_last(&mut tree)[0].1, expected);
     }
 
     #[test]

@@ -118,3 +118,18 @@ else:
     project.wait_no_process();
     project.see_sign('●', "child = 1");
 }
+
+#[test]
+fn only_the_latest_start_waits_for_trust() {
+    let mut project = Project::new(&["python"], &[("a.py", "a = 1\n"), ("b.py", "b = 2\n")]);
+    project.editor.home.ok(&["trust", "--revoke"]);
+    project.keys(&[DEBUG]);
+    project.see("debug wants to run a debugger");
+    project.editor.command("New b.py");
+    project.keys(&[DEBUG, BREAK]);
+    project.see_sign('●', "b = 2");
+    assert_eq!(project.processes(), []);
+    project.editor.home.ok(&["trust"]);
+    project.see_stop("b = 2");
+    assert!(!project.read("+Debug", "b.py").contains("a.py"));
+}
