@@ -21,6 +21,8 @@ mod pressure;
 
 mod private;
 
+mod static_archives;
+
 mod term_grid;
 
 mod tidy;

@@ -16,6 +16,8 @@ pub mod terminal;
 
 pub mod keys;
 
+pub mod static_build;
+
 pub mod typists;
 
 pub mod vim;
@@ -94,12 +96,13 @@ pub use apex_core_bench::{edit, stats, table, trace};
 pub use self::error::BenchError;
 
 /// The benches, in the order in which they run.
-pub const NAMES: [&str; 36] = [
+pub const NAMES: [&str; 37] = [
     "edit",
     "scale",
     "snapshot",
     "regexp",
     "keys",
+    "static",
     "vim",
     "typists",
     "selections",
@@ -168,6 +171,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
             key_count: 200,
             play_count: 10_000,
         })?,
+        "static" => static_build::run(7, 200)?,
         "typists" => typists::run(typists::Amount::FULL)?,
         "selections" => selections::run(1000, 3)?,
         "terminals" => terminals::run(3, 500, 10_000_000)?,

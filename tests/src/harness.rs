@@ -39,6 +39,8 @@ mod skipped;
 
 pub mod ordinary;
 
+pub mod archives;
+
 pub mod screen;
 
 pub mod peer;

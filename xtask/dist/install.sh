@@ -19,10 +19,16 @@ stage_files() {
   copy_to lib/apex "$here/install.sh"
   copy_to lib/apex/plugins "$here"/plugins/*
   if [ -d "$here/web" ]; then copy_to lib/apex/web "$here"/web/*; fi
-  copy_to share/man/man1 "$here"/man/man1/*
-  copy_to share/bash-completion/completions "$here/completions/apex"
-  copy_to share/fish/vendor_completions.d "$here/completions/apex.fish"
-  copy_to share/zsh/site-functions "$here/completions/_apex"
+  if [ -d "$here/terminfo" ]; then copy_to lib/apex "$here/terminfo"; fi
+  manuals=$here
+  if [ ! -d "$here/man" ]; then
+    manuals=$stage
+    sh "$here/manuals.sh" "$stage" || fail "cannot run apex; is this the archive for $(uname -m)?"
+  fi
+  copy_to share/man/man1 "$manuals"/man/man1/*
+  copy_to share/bash-completion/completions "$manuals/completions/apex"
+  copy_to share/fish/vendor_completions.d "$manuals/completions/apex.fish"
+  copy_to share/zsh/site-functions "$manuals/completions/_apex"
   copy_to share/doc/apex "$here"/*.md "$here"/LICENSE-*
   if [ -d "$here/docs" ]; then copy_to share/doc/apex "$here/docs"; fi
   copy_to share/systemd/user "$here/systemd/apexd.socket"

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use crate::ChoreError;
 use crate::browser;
+use crate::cross::Architecture;
 use crate::daily;
 use crate::dist;
 use crate::files;
@@ -59,6 +60,9 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
         if names.is_empty() || names.iter().any(|name| name == "running") {
             toolchain::require_python_tools()?;
         }
+        if names.is_empty() || names.iter().any(|name| name == "static") {
+            dist::build_archives(&[Architecture::of_this_machine()?])?;
+        }
         for (package, program) in [("helix=25.07.1", "hx"), ("nvim=0.12.2", "nvim")] {
             let install = toolchain::of("conda").arg(package).arg(program);
             if let Err(error) = install.run_quietly() {
@@ -71,6 +75,7 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
     };
     let bench = Step::new(files::target().join("release").join(program));
     let bench = bench.unset("APEX_PEERS").env("PATH", toolchain::path());
+    let bench = bench.env(dist::ARCHIVES_VARIABLE, dist::archives());
     let mut bench = names.iter().fold(bench, Step::arg);
     if (names.is_empty() || names.iter().any(|name| name == "edit"))
         && let Some(peers) = build_peers()

@@ -8,6 +8,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use crate::ChoreError;
+use crate::cross::{self, Architecture};
 use crate::daily;
 use crate::files;
 use crate::guests;
@@ -19,42 +20,75 @@ use crate::toolchain;
 use crate::web;
 
 const NAME: &str = concat!("apex-", env!("CARGO_PKG_VERSION"));
-const INSTALLER: &str = "xtask/dist/install.sh";
 const PAGE_VARIABLE: &str = "APEX_WEB_ASSETS";
 const NO_PAGE: &str = "the browser page is left out, because its set-up failed; it needs Node.js, \
     npm, the npm registry and Rust's wasm32-unknown-unknown target; with those, run this again";
-/// Each shell, and the file name under which it looks for apex's completions.
-const COMPLETIONS: [(&str, &str); 3] = [("bash", "apex"), ("fish", "apex.fish"), ("zsh", "_apex")];
+/// Names a directory of static archives, for apex and for its tests.
+pub(crate) const ARCHIVES_VARIABLE: &str = "APEX_ARCHIVES";
+const PREFIX: [&str; 1] = ["--prefix DIR"];
 
-/// Writes the distribution, its archive and the archive's checksum to `target/dist` or `--out`.
+/// Writes an archive and its checksum to `target/dist` or `--out`.
 pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
-    let out = directory_option("dist", "--out", arguments)?;
-    let out = out.unwrap_or_else(|| files::target().join("dist"));
+    let [out, target] = options("dist", ["--out DIR", "--target ARCH"], arguments)?;
+    let out = out.map_or_else(|| files::target().join("dist"), PathBuf::from);
+    if let Some(target) = target {
+        return write_static(Architecture::parse(&target)?, &out);
+    }
     let tree = out.join(NAME);
     if tree.exists() && !tree.join("apexd").is_file() {
         return Err(ChoreError::InTheWay(tree));
     }
     toolchain::require("tar gzip sha256sum")?;
-    assemble(&tree)?;
-    let archive = format!("{NAME}-{}-{}.tar.gz", env::consts::ARCH, env::consts::OS);
-    Step::new("tar")
-        .words("--sort=name --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -czf")
-        .arg(&archive)
-        .arg(NAME)
-        .folder(&out)
-        .run()?;
-    let checksum = Step::new("sha256sum").arg(&archive).folder(&out).output()? + "\n";
-    files::write_if_changed(&out.join(format!("{archive}.sha256")), checksum.as_bytes())?;
-    say(&format!("wrote {}", out.join(archive).display()));
+    assemble(&tree, None)?;
+    let system = format!("{}-{}", env::consts::ARCH, env::consts::OS);
+    pack(&tree, &system, &out)
+}
+
+/// Builds the static archives in [`archives`], unless `APEX_ARCHIVES` supplies them.
+pub(crate) fn build_archives(architectures: &[Architecture]) -> Result<(), ChoreError> {
+    if prebuilt(ARCHIVES_VARIABLE).is_none() {
+        for &architecture in architectures {
+            write_static(architecture, &archives())?;
+        }
+    }
     Ok(())
+}
+
+/// Returns the directory of the static archives that tests and benchmarks use.
+pub(crate) fn archives() -> PathBuf {
+    let given = prebuilt(ARCHIVES_VARIABLE).and_then(|it| std::path::absolute(it).ok());
+    given.unwrap_or_else(|| files::target().join("dist"))
+}
+
+fn write_static(architecture: Architecture, out: &Path) -> Result<(), ChoreError> {
+    toolchain::require("tar gzip sha256sum tic")?;
+    cross::set_up()?;
+    let system = format!("{}-linux-static", architecture.name());
+    let tree = files::target().join("cross").join(&system).join(NAME);
+    assemble(&tree, Some(architecture))?;
+    script("terminfo")
+        .arg(tree.join("terminfo"))
+        .run_quietly()?;
+    pack(&tree, &system, out)
+}
+
+fn pack(tree: &Path, system: &str, out: &Path) -> Result<(), ChoreError> {
+    let archive = out.join(format!("{NAME}-{system}.tar.gz"));
+    script("pack").arg(tree).arg(&archive).run()?;
+    say(&format!("wrote {}", archive.display()));
+    Ok(())
+}
+
+fn script(name: &str) -> Step {
+    Step::new("sh").arg(files::root().join(format!("xtask/dist/{name}.sh")))
 }
 
 /// Builds apex and installs it under `~/.local` or `--prefix`.
 pub(crate) fn install(arguments: &[OsString]) -> Result<(), ChoreError> {
     // Reject a mistyped option now, not after the build.
-    directory_option("install", "--prefix", arguments)?;
+    options("install", PREFIX, arguments)?;
     let tree = files::target().join(format!("install-{}", std::process::id()));
-    let installed = assemble(&tree).and_then(|()| {
+    let installed = assemble(&tree, None).and_then(|()| {
         let installer = Step::new("sh").arg(tree.join("install.sh"));
         Ok(arguments.iter().fold(installer, Step::arg).run()?)
     });
@@ -64,9 +98,8 @@ pub(crate) fn install(arguments: &[OsString]) -> Result<(), ChoreError> {
 
 /// Removes the files that `install` put under `~/.local` or `--prefix`.
 pub(crate) fn uninstall(arguments: &[OsString]) -> Result<(), ChoreError> {
-    directory_option("uninstall", "--prefix", arguments)?;
-    let installer = Step::new("sh").arg(files::root().join(INSTALLER));
-    let installer = arguments.iter().fold(installer, Step::arg);
+    options("uninstall", PREFIX, arguments)?;
+    let installer = arguments.iter().fold(script("install"), Step::arg);
     Ok(installer.arg("--uninstall").run()?)
 }
 
@@ -114,31 +147,33 @@ fn prebuilt(variable: &str) -> Option<PathBuf> {
         .map(PathBuf::from)
 }
 
-/// Parses the arguments of a task whose only option is `FLAG DIR` or `FLAG=DIR`.
-fn directory_option(
+/// Returns the value of each option, which is described as `FLAG VALUE`. `FLAG=VALUE` works too.
+fn options<const N: usize>(
     task: &str,
-    flag: &str,
+    accepted: [&str; N],
     arguments: &[OsString],
-) -> Result<Option<PathBuf>, ChoreError> {
-    let directory = match arguments {
-        [] => return Ok(None),
-        [given, directory] if given == flag => Some(directory.clone()),
-        [joined] => joined
-            .to_str()
-            .and_then(|joined| joined.strip_prefix(flag)?.strip_prefix('='))
-            .map(OsString::from),
-        _ => None,
-    };
-    match directory.filter(|directory| !directory.is_empty()) {
-        Some(directory) => Ok(Some(directory.into())),
-        None => Err(ChoreError::Words(format!(
-            "`{task}` accepts only `{flag} DIR`"
-        ))),
+) -> Result<[Option<OsString>; N], ChoreError> {
+    let list = accepted.join("` and `");
+    let usage = || ChoreError::Words(format!("`{task}` accepts only `{list}`"));
+    let mut values = [const { None }; N];
+    let mut arguments = arguments.iter();
+    while let Some(argument) = arguments.next() {
+        let argument = argument.to_str().ok_or_else(usage)?;
+        let (flag, value) = match argument.split_once('=') {
+            Some((flag, value)) => (flag, OsString::from(value)),
+            None => (argument, arguments.next().cloned().unwrap_or_default()),
+        };
+        let has_flag = |option: &&str| option.split(' ').next() == Some(flag);
+        let index = accepted.iter().position(has_flag).ok_or_else(usage)?;
+        if value.is_empty() || values[index].replace(value).is_some() {
+            return Err(usage());
+        }
     }
+    Ok(values)
 }
 
-/// Builds everything, and replaces `tree` with the distribution.
-fn assemble(tree: &Path) -> Result<(), ChoreError> {
+/// Builds everything, and replaces `tree` with the distribution. It is static if it has a target.
+fn assemble(tree: &Path, target: Option<Architecture>) -> Result<(), ChoreError> {
     let root = files::root();
     // Set-up may ask a question or fail, so it comes before the long build.
     toolchain::require("strip")?;
@@ -148,11 +183,11 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
         // Now, so that the user can stop before the build, and again after the build's output.
         say(NO_PAGE);
     }
-    let third_party = notices::for_distribution()?;
+    let third_party = notices::for_distribution(target.map(Architecture::target))?;
     let themes = notices::for_themes()?;
     // The tools and the page each use one core for most of their time.
     let (programs, (tools, page)) = both(
-        || build_programs(daily::PROGRAMS),
+        || target.map_or_else(|| build_programs(daily::PROGRAMS), Architecture::build),
         || {
             both(
                 || Ok(guests::build_bundled()?),
@@ -163,7 +198,9 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
     files::remove_folder(tree)?;
     for program in ["apexd", "apex", "apex-gateway"] {
         files::copy(&programs.join(program), &tree.join(program))?;
-        Step::new("strip").arg(tree.join(program)).run_quietly()?;
+        if target.is_none() {
+            Step::new("strip").arg(tree.join(program)).run_quietly()?;
+        }
     }
     match page {
         Some(page) => files::copy_all(&page, &tree.join("web"))?,
@@ -185,32 +222,12 @@ fn assemble(tree: &Path) -> Result<(), ChoreError> {
         third_party.as_bytes(),
     )?;
     files::copy_all(&root.join("host/systemd"), &tree.join("systemd"))?;
-    files::copy(&root.join(INSTALLER), &tree.join("install.sh"))?;
-    generate_help(tree)
-}
-
-/// Has the programs in `tree` write their manual pages and shell completions.
-fn generate_help(tree: &Path) -> Result<(), ChoreError> {
-    let apex = || Step::new(tree.join("apex"));
-    for (shell, file) in COMPLETIONS {
-        let script = apex().arg("completions").arg(shell).output()? + "\n";
-        files::write_if_changed(&tree.join("completions").join(file), script.as_bytes())?;
+    for name in ["install.sh", "manuals.sh"] {
+        files::copy(&root.join("xtask/dist").join(name), &tree.join(name))?;
     }
-    let manuals = tree.join("man/man1");
-    apex().arg("man").arg(&manuals).run_quietly()?;
-    let help = Step::new(tree.join("apexd")).arg("--help").output()?;
-    files::write_if_changed(&manuals.join("apexd.1"), daemon_manual(&help).as_bytes())?;
+    if target.is_none_or(Architecture::runs_here) {
+        let manuals = Step::new("sh").arg(tree.join("manuals.sh"));
+        manuals.arg(tree).run_quietly()?;
+    }
     Ok(())
-}
-
-/// Formats the output of `apexd --help` as a manual page.
-fn daemon_manual(help: &str) -> String {
-    let mut page = ".TH apexd 1\n.SH NAME\napexd \\- the apex daemon\n.SH DESCRIPTION\n".to_owned();
-    for line in help.lines() {
-        let text = line.trim_start();
-        let indent = 7 + line.len() - text.len();
-        let text = text.replace('\\', "\\e").replace('-', "\\-");
-        page.push_str(&format!(".in {indent}n\n\\&{text}\n"));
-    }
-    page + ".SH SEE ALSO\napex(1)\n"
 }

@@ -29,6 +29,8 @@ mod notices;
 
 mod daily;
 
+mod cross;
+
 mod web;
 
 mod browser;
@@ -64,7 +66,7 @@ const CHORES: &str = "the tasks are
                          prefix: config: core: host: tools: model: ui: misc: all: setup: web:
   test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
                          simulator-3, simulator-4, editing, programs, pressure, browser, languages,
-                         servers, running, recipes, install, costs
+                         servers, running, recipes, install, static, ssh, portable, macos, costs
   vectors FILE.jsonl...  run cases of the Edit command language, and name those that fail
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail
@@ -78,7 +80,8 @@ const CHORES: &str = "the tasks are
   install [--prefix DIR] build apex and install it (default: ~/.local)
   uninstall [--prefix DIR]
                          remove the installed files; sessions and settings are kept
-  dist [--out DIR]       write a relocatable archive and its checksum (default: target/dist)";
+  dist [--out DIR]       write a relocatable archive and its checksum (default: target/dist)
+  dist --target ARCH     the same, linked statically for any Linux on x86_64 or aarch64";
 
 /// Why a chore was not done.
 #[derive(Debug)]
@@ -210,7 +213,9 @@ mod tests {
     fn what_is_no_chore_is_told_with_those_that_are() {
         assert!(words("fly").starts_with("unknown task `fly`; the tasks are\n  run "));
         assert!(words("test --short").starts_with("`test` does not accept `--short`; "));
-        assert!(words("dist tidy").starts_with("`dist` accepts only `--out DIR`; "));
+        assert!(words("dist tidy").starts_with("`dist` accepts only `--out DIR` and "));
+        assert!(words("dist --out=a --target").starts_with("`dist` accepts only "));
+        assert!(words("dist --out a --target=mips").contains("`mips`; use x86_64 or aarch64"));
         assert_eq!(words("plugins fly"), "there is no tool in plugins/fly");
     }
 }

@@ -47,23 +47,23 @@ const TOOLS: Product = Product {
     selection: "--workspace",
     target: "wasm32-wasip2",
 };
-const EVERYTHING: [Product; 3] = [PROGRAMS, PAGE, TOOLS];
 
 /// Runs [`check`], and writes the distribution's notices to the target directory.
 pub(crate) fn run() -> Result<(), ChoreError> {
     check()?;
     let path = files::target().join(DISTRIBUTION_FILE);
-    files::write_if_changed(&path, for_distribution()?.as_bytes())?;
+    files::write_if_changed(&path, for_distribution(None)?.as_bytes())?;
     say(&format!("wrote {}", path.display()));
     Ok(())
 }
 
 /// Fails with every package of either workspace that lacks an accepted licence or a notice.
 pub(crate) fn check() -> Result<(), ChoreError> {
-    let packages = Packages::load(&EVERYTHING)?;
+    let packages = Packages::load(&[PROGRAMS, PAGE, TOOLS])?;
     let mut problems = problems_of(&packages);
     problems.extend(runtime::standard_library(&packages).err());
     problems.extend(runtime::wasi(&packages).err());
+    problems.extend(runtime::static_archive().err());
     problems.extend(scripts::check(&files::root().join("ui/web/page")).err());
     if problems.is_empty() {
         return Ok(());
@@ -73,11 +73,16 @@ pub(crate) fn check() -> Result<(), ChoreError> {
 }
 
 /// Returns the notices for the programs, the page, the bundled tools and the script engine.
-pub(crate) fn for_distribution() -> Result<String, ChoreError> {
-    let packages = Packages::load(&EVERYTHING)?;
+pub(crate) fn for_distribution(static_target: Option<&'static str>) -> Result<String, ChoreError> {
+    let target = static_target.unwrap_or(packages::HOST);
+    let products = [Product { target, ..PROGRAMS }, PAGE, TOOLS];
+    let packages = Packages::load(&products)?;
     let mut notices = runtime::standard_library(&packages)?;
     notices.extend(runtime::wasi(&packages)?);
-    notices.extend(crates_in(&EVERYTHING, &packages)?);
+    if static_target.is_some() {
+        notices.extend(runtime::static_archive()?);
+    }
+    notices.extend(crates_in(&products, &packages)?);
     Ok(notice::render("apex", &notices))
 }
 

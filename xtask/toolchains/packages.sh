@@ -13,6 +13,7 @@ has() { command -v "$1" >/dev/null 2>&1; }
 # packages MANAGER NAME prints the packages that provide NAME.
 packages() {
   case $1:$2 in
+  apt-get:busybox) echo busybox-static ;;
   apt-get:cc) echo gcc libc6-dev ;;
   dnf:cc) echo gcc libasan libubsan ;;
   pacman:cc) echo gcc ;;
@@ -20,21 +21,27 @@ packages() {
   dnf:go) echo golang ;;
   apt-get:lldb-dap-19) echo lldb-19 ;;
   *:lldb-dap) echo lldb ;;
+  *:*/mkfs.exfat) echo exfatprogs ;;
+  dnf:*/mount.exfat-fuse) echo fuse-exfat ;;
+  *:*/mount.exfat-fuse) echo exfat-fuse ;;
   *:node) echo nodejs ;;
   apt-get:python3) echo python3 python3-venv ;;
   pacman:python3) echo python ;;
+  *:qemu-*) echo qemu-user ;;
   apt-get:rust-wasm) echo rustc-web rust-web-src cargo-web wasi-libc lld-22 ;;
   dnf:rust-wasm) echo rust-std-static-wasm32-wasip2 ;;
   *:rg) echo ripgrep ;;
   *:sha256sum) echo coreutils ;;
   dnf:shellcheck) echo ShellCheck ;;
   apt-get:script) echo bsdutils ;;
-  *:script | *:setpriv) echo util-linux ;;
+  *:script | *:setpriv | *:unshare) echo util-linux ;;
   apt-get:ssh) echo openssh-client ;;
   dnf:ssh) echo openssh-clients ;;
   pacman:ssh | pacman:*/sshd) echo openssh ;;
   *:*/sshd) echo openssh-server ;;
   *:strip) echo binutils ;;
+  apt-get:tic) echo ncurses-base ncurses-bin ;;
+  *:tic) echo ncurses ;;
   apt-get:top) echo procps ;;
   *:top) echo procps-ng ;;
   dnf:vim) echo vim-enhanced ;;

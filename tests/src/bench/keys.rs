@@ -194,7 +194,7 @@ impl Program {
 }
 
 /// Commits a Rust file. Its blank lines keep a completion menu from covering counted letters.
-fn source_file(home: &Home) -> PathBuf {
+pub(super) fn source_file(home: &Home) -> PathBuf {
     let text = format!(" // {SIGN}{}{SOURCE}", "\n".repeat(14));
     let path = home.file("bench.rs", text.as_bytes());
     home.commit_files();
@@ -474,6 +474,6 @@ fn state_goals(table: &mut Table, results: &[Measured]) {
     }
 }
 
-fn tail(samples: &Samples) -> f64 {
+pub(super) fn tail(samples: &Samples) -> f64 {
     samples.percentile(99).unwrap_or(f64::NAN)
 }

@@ -10,6 +10,7 @@ use crate::ChoreError;
 use crate::api;
 use crate::bench;
 use crate::browser;
+use crate::cross::{self, Architecture};
 use crate::daily::{self, Suite};
 use crate::dist;
 use crate::guests;
@@ -44,6 +45,8 @@ enum Work {
     Others(&'static str),
     /// Runs the batch of the simulator's seeds that has this index.
     Simulate(u64),
+    /// Runs the usual tests in these places, on the portable system layer.
+    Portable(&'static [&'static str]),
     Job(Job),
 }
 
@@ -131,6 +134,37 @@ const PARTS: &[Part] = &[
         steps: &[Work::Others("xtask/tests")],
     },
     Part {
+        name: "static",
+        prepare: || {
+            toolchain::require("busybox qemu-aarch64 qemu-x86_64 unshare")?;
+            dist::build_archives(&Architecture::ALL)?;
+            build_programs()
+        },
+        steps: &[Work::Named(INTEGRATION, "static_archives::")],
+    },
+    Part {
+        name: "ssh",
+        prepare: || {
+            toolchain::require("busybox tcsh")?;
+            dist::build_archives(&[Architecture::of_this_machine()?])?;
+            build_programs()
+        },
+        steps: &[Work::Named(INTEGRATION, "e2e::install::")],
+    },
+    Part {
+        name: "portable",
+        prepare: || {
+            toolchain::require("lsof /sbin/mkfs.exfat /sbin/mount.exfat-fuse")?;
+            build_portable()?.deny_warnings()
+        },
+        steps: &[Work::Portable(&["host", "ui/client", INTEGRATION])],
+    },
+    Part {
+        name: "macos",
+        prepare: || Ok(()),
+        steps: &[Work::Job(cross::check_macos)],
+    },
+    Part {
         name: "costs",
         prepare: bench::prepare_costs,
         steps: &[Work::Job(|| bench::costs(""))],
@@ -163,6 +197,7 @@ impl Part {
             Work::Named(place, names) => self.run_tests(suites, place, names, skips),
             Work::Others(place) => self.run_tests(suites, place, &skip_named(place), skips),
             Work::Simulate(batch) => simulate(batch),
+            Work::Portable(places) => test_portable(places, skips),
             Work::Job(job) => job(),
         })
     }
@@ -181,6 +216,7 @@ impl Part {
                 tests
                     .env("APEX_LONG", self.name)
                     .env("APEX_BIN", dist::directory())
+                    .env(dist::ARCHIVES_VARIABLE, dist::archives())
                     .run()?;
                 has_run = true;
             }
@@ -214,6 +250,21 @@ fn simulate(batch: u64) -> Result<(), ChoreError> {
     };
     for first in FIRST_SEEDS.map(|seed| seed + batch * BATCH_LEN) {
         both(|| run_half(first), || run_half(first + half))?;
+    }
+    Ok(())
+}
+
+/// Replaces the programs of the daily build, until its next run.
+fn build_portable() -> Result<daily::Built, ChoreError> {
+    let cargo = daily::cargo("build --tests --features apex-sim/canaries,apex-sys/portable");
+    daily::compile(cargo.words(daily::PROGRAMS))
+}
+
+fn test_portable(places: &[&str], skips: &Path) -> Result<(), ChoreError> {
+    for suite in build_portable()?.suites {
+        if places.iter().any(|it| suite.source.starts_with(it)) {
+            suite.command().env("APEX_SKIPPED", skips).run()?;
+        }
     }
     Ok(())
 }

@@ -53,6 +53,28 @@ pub(super) fn standard_library(packages: &Packages) -> Result<Vec<Notice>, Chore
     Ok(vec![library, dependencies])
 }
 
+/// Returns the notices for the libraries and data that only a static archive includes.
+pub(super) fn static_archive() -> Result<Vec<Notice>, ChoreError> {
+    let zig = "The licence file in Zig 0.15.2";
+    let debian = "The copyright file of Debian 12's package";
+    let llvm = "Apache-2.0 WITH LLVM-exception";
+    let parts = [
+        ("musl", "MIT", "The C library.", zig),
+        ("libunwind", llvm, "LLVM's stack unwinder.", zig),
+        ("zig", "MIT", "The compiler's runtime library.", zig),
+        ("ncurses", "X11", "The terminal description.", debian),
+    ];
+    let mut notices = Vec::new();
+    for (name, licence, purpose, origin) in parts {
+        notices.push(Notice {
+            title: name.into(),
+            facts: vec![format!("Licence: {licence}"), purpose.into()],
+            texts: vec![stored(name, origin)?],
+        });
+    }
+    Ok(notices)
+}
+
 /// Returns the notices for the libraries that only the tools and the script engine include.
 pub(super) fn wasi(packages: &Packages) -> Result<Vec<Notice>, ChoreError> {
     let licence = "Licence: Apache-2.0 WITH LLVM-exception OR Apache-2.0 OR MIT";

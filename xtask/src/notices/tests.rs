@@ -139,7 +139,7 @@ fn the_page_may_import_only_its_own_scripts() {
 
 #[test]
 fn the_distribution_credits_crates_grammars_engines_and_themes() {
-    let notices = for_distribution().unwrap();
+    let notices = for_distribution(None).unwrap();
     for expected in [
         "\nThe Rust standard library\n",
         "\nwasi-libc\n",
