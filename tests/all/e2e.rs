@@ -18,6 +18,7 @@ mod export;
 mod failures;
 mod handover;
 mod hashes;
+mod install;
 mod keys;
 mod layout;
 mod offline;

@@ -344,6 +344,25 @@ fn a_machine_without_apex_is_told_with_what_to_do() {
 }
 
 #[test]
+fn a_login_that_can_only_run_the_plain_command_connects_and_reconnects() {
+    for last in [
+        "exec $command",
+        "case $command in 'apex proxy'*) exec $command; esac; exit 1",
+    ] {
+        let machines = Machines::with(last, program("apex").parent().unwrap());
+        let path = machines.file("a.txt", "");
+        let opened = machines.run(&["--ssh", "there", "open", "a.txt"]);
+        assert_eq!(opened.code, Some(0), "{}", opened.stderr);
+        let pty = machines.screen(&["--ssh", "there"]);
+        wait_window(&pty, &path);
+        machines.cut();
+        pty.wait_for("offline");
+        machines.mend();
+        pty.wait_gone("offline");
+    }
+}
+
+#[test]
 fn a_daemon_of_another_version_is_refused_naming_both() {
     let nothing = Home::new();
     let theirs = Preamble {

@@ -72,6 +72,11 @@ impl Sshd {
         self.directory.join("ssh")
     }
 
+    /// Has later logins run these shell commands first, in the home directory.
+    pub fn on_login(&self, commands: &str) {
+        self.script("profile", commands);
+    }
+
     /// Makes the current connections silently discard what is sent one way.
     pub fn freeze(&self, way: Way) {
         for link in &mut self.links.lock().unwrap().all {
@@ -98,10 +103,9 @@ impl Sshd {
         }
         let apex = program("apex");
         login += &format!("PATH='{}':$PATH\n", text(apex.parent().unwrap()));
-        self.script(
-            "login",
-            &(login + "cd; exec sh -c \"$SSH_ORIGINAL_COMMAND\""),
-        );
+        self.on_login("");
+        login += &format!("cd; . {dir}/profile\n");
+        self.script("login", &(login + "exec sh -c \"$SSH_ORIGINAL_COMMAND\""));
         let config = format!(
             "HostKey {key}\nAuthorizedKeysFile {key}.pub\nAuthenticationMethods publickey\n\
              StrictModes no\nUsePAM yes\nPermitUserRC no\nSetEnv HOME={dir}\n\

@@ -3,6 +3,7 @@
 //! On this machine, `archive`, `consent` and `shell` serve `install`. On the server, `server.sh`
 //! unpacks the archive, and the new apex runs `store` and `upkeep`.
 
+mod keyboard;
 mod version;
 
 mod archive;

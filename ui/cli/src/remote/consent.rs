@@ -5,9 +5,8 @@ use std::io::{self, Write as _};
 use apex_client::keep::state_dir;
 use apex_client::link::remote::Destination;
 use apex_sys::{file, private};
-use rustix::stdio::stdin;
-use rustix::termios::{LocalModes, OptionalActions, QueueSelector, tcflush, tcgetattr, tcsetattr};
 
+use super::keyboard;
 use super::version::VERSION;
 use crate::output::complain;
 
@@ -26,7 +25,7 @@ pub(super) fn was_declined(destination: &Destination) -> bool {
 /// Only a whole word on its own line answers, because the user may still be typing for the editor.
 pub(super) fn ask(destination: &Destination, question: &str) -> io::Result<bool> {
     loop {
-        discard_keys()?;
+        keyboard::discard()?;
         complain(&format!("{question} (yes/no) "));
         let mut line = Vec::new();
         if io::BufRead::read_until(&mut io::stdin().lock(), b'\n', &mut line)? == 0 {
@@ -51,20 +50,4 @@ fn remember_refusal(destination: &Destination) -> io::Result<()> {
     let path = state_dir(REFUSALS)?;
     let mut file = private::options().create(true).append(true).open(path)?;
     file.write_all(format!("{VERSION} {destination}\n").as_bytes())
-}
-
-/// Discards the keys that were typed ahead for the editor, and says so.
-pub(super) fn discard_keys() -> io::Result<()> {
-    // In canonical mode, an unfinished line is not counted.
-    let modes = tcgetattr(stdin())?;
-    let mut unbuffered = modes.clone();
-    unbuffered.local_modes.remove(LocalModes::ICANON);
-    tcsetattr(stdin(), OptionalActions::Now, &unbuffered)?;
-    let len = rustix::io::ioctl_fionread(stdin());
-    tcsetattr(stdin(), OptionalActions::Now, &modes)?;
-    if len? > 0 {
-        tcflush(stdin(), QueueSelector::IFlush)?;
-        complain("\nThe keys that you typed ahead were discarded.\n");
-    }
-    Ok(())
 }

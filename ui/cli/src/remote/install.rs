@@ -1,11 +1,14 @@
 //! Decides whether a server gets this version of apex.
 
 use std::cmp::Ordering;
+use std::path::PathBuf;
 
 use apex_client::link::Link;
 use apex_client::link::remote::Remote;
+use tokio::signal::ctrl_c;
 
-use super::shell::Shell;
+use super::keyboard::{self, Queueing};
+use super::shell::{Server, Shell};
 use super::version::VERSION;
 use super::{archive, consent};
 use crate::error::CliError;
@@ -27,18 +30,33 @@ pub(crate) async fn connect(
 ) -> Result<Link, CliError> {
     let connecting = async {
         let mut shell = Shell::open(remote, true).await?;
-        if shell.is_waiting && shell.version.is_none_or(Ordering::is_lt) {
-            match permission {
-                Permission::Given => send(&mut shell).await?,
-                Permission::Ask => offer(&mut shell, remote).await?,
+        let upload = match permission {
+            _ if !shell.is_waiting || shell.version.is_some_and(Ordering::is_ge) => None,
+            Permission::Given => Some(choose(&mut shell).await?),
+            Permission::Ask => offer(&mut shell, remote).await?,
+        };
+        let Some((server, archive)) = upload else {
+            return shell.connect().await;
+        };
+        let _queueing = takes_keys.then(Queueing::start);
+        let installing = Box::pin(async move {
+            shell.install(&server, &archive).await?;
+            shell.connect().await
+        });
+        tokio::select! {
+            biased;
+            // The signal is caught so that the terminal is restored.
+            Ok(()) = ctrl_c(), if takes_keys => {
+                complain("\n");
+                Err(CliError::Tool("the installation was interrupted".into()))
             }
+            link = installing => link,
         }
-        shell.connect().await
     };
     let link = connecting.await;
     if link.is_err() && takes_keys {
         // The user's shell would run them.
-        consent::discard_keys().ok();
+        keyboard::discard().ok();
     }
     link
 }
@@ -50,7 +68,8 @@ pub(super) async fn install(remote: &Remote) -> Result<String, CliError> {
     if shell.version == Some(Ordering::Greater) {
         return Ok(format!("{destination} already has a newer apex"));
     }
-    send(&mut shell).await?;
+    let (server, archive) = choose(&mut shell).await?;
+    shell.install(&server, &archive).await?;
     Ok(format!("installed apex in ~/.apex-remote on {destination}"))
 }
 
@@ -73,17 +92,22 @@ async fn require_shell(remote: &Remote) -> Result<Shell<'_>, CliError> {
     Err(shell.connect().await.err().unwrap_or(restricted))
 }
 
-async fn send(shell: &mut Shell<'_>) -> Result<(), CliError> {
+/// Returns the server and the archive for it.
+async fn choose(shell: &mut Shell<'_>) -> Result<(Server, PathBuf), CliError> {
     let server = shell.describe().await?;
     let path = archive::find(&server.system);
     let path = path.map_err(|advice| shell.failure("install apex on", &advice))?;
-    shell.install(&server, &path).await
+    Ok((server, path))
 }
 
-async fn offer(shell: &mut Shell<'_>, remote: &Remote) -> Result<(), CliError> {
+/// Like [`choose`], if there is an archive and the user wants it.
+async fn offer(
+    shell: &mut Shell<'_>,
+    remote: &Remote,
+) -> Result<Option<(Server, PathBuf)>, CliError> {
     let destination = remote.destination();
     if consent::was_declined(destination) {
-        return Ok(());
+        return Ok(None);
     }
     let state = match shell.version {
         Some(_) => format!("{destination} has an older apex"),
@@ -94,10 +118,10 @@ async fn offer(shell: &mut Shell<'_>, remote: &Remote) -> Result<(), CliError> {
         Ok(path) => {
             let question = format!("{state}. Install {VERSION} in ~/.apex-remote there?");
             if consent::ask(destination, &question).map_err(CliError::System)? {
-                shell.install(&server, &path).await?;
+                return Ok(Some((server, path)));
             }
         }
         Err(advice) => complain(&format!("apex: {state}, and {advice}\n")),
     }
-    Ok(())
+    Ok(None)
 }

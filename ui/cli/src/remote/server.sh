@@ -22,14 +22,19 @@ apex_unpack() (
   [ -d .apex-remote ] || apex_mkdir "$4" || exit
   cd .apex-remote || exit
   # What a killed installation left behind may be what fills the disk.
-  for stage in new-????????????????????????????????-[0-9]*; do
-    kill -0 "${stage##*-}" || rm -rf "$stage"
-  done 2>/dev/null
+  apex_sweep
   apex_mkdir "$5" && (cd "$1" && apex_activate "$2" "$3")
   status=$?
   rm -rf "$1" 2>/dev/null
   exit $status
 )
+
+# Deletes the uploads whose shells have exited.
+apex_sweep() {
+  for stage in "$HOME"/.apex-remote/new-????????????????????????????????-[0-9]*; do
+    kill -0 "${stage##*-}" || rm -rf "$stage"
+  done 2>/dev/null
+}
 
 apex_activate() {
   if ! eval "$2" | tar -xof -; then
@@ -57,8 +62,12 @@ apex_adopt() {
 # Prints `absent` if there is nothing to remove.
 apex_remove() {
   if [ -h "$HOME/.apex-remote/current" ]; then
-    "$HOME/.apex-remote/current/apex" remote uninstall </dev/null
+    "$HOME/.apex-remote/current/apex" remote uninstall </dev/null && return
+    [ $? -lt 126 ] || echo 'the installation is damaged; delete ~/.apex-remote there'
+    return 1
   else
+    apex_sweep
+    rmdir "$HOME/.apex-remote" 2>/dev/null
     echo absent
   fi
 }

@@ -45,7 +45,7 @@ impl Store {
             let root = home.join(".apex-remote").canonicalize()?;
             let mut own = std::env::current_exe()?.canonicalize()?;
             own.pop();
-            if !own.starts_with(&root) {
+            if !own.parent().is_some_and(|it| it.starts_with(&root)) {
                 return Err(io::Error::other("this apex is not part of it"));
             }
             let path = root.join(LOCK);
@@ -58,6 +58,9 @@ impl Store {
 
     /// Makes this program's directory current, unless an intact copy or a newer version is.
     pub(super) fn activate(&self) -> Result<(), CliError> {
+        if self.own.parent() == Some(self.root.as_path()) {
+            return Err(CliError::Usage("this apex is installed already".into()));
+        }
         let hashes = check_and_sync(&self.own).map_err(|error| {
             CliError::Tool(format!(
                 "the unpacked archive is damaged: {error}; check the server's free space, or \
@@ -70,9 +73,15 @@ impl Store {
             && (old_hashes == hashes
                 || version::compare(&old.to_string_lossy()) == Some(Ordering::Greater))
         {
-            return Ok(());
+            fs::remove_dir_all(&self.own).ok();
+        } else {
+            self.switch(old.as_deref()).map_err(failed("write to"))?;
         }
-        self.switch(old.as_deref()).map_err(failed("write to"))
+        // The server may have no rm.
+        if let Some(stage) = self.own.parent() {
+            fs::remove_dir(stage).ok();
+        }
+        Ok(())
     }
 
     fn switch(&self, old: Option<&Path>) -> io::Result<()> {
