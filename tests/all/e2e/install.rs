@@ -7,7 +7,7 @@ use std::fs;
 use std::path::Path;
 
 use apex_tests::harness::home::{Patience, text};
-use apex_tests::harness::skip;
+use apex_tests::harness::{is_left_to_long, skip};
 
 use self::machines::{INSTALL, Machines, REHASH, VERSION, archive_name, finish, sh};
 use super::{EXIT, PUT, wait_window};
@@ -24,8 +24,10 @@ fn wait_until(what: &str, holds: impl Fn() -> bool) {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn one_login_asks_installs_edits_saves_and_highlights() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     let path = machines.there.file("a.rs", b"fn plain() {}\n// remark\n");
     machines.on_login("unset APEX_PLUGINS; while [ -e logins -a ! -e go ]; do sleep 0.05; done");
@@ -65,8 +67,10 @@ fn one_login_asks_installs_edits_saves_and_highlights() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn nothing_is_installed_without_consent_or_over_a_newer_version() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     let path = machines.there.file("a", b"");
     machines.expect(&["ls"], 5, "add --install");
@@ -99,12 +103,14 @@ fn nothing_is_installed_without_consent_or_over_a_newer_version() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn a_server_without_a_fitting_archive_is_told_what_to_build() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let mut machines = Machines::new();
     machines.archives = machines.here.files();
     machines.add_program("uname", "echo Linux aarch64");
-    machines.expect(INSTALL, 1, "`cargo xtask dist --target aarch64`");
+    machines.expect(INSTALL, 1, "`cargo xtask dist --target aarch64 ");
     let (code, screen) = machines.screen(&[]).end();
     assert!(code == 5 && screen.contains("aarch64"), "{screen}");
     machines.add_program("uname", "printf 'FreeBSD\\033[2J amd64'");
@@ -112,8 +118,10 @@ fn a_server_without_a_fitting_archive_is_told_what_to_build() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn any_noisy_login_shell_and_any_home_will_do() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     for shell in ["fish", "tcsh", "bash"] {
         let machines = Machines::new();
         machines.on_login(&format!(
@@ -135,8 +143,10 @@ fn any_noisy_login_shell_and_any_home_will_do() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn a_shell_and_tar_are_enough() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     for links in [
         "ln -s /bin/sh $(command -v tar) .",
         "for name in sh tar head gzip; do ln -s $(command -v busybox) $name; done",
@@ -151,8 +161,10 @@ fn a_shell_and_tar_are_enough() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn an_interrupted_upload_leaves_the_installation_as_it_was() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     machines.ok(INSTALL);
     let before = machines.current();
@@ -175,8 +187,10 @@ fn an_interrupted_upload_leaves_the_installation_as_it_was() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn ctrl_c_cancels_an_upload() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     machines.hold_uploads();
     let mut pty = machines.screen(&["--install"]);
@@ -188,8 +202,10 @@ fn ctrl_c_cancels_an_upload() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn concurrent_installations_all_succeed() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     machines.hold_uploads();
     let uploads = ["a", "b", "c"].map(|name| machines.spawn(&["--install", "new", name]));
@@ -203,8 +219,10 @@ fn concurrent_installations_all_succeed() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn a_full_or_noexec_disk_is_explained_and_another_can_be_linked() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     let mut probe = machines
         .there
@@ -228,8 +246,10 @@ fn a_full_or_noexec_disk_is_explained_and_another_can_be_linked() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn a_damaged_installation_is_repaired_and_a_damaged_archive_refused() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let mut machines = Machines::new();
     machines.ok(INSTALL);
     fs::remove_file(machines.current().join("apexd")).unwrap();
@@ -247,8 +267,10 @@ fn a_damaged_installation_is_repaired_and_a_damaged_archive_refused() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn upgrades_keep_a_running_shell_and_unsaved_text() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     machines.add_apex("0.1.0");
     let path = machines.there.file("a", b"");
@@ -286,8 +308,10 @@ fn upgrades_keep_a_running_shell_and_unsaved_text() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn a_daemon_whose_restart_would_lose_work_keeps_running() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     let there = &machines.there;
     there.file("a", b"");
@@ -304,8 +328,10 @@ fn a_daemon_whose_restart_would_lose_work_keeps_running() {
 }
 
 #[test]
-#[ignore = "part of --long ssh"]
 fn removal_ends_no_work_and_keeps_sessions() {
+    if is_left_to_long("ssh") {
+        return;
+    }
     let machines = Machines::new();
     assert!(machines.ok(REMOVE).contains("has no apex"));
     let path = machines.there.file("a", b"");

@@ -12,8 +12,8 @@ use crate::error::CliError;
 
 /// The largest archive, packed or unpacked.
 const LEN_MAX: u64 = 1 << 30;
-/// From the program's directory: in a checkout, in an installation, beside an unpacked archive.
-const PLACES: [&str; 4] = ["../dist", "../../dist", "../lib/apex/archives", ".."];
+/// From the program's directory: in a checkout, or beside an unpacked archive.
+const PLACES: [&str; 3] = ["../dist", "../../dist", ".."];
 
 /// Returns the archive for a system, as `uname -sm` names it, or else how to get one.
 pub(super) fn find(system: &str) -> Result<PathBuf, String> {
@@ -37,7 +37,7 @@ pub(super) fn find(system: &str) -> Result<PathBuf, String> {
         let first = first.map_or(Path::new("$APEX_ARCHIVES"), PathBuf::as_path);
         format!(
             "{name} was not found; build it in apex's source with \
-             `cargo xtask dist --target {architecture}`, and copy it from target/dist to {}",
+             `cargo xtask dist --target {architecture} --out {}`",
             first.display()
         )
     })
@@ -49,7 +49,7 @@ fn directories() -> Vec<PathBuf> {
     }
     let data = Base::Data.apex(xdg::environment);
     let mut directories = Vec::from_iter(data.map(|data| data.join("archives")));
-    if let Ok(program) = env::current_exe() {
+    if let Ok(program) = apex_sys::program::path() {
         let near = PLACES.map(|place| program.with_file_name(place));
         directories.extend(near.into_iter().filter(|it| is_trusted(it)));
     }

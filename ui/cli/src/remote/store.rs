@@ -43,7 +43,7 @@ impl Store {
         let lock = || -> io::Result<Self> {
             let home = xdg::home(xdg::environment).unwrap_or_default();
             let root = home.join(".apex-remote").canonicalize()?;
-            let mut own = std::env::current_exe()?.canonicalize()?;
+            let mut own = apex_sys::program::path()?.canonicalize()?;
             own.pop();
             if !own.parent().is_some_and(|it| it.starts_with(&root)) {
                 return Err(io::Error::other("this apex is not part of it"));
@@ -91,7 +91,7 @@ impl Store {
             self.link(PREVIOUS, old)?;
         }
         self.link(CURRENT, Path::new(&name))?;
-        File::open(&self.root)?.sync_all()
+        file::sync_all(&File::open(&self.root)?)
     }
 
     fn link(&self, name: &str, target: &Path) -> io::Result<()> {
@@ -105,6 +105,10 @@ impl Store {
     /// be starting it, or another machine that shares this home may be running it.
     pub(super) fn clean(&self) -> Result<(), CliError> {
         let mut used: Vec<PathBuf> = Process::all().filter_map(|it| it.program()).collect();
+        if used.is_empty() {
+            // The system does not show even this process.
+            return Ok(());
+        }
         let linked = [CURRENT, PREVIOUS].map(|name| self.root.join(name).canonicalize());
         used.extend(linked.into_iter().flatten());
         self.delete_except(&used).map_err(failed("clean"))
@@ -192,7 +196,7 @@ fn hash_and_sync(tree: &Path, name: &Path, lines: &mut BTreeSet<String>) -> io::
             .collect();
         lines.insert(format!("{hash}  {}", name.display()));
     }
-    file.sync_all()
+    file::sync_all(&file)
 }
 
 fn failed(doing: &'static str) -> impl Fn(io::Error) -> CliError {
@@ -200,5 +204,28 @@ fn failed(doing: &'static str) -> impl Fn(io::Error) -> CliError {
         doing,
         path: "~/.apex-remote".into(),
         source: error.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_names_that_apex_gives_are_deleted() {
+        let random = "0123456789abcdef0123456789abcdef";
+        assert!(is_disposable(&format!("0.4.0-{random}")));
+        assert!(is_disposable(&format!("new-{random}-{}", i32::MAX)));
+        let running = format!("new-{random}-{}", std::process::id());
+        for name in [
+            running.as_str(),
+            random,
+            "0.4.0",
+            "0.4.0-mine",
+            "new-a-1",
+            CURRENT,
+        ] {
+            assert!(!is_disposable(name), "{name}");
+        }
     }
 }

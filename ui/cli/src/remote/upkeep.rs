@@ -38,7 +38,7 @@ async fn restart(context: &Context, store: &Store) -> Result<(), CliError> {
         return Ok(());
     };
     let version = version::compare(figures.build.trim_start_matches("apexd "));
-    if version.is_none_or(Ordering::is_gt) || runs_from(&figures, &store.own) {
+    if version.is_none_or(Ordering::is_gt) || runs_from(&figures, &store.own) == Some(true) {
         return Ok(());
     }
     let hands_over = asker.figures().await?.contains_key("handover");
@@ -58,7 +58,7 @@ async fn restart(context: &Context, store: &Store) -> Result<(), CliError> {
 pub(super) async fn uninstall(context: &Context) -> Result<(), CliError> {
     let store = Store::lock()?;
     if let Some((mut asker, figures)) = find_daemon(context).await?
-        && runs_from(&figures, &store.root)
+        && runs_from(&figures, &store.root) != Some(false)
     {
         let mut clients = figures.sessions.iter().flat_map(|it| &it.attachments);
         let has_ui = clients.any(|it| it.kind == AttachmentKind::Ui);
@@ -82,10 +82,11 @@ async fn find_daemon(context: &Context) -> Result<Option<(Asker, Figures)>, CliE
     Ok(Some((asker, figures)))
 }
 
-fn runs_from(daemon: &Figures, directory: &Path) -> bool {
+/// Returns `None` if the system does not tell.
+fn runs_from(daemon: &Figures, directory: &Path) -> Option<bool> {
     let process = i32::try_from(daemon.process).ok().and_then(Pid::from_raw);
     let program = process.and_then(|it| Process::from(it).program());
-    program.is_some_and(|it| it.starts_with(directory))
+    program.map(|it| it.starts_with(directory))
 }
 
 /// Returns what stopping the daemon would lose, if that many of its programs survive.
