@@ -27,6 +27,7 @@ mod hostile_services;
 mod json;
 mod keymaps;
 mod language_packages;
+mod letter_case;
 mod load;
 mod logins;
 mod lsp;

@@ -19,12 +19,16 @@ const EXIT_POLL: Duration = Duration::from_millis(5);
 
 /// All processes that this one starts, and all that they start. Dropping this kills them.
 ///
-/// The portable layer cannot adopt orphans. It finds only those that inherited a known variable.
+/// The portable layer cannot adopt orphans. It finds only those with a known group or variable.
 #[derive(Debug)]
-pub struct Descendants(Option<Vec<u8>>);
+pub struct Descendants {
+    /// As `NAME=value`.
+    variable: Option<Vec<u8>>,
+    groups: Vec<i32>,
+}
 
 impl Descendants {
-    /// Internal: the variable that [`Self::mark`] sets. It must not reach unrelated processes.
+    /// Internal: the variable that [`Self::spawn`] sets. It must not reach unrelated processes.
     #[doc(hidden)]
     pub const MARK: &str = "APEX_REAPER";
 
@@ -34,29 +38,35 @@ impl Descendants {
     /// The system does not allow that.
     pub fn adopt() -> io::Result<Self> {
         layer::adopt_orphans()?;
-        Ok(Self(None))
+        Ok(Self {
+            variable: None,
+            groups: Vec::new(),
+        })
     }
 
-    /// Internal: gives the only child a variable by which its orphans can be found.
+    /// Internal: starts the only child, in such a way that its orphans can be found.
     #[doc(hidden)]
-    pub fn mark(&mut self, child: &mut Command) {
+    pub fn spawn(&mut self, command: &mut Command) -> io::Result<Pid> {
         if IS_PORTABLE {
             let value = uuid::Uuid::new_v4().to_string();
             self.recognize_by(Self::MARK, value.as_ref());
-            child.env(Self::MARK, value);
+            command.env(Self::MARK, value);
         }
+        let child = Pid::from_child(&command.spawn()?);
+        self.groups = vec![child.as_raw_pid(), getpid().as_raw_pid()];
+        Ok(child)
     }
 
     /// Internal: names a variable that has this value in all descendants, and nowhere else.
     #[doc(hidden)]
     pub fn recognize_by(&mut self, variable: &str, value: &OsStr) {
-        self.0 = Some([variable.as_bytes(), b"=", value.as_bytes()].concat());
+        self.variable = Some([variable.as_bytes(), b"=", value.as_bytes()].concat());
     }
 
     /// Returns the marked processes, and everything below them or below this process.
     fn find(&self) -> Vec<Pid> {
         let others = processes().filter(|it| it.pid != getpid());
-        let (mut found, mut rest): (Vec<_>, Vec<_>) = others.partition(|it| self.is_marked(it.pid));
+        let (mut found, mut rest): (Vec<_>, Vec<_>) = others.partition(|it| self.is_marked(it));
         loop {
             let parents = found.iter().map(|it| it.pid).chain([getpid()]);
             let parents: BTreeSet<i32> = parents.map(Pid::as_raw_pid).collect();
@@ -68,11 +78,12 @@ impl Descendants {
         }
     }
 
-    fn is_marked(&self, pid: Pid) -> bool {
-        self.0.as_ref().is_some_and(|mark| {
-            let variables = entry(pid).environment().unwrap_or_default();
-            variables.split(|byte| *byte == 0).any(|it| it == mark)
-        })
+    fn is_marked(&self, process: &Status) -> bool {
+        self.groups.contains(&process.group)
+            || self.variable.as_ref().is_some_and(|mark| {
+                let variables = entry(process.pid).environment().unwrap_or_default();
+                variables.split(|byte| *byte == 0).any(|it| it == mark)
+            })
     }
 
     #[expect(clippy::disallowed_methods, reason = "only a child's exit is an event")]

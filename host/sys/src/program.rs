@@ -9,7 +9,12 @@ use std::{env, io};
 /// # Errors
 /// When neither the system nor the command line names it.
 pub fn path() -> io::Result<PathBuf> {
-    env::current_exe().or_else(|error| {
+    let mut path = env::current_exe();
+    if cfg!(target_os = "macos") {
+        // It returns the link through which the program was started.
+        path = path.and_then(std::fs::canonicalize);
+    }
+    path.or_else(|error| {
         let command = env::args_os().next().unwrap_or_default();
         find(&command, &env::var_os("PATH").unwrap_or_default()).ok_or(error)
     })

@@ -273,3 +273,21 @@ fn enter_restarts_a_dead_shell_in_its_directory_below_its_old_text() {
     pty.wait_for("old-42");
     assert_eq!(home.ok(&["term", "ls"]).lines().count(), 1);
 }
+
+#[test]
+fn keys_arrive_when_the_input_is_dev_tty() {
+    let home = Home::new();
+    let path = home.file("a.txt", b"one");
+    let apex = home.command(&["version"]);
+    let apex = apex.get_program().to_str().unwrap();
+    let arguments = [
+        "-c",
+        r#"exec "$0" "$1" </dev/tty"#,
+        apex,
+        path.to_str().unwrap(),
+    ];
+    let mut pty = Pty::program(&home, ("/bin/sh".as_ref(), &arguments), (80, 24), |_| {});
+    pty.wait_for("one");
+    pty.keys("typed ");
+    pty.wait_for("typed one");
+}

@@ -9,6 +9,7 @@ mod scenario;
 use std::fs;
 
 use apex_tests::harness::home::{Daemon, Patience};
+use apex_tests::harness::processes::command_line;
 use apex_tests::harness::{Editor, Home, Peer, Proxy, Pty, running};
 
 const DEBUG: &str = "\x1b[15;5~";
@@ -149,18 +150,16 @@ impl Project {
 
     /// Returns the id and the command line of each process in the project, except apex's own.
     fn processes(&self) -> Vec<(i32, String)> {
-        let entries = fs::read_dir("/proc").unwrap().flatten();
-        let found = entries.filter_map(|entry| {
-            let link = |name| fs::read_link(entry.path().join(name)).ok();
-            link("cwd").filter(|it| it.starts_with(self.editor.home.files()))?;
-            link("exe").filter(|it| {
-                !it.file_name()
-                    .unwrap()
-                    .as_encoded_bytes()
-                    .starts_with(b"apex")
-            })?;
-            let command = fs::read_to_string(entry.path().join("cmdline")).ok()?;
-            Some((entry.file_name().to_str()?.parse().ok()?, command))
+        let found = apex_sys::process::Process::all().filter_map(|process| {
+            let directory = process.working_directory();
+            directory.filter(|it| it.starts_with(self.editor.home.files()))?;
+            let is_apex = process
+                .program()?
+                .file_name()?
+                .to_str()?
+                .starts_with("apex");
+            let pid = process.status()?.pid;
+            (!is_apex).then(|| (pid.as_raw_pid(), command_line(pid)))
         });
         found.collect()
     }

@@ -1,4 +1,4 @@
-//! Small disks of their own, for what happens when one is full.
+//! Small disks of their own, for what happens when one is full or ignores case.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -8,12 +8,12 @@ use std::process::Command;
 /// The file that takes all the room.
 pub const FILLER: &str = "filler";
 
-/// A disk in memory; unmounted when dropped.
+/// A disk that is unmounted when dropped.
 #[derive(Debug)]
 pub struct Disk(PathBuf);
 
 impl Disk {
-    /// Mounts one on a directory, which is made if it is not there. None, and no directory, where
+    /// Mounts one in memory on a directory, which is made if needed. None, and no directory, where
     /// this user may not: only root on Linux does.
     #[must_use]
     pub fn mount(path: &Path, options: &str) -> Option<Self> {
@@ -24,6 +24,18 @@ impl Disk {
             fs::remove_dir(path).unwrap();
         }
         is_mounted.then(|| Self(path.to_owned()))
+    }
+
+    /// Makes a directory that ignores case, or returns `None`. On Linux it mounts exFAT there.
+    #[must_use]
+    pub fn ignoring_case(path: &Path) -> Option<Self> {
+        fs::create_dir_all(path).unwrap();
+        let image = path.with_extension("image");
+        File::create(&image).unwrap().set_len(8 << 20).unwrap();
+        let options = ["-t", "exfat-fuse", "-o", "loop", image.to_str().unwrap()];
+        let is_ready = path.with_extension("IMAGE").exists()
+            || (run("/sbin/mkfs.exfat", &[], &image) && run("mount", &options, path));
+        is_ready.then(|| Self(path.to_owned()))
     }
 
     /// Forbids writing.
@@ -67,5 +79,5 @@ impl Drop for Disk {
 #[expect(clippy::disallowed_methods, reason = "it needs no home")]
 fn run(program: &str, options: &[&str], path: &Path) -> bool {
     let output = Command::new(program).args(options).arg(path).output();
-    output.unwrap().status.success()
+    output.is_ok_and(|it| it.status.success())
 }

@@ -71,7 +71,7 @@ pub(crate) fn umask(process: &Entry) -> Option<u32> {
     is_current(process).then(|| *MASK)?.try_into().ok()
 }
 
-/// Orphans always go to process 1, so `Descendants` finds them by a variable.
+/// Orphans always go to process 1, so `Descendants` searches for them.
 pub(crate) const fn adopt_orphans() -> io::Result<()> {
     Ok(())
 }

@@ -84,8 +84,7 @@ async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
     ];
     let mut exited = signal(SignalKind::child())?;
     let mut descendants = Descendants::adopt()?;
-    descendants.mark(&mut program);
-    let child = Pid::from_child(&program.spawn()?);
+    let child = descendants.spawn(&mut program)?;
     while getppid() == Some(daemon) {
         while let Some((pid, status)) = wait(WaitOptions::NOHANG)? {
             if pid == child {

@@ -1,10 +1,10 @@
 //! The terminals in which tools run programs.
 
 use std::fs;
-use std::path::Path;
 
 use apex_tests::harness::Home;
 use apex_tests::harness::home::{Patience, text};
+use apex_tests::harness::processes::is_running;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::probe::{Probe, RUN, open, session};
@@ -96,11 +96,11 @@ fn no_process_outlives_the_program_the_window_the_tool_or_the_daemon() {
         while !file.exists() {
             patience.check(|| "the job has not started".into());
         }
-        let job = Path::new("/proc").join(fs::read_to_string(&file).unwrap().trim());
+        let job = fs::read_to_string(&file).unwrap();
         fs::remove_file(file).unwrap();
-        assert!(job.exists());
+        assert!(is_running(&job));
         end();
-        while job.exists() {
+        while is_running(&job) {
             patience.check(|| "the job is still running".into());
         }
     };

@@ -1,7 +1,6 @@
 //! Runs that cannot start or do not end.
 
 use std::fs;
-use std::path::Path;
 
 use apex_tests::harness::home::Patience;
 use apex_tests::harness::running;
@@ -73,7 +72,7 @@ fn no_process_outlives_a_rerun_a_stop_the_tool_or_the_daemon() {
         let patience = Patience::new();
         while pids
             .lines()
-            .filter(|it| Path::new("/proc").join(it).exists())
+            .filter(|it| apex_tests::harness::processes::is_running(it))
             .count()
             != count
         {
