@@ -121,7 +121,7 @@ impl Control {
         match (action, session.goal_rejection.take().filter(|_| has_goal)) {
             (Action::Evaluate(expression), _) => {
                 workspace.console.line(INPUT, &format!("> {expression}"));
-                let mut arguments = json!({"expression": expression, "context": "repl"});
+                let mut arguments = session.evaluation(&expression);
                 if let Some(frame) = frame {
                     arguments["frameId"] = frame.into();
                 }

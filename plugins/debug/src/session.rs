@@ -73,8 +73,7 @@ pub struct Session {
     /// Why the adapter cannot stop at the line of `RunToCursor`.
     pub goal_rejection: Option<String>,
     is_attach: bool,
-    /// gdb 15 runs the program at `launch`, so gdb gets the breakpoints first.
-    launches_late: bool,
+    is_gdb: bool,
     /// The arguments of `launch` or `attach`, until they are sent.
     arguments: Option<Value>,
     /// By the adapter's id.
@@ -108,7 +107,7 @@ impl Session {
             exception: None,
             goal_rejection: None,
             is_attach,
-            launches_late: adapter == "gdb",
+            is_gdb: adapter == "gdb",
             arguments: Some(arguments),
             sent: BTreeMap::new(),
         }
@@ -117,7 +116,8 @@ impl Session {
     pub fn launch(&mut self, capabilities: Value) {
         self.capabilities = capabilities;
         self.phase = Phase::Launching;
-        if !self.launches_late {
+        // gdb 15 runs the program at `launch`, so gdb gets the breakpoints first.
+        if !self.is_gdb {
             self.send_launch();
         }
     }
@@ -126,6 +126,16 @@ impl Session {
         let command = if self.is_attach { "attach" } else { "launch" };
         if let Some(arguments) = self.arguments.take() {
             self.link.request(command, arguments, Purpose::Launch);
+        }
+    }
+
+    /// Returns the arguments of `evaluate` for a line of the console.
+    pub fn evaluation(&self, line: &str) -> Value {
+        // gdb's `repl` takes only commands. As with lldb, the user starts those with a backquote.
+        match line.strip_prefix('`') {
+            _ if !self.is_gdb => json!({"expression": line, "context": "repl"}),
+            Some(command) => json!({"expression": command, "context": "repl"}),
+            None => json!({"expression": line, "context": "watch"}),
         }
     }
 

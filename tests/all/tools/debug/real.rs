@@ -92,16 +92,22 @@ fn c_with_gdb() -> Project {
 }
 
 fn go_project(name: &str, text: &str) -> Project {
-    // The first unoptimized build of the standard library can outlast a test's patience.
-    let built = Command::new("go")
-        .args(["build", "-gcflags=all=-N -l", "testing/..."])
-        .envs(running::environment(&[]))
-        .status();
-    assert!(built.unwrap().success());
-    Project::new(
+    let project = Project::new(
         &["dlv"],
         &[(name, text), ("go.mod", "module a\n\ngo 1.21\n")],
-    )
+    );
+    // The first unoptimized build of the standard library can outlast a test's patience.
+    let built = shell(&project, "go build -gcflags='all=-N -l' testing/...").status();
+    assert!(built.unwrap().success());
+    project
+}
+
+fn shell(project: &Project, script: &str) -> Command {
+    let mut command = project.editor.home.program("sh".as_ref(), &["-c", script]);
+    command
+        .envs(running::environment(&project.programs))
+        .stderr(Stdio::inherit());
+    command
 }
 
 fn go_test() {
@@ -210,12 +216,8 @@ while not select.select([0], [], [], 0)[0]:
 fn attach(mut project: Project, script: &str, command: &str) {
     // The picker must match no other process.
     let mark = "zq".repeat(8);
-    let mut program = Command::new("sh")
-        .args(["-c", &format!("{script} {mark}$$")])
-        .current_dir(project.editor.home.files())
-        .envs(running::environment(&project.programs))
+    let mut program = shell(&project, &format!("{script} {mark}$$"))
         .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
         .spawn()
         .unwrap();
     let mut output = BufReader::new(program.stdout.take().unwrap());
