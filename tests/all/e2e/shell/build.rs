@@ -84,6 +84,8 @@ fn the_usual_command_runs_in_the_files_package() {
         let output = wait_output(&home, "+Build", "status 0\n");
         assert!(output.starts_with(expected), "{manifest}: {output}");
     }
+    in_window(&home, "+Build", &["exec", "--wait", "Build"]);
+    assert!(wait_output(&home, "+Build", "status 0\n").contains("go build"));
     in_window(&home, "b.c", &["exec", "NextError"]);
     assert_eq!(current(&home), "-a $b/c/b.c:1:2");
 }

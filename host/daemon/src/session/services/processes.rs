@@ -47,6 +47,8 @@ pub(in crate::session) struct Processes {
     launcher: Launcher,
     tools: ToolHandle,
     trust: Option<TrustStore>,
+    /// The name of the window from which the last build was started.
+    built_from: String,
 }
 
 /// The kind of window that shows a command's output.
@@ -86,6 +88,7 @@ impl Processes {
             launcher,
             tools,
             trust,
+            built_from: String::new(),
         }
     }
 
@@ -154,6 +157,8 @@ impl Processes {
 
     /// Starts a build, which stops the project's previous one and discards its remaining output.
     fn build(&mut self, ctx: &mut Context, reply: &Reply, mut run: Run) -> Response {
+        let window = Destination::Build.window(&run.directory);
+        build::keep_package(&mut run, &window, &mut self.built_from);
         run.command = build::choose_command(ctx, &run)?;
         // A virtual environment could replace any program, so it needs trust.
         if let Some(venv) = build::virtual_environment(&run)
@@ -168,7 +173,6 @@ impl Processes {
             run.environment
                 .extend([("PATH".into(), path), ("VIRTUAL_ENV".into(), venv)]);
         }
-        let window = Destination::Build.window(&run.directory);
         for command in self.running.values_mut() {
             if command.window.take_if(|name| *name == window).is_some() {
                 command.kill.notify_one();

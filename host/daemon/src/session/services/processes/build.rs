@@ -14,6 +14,15 @@ use crate::storage::files::path_of;
 /// The setting with the command for projects that have not been given one.
 const DEFAULT_SETTING: &str = "build.command";
 
+/// Lets a build that is started in its `output` window count as started where the `last` one was.
+pub(super) fn keep_package(run: &mut Run, output: &str, last: &mut String) {
+    match run.environment.iter_mut().find(|it| it.0 == "samfile") {
+        Some((_, name)) if name != output => last.clone_from(name),
+        Some((_, name)) if last.starts_with(&run.directory) => name.clone_from(last),
+        _ => {}
+    }
+}
+
 /// Returns the command to run. An explicit command is remembered for the project's next build.
 pub(super) fn choose_command(ctx: &mut Context, run: &Run) -> Result<String, ErrorMessage> {
     let root = &run.directory;
