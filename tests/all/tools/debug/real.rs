@@ -41,7 +41,7 @@ int main(void) {
 
 const RUST_TESTS: &str = r#"#[test]
 fn first() {
-    let big = vec![7; 1_000_000];
+    let big = vec![7; COUNT];
     assert!(big.is_empty()); // here
 }
 #[test]
@@ -66,8 +66,9 @@ long_tests! {
     lldb_passes_the_scenario: scenario::run(Project::new(&["lldb-dap"], &[("a.c", C)]));
     gdb_passes_the_scenario: scenario::run(c_with_gdb());
     delve_stops_in_a_test: go_test();
-    lldb_stops_in_a_rust_test: rust_test("lldb-dap", DEBUG_TEST);
-    gdb_stops_in_a_rust_test: rust_test("gdb", DEBUG);
+    lldb_stops_in_a_rust_test: rust_test("lldb-dap", DEBUG_TEST, 1_000_000);
+    // Rust's printer for gdb reads a whole vector to show any part of it.
+    gdb_stops_in_a_rust_test: rust_test("gdb", DEBUG, 20_000);
     lldb_stops_in_a_cmake_target: cmake_test();
     delve_attaches: attach_go();
     lldb_attaches: attach_c("lldb-dap", "Debug attach");
@@ -122,11 +123,12 @@ func TestFirst(*testing.T) {
     stop_in_test(go_project("b/b_test.go", text), DEBUG_TEST);
 }
 
-fn rust_test(adapter: &'static str, key: &str) {
+fn rust_test(adapter: &'static str, key: &str, count: usize) {
+    let text = RUST_TESTS.replace("COUNT", &count.to_string());
     let manifest = "package.name = 'a'\nworkspace = {}\n";
     let launch = cppdbg(r#""request": "launch", "cargo": ["test", "--", "--exact", "first"]"#);
     let files = [
-        ("src/lib.rs", RUST_TESTS),
+        ("src/lib.rs", text.as_str()),
         ("Cargo.toml", manifest),
         (".vscode/launch.json", &launch),
     ];
@@ -144,7 +146,7 @@ fn cmake_test() {
     stop_in_test(Project::new(&["lldb-dap"], &files), DEBUG_TEST);
 }
 
-/// Also opens the variable `big`, which has a million elements.
+/// Also opens the variable `big`, through two levels of ranges.
 fn stop_in_test(mut project: Project, key: &str) {
     project.keys_at(project.line(" here"), &[BREAK, key]);
     project.see_stop(" here");
