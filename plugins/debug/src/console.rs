@@ -35,7 +35,9 @@ impl Console {
         } else {
             ""
         };
-        self.write(style, &format!("{start}{}\n", text.trim_end()));
+        self.write(style, &format!("{start}{}", text.trim_end()));
+        // Plain text would otherwise continue the style.
+        self.write("", "\n");
     }
 
     pub fn write(&self, style: &'static str, text: &str) {

@@ -10,6 +10,7 @@ use crate::control::Control;
 use crate::launch::{self, Plan, Target};
 use crate::preferences::Preferences;
 use crate::run::{Run, Workspace};
+use crate::variables::Variables;
 use crate::windows::Windows;
 
 #[derive(Default)]
@@ -38,6 +39,8 @@ impl Debugger {
         let windows = match self.windows.take() {
             Some(windows) => windows,
             None => {
+                self.workspace.console = Console::default();
+                self.workspace.variables = Variables::default();
                 self.workspace.breakpoints.load(root)?;
                 self.workspace.preferences = Preferences::load(root)?;
                 self.workspace.needs_drawing = true;
