@@ -19,6 +19,17 @@ pub fn is_file(path: &str) -> bool {
     }
 }
 
+/// Returns whether a path is a symbolic link. A tool cannot follow one out of the project.
+pub fn is_link(path: &str) -> bool {
+    if !IS_TOOL {
+        return std::path::Path::new(path).is_symlink();
+    }
+    let mut entries = directories::read_directory(parent(path))
+        .into_iter()
+        .flat_map(|it| it.entries);
+    entries.any(|it| it.is_link && inside(parent(path), path) == Some(&it.name))
+}
+
 /// Returns the sorted names in a directory.
 pub fn list(directory: &str) -> Vec<String> {
     let mut names = Vec::new();

@@ -214,6 +214,8 @@ impl Package {
 pub fn python(directory: &str) -> Option<String> {
     let names = [".venv", "venv", ".env", "env"];
     let mut all = disk::ancestors(directory).flat_map(|it| names.map(|name| disk::join(it, name)));
-    let environment = all.find(|it| disk::is_file(&format!("{it}/pyvenv.cfg")))?;
+    let environment = all.find(|it| {
+        disk::is_file(&format!("{it}/pyvenv.cfg")) || it.ends_with("venv") && disk::is_link(it)
+    })?;
     Some(format!("{environment}/bin/python"))
 }

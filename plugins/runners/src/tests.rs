@@ -202,6 +202,8 @@ fn each_package_of_a_monorepo_has_its_runner_and_environment() {
     let path = |file| disk::join(&project.0, file);
     assert_eq!(python(&path("api/t")), Some(path("api/venv/bin/python")));
     assert_eq!(python(&path("old")), Some(path(".venv/bin/python")));
+    std::os::unix::fs::symlink("/elsewhere", path("old/.venv")).unwrap();
+    assert_eq!(python(&path("old")), Some(path("old/.venv/bin/python")));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::formats::Parser;
 use crate::report::{DETAIL_LEN_MAX, Report, Status, append, plain};
 
 /// All of jest's results are in one line.
-const LINE_LEN_MAX: usize = 64 << 20;
+const LINE_LEN_MAX: usize = 30 << 20;
 
 pub struct Output {
     /// Each has its own parser, because their order is lost.
