@@ -11,9 +11,9 @@ use super::workspace::{Command, Workspace};
 pub async fn build(workspace: &Workspace<'_>, file: &str) -> Result<(String, String)> {
     let directory = path::parent(file);
     if let Some(source) = path::having("CMakeLists.txt", &directory, &workspace.folder).last()
-        && let Some(program) = build_with_cmake(workspace, &source, file).await?
+        && let Some(built) = build_with_cmake(workspace, &source, file).await?
     {
-        return Ok((program.clone(), path::parent(&program)));
+        return Ok(built);
     }
     let program = workspace.build_directory(&workspace.folder).await? + "/program";
     let (compiler, default, flags) = match path::extension(file) {
@@ -40,7 +40,7 @@ async fn build_with_cmake(
     workspace: &Workspace<'_>,
     source: &str,
     file: &str,
-) -> Result<Option<String>> {
+) -> Result<Option<(String, String)>> {
     let build = workspace.build_directory(source).await? + "/cmake";
     let api = format!("{build}/.cmake/api/v1");
     let query = r#"mkdir -p "$0/query" && : > "$0/query/codemodel-v2""#;
@@ -67,10 +67,24 @@ async fn build_with_cmake(
         &text(&target["name"]),
     ];
     Command::new(&compile, source).build(workspace).await?;
-    Ok(Some(path::join(
-        &build,
-        &text(&target["artifacts"][0]["path"]),
-    )))
+    let program = path::join(&build, &text(&target["artifacts"][0]["path"]));
+    let tests = workspace
+        .output(&["ctest", "--show-only=json-v1", "--test-dir", &build])
+        .await;
+    let cwd = test_directory(&tests.unwrap_or_default(), &program).unwrap_or(source.into());
+    Ok(Some((program, cwd)))
+}
+
+/// Returns where CTest runs a program, because tests read their data from there.
+fn test_directory(tests: &str, program: &str) -> Option<String> {
+    let tests: Value = serde_json::from_str(tests).ok()?;
+    let test = list(&tests["tests"])
+        .iter()
+        .find(|it| it["command"][0] == program)?;
+    let property = list(&test["properties"])
+        .iter()
+        .find(|it| it["name"] == "WORKING_DIRECTORY")?;
+    Some(text(&property["value"]))
 }
 
 /// Finds the program that has the file or, for a library's file, the only program.

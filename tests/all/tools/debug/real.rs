@@ -137,12 +137,15 @@ fn rust_test(adapter: &'static str, key: &str, count: usize) {
 
 fn cmake_test() {
     let text = "int f();\nint main() {\n  int big[1000000] = {f()};\n  return *big; // here\n}\n";
-    let build = "cmake_minimum_required(VERSION 3.14)\nproject(a CXX)\nadd_executable(a a.cc f.cc)";
-    let files = [
-        ("a.cc", text),
-        ("f.cc", "int f() { return 7; }"),
-        ("CMakeLists.txt", build),
-    ];
+    let build = "cmake_minimum_required(VERSION 3.14)
+project(a CXX)
+add_executable(a a.cc f.cc)
+enable_testing()
+add_test(NAME a COMMAND a)
+";
+    // It must run where CTest would run it, which is outside the project.
+    let other = "#include <unistd.h>\nint f() { return 7 + access(\"CMakeCache.txt\", 0); }";
+    let files = [("a.cc", text), ("f.cc", other), ("CMakeLists.txt", build)];
     stop_in_test(Project::new(&["lldb-dap"], &files), DEBUG_TEST);
 }
 
