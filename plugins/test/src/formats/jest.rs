@@ -47,7 +47,7 @@ impl Parser {
                 file: file.name.clone(),
                 names,
                 status,
-                message: cause(&plain(&detail)).into(),
+                message: cause(&plain(&detail)),
                 detail,
                 is_provisional: false,
             };
@@ -96,12 +96,12 @@ impl Parser {
 }
 
 /// Returns a failure without its stack, and without a heading that every failure has.
-fn cause(detail: &str) -> &str {
+fn cause(detail: &str) -> String {
     if let Some(line) = detail
         .lines()
         .find(|it| it.trim_start().starts_with("SyntaxError: "))
     {
-        return line;
+        return with_place_first(line).unwrap_or_else(|| line.into());
     }
     let text = detail.split("    at ").next().unwrap_or_default().trim();
     let has_heading = text.starts_with("Error: expect(") || text.starts_with('●');
@@ -111,5 +111,12 @@ fn cause(detail: &str) -> &str {
         .map_or(text, |it| it.1);
     // An excerpt of the source can follow.
     let excerpt = text.find(" | ").and_then(|it| text[..it].rfind("\n\n"));
-    &text[..excerpt.unwrap_or(text.len())]
+    text[..excerpt.unwrap_or(text.len())].into()
+}
+
+/// Rearranges Babel's "SyntaxError: FILE: MESSAGE (LINE:COLUMN)".
+fn with_place_first(error: &str) -> Option<String> {
+    let (file, rest) = error.split_once(": ")?.1.split_once(": ")?;
+    let (message, place) = rest.strip_suffix(')')?.rsplit_once(" (")?;
+    Some(format!("{file}:{place}: {message}"))
 }

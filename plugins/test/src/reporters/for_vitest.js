@@ -2,7 +2,8 @@
 
 /**
  * @typedef {{file: string, line: number}} Frame
- * @typedef {{message: string, stack?: string, stacks?: Frame[], diff?: string}} Failure
+ * @typedef {{message: string, stack?: string, stacks?: Frame[], diff?: string,
+ *   loc?: Frame}} Failure
  * @typedef {{state: string, errors?: Failure[]}} Result
  * @typedef {{name: string, filepath?: string, tasks?: Task[], result?: Result, mode: string,
  *   suite?: Task, file?: Task}} Task
@@ -13,7 +14,8 @@ const names = (task) => (!task || task.filepath ? [] : [...names(task.suite), ta
 
 /** @param {Failure} error */
 function describe(error) {
-  const frames = error.stacks?.map((it) => `${it.file}:${it.line}`) ?? [];
+  const places = error.loc?.file ? [error.loc] : (error.stacks ?? []);
+  const frames = places.map((it) => `${it.file}:${it.line}`);
   return [error.message, error.diff, frames.join("\n") || error.stack].join("\n");
 }
 
