@@ -9,7 +9,7 @@ use serde::Deserialize;
 pub struct Adapter {
     #[serde(default)]
     pub programs: Vec<String>,
-    /// Arguments with which the program fails if it has no adapter.
+    /// Arguments with which the program prints its version, or fails if it has no adapter.
     #[serde(default)]
     pub check: Vec<String>,
     pub install: String,

@@ -37,9 +37,9 @@ pub async fn plan(workspace: &Workspace<'_>, mut configuration: Configuration) -
         for gdb in named.as_deref().into_iter().chain(["gdb"]) {
             let mut check = Command::new(&[gdb], &workspace.folder);
             check.words.extend(Adapter::named("gdb").check);
-            if check.output().await.is_ok() {
+            if let Ok(version) = check.output().await {
                 let program = Program::build(workspace, &mut configuration).await?;
-                return with_gdb(workspace, gdb, program, configuration).await;
+                return with_gdb(workspace, gdb, &version, program, configuration).await;
             }
             let warning = format!("{gdb} is missing or has no DAP, so another debugger is used");
             configuration.warnings.push(warning);
@@ -148,6 +148,7 @@ fn with_lldb(adapter: Command, program: Program, mut configuration: Configuratio
 async fn with_gdb(
     workspace: &Workspace<'_>,
     gdb: &str,
+    version: &str,
     program: Program,
     mut configuration: Configuration,
 ) -> Result<Plan> {
@@ -186,8 +187,8 @@ async fn with_gdb(
         let mut env = workspace.environment.clone();
         env.extend(program.environment);
         json!({
-            // gdb 14 needs the name again, and gdb 15 splits it at spaces.
-            "program": program.path.as_ref().filter(|it| !it.contains(' ')),
+            // Only gdb 14 needs the name again, and in quotes.
+            "program": program.path.as_ref().filter(|_| version == "14").map(|it| format!("{it:?}")),
             "args": program.arguments, "cwd": program.cwd, "env": env,
             "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
         })
