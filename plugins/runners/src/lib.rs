@@ -5,6 +5,8 @@
 
 pub mod disk;
 
+mod colour;
+
 mod lines;
 
 mod saving;
@@ -25,6 +27,7 @@ mod catalogue;
 mod tests;
 
 pub use catalogue::Runners;
+pub use colour::plain;
 pub use lines::LineMap;
 pub use names::{ANY, Test};
 pub use outline::Item;

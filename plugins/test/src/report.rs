@@ -1,5 +1,6 @@
 //! What a runner says about one test, in any format.
 
+pub use runners::plain;
 use serde::Deserialize;
 
 /// The most bytes that are kept of one test's output.
@@ -72,15 +73,4 @@ pub fn append(text: &mut String, more: &str, len_max: usize) {
         text.replace_range(start..end, "\n[output left out]\n");
         text.shrink_to(2 * len_max);
     }
-}
-
-/// Removes colours, which some projects turn on even for a pipe.
-pub fn plain(text: &str) -> String {
-    let mut parts = text.split("\x1b[");
-    let first = parts.next();
-    let rest = parts.map(|it| {
-        it.split_once(|c| ('@'..='~').contains(&c))
-            .map_or("", |it| it.1)
-    });
-    first.into_iter().chain(rest).collect()
 }

@@ -110,21 +110,19 @@ impl Command {
         process::close_stdin(running.0);
         let mut captured = Vec::new();
         let mut unsaid = Vec::new();
-        while captured.len() <= CAPTURE_LEN_MAX {
+        let mut show = |bytes: &[u8]| say(&runners::plain(&String::from_utf8_lossy(bytes)));
+        while captured.len() + unsaid.len() <= CAPTURE_LEN_MAX {
             match running.event().await {
                 ChildEvent::Stdout(bytes) if captures => captured.extend(bytes),
                 ChildEvent::Stdout(bytes) | ChildEvent::Stderr(bytes) => {
                     unsaid.extend(bytes);
-                    // A piece may end inside a character.
-                    let partial = unsaid
-                        .utf8_chunks()
-                        .last()
-                        .map_or(0, |it| it.invalid().len());
-                    let whole = unsaid.drain(..unsaid.len() - partial);
-                    say(&String::from_utf8_lossy(whole.as_slice()));
+                    // A piece may end inside a character or an escape sequence.
+                    let end = unsaid.iter().rposition(|it| b"\r\n".contains(it));
+                    show(unsaid.drain(..end.map_or(0, |it| it + 1)).as_slice());
                 }
                 ChildEvent::Writable => {}
                 ChildEvent::Exited(status) => {
+                    show(&unsaid);
                     let output = String::from_utf8_lossy(&captured);
                     return Ok((status == ExitStatus::Code(0)).then(|| output.trim().into()));
                 }

@@ -19,7 +19,8 @@ const LAUNCH: &str = r#"{
 #[test]
 fn a_configuration_is_picked_built_and_run_as_it_is() {
     let text = "import os, sys\nseen = sys.argv[1] + os.environ['A'] + os.environ['B']\nend = 1\n";
-    let tasks = r#"{"tasks": [{"label": "check", "type": "shell", "command": "cat built"}]}"#;
+    let tasks = r#"{"tasks": [{"label": "check", "type": "shell",
+        "command": "printf 'r\\033[31med '; cat built 2>&1"}]}"#;
     let files = [
         ("a.py", text),
         (".env", "A=1\nB=0\n"),
@@ -33,7 +34,7 @@ fn a_configuration_is_picked_built_and_run_as_it_is() {
     assert!(
         project
             .read("+Debug", "the build failed")
-            .contains("cat: built:")
+            .contains("red cat: built:")
     );
     project.editor.home.file("built", b"");
     project.keys(&[RESTART]);
