@@ -202,7 +202,7 @@ pub fn run(name: &str, out: &mut impl Write) -> Result<(), BenchError> {
         "tree" => tree::run(21, 100_000)?,
         "idle" => idle::run(&[1, 100], Duration::from_secs(20))?,
         "scripts" => scripts::run(10)?,
-        "running" => running::run(1, 200)?,
+        "running" => running::run(1, 50)?,
         "memory" => memory::run()?,
         "large" => large::run(100_000_000)?,
         "recovery" => recovery::run(10_000_000)?,

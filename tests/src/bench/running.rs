@@ -1,11 +1,12 @@
 //! Key latency in a Python file while it is tested or debugged, relative to the same UI when idle.
 
 use std::thread;
+use std::time::Duration;
 
 use portable_pty::CommandBuilder;
 
 use super::BenchError;
-use super::keys::{SILENCE, START, built, time_letter};
+use super::keys::{START, built, time_letter};
 use super::stats::Samples;
 use super::table::{Table, figure, ratio};
 use super::terminal::Terminal;
@@ -15,6 +16,8 @@ use crate::harness::{Home, running};
 const FILE: &str = "test_load.py";
 /// Nothing else on the screen has it.
 const LETTER: char = '§';
+/// That of a held key.
+const KEY_INTERVAL: Duration = Duration::from_millis(30);
 const RATIO_MAX: f64 = 1.25;
 
 struct Load {
@@ -141,9 +144,9 @@ fn open(home: &Home, load: &Load, count: usize) -> Result<Terminal, BenchError> 
 }
 
 fn type_letter(terminal: &mut Terminal, samples: &mut Samples) -> Result<(), BenchError> {
-    terminal.pause(SILENCE)?;
+    terminal.pause(KEY_INTERVAL)?;
     time_letter(terminal, (LETTER, LETTER), samples)?;
-    terminal.pause(SILENCE)?;
+    terminal.pause(KEY_INTERVAL)?;
     terminal.press(b"\x7f")?;
     terminal
         .until(|screen| !screen.text().contains(LETTER))
@@ -207,5 +210,12 @@ fn read(home: &Home, name: &str, is_ready: impl Fn(&str) -> bool) -> String {
 }
 
 fn in_window(home: &Home, name: &str, arguments: &[&str]) -> String {
-    home.ok(&[&["window", "-w", &home.wait_window_id(name)], arguments].concat())
+    let ended = home.run(&[&["window", "-w", &home.wait_window_id(name)], arguments].concat());
+    assert_eq!(
+        ended.code,
+        Some(0),
+        "{arguments:?} in {name}: {}",
+        ended.stderr
+    );
+    ended.text()
 }
