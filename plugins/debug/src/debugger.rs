@@ -78,7 +78,7 @@ impl Debugger {
             },
             Some(run) if !run.is_starting() => ("running".into(), "F6 pause  Shift-F5 stop"),
             None if !self.is_preparing() => (
-                self.outcome.clone().unwrap_or("not running".into()),
+                self.outcome.clone().unwrap_or("idle".into()),
                 "Shift-F5 close  Ctrl-Shift-F5 run again",
             ),
             _ => ("starting".into(), "Shift-F5 stop"),

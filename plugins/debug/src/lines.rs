@@ -43,7 +43,7 @@ impl Anchor {
             .take_while(|it| " \t".contains(*it));
         let position = before.line_to_char(old) + blanks.count();
         let mut shift = 0;
-        let mut inserted = Vec::new();
+        let mut touched = Vec::new();
         for splice in splices {
             let at = splice.at.range();
             let first = before.char_to_line(at.start);
@@ -59,15 +59,18 @@ impl Anchor {
                     self.deleted.get_or_insert((old, self.text.clone()));
                 }
             }
-            if added_count > 0 {
-                inserted.push(start..start + added_count + 1);
-            }
+            touched.push(start..start + added_count + 1);
         }
+        let inserted = touched.iter().filter(|it| it.len() > 1).cloned();
         if let Some((line, text)) = &self.deleted
-            && let Some(found) = nearest(after, inserted.into_iter().flatten(), *line, text)
+            && let Some(found) = nearest(after, inserted.flatten(), *line, text)
         {
             self.line = found;
             self.deleted = None;
+        } else if content(after, self.line) != self.text {
+            // A reload can turn each line of a block into its neighbour.
+            let found = nearest(after, touched.into_iter().flatten(), self.line, &self.text);
+            self.line = found.unwrap_or(self.line);
         }
         self.text = content(after, self.line);
     }
@@ -129,6 +132,7 @@ mod tests {
         assert_eq!(follow(&[&[(4..7, "")], &[(6..6, " b\n")]]), [2, 3]);
         assert_eq!(follow(&[&[(0..9, "")], &[(0..0, "b\na\n b\n")]]), [0, 2]);
         assert_eq!(follow(&[&[(2..9, "x\ny\nz\n\tb\n")]]), [4]);
+        assert_eq!(follow(&[&[(5..6, "a"), (7..8, "b")]]), [3]);
     }
 
     #[test]

@@ -24,8 +24,8 @@ const VALUE_LINE_COUNT: usize = 60;
 /// Returns a breakpoint's sign, its style and its description.
 pub fn appearance(point: &Breakpoint) -> (char, &'static str, String) {
     let mut notes = Vec::new();
-    let mut sign = '●';
-    for (word, text, shape) in [("if", &point.condition, '◉'), ("log", &point.message, '◆')] {
+    let mut sign = '◆';
+    for (word, text, shape) in [("if", &point.condition, '◈'), ("log", &point.message, '≡')] {
         if !text.is_empty() {
             notes.push(format!("{word} {}", brief(text, 200)));
             sign = shape;
@@ -33,7 +33,7 @@ pub fn appearance(point: &Breakpoint) -> (char, &'static str, String) {
     }
     notes.extend(point.rejection().cloned());
     match point.rejection() {
-        Some(_) => ('○', NOTE, notes.join("; ")),
+        Some(_) => ('◇', NOTE, notes.join("; ")),
         None => (sign, PROBLEM, notes.join("; ")),
     }
 }

@@ -439,7 +439,12 @@ impl Run {
         self.stack.take_if(|it| it.session == id);
         workspace.breakpoints.forget_verdicts(id);
         workspace.needs_drawing = true;
-        if self.sessions.is_empty() {
+        if self.is_ending() && self.exit_code.is_some() && self.processes.plan.terminal.is_none() {
+            // Until the deadline, a launcher can pass the program's status on to its terminal.
+            closed
+                .into_iter()
+                .for_each(|mut it| it.link.child.close_input());
+        } else if self.sessions.is_empty() {
             self.processes.kill();
         } else if let Some(session) = closed.filter(|_| id != self.main) {
             session.link.child.kill();

@@ -14,25 +14,25 @@ fn a_click_survives_edits_undo_a_reload_a_rename_and_a_restart() {
     let mut project = Project::python(TEXT);
     let (x, y) = project.editor.ui.wait_for("b = 2");
     project.editor.ui.click(Button::B1, (x - 2, y));
-    project.see_sign('●', "b = 2");
+    project.see_sign('◆', "b = 2");
     project.keys(&["\x01gone"]);
-    project.see_sign('●', "gone");
+    project.see_sign('◆', "gone");
     project.keys(&["\x1a\x1a"]);
-    project.see_sign('●', "b = 2");
+    project.see_sign('◆', "b = 2");
 
     fs::write(&project.editor.path, "x = 0\nif x:\n a = 1\n b = 2\n").unwrap();
     project.editor.command("Get");
     project.see("if x:");
-    project.see_sign('●', "b = 2");
+    project.see_sign('◆', "b = 2");
     let renamed = project.editor.path.with_file_name("b.py");
     let ended = project.editor.window(&["name", renamed.to_str().unwrap()]);
     assert_eq!(ended.stderr, "");
     project.editor.path = renamed;
     project.see("b.py Del");
     project.keys_at(1, &["\r", PUT, BREAK]);
-    project.see_sign('●', "x = 0");
+    project.see_sign('◆', "x = 0");
     project.editor.kill_daemon();
-    project.see_sign('●', "b = 2");
+    project.see_sign('◆', "b = 2");
 }
 
 #[test]
@@ -42,7 +42,7 @@ fn edits_during_a_run_shift_neither_breakpoints_nor_stops() {
     project.see_stop("a = 1");
     project.keys_at(2, &["new = 0", BREAK, "\r\r"]);
     project.keys_at(5, &[BREAK]);
-    project.see_sign('○', "restart to stop here");
+    project.see_sign('◇', "restart to stop here");
     project.keys(&[CONTINUE]);
     project.see_stop("c = 3");
     assert!(!project.read("+Variables", "b = 2").contains("c = 3"));

@@ -18,7 +18,7 @@ fn conditions_messages_watches_and_exceptions_with_vim_keys() {
     project.keys(&["j:BreakLog saw {n * 11}\rjj:BreakIf\rn == 3\r D"]);
     project.see_stop("b = n");
     project.read("+Debug", "saw 33\n");
-    project.read("+Stack", "◉ a.py:3 if n == 3");
+    project.read("+Stack", "◈ a.py:3 if n == 3");
     project.keys(&[PANEL, "a[n + 100]\r"]);
     project.see("= [103]");
     project.keys(&["gg\r"]);
@@ -110,13 +110,13 @@ else:
     kill_process(Pid::from_raw(adapter.unwrap().0).unwrap(), Signal::KILL).unwrap();
     project.read("+Debug", "the adapter has exited");
     project.wait_no_process();
-    project.see_sign('●', "child = 1");
+    project.see_sign('◆', "child = 1");
 
     project.keys(&[DEBUG]);
     project.see_stop("child = 1");
     project.editor.restart_tool();
     project.wait_no_process();
-    project.see_sign('●', "child = 1");
+    project.see_sign('◆', "child = 1");
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn only_the_latest_start_waits_for_trust() {
     project.see("debug wants to run a debugger");
     project.editor.command("New b.py");
     project.keys(&[DEBUG, BREAK]);
-    project.see_sign('●', "b = 2");
+    project.see_sign('◆', "b = 2");
     assert_eq!(project.processes(), []);
     project.editor.home.ok(&["trust"]);
     project.see_stop("b = 2");

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use apex_tests::harness::Proxy;
+use apex_tests::harness::{Peer, Proxy};
 
 use super::{BREAK, CONSOLE, CONTINUE, DEBUG, ESCAPE, INTO, OUT, OVER, Project, STOP, TO_CURSOR};
 
@@ -53,6 +53,12 @@ pub(super) fn run(mut project: Project) {
     project.keys(&[STOP]);
     project.editor.ui.wait_gone("+Stack");
     assert_eq!(project.read(&project.name, ""), project.text);
+    let peer = Peer::follow(&project.editor.home);
+    let recovered = peer
+        .state()
+        .buffers()
+        .find(|it| it.1.name().ends_with("+Recovered"));
+    assert_eq!(recovered.map(|it| it.1.text().to_string()), None);
 }
 
 #[test]
