@@ -63,7 +63,7 @@ fn one_login_asks_installs_edits_saves_and_highlights() {
     wait_until("the save after reconnecting", || {
         fs::read_to_string(&path).unwrap().contains("pub fn")
     });
-    wait_window(&machines.screen(&[]), &path);
+    wait_window(&machines.screen(&["files/a.rs"]), &path);
 }
 
 #[test]
@@ -83,11 +83,11 @@ fn nothing_is_installed_without_consent_or_over_a_newer_version() {
 
     machines.add_apex("0.1.0");
     machines.ok(&["ls"]);
-    let mut pty = machines.screen(&[]);
+    let mut pty = machines.screen(&["files/a"]);
     pty.wait_for(QUESTION);
     pty.keys("no\r");
     wait_window(&pty, &path);
-    wait_window(&machines.screen(&[]), &path);
+    wait_window(&machines.screen(&["files/a"]), &path);
 
     let stored = include_str!("../../data/declined-installs-1").replace("0.4.0", VERSION);
     fs::write(
@@ -299,6 +299,11 @@ fn upgrades_keep_a_running_shell_and_unsaved_text() {
     }
     assert!(used.exists(), "a terminal still runs from it");
     assert_eq!(machines.count(VERSION), 3);
+    sh(
+        &machines.there,
+        &format!("{}/apex daemon restart", text(&used)),
+    );
+    assert_eq!(machines.daemon_directory(), machines.current());
     for window in [oldest, newer] {
         machines.ok(&["term", "send", &window, "echo sum$((kept + 1))"]);
         machines.ok(&["term", "wait", &window, "sum42", "--timeout", "60"]);
@@ -339,6 +344,8 @@ fn removal_ends_no_work_and_keeps_sessions() {
     wait_window(&pty, &path);
     pty.keys("unsaved");
     machines.expect(REMOVE, 1, "a UI is attached");
+    pty.keys(EXIT);
+    pty.wait_for("Exit again");
     pty.keys(EXIT);
     assert_eq!(pty.end().0, 0);
     let window = machines.ok(&["term", "new", "sh"]);

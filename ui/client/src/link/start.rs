@@ -53,6 +53,7 @@ impl Launch {
         let program = match env::var_os("APEXD").filter(|path| !path.is_empty()) {
             Some(path) => std::path::absolute(path).map_err(StartError::Surroundings)?,
             None => apex_sys::program::path()
+                .map(|own| successor(&own).unwrap_or(own))
                 .map_err(StartError::Surroundings)?
                 .with_file_name("apexd"),
         };
@@ -82,6 +83,14 @@ impl Launch {
             source,
         })
     }
+}
+
+/// Returns the current version of a program that `--ssh` installed. A shell that has outlived an
+/// upgrade still finds the old apex, which must not bring its own daemon back.
+fn successor(program: &Path) -> Option<PathBuf> {
+    let root = env::home_dir()?.join(".apex-remote").canonicalize().ok()?;
+    let current = root.join("current/apex").canonicalize().ok();
+    current.filter(|_| program.starts_with(&root))
 }
 
 /// Connects to the daemon of a runtime directory, starting it if none runs.
