@@ -38,7 +38,8 @@ pub async fn file(workspace: &Workspace<'_>, file: &str) -> Result<Value> {
         extension if extension == ".py" || is_script => json!({"type": "debugpy", "program": file}),
         ".go" => {
             let is_package = is_below("go.mod") && !text.contains("//go:build ignore");
-            json!({"type": "go", "mode": "auto", "program": if is_package { &directory } else { file }})
+            let program = if is_package { &directory } else { file };
+            json!({"type": "go", "mode": "auto", "program": program})
         }
         ".rs" => rust(workspace, file).await?,
         extension if C_EXTENSIONS.contains(&extension) => {

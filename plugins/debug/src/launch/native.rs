@@ -186,9 +186,10 @@ async fn with_gdb(
         // gdb replaces the whole environment.
         let mut env = workspace.environment.clone();
         env.extend(program.environment);
+        let quoted = program.path.as_ref().map(|it| format!("{it:?}"));
         json!({
             // Only gdb 14 needs the name again, and in quotes.
-            "program": program.path.as_ref().filter(|_| version == "14").map(|it| format!("{it:?}")),
+            "program": quoted.filter(|_| version == "14"),
             "args": program.arguments, "cwd": program.cwd, "env": env,
             "stopAtBeginningOfMainSubprogram": program.stops_at_entry,
         })

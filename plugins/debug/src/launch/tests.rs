@@ -143,7 +143,8 @@ fn tasks_run_after_their_dependencies_and_take_file_names_as_text() {
     let line = "printf %s/ ${file} \"${file}\" '${file}'";
     let file = json!({"tasks": [
         {"label": "all", "dependsOn": ["a", "b"]},
-        {"label": "a", "type": "shell", "command": line, "args": ["${input:a}", "x y"], "dependsOn": "b"},
+        {"label": "a", "type": "shell", "command": line, "args": ["${input:a}", "x y"],
+            "dependsOn": "b"},
         {"label": "b", "command": "make", "options": {"cwd": "b"}, "dependsOn": "all"},
     ]});
     let variables = &variables(name);
