@@ -187,7 +187,7 @@ fn an_interrupted_upload_leaves_the_installation_as_it_was() {
 }
 
 #[test]
-fn ctrl_c_cancels_an_upload() {
+fn ctrl_c_cancels_an_upload_and_vim_keys_wait_for_one() {
     if is_left_to_long("ssh") {
         return;
     }
@@ -199,6 +199,14 @@ fn ctrl_c_cancels_an_upload() {
     assert_eq!(pty.end().0, 1);
     machines.release_uploads();
     wait_until("the clean-up", || machines.count("") == 0);
+
+    machines.hold_uploads();
+    let path = machines.there.file("a", b"\n");
+    let mut pty = machines.screen(&["--install", "--keys", "vim", "files/a"]);
+    machines.wait_held(1);
+    pty.keys("iahead!\x1bx:w\r");
+    machines.release_uploads();
+    wait_until("the save", || fs::read(&path).unwrap() == b"ahead\n");
 }
 
 #[test]
@@ -230,7 +238,9 @@ fn a_full_or_noexec_disk_is_explained_and_another_can_be_linked() {
     if !probe.status().is_ok_and(|it| it.success()) {
         return skip("mounting a small disk needs user namespaces");
     }
-    sh(&machines.there, "cd; mkdir disk; ln -s disk .apex-remote");
+    sh(&machines.there, "ln -s disk ~/.apex-remote");
+    machines.expect(INSTALL, 1, "or a link to one");
+    sh(&machines.there, "mkdir ~/disk");
     for (options, message) in [("size=2m", "free space"), ("noexec", "mounted noexec")] {
         machines.on_login(&format!(
             r#"exec unshare -rm sh -c 'mount -t tmpfs -o {options} disk disk || exit

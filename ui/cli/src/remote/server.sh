@@ -19,8 +19,12 @@ apex_unpack() (
   unset CDPATH GZIP TAR_OPTIONS
   umask 077
   cd "$HOME" || exit
-  [ -d .apex-remote ] || apex_mkdir "$4" || exit
-  cd .apex-remote || exit
+  # tar would replace a file, or a link to a disk that is not mounted.
+  [ -e .apex-remote ] || [ -h .apex-remote ] || apex_mkdir "$4" || exit
+  if ! cd .apex-remote; then
+    echo 'make ~/.apex-remote a directory of yours, or a link to one'
+    exit 1
+  fi
   # What a killed installation left behind may be what fills the disk.
   apex_sweep
   apex_mkdir "$5" && (cd "$1" && apex_activate "$2" "$3")
