@@ -24,10 +24,8 @@ fn a_click_survives_edits_undo_a_reload_a_rename_and_a_restart() {
     project.editor.command("Get");
     project.see("if x:");
     project.see_sign('◆', "b = 2");
-    let renamed = project.editor.path.with_file_name("b.py");
-    let ended = project.editor.window(&["name", renamed.to_str().unwrap()]);
-    assert_eq!(ended.stderr, "");
-    project.editor.path = renamed;
+    project.editor.command("Edit f b.py");
+    project.editor.path.set_file_name("b.py");
     project.see("b.py Del");
     project.keys_at(1, &["\r", PUT, BREAK]);
     project.see_sign('◆', "x = 0");
