@@ -61,7 +61,8 @@ pub(super) async fn uninstall(context: &Context) -> Result<(), CliError> {
         && runs_from(&figures, &store.root) != Some(false)
     {
         let mut clients = figures.sessions.iter().flat_map(|it| &it.attachments);
-        let has_ui = clients.any(|it| it.kind == AttachmentKind::Ui);
+        // A UI whose ssh was killed stays listed for its grace time, but has no queue.
+        let has_ui = clients.any(|it| it.kind == AttachmentKind::Ui && it.queue.is_some());
         let loss = loss(&mut asker, &figures, 0).await;
         if let Some(reason) = loss.or(has_ui.then_some("a UI is attached")) {
             return Err(CliError::Tool(format!(
