@@ -74,8 +74,14 @@ const MODEL_BANNED: [&str; 16] = [
     "async",
 ];
 
-/// Parts of the names and paths that only Linux has.
-const LINUX_ONLY: [&str; 26] = [
+/// Parts of the names and paths that only Linux has, or that can fail on macOS.
+const LINUX_ONLY: [&str; 32] = [
+    "/proc/",
+    ".sync_all()",
+    ".sync_data()",
+    "acceptconn",
+    "pipe_with",
+    "NOSIGNAL",
     "\"/proc",
     "\"/sys",
     "/dev/pts",

@@ -9,7 +9,6 @@
 
 use std::fs;
 use std::io::{self, Write};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -139,10 +138,10 @@ fn write(lines: &Receiver<Line>, lost_count: &AtomicU64, file: Option<&Path>) {
 
 /// Returns whether a file is standard error, and if so makes it private.
 fn is_stderr(file: &Path) -> bool {
-    let (Ok(stderr), Ok(there)) = (rustix::fs::fstat(io::stderr()), fs::metadata(file)) else {
+    let (Ok(stderr), Ok(there)) = (rustix::fs::fstat(io::stderr()), rustix::fs::stat(file)) else {
         return false;
     };
-    let is_same = (stderr.st_dev, stderr.st_ino) == (there.dev(), there.ino());
+    let is_same = (stderr.st_dev, stderr.st_ino) == (there.st_dev, there.st_ino);
     is_same && rustix::fs::fchmod(io::stderr(), Mode::from_raw_mode(0o600)).is_ok()
 }
 

@@ -9,10 +9,10 @@ pub(crate) mod testing;
 
 use std::fs::{File, Metadata};
 use std::io::{self, Read as _};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use rustix::fs::{Access, FileType, OFlags};
+use rustix::fs::{Access, OFlags};
 use rustix::io::Errno;
 
 /// The longest chain of symbolic links that is followed, as in Linux.
@@ -187,14 +187,14 @@ fn metadata(path: &Path) -> io::Result<Option<Metadata>> {
 }
 
 fn check_regular(path: &Path, metadata: &Metadata) -> Result<(), DiskError> {
-    let kind = match FileType::from_raw_mode(metadata.mode()) {
-        FileType::RegularFile => return Ok(()),
-        FileType::Directory => return Err(DiskError::Directory(path.to_owned())),
-        FileType::Fifo => "a fifo",
-        FileType::Socket => "a socket",
-        FileType::BlockDevice => "a block device",
-        FileType::CharacterDevice => "a character device",
-        FileType::Symlink | FileType::Unknown => "an unknown type of file",
+    let kind = match metadata.file_type() {
+        it if it.is_file() => return Ok(()),
+        it if it.is_dir() => return Err(DiskError::Directory(path.to_owned())),
+        it if it.is_fifo() => "a fifo",
+        it if it.is_socket() => "a socket",
+        it if it.is_block_device() => "a block device",
+        it if it.is_char_device() => "a character device",
+        _ => "an unknown type of file",
     };
     let path = path.to_owned();
     Err(DiskError::Special { path, kind })
