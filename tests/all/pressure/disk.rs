@@ -104,7 +104,9 @@ fn on_a_full_disk_typing_goes_on_and_all_of_it_is_kept_once_there_is_room() {
     wait_end(&mut peer, &path, &typed);
     peer.wait(|peer| (told_count(peer, NOT_KEPT) > 0).then_some(()));
     if narrow.disk.is_some() {
-        pty.wait_for("the disk is full");
+        assert!(told_count(&peer, "the disk is full") > 0);
+        // The screen shows the latest notice, which can be the history's.
+        pty.wait_for("disk is full");
     }
     let window = home.window_id("a.txt");
     for arguments in [

@@ -51,10 +51,10 @@ impl Company {
                         drop(fs::write(file, built("heir", end)));
                     }
                 }
-                if let Some(last) = count.checked_sub(1) {
-                    // One grant is for all: they are the same.
-                    home.ok(&["tool", "grant", "heir0"]);
-                    let name = format!("heir{last}");
+                // A grant covers the copies too, but does not start those that already wait.
+                for number in 0..count {
+                    let name = format!("heir{number}");
+                    home.ok(&["tool", "grant", &name]);
                     home.wait_tool(&name, |tool| tool["state"] == "running");
                 }
             }
