@@ -5,7 +5,7 @@ use std::process::Command;
 
 use apex_tests::harness::home::{Patience, built};
 use apex_tests::harness::{Ended, Home};
-use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+use rustix::process::{Pid, Signal, kill_process};
 
 const PASSING: &str = "\
 file src/a.txt
@@ -137,6 +137,8 @@ expect screen contains never
         kill_process(Pid::from_child(&child), signal).unwrap();
         // The output stays open until the process that cleans up has exited.
         assert_eq!(child.wait_with_output().unwrap().status.code(), code);
-        assert!(is_clean(&home) && test_kill_process(orphan).is_err());
+        assert!(is_clean(&home));
+        // On the portable layer, it is a zombie until process 1 collects it.
+        assert!(!apex_sys::process::Process::from(orphan).is_running());
     }
 }
