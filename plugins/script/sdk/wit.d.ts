@@ -637,7 +637,7 @@ declare module "apex:tool/project@1.3.0" {
  *
  * A `process.run` permission with the scope "@configured" allows exactly the command lines that
  * this file lists as `command = ["program", "argument"]`, in any table. Users can thus choose a
- * tool's programs without changing its manifest.
+ * tool's programs without changing its manifest. A last word "..." allows further arguments.
  */
 declare module "apex:tool/config@1.3.0" {
   export type Error = import("apex:tool/types@1.3.0").Error;
@@ -2068,8 +2068,10 @@ declare module "apex:tool/questions@1.3.0" {
 /**
  * Vim keys, keys for every window, reading any key, passing a key on, and motions. Since 1.3.
  *
- * Like `keymaps`, none of this applies in tags, prompts, terminals, hidden input, private buffers,
- * or buffers that the tool may not read. The functions that take a command fail with not found (3)
+ * Like `keymaps`, none of this applies in tags, prompts, others' terminals, hidden input,
+ * private buffers, or buffers that the tool may not read.
+ *
+ * The functions that take a command fail with not found (3)
  * if it has finished or no UI ran it, and with unsupported (7) if its UI is too old. They count
  * towards the 1024 changes that `selections` allows in one command.
  *
