@@ -34,10 +34,6 @@ const SOURCES = new Map([
 ]);
 /** The causes of a `saved` event that mean that the user saved. */
 const USER_SAVES = [0, 2];
-const LOAD = 3;
-
-/** @type {Set<bigint>} The buffers whose `open` event came before any file was read to its end. */
-const unread = new Set();
 
 /** @type {Map<string, Array<(...values: any[]) => unknown>>} */
 const handlers = new Map();
@@ -90,15 +86,12 @@ export const follower = {
     const edited = trackEdits(batch, closed);
     /** @type {(name: keyof apex.Events, id: bigint) => unknown} */
     const emitFor = (name, id) => closed.has(id) || emit(name, bufferOf(id));
-    /** @type {(id: bigint) => unknown} */
-    const open = (id) => closed.has(id) || emitOpen(id);
     for (const entry of batch) {
       emit("entry", entry);
       const { tag, val } = entry.event;
-      if (tag === "reset") val.flatMap(bufferIn).forEach(open);
+      if (tag === "reset") val.flatMap(bufferIn).forEach((id) => emitFor("open", id));
       else if (tag === "named") emitFor("rename", val.buffer);
       else if (tag === "saved" && USER_SAVES.includes(val.cause)) emitFor("save", val.buffer);
-      else if (tag === "saved" && val.cause === LOAD && unread.delete(val.buffer)) open(val.buffer);
       else if (tag === "selected" && val.part === 0) emitIfOpen("select", val.window);
       else if (tag === "focused") emitIfOpen("focus", val);
       else if (tag === "other" && val.kind === "viewports") emit("scroll");
@@ -114,17 +107,9 @@ export const follower = {
       emit("close", bufferOf(id));
       releaseAll(bufferOf(id));
       forgetBuffer(id);
-      unread.delete(id);
     }
   },
 };
-
-/** @param {bigint} id */
-function emitOpen(id) {
-  if (!handlers.has("open")) return;
-  guarded(() => session.fileDigest(id) || unread.add(id));
-  emit("open", bufferOf(id));
-}
 
 /** @param {{call: number, key: string | null}} event */
 function onKey({ call, key }) {

@@ -11,7 +11,13 @@ import * as drawing from "apex:tool/drawing@1.3.0";
 import * as session from "apex:tool/session@1.3.0";
 const item = (start, kind, text) => ({ start, end: start + 1, kind, text });
 apex.follow("buffer:*.txt");
-apex.on("open", (buffer) => buffer.draw("z", [item(0, "sign", "@")], { priority: 5 }));
+let hasSign = false;
+function drawOnce(buffer) {
+  if (hasSign || !buffer.length) return;
+  buffer.draw("z", [item(0, "sign", "@")], { priority: 5 });
+  hasSign = true;
+}
+for (const event of ["open", "edit"]) apex.on(event, drawOnce);
 apex.command("Draw", "", ({ buffer, ui }) => {
   const denied = session.windows().find(({ body }) => body !== buffer.id).body;
   const codes = [

@@ -16,10 +16,11 @@ const codes = (...calls) => calls.map((call) => {
 const key = (keys, command = "Try") => ({ keys, command, action: "" });
 const at = { q0: 0n, q1: 1n };
 let show;
-apex.on("open", (buffer) => buffer.length && buffer.decorate("folds", [
+const fold = (buffer) => buffer.length && buffer.decorate("folds", [
   { start: 0, end: 10, kind: "folded" },
   { start: 11, end: 12, kind: "end-of-line", text: "ready" },
-]));
+]);
+for (const event of ["open", "edit"]) apex.on(event, fold);
 apex.bind({ mode: "m" }, { x: "Try" });
 apex.on("leave", (mode) => show(`left ${mode}`));
 apex.command("Enter", "", (call) => call.enterMode("m"));
