@@ -78,7 +78,7 @@ fn text_is_kept_before_anything_discards_it() {
     let authors = Vec::from_iter(all.iter().rev().map(|it| it.author.as_str()));
     assert_eq!(
         authors,
-        ["disk", "user", "user", "user", "tool peer", "user", "disk"]
+        ["disk", "user", "user", "user", "tool test", "user", "disk"]
     );
     assert_eq!(store_path(&home).metadata().unwrap().mode() & 0o777, 0o600);
 }

@@ -30,7 +30,7 @@ use super::home::{Home, PATIENCE, Patience, text};
 use super::observations;
 
 /// The name under which every [`Peer`] attaches.
-pub(super) const PEER_NAME: &str = "peer";
+pub(super) const PEER_NAME: &str = "test";
 
 /// A connection without manners.
 #[derive(Debug)]

@@ -317,7 +317,7 @@ impl PendingRequests {
         }
     }
 
-    /// Tells UIs that the tool's silence is not a refusal.
+    /// Tells UIs that the tool's silence is not a refusal, and which attachment runs its commands.
     fn promise_answers(&mut self) {
         let setting = records::ANSWERS_OFFERS.at(self.identity.me).set("");
         if !self.settings.contains(&setting.key) {
@@ -326,7 +326,9 @@ impl PendingRequests {
     }
 
     pub(super) fn set(&mut self, setting: Setting) {
-        if records::CLAIM.parameter(&setting.key).is_some() {
+        if records::CLAIM.parameter(&setting.key).is_some()
+            || records::COMMAND.parameter(&setting.key).is_some()
+        {
             self.promise_answers();
         }
         match setting.value {

@@ -12,6 +12,7 @@ use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, ProposalId, Reques
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{AttachmentKind, BufferKind, Exec};
 use apex_core::model::proposal::Change;
+use apex_core::model::records::ANSWERS_OFFERS;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::call::{Origin, SelectionList, Step};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
@@ -246,5 +247,9 @@ fn recipient(ws: &Workspace, exec: &Exec) -> Option<AttachmentId> {
     let name = claims::command_tool(state, exec.text.split_whitespace().next()?, exec.view)?;
     let attachments = state.meta().attachments.iter();
     let named = attachments.filter(|(_, it)| it.kind == AttachmentKind::Tool && it.name == name);
-    named.map(|(id, _)| *id).max()
+    // A program outside the daemon can have the same name, but makes no such promise.
+    let answers = |id| ANSWERS_OFFERS.at(id).get(state.meta()).is_some();
+    named
+        .map(|(id, _)| *id)
+        .max_by_key(|id| (answers(*id), *id))
 }
