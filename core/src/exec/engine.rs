@@ -451,7 +451,10 @@ fn unanswered(cx: &mut Context<'_>, purpose: Purpose) -> Error {
             "Get again: disconnected before {} was read",
             cx.env.name(buffer)
         ),
-        Purpose::Open => "open it again: disconnected before the file was opened".into(),
+        // Nothing has changed, and a line in `+Errors` could conflict with another UI's layout.
+        Purpose::Open => {
+            return Error::alert("open it again: disconnected before the file was opened");
+        }
         Purpose::Capture => format!(
             "{}: disconnected before the command finished",
             cx.task().title

@@ -373,3 +373,15 @@ fn after_a_restart_only_text_that_nobody_applied_again_is_reported_as_lost() {
         }
     }
 }
+
+#[test]
+fn an_interrupted_open_leaves_nothing_to_recover() {
+    let mut world = World::new(120, 40);
+    world.open("/t/f", "|");
+    world.update(0, Event::Input(Input::command("New g")));
+    world.cut(0);
+    world.join(80, 24, Takeover::Steal);
+    world.connect(0);
+    assert_eq!(world.text_of("/t/+Errors"), None);
+    assert_eq!(world.text_of("/t/+Recovered"), None);
+}
