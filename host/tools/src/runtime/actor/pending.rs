@@ -280,13 +280,16 @@ impl PendingRequests {
     pub(super) fn offers_only_commands(&self) -> bool {
         let is_for_commands = |key: &String| {
             records::COMMAND.parameter(key).is_some()
+                || records::ANSWERS_OFFERS.parameter(key).is_some()
                 || records::GUTTER_CLICK.parameter(key).is_some()
                 || records::TOOL_TERMINALS.parameter(key).is_some()
                 || records::DIALOG_COMMANDS.parameter(key).is_some()
                 || records::LANGUAGE_COMMANDS.parameter(key).is_some()
                 || records::TOOL_LANGUAGES.parameter(key).is_some()
         };
-        self.undecided.is_empty() && self.settings.iter().all(is_for_commands)
+        self.undecided.is_empty()
+            && self.rules.is_empty()
+            && self.settings.iter().all(is_for_commands)
     }
 
     /// Takes over the buffers of some languages from the general tools.

@@ -19,6 +19,10 @@ pub(super) struct Registrations<Id> {
 }
 
 impl<Id> Registrations<Id> {
+    pub(super) fn is_empty(&self) -> bool {
+        self.requested.is_empty() && self.accepted.is_empty() && self.ids.is_empty()
+    }
+
     pub(super) fn requested(&mut self, request: RequestId, number: u64) {
         self.requested.insert(request, number);
     }
