@@ -310,7 +310,10 @@ impl Router {
     /// turned `raw` into `bound`.
     fn dispatch(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) -> Result {
         if let Some(bound) = &bound {
-            ws.clear_message();
+            // A release must not erase the answer to its own press.
+            if !matches!(bound, Input::Mouse(it) if matches!(it.kind, MouseKind::Up(_))) {
+                ws.clear_message();
+            }
             if bound.kind() == Kind::Paste && self.clipboard.is_stale(ws) {
                 self.await_clipboard(ws, Paste::Key(bound.clone()));
                 return Ok(());
