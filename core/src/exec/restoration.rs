@@ -14,7 +14,7 @@ use crate::replica::anchor::Revision;
 use crate::replica::node::Node;
 use crate::replica::rewriting::{self, Rewrite};
 use crate::replica::undo;
-use crate::text::edit::Splice;
+use crate::text::edit::{self, Splice};
 use crate::text::{Span, Text, diff};
 
 pub(crate) struct Restoration {
@@ -63,19 +63,23 @@ impl Restoration {
         self.splices.first().map(|splice| splice.at.q0)
     }
 
-    /// Returns whether a snapshot has replaced the base, or typing is still on its way.
-    fn is_outdated(&self, node: &Node) -> bool {
-        let base = self.revision.with_version(self.base);
-        node.edits_since(base).is_none() || node.has_draft(self.buffer)
-    }
-
-    fn rewrite(&self) -> Rewrite {
-        Rewrite {
+    /// Returns the edit on a version that the node can rebase from. If a snapshot has replaced the
+    /// history since the base, the texts are compared instead, and an overlap yields `None`.
+    fn rewrite(&self, node: &Node) -> Option<Rewrite> {
+        let mut rewrite = Rewrite {
             buffer: self.buffer,
             base: self.base,
             splices: self.splices.clone(),
             dot: None,
+        };
+        let base = self.revision.with_version(self.base);
+        if node.edits_since(base).is_none() {
+            let buffer = node.state().buffer(self.buffer)?;
+            let since = diff::cautious::splices(&self.text, buffer.text());
+            rewrite.splices = edit::carry_proposed(rewrite.splices, &since).ok()?;
+            rewrite.base = buffer.version();
         }
+        Some(rewrite)
     }
 }
 
@@ -86,11 +90,12 @@ pub(super) fn apply(node: &mut Node, all: &[Restoration]) -> Result {
     if BTreeSet::from_iter(all.iter().map(|it| it.buffer)).len() < all.len() {
         return Err(refuse("a file was given twice; choose one version of it"));
     }
-    if all.iter().any(|it| it.is_outdated(node)) {
+    if all.iter().any(|it| node.has_draft(it.buffer)) {
         return Err(edited());
     }
     let group = node.new_group();
-    let parts = all.iter().map(Restoration::rewrite).collect();
+    let parts: Option<Vec<_>> = all.iter().map(|it| it.rewrite(node)).collect();
+    let parts = parts.ok_or_else(edited)?;
     rewriting::rewrite(node, parts, group).map_err(|_| edited())?;
     for it in all.iter().filter(|it| !it.splices.is_empty()) {
         undo::set_in_group(node, it.buffer, group, ENCODING, it.encoding.as_deref())?;

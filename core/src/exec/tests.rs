@@ -7,15 +7,19 @@ use alloc::vec::Vec;
 
 use super::effect::Effect;
 use super::env::Env;
+use super::restoration::{self, Restoration};
 use super::{Engine, Job, commands, completions};
 use crate::ids::{Incarnation, Millis, RequestId, SessionId, ViewId, WindowId};
 use crate::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use crate::model::state::State;
 use crate::protocol::v2::extension::exec::{Mode, Report, Submission};
+use crate::protocol::v2::extension::versions::Contents;
 use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage};
 use crate::replica::authority::{Authority, Genesis};
 use crate::replica::client::ClientEvent;
 use crate::replica::node::windows::Placement;
+use crate::text::Span;
+use crate::text::edit::Splice;
 
 struct Session {
     authority: Authority,
@@ -194,4 +198,35 @@ fn repeating_del_during_a_put_that_fails_discards_nothing() {
     assert_eq!(session.finish(), "xa");
     session.start("Del");
     assert_eq!(session.authority.node().state().buffer_named("/t/f"), None);
+}
+
+#[test]
+fn a_restore_that_has_lost_its_base_keeps_later_edits_or_is_refused() {
+    for (q, expected) in [(9, "old\nsame\n!"), (1, "n!ew\nsame\n")] {
+        let mut session = Session::new("new\nsame\n");
+        let mut out = Vec::new();
+        let env = Env::daemon(&mut session.authority, &mut out, Millis::new(0));
+        let started = Restoration::new(&env, ViewId::Body(session.window)).unwrap();
+        let id = started.buffer;
+        let prepared = started.towards(Contents {
+            bytes: b"old\nsame\n".to_vec().into(),
+            encoding: None,
+        });
+        let node = session.authority.node_mut();
+        let base = node.revision(id);
+        let mut at = Span::at(q);
+        for _ in 0..20_000 {
+            let edit = BufferOp::Edit {
+                splices: Splice::new(at, "!").into(),
+                group: None,
+                dot: None,
+            };
+            node.append_buffer(id, edit).unwrap();
+            at = Span::new(q, q + 1);
+        }
+        assert!(node.edits_since(base).is_none());
+        assert_eq!(restoration::apply(node, &[prepared]).is_ok(), q == 9);
+        let text = node.state().buffer(id).unwrap().text();
+        assert_eq!(text.to_string(), expected);
+    }
 }
