@@ -451,7 +451,7 @@ fn unanswered(cx: &mut Context<'_>, purpose: Purpose) -> Error {
             "Get again: disconnected before {} was read",
             cx.env.name(buffer)
         ),
-        // Nothing has changed, and a line in `+Errors` could conflict with another UI's layout.
+        // Nothing has changed, so a message is enough.
         Purpose::Open => {
             return Error::alert("open it again: disconnected before the file was opened");
         }

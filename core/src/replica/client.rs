@@ -65,7 +65,7 @@ use self::missed::Missed;
 use self::outbox::{Outbox, has_own, own_after, retain_unsynced};
 use self::proposals::Proposals;
 use self::reconcile::Reconciler;
-pub(super) use self::recoveries::Recovery;
+pub(super) use self::recoveries::{Recovery, RecoveryKind};
 pub use self::recoveries::{private_recovery, recovery};
 use self::review::Review;
 use self::shards::ShardChanges;

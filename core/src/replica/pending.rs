@@ -21,7 +21,7 @@ use ecow::EcoString;
 use self::step::Step;
 pub use self::step::{Role, Task};
 use super::anchor::Anchor;
-use super::client::{Client, Recovery, needs_lease};
+use super::client::{Client, Recovery, RecoveryKind, needs_lease};
 use super::feed::NOT_ARRIVED;
 use super::node::Node;
 use super::node::refusals::refused;
@@ -359,7 +359,7 @@ impl<T: Task> Pending<T> {
                 directory: node.state().directory_for(name).into(),
                 text,
                 is_private,
-                is_news: false,
+                kind: RecoveryKind::Announced,
             });
         }
     }
@@ -673,7 +673,7 @@ impl<T: Task> Pending<T> {
             directory: node.state().directory_for(name).into(),
             text,
             is_private: step.is_private(node),
-            is_news: true,
+            kind: RecoveryKind::News,
         });
     }
 }

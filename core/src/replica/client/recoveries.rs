@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use super::proposals::Proposals;
 use crate::ids::{BufferId, ProposalId};
 use crate::limits::STEP_LEN_MAX;
+use crate::model::buffer::is_errors_name;
 use crate::model::entry::BufferKind;
 use crate::model::proposal::{Atomicity, Change, Outcome, Refusal};
 use crate::model::state::State;
@@ -17,6 +18,7 @@ use crate::protocol::v2::ClientMessage;
 use crate::replica::draft::history::Target;
 use crate::replica::draft::merge;
 use crate::replica::draft::patch::Patch;
+use crate::replica::draft::stroke::NO_GROUP;
 use crate::replica::node::Node;
 use crate::replica::private;
 use crate::text::conflict::Conflict;
@@ -31,8 +33,16 @@ pub(in crate::replica) struct Recovery {
     pub(in crate::replica) directory: String,
     pub(in crate::replica) text: String,
     pub(in crate::replica) is_private: bool,
-    /// Whether the user has yet to learn where the text is.
-    pub(in crate::replica) is_news: bool,
+    pub(in crate::replica) kind: RecoveryKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::replica) enum RecoveryKind {
+    /// The user has yet to learn where the text is.
+    News,
+    Announced,
+    /// The editor wrote it to an error window that is gone. It goes to a new one of that name.
+    Output,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -56,8 +66,11 @@ pub(super) struct Recoveries {
 }
 
 impl Recoveries {
+    /// Returns the user's texts.
     pub(super) fn all(&self) -> impl Iterator<Item = &Recovery> {
-        self.queue.iter()
+        self.queue
+            .iter()
+            .filter(|it| it.kind != RecoveryKind::Output)
     }
 
     pub(super) fn push(&mut self, recovery: Recovery) {
@@ -67,13 +80,17 @@ impl Recoveries {
     }
 
     pub(super) fn add_text(&mut self, state: &State, target: &Target, text: String) {
+        self.add(state, target, text, RecoveryKind::News);
+    }
+
+    fn add(&mut self, state: &State, target: &Target, text: String, kind: RecoveryKind) {
         self.push(Recovery {
             buffer: target.id,
             place: target.name.clone(),
             directory: state.directory_for(&target.name).into(),
             text,
             is_private: target.is_private,
-            is_news: true,
+            kind,
         });
     }
 
@@ -85,7 +102,7 @@ impl Recoveries {
             directory: state.directory_for(name).into(),
             text,
             is_private: false,
-            is_news: false,
+            kind: RecoveryKind::Announced,
         });
     }
 
@@ -102,6 +119,8 @@ impl Recoveries {
     pub(super) fn add_patch(&mut self, state: &State, target: &Target, patch: &Patch) {
         if target.is_addressable() && target.kind == BufferKind::File && !patch.base.is_empty() {
             self.add_conflicts(state, target, &merge::reject(patch, &target.name));
+        } else if is_output(state, target, patch) {
+            self.add(state, target, patch.typed(), RecoveryKind::Output);
         } else {
             self.add_text(state, target, patch.typed());
         }
@@ -132,7 +151,8 @@ impl Recoveries {
         self.stage = Stage::Ready;
         match outcome {
             Ok(_) => {
-                let Recovery { place, .. } = self.advance().filter(|it| it.is_news)?;
+                let Recovery { place, .. } =
+                    self.advance().filter(|it| it.kind == RecoveryKind::News)?;
                 self.news = Some(Ok(()));
                 Some(format!(
                     "text typed in {place} arrived late and is in +Recovered"
@@ -142,10 +162,12 @@ impl Recoveries {
             Err(refusal) => {
                 // The other entries may be for windows that can take them.
                 let refused = self.queue.pop_front()?;
-                self.news = Some(Err((refused.text.clone(), refusal)));
-                self.queue.push_back(refused);
                 self.stored_len = 0;
-                self.stage = Stage::Refused;
+                if refused.kind != RecoveryKind::Output {
+                    self.news = Some(Err((refused.text.clone(), refusal)));
+                    self.queue.push_back(refused);
+                    self.stage = Stage::Refused;
+                }
                 None
             }
         }
@@ -174,13 +196,15 @@ impl Recoveries {
     /// Returns the name of the first entry's window, and the next text to append there.
     fn next_piece(&self) -> Option<(String, String)> {
         let first = self.queue.front()?;
-        let entry = if first.is_private {
-            private_recovery
-        } else {
-            recovery
+        let change = match first.kind {
+            RecoveryKind::Output => Change::Append {
+                name: first.place.clone(),
+                text: first.text.clone(),
+            },
+            _ if first.is_private => private_recovery(&first.directory, &first.place, &first.text),
+            _ => recovery(&first.directory, &first.place, &first.text),
         };
-        let Change::Append { name, text } = entry(&first.directory, &first.place, &first.text)
-        else {
+        let Change::Append { name, text } = change else {
             return None;
         };
         let rest = &text[self.stored_len..];
@@ -197,6 +221,14 @@ impl Recoveries {
         self.stored_len = 0;
         self.queue.pop_front()
     }
+}
+
+/// Returns whether a patch has only the editor's own lines, which are in no undo group.
+fn is_output(state: &State, target: &Target, patch: &Patch) -> bool {
+    target.kind == BufferKind::Scratch
+        && (!target.is_private || private::is_private_name(state, &target.name))
+        && is_errors_name(&target.name)
+        && patch.strokes.iter().all(|it| it.joining.group == NO_GROUP)
 }
 
 /// Returns the change that appends text typed in the buffer `name` to the `+Recovered` window of a

@@ -385,3 +385,18 @@ fn an_interrupted_open_leaves_nothing_to_recover() {
     assert_eq!(world.text_of("/t/+Errors"), None);
     assert_eq!(world.text_of("/t/+Recovered"), None);
 }
+
+#[test]
+fn an_error_that_was_logged_offline_returns_to_its_window() {
+    let mut world = World::new(120, 40);
+    world.open("/t/f", "|");
+    world.update(0, Event::Input(Input::command("<date")));
+    world.cut(0);
+    world.join(80, 24, Takeover::Steal);
+    world.connect(0);
+    let errors = world.text_of("/t/+Errors").unwrap();
+    assert_eq!(errors.matches("disconnected before").count(), 1, "{errors}");
+    assert_eq!(world.text_of("/t/+Recovered"), None);
+    world.keys("x");
+    assert_eq!(world.text_of("/t/f").unwrap(), "x");
+}
