@@ -34,6 +34,12 @@ impl Keymaps {
         self.published.keys()
     }
 
+    pub(super) fn binds_nothing(&self) -> bool {
+        self.published
+            .values()
+            .all(|(_, it)| it.bindings.is_empty())
+    }
+
     /// Learns the tool's commands. Returns a complaint about each that is bound but not among them.
     pub(super) fn set_commands(&mut self, names: Vec<String>) -> Vec<String> {
         self.commands = Some(names);
@@ -85,7 +91,9 @@ impl Keymaps {
         let is_free = |number: &usize| self.published.values().all(|(used, _)| used != number);
         let number = old.as_ref().map(|(number, _)| *number);
         let number = number.or_else(|| (0..KEYMAP_COUNT_MAX).find(is_free))?;
-        let new = (!keymap.bindings.is_empty()).then_some(keymap);
+        // A UI takes the removal of a keymap for every window as the end of its tool.
+        let is_kept = !keymap.bindings.is_empty() || keymap.scope == Scope::Everywhere;
+        let new = is_kept.then_some(keymap);
         if let Some(new) = &new {
             self.published
                 .insert(new.scope.clone(), (number, new.clone()));

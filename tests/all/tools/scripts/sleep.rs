@@ -58,6 +58,20 @@ fn keys_typed_ahead_land_once_and_in_order_also_during_an_idle_stop() {
 }
 
 #[test]
+fn a_tool_sleeps_only_once_it_has_given_its_keys_back() {
+    let body = "apex.command('On', '', () => apex.bind({ everywhere: true }, { F5: 'Off' }));
+        apex.command('Off', '', () => apex.bind({ everywhere: true }, {}));";
+    let start = "commands = { On = '', Off = '' }, idle-seconds = 1";
+    let author = sleeper(start, "", body);
+    author.exec("On").unwrap();
+    #[expect(clippy::disallowed_methods, reason = "no event says it is awake")]
+    std::thread::sleep(Duration::from_secs(2));
+    assert_ne!(author.home.tool("t").unwrap()["asleep"], true);
+    author.exec("Off").unwrap();
+    wait_asleep(&author.home);
+}
+
+#[test]
 fn a_tool_gets_the_event_that_wakes_it() {
     for (start, event) in [
         ("languages = ['Rust']", "open"),

@@ -60,7 +60,7 @@ pub(super) struct PendingRequests {
     rules: Registrations<RuleId>,
     /// The keys to remove when the tool stops.
     settings: BTreeSet<String>,
-    /// The summaries of the general commands that it has registered, whoever has them now.
+    /// The summaries of the general commands that it has registered, even if it has lost them.
     offers: BTreeMap<String, String>,
     /// For each question, the setting that removes it and the number of its notice.
     pub(super) trust: TrustGate<(Setting, u64)>,
@@ -282,6 +282,7 @@ impl PendingRequests {
             records::COMMAND.parameter(key).is_some()
                 || records::ANSWERS_OFFERS.parameter(key).is_some()
                 || records::GUTTER_CLICK.parameter(key).is_some()
+                || records::TOOL_KEYMAP.parameter(key).is_some()
                 || records::TOOL_TERMINALS.parameter(key).is_some()
                 || records::DIALOG_COMMANDS.parameter(key).is_some()
                 || records::LANGUAGE_COMMANDS.parameter(key).is_some()

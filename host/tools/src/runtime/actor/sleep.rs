@@ -261,6 +261,7 @@ pub(super) fn holds_nothing(guest: &Guest) -> bool {
             .all(|id| guest.state.term(*id).is_none())
         && guest.overlays.dialogs.is_empty()
         && guest.panels.by_name.is_empty()
+        && guest.keymaps.binds_nothing()
         && guest.consoles.names.is_empty()
         && guest.questions.is_empty()
         && guest.decorator.is_empty()

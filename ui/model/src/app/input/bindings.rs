@@ -1,5 +1,6 @@
 //! Decides what a key does, given the focus, the mode, the keys before it and the running tools.
 
+mod stranded;
 pub(crate) mod tool_keymaps;
 
 use apex_config::presets::STANDARD_KEYS;
@@ -218,6 +219,14 @@ impl Bindings {
                 ws.info("the key was ignored, because the menu is not available here");
                 return Press::Used(Vec::new());
             }
+        }
+        if let Some(tool) = self.tools.stranded.owner(key)
+            && !(self.is_in_sequence() || to == Keyboard::Overlay || terminal::has_focus(ws))
+        {
+            ws.error(&format!(
+                "{key} was ignored, because {tool} has stopped; try again, or close its panels"
+            ));
+            return Press::Used(Vec::new());
         }
         let found = self.lookup(ws, key, to, is_mapped);
         let typed = std::mem::take(&mut self.typed);
@@ -485,6 +494,7 @@ impl Bindings {
 impl Part for Bindings {
     fn settle(&mut self, ws: &mut Workspace) {
         self.tools.report_clashes(ws, &self.keymap);
+        self.tools.stranded.release(ws.state());
     }
 
     fn deadline(&self, _now: Millis) -> Option<Millis> {

@@ -7,6 +7,7 @@ mod questions;
 mod results;
 mod secrets;
 mod segments;
+mod stranded;
 
 use apex_config::keys::{RESERVED, SHORTCUTS, SPECIAL, TOOL_ACTIONS};
 use apex_core::editing::{Selection, Selections};

@@ -12,6 +12,7 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::text::wildcard;
 
+use super::stranded::{Layers, StrandedKeys};
 use crate::app::tools::{self, channel};
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
@@ -37,6 +38,7 @@ pub(crate) struct ToolKeymaps {
     /// A message for each vim key that hides another.
     clashes: Vec<String>,
     are_clashes_current: bool,
+    pub(super) stranded: StrandedKeys,
 }
 
 /// Keys that a tool may decline.
@@ -75,6 +77,7 @@ impl ToolKeymaps {
         self.all.clear();
         self.are_clashes_current = false;
         let reserved = keymap.reserved();
+        let mut everywhere = Layers::new();
         for ((tool, _), mut published) in TOOL_KEYMAP.members(state.meta()) {
             let Some(attached) = state.meta().attachments.get(&tool) else {
                 continue;
@@ -88,6 +91,12 @@ impl ToolKeymaps {
                 .flatten()
                 .filter(|it| is_permitted(it, scope, keymap, &reserved))
                 .collect();
+            if *scope == Scope::Everywhere {
+                everywhere.insert(attached.name.clone(), layer.iter().cloned().collect());
+                if bindings.is_empty() {
+                    continue;
+                }
+            }
             let shortcuts = layer.iter().filter(|it| !is_typing_key(it.keys[0]));
             self.all.push(ToolKeymap {
                 tool,
@@ -96,6 +105,7 @@ impl ToolKeymaps {
                 layer,
             });
         }
+        self.stranded.update(everywhere);
         // Of two tools, the same one comes first in every session.
         self.all
             .sort_by_key(|it| (it.rank(), &state.meta().attachments[&it.tool].name));
