@@ -3,8 +3,7 @@
 use std::cell::RefCell;
 
 use apex_sdk::{
-    BufferInfo, Call, Error, ErrorKind, Event, OverlayEvent, Result, files, overlays, panels,
-    positions, project, session, tasks,
+    BufferInfo, Call, Error, Result, files, overlays, panels, positions, project, session, tasks,
 };
 
 use crate::console::INPUT;
@@ -40,7 +39,6 @@ pub const COMMANDS: &[(&str, &str)] = &[
 pub const PROMPTS: [&str; 3] = ["BreakIf", "BreakLog", "DebugWatch"];
 /// Each of these cancels an earlier one that still waits for the user.
 pub const EXCLUSIVE: [&str; 4] = ["Debug", "DebugTest", "DebugRestart", "DebugStop"];
-const TRUST_DEADLINE_MS: u64 = 60_000;
 
 /// When a command finishes.
 pub enum Finish {
@@ -157,21 +155,14 @@ async fn await_trust(debugger: &RefCell<Debugger>, call: &Call, root: &str) -> R
         Some(file) => project::require_trust(file.id, "a debugger"),
         None => project::check_program(&["env".into()], root),
     };
-    let is_open =
-        |result: &Result| matches!(result, Err(it) if it.kind() == ErrorKind::PendingGrant);
     let first = check();
-    if !is_open(&first) || !call.is_interactive() {
+    if !runners::is_undecided(&first) || !call.is_interactive() {
         return first;
     }
     release_keys(call);
-    let deadline = tasks::timer(TRUST_DEADLINE_MS)?;
     // This binds Shift-F5.
     windows(&mut debugger.borrow_mut(), call)?;
-    let answer = tasks::until(|event| match event {
-        Event::Trust => Some(check()).filter(|it| !is_open(it)),
-        _ => (*event == deadline).then(|| first.clone()),
-    });
-    let answer = answer.await;
+    let answer = runners::await_trust(check).await;
     if answer.is_err() && Windows::open_root().is_none() && debugger.borrow().run.is_none() {
         debugger.borrow_mut().leave()?;
     }
@@ -292,18 +283,18 @@ fn choose_variable(debugger: &mut Debugger, id: u64, deletes: bool) -> Result<Fi
         return apply_preferences(debugger).map(|()| Finish::Now);
     }
     match workspace.variables.find(id) {
-        Some(node) if node.is_branch() => {
-            workspace.variables.toggle(id);
-            return Ok(Finish::WhenDrawn);
-        }
         // The panel is too narrow for a long value.
-        Some(node) => {
+        Some(node) if !node.is_branch() => {
             workspace.console.line(INPUT, &format!("> {}", node.name));
             workspace.console.line("", &node.value);
+            Ok(Finish::Now)
         }
-        None => {}
+        // While the variables are read again, a row has no node. It will come back with this id.
+        _ => {
+            workspace.variables.toggle(id);
+            Ok(Finish::WhenDrawn)
+        }
     }
-    Ok(Finish::Now)
 }
 
 fn not_removable() -> Error {
@@ -355,12 +346,5 @@ async fn argument(call: &Call, title: &str, initial: &str) -> Result<Option<Stri
         return Ok(Some(call.arguments().into()));
     }
     let prompt = overlays::prompt(call.call, title, initial)?;
-    let answer = tasks::until(|event| match event {
-        Event::Overlay(id, OverlayEvent::Submitted(text)) if *id == prompt => {
-            Some(Some(text.trim().into()))
-        }
-        Event::Overlay(id, _) if *id == prompt => Some(None),
-        _ => None,
-    });
-    Ok(answer.await)
+    Ok(tasks::submitted(prompt).await.map(|it| it.trim().into()))
 }

@@ -1,12 +1,9 @@
 //! Asks the user who ran a command. An answer is none if the user cancels.
 
-use apex_sdk::overlays::{self, Item, Picker};
-use apex_sdk::{Call, Error, Event, OverlayEvent, Result};
+use apex_sdk::overlays::{self, Item};
+use apex_sdk::{Call, Error, Result};
 
 use crate::tasks;
-
-/// The most items that a picker is given at once.
-const BATCH_COUNT_MAX: usize = 1000;
 
 pub fn item(label: &str, detail: &str) -> Item {
     Item {
@@ -19,23 +16,7 @@ pub fn item(label: &str, detail: &str) -> Item {
 /// Returns the index of the item that the user picks.
 pub async fn pick(call: &Call, title: &str, items: &[Item]) -> Result<Option<usize>> {
     check_interactive(call)?;
-    let options = Picker {
-        title: title.into(),
-        query: String::new(),
-        directory: "/".into(),
-        live: false,
-        alternate: String::new(),
-    };
-    let picker = overlays::pick(call.call, &options)?;
-    for batch in items.chunks(BATCH_COUNT_MAX) {
-        overlays::add_items(picker, 0, batch, false)?;
-    }
-    overlays::add_items(picker, 0, &[], true)?;
-    let OverlayEvent::Picked(choice) = answer(picker).await else {
-        return Ok(None);
-    };
-    let index = choice.index.map(|index| index as usize);
-    Ok(index.filter(|index| *index < items.len()))
+    tasks::pick(call, title, items).await
 }
 
 /// Asks before a step that can be taken back. Enter agrees, and so does a script.
@@ -52,18 +33,7 @@ pub async fn warn(call: &Call, warning: &str, step: Item) -> Result<bool> {
 pub async fn text(call: &Call, title: &str, initial: &str) -> Result<Option<String>> {
     check_interactive(call)?;
     let prompt = overlays::prompt(call.call, title, initial)?;
-    Ok(match answer(prompt).await {
-        OverlayEvent::Submitted(text) => Some(text.trim().into()),
-        _ => None,
-    })
-}
-
-async fn answer(overlay: u64) -> OverlayEvent {
-    tasks::until(|event| match event {
-        Event::Overlay(id, answer) if *id == overlay => Some(answer.clone()),
-        _ => None,
-    })
-    .await
+    Ok(tasks::submitted(prompt).await.map(|it| it.trim().into()))
 }
 
 fn check_interactive(call: &Call) -> Result {

@@ -11,6 +11,8 @@ mod lines;
 
 mod saving;
 
+mod trust;
+
 pub mod cargo;
 
 mod names;
@@ -34,3 +36,4 @@ pub use outline::Item;
 pub use package::{Invocation, Package, Source, python};
 pub use runner::{Format, Naming, Pattern, Runner};
 pub use saving::save_project;
+pub use trust::{await_trust, is_undecided};

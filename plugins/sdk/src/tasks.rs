@@ -8,8 +8,12 @@ use std::pin::{Pin, pin};
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
+use crate::overlays::{self, Item, Picker};
 use crate::proposals::{self, Change};
-use crate::{Event, Landed, RequestEvent, Response, Result, timers};
+use crate::{Call, Event, Landed, OverlayEvent, RequestEvent, Response, Result, timers};
+
+/// The most items that a picker is given at once.
+const BATCH_COUNT_MAX: usize = 1000;
 
 thread_local! {
     /// The event that is being delivered.
@@ -99,6 +103,43 @@ pub async fn decided(proposal: u64) -> Result<Vec<Landed>> {
 pub async fn finished(request: u64) -> Result<Response> {
     until(|event| match event {
         Event::Request(id, RequestEvent::Finished(it)) if *id == request => Some(it.clone()),
+        _ => None,
+    })
+    .await
+}
+
+/// Shows a picker, and returns the index of the chosen item unless the user cancels.
+pub async fn pick(call: &Call, title: &str, items: &[Item]) -> Result<Option<usize>> {
+    let options = Picker {
+        title: title.into(),
+        query: String::new(),
+        directory: "/".into(),
+        live: false,
+        alternate: String::new(),
+    };
+    let picker = overlays::pick(call.call, &options)?;
+    for batch in items.chunks(BATCH_COUNT_MAX) {
+        overlays::add_items(picker, 0, batch, false)?;
+    }
+    overlays::add_items(picker, 0, &[], true)?;
+    let OverlayEvent::Picked(choice) = answer(picker).await else {
+        return Ok(None);
+    };
+    let index = choice.index.map(|index| index as usize);
+    Ok(index.filter(|index| *index < items.len()))
+}
+
+/// Waits for a prompt, and returns its text unless the user cancels.
+pub async fn submitted(prompt: u64) -> Option<String> {
+    match answer(prompt).await {
+        OverlayEvent::Submitted(text) => Some(text),
+        _ => None,
+    }
+}
+
+async fn answer(overlay: u64) -> OverlayEvent {
+    until(|event| match event {
+        Event::Overlay(id, answer) if *id == overlay => Some(answer.clone()),
         _ => None,
     })
     .await

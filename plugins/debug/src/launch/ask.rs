@@ -1,13 +1,11 @@
 //! Asks the user who ran a command. An answer is none if the user cancels.
 
-use apex_sdk::overlays::{self, Item, Picker};
-use apex_sdk::{Call, Error, Event, OverlayEvent, Result, tasks};
+use apex_sdk::overlays::{self, Item};
+use apex_sdk::{Call, Error, Result, tasks};
 use serde_json::Value;
 
 use super::configuration::{list, text};
 use super::workspace::Command;
-
-const BATCH_COUNT_MAX: usize = 1000;
 
 /// Offers rows of a label, a detail and the value to return.
 pub async fn pick<T>(
@@ -16,14 +14,6 @@ pub async fn pick<T>(
     rows: Vec<(String, String, T)>,
 ) -> Result<Option<T>> {
     check_interactive(call)?;
-    let options = Picker {
-        title: title.into(),
-        query: String::new(),
-        directory: "/".into(),
-        live: false,
-        alternate: String::new(),
-    };
-    let picker = overlays::pick(call.call, &options)?;
     let split = |(label, detail, value)| {
         (
             Item {
@@ -35,16 +25,8 @@ pub async fn pick<T>(
         )
     };
     let (items, values): (Vec<Item>, Vec<T>) = rows.into_iter().map(split).unzip();
-    for batch in items.chunks(BATCH_COUNT_MAX) {
-        overlays::add_items(picker, 0, batch, false)?;
-    }
-    overlays::add_items(picker, 0, &[], true)?;
-    let OverlayEvent::Picked(choice) = answer(picker).await else {
-        return Ok(None);
-    };
-    Ok(choice
-        .index
-        .and_then(|index| values.into_iter().nth(index as usize)))
+    let index = tasks::pick(call, title, &items).await?;
+    Ok(index.and_then(|index| values.into_iter().nth(index)))
 }
 
 /// Offers the user's processes, highest id first.
@@ -88,18 +70,7 @@ pub async fn input(call: &Call, input: &Value) -> Result<Option<String>> {
     } else {
         overlays::prompt(call.call, &title, &default)?
     };
-    Ok(match answer(prompt).await {
-        OverlayEvent::Submitted(text) => Some(text),
-        _ => None,
-    })
-}
-
-async fn answer(overlay: u64) -> OverlayEvent {
-    tasks::until(|event| match event {
-        Event::Overlay(id, answer) if *id == overlay => Some(answer.clone()),
-        _ => None,
-    })
-    .await
+    Ok(tasks::submitted(prompt).await)
 }
 
 fn check_interactive(call: &Call) -> Result {
