@@ -6,7 +6,7 @@ pub const ANY: char = '…';
 /// A test, or a group of tests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Test {
-    /// What the names are unique in, relative to the package: a file, or the root of a Rust target.
+    /// The scope of the names, relative to the package: a file, or the root of a Rust target.
     /// It is empty for Go.
     pub unit: String,
     /// Outermost first. With none, this is the whole unit.

@@ -1,5 +1,6 @@
 //! A package's source files, and the command lines that run its tests.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::names::{self, Test};
@@ -28,7 +29,7 @@ pub struct Source {
 /// One start of a runner.
 #[derive(Debug)]
 pub struct Invocation {
-    /// What follows the runner's command.
+    /// The words after the runner's command.
     pub arguments: Vec<String>,
     /// The unit of results that name none.
     pub unit: String,
@@ -101,6 +102,34 @@ impl Package {
         files.push(unit);
         files.retain(|it| disk::is_file(it));
         files
+    }
+
+    /// Selects the whole file if one of its tests is no longer in it, because pytest would then run
+    /// nothing. The tests of a file must be adjacent.
+    pub fn widen_missing(&self, tests: &[Test]) -> Vec<Test> {
+        if self.runner.naming != Naming::Pytest {
+            return tests.into();
+        }
+        let whole_file = |tests: &[Test]| {
+            let path = disk::join(&self.directory, &tests[0].unit);
+            let source = self.source(&path)?;
+            let items = source.items(&disk::read(&path).unwrap_or_default());
+            let defined = BTreeSet::from_iter(items.iter().map(|it| &it.test.names[..]));
+            let is_missing = |test: &Test| match &test.names[..] {
+                [names @ .., parameters] if parameters.starts_with('[') => !defined.contains(names),
+                names => !defined.contains(names),
+            };
+            tests.iter().any(is_missing).then(|| vec![source.group])
+        };
+        let files = tests.chunk_by(|one, next| one.unit == next.unit);
+        let selected = files.flat_map(|it| whole_file(it).unwrap_or_else(|| it.into()));
+        selected.collect()
+    }
+
+    /// Returns whether a test's file has been deleted or renamed.
+    pub fn lacks_file(&self, test: &Test) -> bool {
+        let path = disk::join(&self.directory, &test.unit);
+        !test.unit.is_empty() && self.runner.is_for(&path) && !disk::is_file(&path)
     }
 
     /// Returns the starts that run these tests, or the whole package if there are none.

@@ -21,7 +21,7 @@ const MESSAGE_COUNT_MAX: usize = 200;
 #[derive(Default)]
 pub struct Marks(BTreeMap<BufferId, File>);
 
-/// What is costly to find out about a version of a buffer.
+/// The cached analysis of a version of a buffer.
 #[derive(Default)]
 struct File {
     version: Option<u64>,

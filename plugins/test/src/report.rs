@@ -1,4 +1,4 @@
-//! What a runner says about one test, in any format.
+//! A runner's report on one test, in any format.
 
 pub use runners::plain;
 use serde::Deserialize;

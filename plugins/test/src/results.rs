@@ -235,16 +235,19 @@ impl Recorder {
             .any(|(test, outcome)| test.names.is_empty() && outcome.run == self.run)
     }
 
-    /// Forgets the tests that no longer exist.
+    /// Forgets the tests that no longer exist. A runner can stop at a failure, so earlier failures
+    /// stay until a run has none.
     pub fn end(&mut self, suite: &mut Suite) {
-        let is_complete = !self.is_broken(suite);
+        let is_broken = self.is_broken(suite);
+        let has_failed = suite.failures().any(|it| it.1.run == self.run);
         suite.outcomes.retain(|test, outcome| {
             if outcome.is_provisional && outcome.run == self.run {
                 self.counts.0[outcome.reported as usize] -= 1;
                 return false;
             }
-            !(outcome.is_outdated
-                && (test.names.is_empty() || is_complete && self.is_selected(test)))
+            let may_be_unreached = is_broken || has_failed && outcome.reported == Status::Failed;
+            let is_gone = test.names.is_empty() || !may_be_unreached && self.is_selected(test);
+            !(outcome.is_outdated && is_gone)
         });
     }
 

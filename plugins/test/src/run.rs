@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apex_sdk::{Call, ChildEvent, Error, ErrorKind, Event, ExitStatus, Result, streams, tasks};
+use apex_sdk::{Call, ChildEvent, Error, Event, ExitStatus, Result, streams, tasks};
 use runners::Package;
 
 use crate::output::{Batch, Output};
@@ -17,10 +17,8 @@ const LOG_LEN_MAX: usize = 512 << 10;
 /// A runner has to wait after this much output, so that a flood does not keep a core busy.
 const BURST_LEN: usize = 512 << 10;
 const PAUSE_MS: u64 = 100;
-/// A later answer must not save files and start tests that the user has forgotten about.
-const TRUST_WAIT_MS: u64 = 120_000;
 
-/// What the runs of a project have produced.
+/// The results and output of a project's runs.
 #[derive(Default)]
 pub struct State {
     pub suites: Vec<Suite>,
@@ -137,33 +135,27 @@ pub async fn run(state: Rc<RefCell<State>>, root: String, selections: Vec<Select
 }
 
 async fn await_trust(state: &RefCell<State>, package: &Package, caller: &mut Caller) -> Result {
-    loop {
-        let is_script = caller.0.as_ref().is_some_and(|it| !it.is_interactive());
-        match program::check(package) {
-            Err(error) if error.kind() == ErrorKind::PendingGrant && !is_script => {}
-            result => return result,
-        }
-        state.borrow_mut().enter(Phase::Untrusted);
-        caller.release_keys();
-        let end = tasks::timer(TRUST_WAIT_MS)?;
-        let late = || {
-            Err(Error::failed(
-                "the project is not trusted; trust it and run `Test last`",
-            ))
-        };
-        tasks::until(|event| match event {
-            Event::Trust => Some(Ok(())),
-            _ => (*event == end).then(late),
-        })
-        .await?;
+    let first = program::check(package);
+    let is_script = caller.0.as_ref().is_some_and(|it| !it.is_interactive());
+    if !runners::is_undecided(&first) || is_script {
+        return first;
     }
+    state.borrow_mut().enter(Phase::Untrusted);
+    caller.release_keys();
+    runners::await_trust(|| program::check(package)).await
 }
 
 async fn run_package(state: &RefCell<State>, Selection { package, tests }: &Selection) -> Result {
+    let tests = &package.widen_missing(tests);
     let counts = state.borrow().counts;
     let snapshot = Snapshot::take(package);
     let mut recorder = Recorder::begin(state.borrow_mut().suite(package), tests, snapshot, counts);
-    for invocation in package.invocations(tests) {
+    let present = Vec::from_iter(tests.iter().filter(|it| !package.lacks_file(it)).cloned());
+    let invocations = match present.is_empty() && !tests.is_empty() {
+        true => Vec::new(),
+        false => package.invocations(&present),
+    };
+    for invocation in invocations {
         let process = program::start(package, &invocation.arguments)?;
         state.borrow_mut().process = Some(process);
         let mut record = |batch: Batch| {

@@ -97,3 +97,30 @@ fn no_process_outlives_a_rerun_a_stop_the_tool_or_the_daemon() {
         });
     }
 }
+
+#[test]
+fn the_failures_run_again_after_one_is_renamed_and_a_file_is_deleted() {
+    let failing = "def test_old(): assert 0\n";
+    let project = Project::new(&["test_a.py", "test_b.py", "test_c.py"].map(|it| (it, failing)));
+    assert!(project.fail("Test package").contains("3 failed"));
+    project
+        .editor
+        .home
+        .file("test_b.py", b"def test_new(): pass\n");
+    fs::remove_file(project.editor.home.files().join("test_c.py")).unwrap();
+    assert!(project.fail("Test failed").contains("1 failed, 1 passed"));
+}
+
+#[test]
+fn a_failure_that_a_run_did_not_reach_is_still_a_failure() {
+    let text = "import os\ndef test_a(): assert os.path.exists('ok')\ndef test_b(): assert 0\n";
+    let project = Project::new(&[("test_a.py", text), ("pytest.ini", "")]);
+    assert!(project.fail("Test file").contains("2 failed"));
+    project
+        .editor
+        .home
+        .file("pytest.ini", b"[pytest]\naddopts = -x\n");
+    assert!(project.fail("Test failed").contains("1 failed"));
+    project.editor.home.file("ok", b"");
+    assert!(project.fail("Test failed").contains("1 failed, 1 passed"));
+}
