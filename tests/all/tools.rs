@@ -38,6 +38,7 @@ mod plumbing;
 mod project;
 mod project_access;
 mod rehearsal;
+mod runnable;
 mod scripted;
 mod scripts;
 mod sharing;

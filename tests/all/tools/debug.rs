@@ -6,11 +6,11 @@ mod python;
 mod real;
 mod scenario;
 
-use std::fs;
-
 use apex_tests::harness::home::{Daemon, Patience};
 use apex_tests::harness::processes::command_line;
-use apex_tests::harness::{Editor, Home, Peer, Proxy, Pty, running};
+use apex_tests::harness::{Editor, Peer, Proxy, Pty};
+
+use super::runnable;
 
 const DEBUG: &str = "\x1b[15;5~";
 const DEBUG_TEST: &str = "\x1b[17;5~";
@@ -42,51 +42,24 @@ struct Project {
 
 impl Project {
     fn new(programs: &[&'static str], files: &[(&str, &str)]) -> Self {
-        let home = Home::new();
-        for (name, text) in files {
-            fs::create_dir_all(home.files().join(name).parent().unwrap()).unwrap();
-            home.file(name, text.as_bytes());
-        }
-        home.commit_files();
-        let daemon = home.daemon_of(|it| {
-            it.envs(running::environment(programs));
-        });
-        home.ok(&["trust"]);
+        let (editor, daemon) = runnable::open("debug", programs, files);
+        editor.home.ok(&["trust"]);
         let (name, text) = files[0];
-        let path = home.files().join(name);
-        let mut project = Self {
-            editor: Editor::open(home, "debug", &path),
+        Self {
+            editor,
             name: name.into(),
             text: text.into(),
             programs: programs.into(),
             _daemon: daemon,
-        };
-        project.attach(None);
-        project
+        }
     }
 
     fn python(text: &str) -> Self {
         Self::new(&["python"], &[("a.py", text)])
     }
 
-    /// Starts a UI that gets the keys from now on, and returns the old one.
     fn attach(&mut self, proxy: Option<&Proxy>) -> Pty {
-        let ui = Pty::apex_of(&self.editor.home, &[&self.name], |ui| {
-            for (name, value) in running::environment(&self.programs) {
-                ui.env(name, value);
-            }
-            if let Some(proxy) = proxy {
-                ui.env("APEX_RUNTIME_DIR", proxy.runtime());
-            }
-        });
-        ui.wait_for(&format!("{} Del", self.file_name()));
-        let old = std::mem::replace(&mut self.editor.ui, ui);
-        self.editor.sync();
-        old
-    }
-
-    fn file_name(&self) -> &str {
-        self.name.rsplit('/').next().unwrap()
+        runnable::attach(&mut self.editor, &self.programs, proxy)
     }
 
     /// Returns the number of the first line that had these words.

@@ -7,7 +7,9 @@ use std::fs;
 use std::time::Duration;
 
 use apex_tests::harness::home::Daemon;
-use apex_tests::harness::{Editor, Home, Peer, Proxy, Pty, running};
+use apex_tests::harness::{Editor, Peer, Proxy, Pty};
+
+use super::runnable;
 
 const MENU: &str = "\x1bU";
 const TOP: &str = "\x1b[1;5H";
@@ -28,40 +30,16 @@ impl Project {
     }
 
     fn untrusted(files: &[(&'static str, &str)]) -> Self {
-        let home = Home::new();
-        for (name, text) in files {
-            fs::create_dir_all(home.files().join(name).parent().unwrap()).unwrap();
-            home.file(name, text.as_bytes());
-        }
-        home.commit_files();
-        let daemon = home.daemon_of(|it| {
-            it.envs(running::environment(&["python"]));
-        });
-        let name = files[0].0;
-        let path = home.files().join(name);
-        let mut project = Self {
-            editor: Editor::open(home, "test", &path),
-            name,
+        let (editor, daemon) = runnable::open("test", &["python"], files);
+        Self {
+            editor,
+            name: files[0].0,
             _daemon: daemon,
-        };
-        project.attach(None);
-        project
+        }
     }
 
-    /// Starts a UI that gets the keys from now on, and returns the old one.
     fn attach(&mut self, proxy: Option<&Proxy>) -> Pty {
-        let ui = Pty::apex_of(&self.editor.home, &[self.name], |ui| {
-            for (name, value) in running::environment(&["python"]) {
-                ui.env(name, value);
-            }
-            if let Some(proxy) = proxy {
-                ui.env("APEX_RUNTIME_DIR", proxy.runtime());
-            }
-        });
-        ui.wait_for(" Del");
-        let old = std::mem::replace(&mut self.editor.ui, ui);
-        self.editor.sync();
-        old
+        runnable::attach(&mut self.editor, &["python"], proxy)
     }
 
     fn keys(&mut self, keys: &[&str]) {

@@ -133,3 +133,12 @@ fn only_the_latest_start_waits_for_trust() {
     project.see_stop("b = 2");
     assert!(!project.read("+Debug", "b.py").contains("a.py"));
 }
+
+#[test]
+fn a_row_expands_while_the_variables_are_being_read_again() {
+    let mut project = Project::python("from time import sleep\nz = [77]\npass\n");
+    project.keys_at(3, &[BREAK, DEBUG]);
+    project.see("▸ z = [77]");
+    project.keys(&[PANEL, END, UP, "asleep(1)\r", "\r"]);
+    project.read("+Variables", "0 = 77");
+}
