@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the toolchain for tools written in Go: go.sh FOLDER
+# Installs the toolchain for tools written in Go: go.sh FOLDER [--compiler-only]
 #
 # Needs Rust's cargo. Put FOLDER/bin first on PATH afterwards.
 set -eu
@@ -33,4 +33,4 @@ install_go() {
 
 sh "$here/packages.sh" make go
 is_recent || install_go "$1"
-sh "$here/wit-tools.sh" "$1" go
+[ "${2-}" = --compiler-only ] || sh "$here/wit-tools.sh" "$1" go

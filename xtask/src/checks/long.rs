@@ -115,7 +115,7 @@ const PARTS: &[Part] = &[
         name: "running",
         prepare: || {
             toolchain::require("cc cmake top")?;
-            toolchain::of("go").run_quietly()?;
+            toolchain::of("go").arg("--compiler-only").run_quietly()?;
             toolchain::of("running")
                 .words("node dlv gdb lldb-dap")
                 .run_quietly()?;
