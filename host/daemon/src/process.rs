@@ -52,6 +52,12 @@ impl Group {
         self.signal(Signal::TERM);
     }
 
+    /// Internal: sends SIGHUP to every process.
+    #[doc(hidden)]
+    pub fn hang_up(self) {
+        self.signal(Signal::HUP);
+    }
+
     /// Sends SIGKILL to every process.
     pub fn kill(self) {
         self.signal(Signal::KILL);

@@ -1,4 +1,4 @@
-//! The adapters, connections and terminals of a run. The host kills them if the tool crashes.
+//! The adapters, connections and terminals of a run. The host ends them if the tool crashes.
 
 use std::collections::BTreeSet;
 
@@ -31,29 +31,30 @@ impl Processes {
 
     /// Returns a program or a stream for a new session. debugpy names a port for a subprocess.
     pub fn connect(&mut self, port: Option<u32>) -> Result<u64> {
-        let Plan {
-            command,
-            directory,
-            environment,
-            ..
-        } = &self.plan;
         let id = match (self.adapter, port, &self.plan.transport) {
             (Some(adapter), Some(port), _) => streams::connect(adapter, port, LISTEN_DEADLINE_MS)?,
-            (_, _, Transport::Stdio) => {
-                let id = process::start(command, directory, environment)?;
-                programs::contain(id)?;
-                *self.adapter.insert(id)
-            }
-            (_, _, &Transport::Terminal(port)) => {
-                if self.adapter.is_none() {
-                    self.adapter = Some(terminal::open(command, directory, environment, None)?);
-                    self.running.extend(self.adapter);
-                }
-                return self.connect(Some(port.into()));
+            (_, _, Transport::Stdio) => self.start_adapter()?,
+            (adapter, _, &Transport::Port(port)) => {
+                let adapter = adapter.map_or_else(|| self.start_adapter(), Ok)?;
+                streams::connect(adapter, port.into(), LISTEN_DEADLINE_MS)?
             }
         };
         self.running.insert(id);
         Ok(id)
+    }
+
+    fn start_adapter(&mut self) -> Result<u64> {
+        let plan = &self.plan;
+        // An adapter that attaches must be on pipes, to have time to detach if the tool crashes.
+        let id = if matches!(plan.transport, Transport::Port(_)) && !plan.is_attach {
+            terminal::open(&plan.command, &plan.directory, &plan.environment, None)?
+        } else {
+            let id = process::start(&plan.command, &plan.directory, &plan.environment)?;
+            programs::contain(id)?;
+            id
+        };
+        self.running.insert(id);
+        Ok(*self.adapter.insert(id))
     }
 
     /// Takes the arguments of `runInTerminal`.

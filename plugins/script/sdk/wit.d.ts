@@ -1403,6 +1403,8 @@ declare module "apex:tool/programs@1.3.0" {
    * Makes a program's descendants end with it, even those that have detached themselves, and even
    * if the daemon is killed. A signal is then reported as the exit code 128 plus its number. Fails
    * with not found (3) unless `process.start` returned the id in this call. Since 1.3.
+   *
+   * If the tool or the daemon stops, the program's input is closed and it has two seconds to exit.
    */
   export function contain(process: bigint): void;
   /**

@@ -104,6 +104,14 @@ impl Children {
         }
     }
 
+    /// Ends a child that its tool had no chance to shut down.
+    fn abandon(&self, id: u64) {
+        match self.get(id) {
+            Some(child) if child.launch.is_contained => child.hang_up(),
+            _ => self.kill_at_once(id),
+        }
+    }
+
     fn kill_at_once(&self, id: u64) {
         if let Some(stream) = self.stream(id) {
             stream.set_flow(Flow::Ended);
@@ -121,7 +129,7 @@ impl Children {
     pub(super) fn kill_untrusted(&self, is_trusted: impl Fn(&Path) -> bool) {
         for (id, stream) in &self.streams {
             if !stream.trusted_root.as_deref().is_none_or(&is_trusted) {
-                self.kill_at_once(*id);
+                self.abandon(*id);
             }
         }
     }
@@ -141,7 +149,7 @@ impl Children {
 
 impl Drop for Children {
     fn drop(&mut self) {
-        self.streams.keys().for_each(|id| self.kill_at_once(*id));
+        self.streams.keys().for_each(|id| self.abandon(*id));
     }
 }
 
@@ -179,6 +187,15 @@ impl Child {
             Some(reaper) if self.launch.is_contained => reaper.terminate(),
             Some(group) => group.kill(),
             None => {}
+        }
+    }
+
+    /// Closes the input of a contained program, which its reaper then gives time to exit.
+    fn hang_up(&self) {
+        self.stream.set_flow(Flow::Ended);
+        self.stream.close_input();
+        if let Some(reaper) = *lock(&self.group) {
+            reaper.hang_up();
         }
     }
 

@@ -7,6 +7,7 @@ use std::env;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
+use std::pin::pin;
 use std::process::{Command, ExitCode};
 use std::time::Duration;
 
@@ -14,11 +15,14 @@ use apex_daemon::environment::Environment;
 use apex_daemon::storage::files::name_of;
 use apex_sys::process::{Descendants, Process};
 use rustix::process::{Pid, WaitOptions, getppid, wait};
-use tokio::signal::unix::{SignalKind, signal};
+use tokio::signal::unix::{Signal, SignalKind, signal};
 
 const FLAG: &str = "--reap-for";
 /// How often the reaper checks that the daemon is still running.
 const CHECK: Duration = Duration::from_millis(500);
+/// How long a program may take to notice the end of its input. A debugger that is killed instead
+/// leaves its breakpoints in the process to which it was attached.
+const GRACE: Duration = Duration::from_secs(2);
 const START_POLL: Duration = Duration::from_millis(2);
 /// A shell's exit code for a program that was killed.
 const KILLED: u8 = 128 + 9;
@@ -50,7 +54,8 @@ pub(super) async fn program_of(reaper: Pid) -> Option<Pid> {
     None
 }
 
-/// Runs this process as a reaper, if it was started as one. SIGTERM ends it.
+/// Runs this process as a reaper, if it was started as one. SIGTERM ends it at once. After SIGHUP
+/// or the end of the daemon, a program on pipes first gets time to exit.
 #[must_use]
 pub fn run_if_invoked() -> Option<ExitCode> {
     let mut arguments = env::args_os().skip(1);
@@ -61,20 +66,22 @@ pub fn run_if_invoked() -> Option<ExitCode> {
     program.args(arguments);
     // In its own group, the program cannot take the reaper along with `kill -9 0`. In a terminal it
     // must stay in the foreground.
-    if !io::stdin().is_terminal() {
+    let is_piped = !io::stdin().is_terminal();
+    if is_piped {
         program.process_group(0);
     }
+    let grace = if is_piped { GRACE } else { Duration::ZERO };
     apex_sys::process::set_name("apex-reaper");
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.enable_all().build();
-    let code = runtime.and_then(|it| it.block_on(run(daemon, program)));
+    let code = runtime.and_then(|it| it.block_on(run(daemon, program, grace)));
     Some(ExitCode::from(code.unwrap_or_else(|error| {
         writeln!(io::stderr(), "cannot run the program: {error}").ok();
         127
     })))
 }
 
-async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
+async fn run(daemon: Pid, mut program: Command, grace: Duration) -> io::Result<u8> {
     let mut terminated = signal(SignalKind::terminate())?;
     let mut hung_up = signal(SignalKind::hangup())?;
     // These come from keys in a terminal, and are meant for the program.
@@ -82,23 +89,39 @@ async fn run(daemon: Pid, mut program: Command) -> io::Result<u8> {
         signal(SignalKind::interrupt())?,
         signal(SignalKind::quit())?,
     ];
-    let mut exited = signal(SignalKind::child())?;
+    let exited = signal(SignalKind::child())?;
     let mut descendants = Descendants::adopt()?;
     let child = descendants.spawn(&mut program)?;
-    while getppid() == Some(daemon) {
+    let mut exit = pin!(exit_of(child, exited));
+    tokio::select! {
+        code = &mut exit => return code,
+        _ = terminated.recv() => return Ok(KILLED),
+        _ = hung_up.recv() => {}
+        () = orphaned(daemon) => {}
+    }
+    tokio::select! {
+        code = exit => code,
+        _ = terminated.recv() => Ok(KILLED),
+        () = tokio::time::sleep(grace) => Ok(KILLED),
+    }
+}
+
+/// Reaps all children until the program has exited, and returns its exit code.
+async fn exit_of(program: Pid, mut exited: Signal) -> io::Result<u8> {
+    loop {
         while let Some((pid, status)) = wait(WaitOptions::NOHANG)? {
-            if pid == child {
+            if pid == program {
                 let signal = status.terminating_signal().map(|it| 128 + it);
                 let code = status.exit_status().or(signal);
                 return Ok(code.and_then(|it| u8::try_from(it).ok()).unwrap_or(KILLED));
             }
         }
-        tokio::select! {
-            _ = terminated.recv() => break,
-            _ = hung_up.recv() => break,
-            _ = exited.recv() => {}
-            () = tokio::time::sleep(CHECK) => {}
-        }
+        exited.recv().await;
     }
-    Ok(KILLED)
+}
+
+async fn orphaned(daemon: Pid) {
+    while getppid() == Some(daemon) {
+        tokio::time::sleep(CHECK).await;
+    }
 }

@@ -34,7 +34,7 @@ pub async fn plan(
     let mut adapter = Command::new(&[&dlv, "dap", &listen], &workspace.folder);
     adapter.words.extend(configuration.take_words("dlvFlags")?);
     Ok(Plan {
-        transport: Transport::Terminal(port),
+        transport: Transport::Port(port),
         ..Plan::new("dlv", adapter, arguments, configuration)
     })
 }

@@ -10,7 +10,7 @@ use super::plan::Plan;
 use super::workspace::{Command, Running, Workspace};
 use super::{cargo, path};
 
-/// What the four types of configuration have in common.
+/// The fields that the four types of configuration have in common.
 #[derive(Default)]
 struct Program {
     path: Option<String>,

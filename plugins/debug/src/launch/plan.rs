@@ -24,8 +24,8 @@ pub struct Plan {
 
 pub enum Transport {
     Stdio,
-    /// The adapter runs in a terminal, which the program inherits, and listens on this port.
-    Terminal(u16),
+    /// The adapter listens on this port. A program that it launches inherits its terminal.
+    Port(u16),
 }
 
 impl Plan {

@@ -221,18 +221,26 @@ while not select.select([0], [], [], 0)[0]:
 fn attach(mut project: Project, script: &str, command: &str) {
     // The picker must match no other process.
     let mark = "zq".repeat(8);
-    let mut program = shell(&project, &format!("{script} {mark}$$"))
-        .stdin(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let mut output = BufReader::new(program.stdout.take().unwrap());
-    assert_eq!(output.read_line(&mut String::new()).unwrap(), 1);
     project.keys_at(project.line(" here"), &[BREAK]);
-    project.editor.command(command);
-    project.keys(&[&mark, &program.id().to_string(), "\r"]);
-    project.see_stop(" here");
-    project.keys(&[STOP]);
-    writeln!(program.stdin.take().unwrap()).unwrap();
-    project.wait_no_process();
-    assert!(program.wait().unwrap().success());
+    let endings: [fn(&mut Project); 3] = [
+        |it| it.keys(&[STOP]),
+        |it| it.editor.restart_tool(),
+        |it| it.editor.kill_daemon(),
+    ];
+    for end in endings {
+        let mut program = shell(&project, &format!("{script} {mark}$$"))
+            .stdin(Stdio::piped())
+            .spawn()
+            .unwrap();
+        let mut output = BufReader::new(program.stdout.take().unwrap());
+        assert_eq!(output.read_line(&mut String::new()).unwrap(), 1);
+        project.see_sign('◆', " here");
+        project.editor.command(command);
+        project.keys(&[&mark, &program.id().to_string(), "\r"]);
+        project.see_stop(" here");
+        end(&mut project);
+        writeln!(program.stdin.take().unwrap()).unwrap();
+        project.wait_no_process();
+        assert!(program.wait().unwrap().success());
+    }
 }
