@@ -15,7 +15,7 @@ pub const DIFF_SUFFIX: &str = "/+TurnDiff";
 const BOTTOM: u32 = 2;
 const UNDO_MARK: &str = "agent-revert";
 
-/// What to take back.
+/// The changes to take back.
 pub struct Reversal {
     pub number: Option<u64>,
     /// One file, or else all.

@@ -11,7 +11,7 @@ const DETAIL_LEN_MAX: usize = 28_000;
 /// How much of the output of a failed call is shown.
 const OUTPUT_LEN_MAX: usize = 500;
 
-/// What later updates refer to.
+/// The state that later updates refer to.
 #[derive(Default)]
 pub struct Updates {
     calls: VecDeque<ToolCall>,

@@ -177,7 +177,7 @@ fn an_interrupted_upload_leaves_the_installation_as_it_was() {
     wait_until("the clean-up", || machines.count("new-") == 0);
     machines.ok(&["ls"]);
 
-    // What a power cut leaves.
+    // A power cut can leave this.
     sh(
         &machines.there,
         &format!("mkdir -p ~/.apex-remote/new-{:032}-$$/a", 0),

@@ -60,7 +60,7 @@ fn scratch() -> Home {
 #[expect(clippy::disallowed_methods, reason = "builds need the real home")]
 fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
-    // Installers must not fill the cache of whoever runs the tests.
+    // Installers must not fill the user's own cache.
     command.env("APEX_SKIP_COMPILE", "1");
     command
 }

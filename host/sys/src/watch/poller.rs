@@ -33,7 +33,7 @@ const COARSE_TICK_MS: i64 = 2000;
 /// The thread runs while this is not empty. Only the thread removes entries.
 static POLLED: Mutex<Vec<Weak<Polled>>> = Mutex::new(Vec::new());
 
-/// What is compared of a directory's entries.
+/// The metadata by which a directory's entries are compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Detail {
     Names,

@@ -1,6 +1,6 @@
 //! Compiled components on disk, so that the second start takes milliseconds.
 //!
-//! 1. An image is native code: whoever can write one can run code in apexd. So each file ends
+//! 1. An image is native code: write access to one lets code run in apexd. So each file ends
 //!    with a keyed MAC over the rest, and the key is a file that only the user may read.
 //! 2. Files are written aside, made read-only, synced, renamed and never rewritten. The daemon maps
 //!    them, so unused code takes no memory. The MAC is checked again whenever a file has changed.

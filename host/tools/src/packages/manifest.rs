@@ -34,7 +34,7 @@ pub struct Manifest {
     pub(crate) keys: BTreeMap<String, String>,
     /// The only languages that the tool serves, in lower case. Without any it serves all.
     pub(crate) languages: Vec<String>,
-    /// What wakes the tool. Without this it starts with the session.
+    /// The triggers that wake the tool. Without them it starts with the session.
     pub(crate) start: Option<Triggers>,
 }
 

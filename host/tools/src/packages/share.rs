@@ -171,7 +171,7 @@ fn write_index(cx: &Context<'_>, directory: &Path) -> Result {
         .values()
         .next()
         .ok_or("the directory has no NAME.js or NAME.wasm")?;
-    // Whoever may read the tools may read their index.
+    // Anyone who may read the tools may read their index.
     let permissions = first.metadata()?.permissions();
     let entries = files.iter().map(|(name, path)| {
         index_entry(cx, name, path).map_err(|why| format!("{}: {why}", path.display()).into())

@@ -9,7 +9,7 @@ use super::loader::{Loaded, Loader};
 use crate::packages::manifest::Manifest;
 use crate::packages::package::Package;
 
-/// What one version of a tool is loaded from.
+/// The source from which one version of a tool is loaded.
 #[derive(Clone)]
 pub(crate) struct Source {
     pub(super) path: PathBuf,

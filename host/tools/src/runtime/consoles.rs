@@ -45,7 +45,7 @@ pub(super) struct ConsoleCalls {
     pub(super) len: usize,
 }
 
-/// What the session lacks.
+/// The changes that the session lacks.
 #[derive(Debug, Default)]
 pub(super) struct Updates {
     pub(super) proposals: Vec<(ProposalId, Vec<Change>)>,

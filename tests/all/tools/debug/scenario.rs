@@ -1,4 +1,4 @@
-//! What must work with every adapter.
+//! The scenario that must work with every adapter.
 
 use std::time::Duration;
 

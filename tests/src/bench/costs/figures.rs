@@ -6,7 +6,7 @@ use crate::bench::table::{Table, figure};
 
 const HEADER: &str = "# The costs of the optimized programs, from `cargo xtask costs --record`.\n";
 
-/// What a figure counts.
+/// The unit of a figure.
 #[derive(Clone, Copy, Debug)]
 pub enum Unit {
     /// Thousands of instructions.

@@ -5,7 +5,7 @@
 //! | `new-RANDOM-PID` | An archive that the shell with this process id is unpacking |
 //! | `VERSION-RANDOM` | A checked installation, which never changes |
 //! | `current`, `previous` | Symbolic links to two of those |
-//! | `lock` | Locked by whoever changes the links or deletes an installation |
+//! | `lock` | Locked by the process that changes the links or deletes an installation |
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! What a snapshot found at each path. A manifest is stored with its mark, as deflated postcard.
+//! A snapshot's entry for each path. A manifest is stored with its mark, as deflated postcard.
 
 use std::collections::BTreeMap;
 use std::path::Path;

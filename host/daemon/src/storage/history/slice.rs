@@ -27,7 +27,7 @@ pub(super) struct Candidate {
     pub(super) known: Option<u64>,
 }
 
-/// What to write for a file, or why it is skipped.
+/// The data to write for a file, or the reason to skip it.
 enum Work {
     Nothing,
     Renew(u64),

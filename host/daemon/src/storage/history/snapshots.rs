@@ -29,13 +29,13 @@ use crate::storage::files::{name_of, path_of};
 /// A slice ends at this many files, or bytes.
 const SLICE_COUNT: usize = 256;
 const SLICE_LEN: u64 = 2 << 20;
-/// What a file takes in the store besides its contents.
+/// The space that a file takes in the store besides its contents.
 const OVERHEAD_LEN: u64 = 512;
 /// A file that had changed this shortly before a snapshot can change again with the same stamp.
 const SETTLED_MS: i64 = 3_000;
 const NO_ROOM: &str = "the project exceeds half of history.size";
 
-/// What is at a path.
+/// The result of reading a path.
 #[derive(Debug)]
 pub(crate) enum Sighted {
     Present(Metadata),

@@ -21,7 +21,7 @@ pub(super) struct MarkedLines {
     revision: Revision,
 }
 
-/// What has become of a line.
+/// The state of a marked line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Line {
     pub(super) span: Span,

@@ -17,7 +17,7 @@ const SPAN_COUNT_MAX: usize = 64;
 pub(crate) struct Pin<'a> {
     /// The start of the line that it stands for.
     pub(crate) start: u64,
-    /// What it shows. If the text is empty, it shows that line.
+    /// Its contents. If the text is empty, it shows that line.
     pub(crate) content: Virtual<'a>,
 }
 
