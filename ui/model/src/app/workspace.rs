@@ -535,6 +535,14 @@ impl Workspace {
         self.focus.map_or_else(|| miss(NO_FOCUS), Ok)
     }
 
+    /// Returns whether this UI shows what no UI has asked for. While it waits for the lead, its
+    /// user has acted last, and the leading UI may be out of reach.
+    pub(super) fn is_default_ui(&self) -> bool {
+        let session = &self.session;
+        let is_leader = session.client.leader() == session.node().attachment();
+        is_leader || self.awaits_lead || !session.has_company()
+    }
+
     /// Fails unless this UI leads the session. A sharing UI then requests the lead.
     pub(super) fn require_lead(&mut self) -> Result {
         self.require_lead_with(None)

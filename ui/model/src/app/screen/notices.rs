@@ -187,7 +187,7 @@ impl Part for Notices {
                 self.add(*notice, ws.state().meta(), *owner, *level, text);
                 let is_alarm = *owner == SERVER && *level >= WARNING_LEVEL;
                 let is_own = ws.causes.is_own_notice(*notice);
-                let is_addressed = is_own.unwrap_or(is_alarm || ws.session.is_default_ui());
+                let is_addressed = is_own.unwrap_or(is_alarm || ws.is_default_ui());
                 if let Some(notice) = self.all.get_mut(notice).filter(|_| !is_addressed) {
                     notice.stay = Stay::Hidden;
                 }

@@ -68,11 +68,6 @@ impl Session {
         self.client.is_leading()
     }
 
-    /// Returns whether this UI shows what no UI has asked for.
-    pub(crate) fn is_default_ui(&self) -> bool {
-        !self.has_company() || self.client.leader() == self.node().attachment()
-    }
-
     /// Returns whether this UI shares the session with another.
     pub(crate) fn has_company(&self) -> bool {
         self.client.node().is_some_and(|node| {

@@ -145,6 +145,18 @@ fn a_notice_is_announced_by_the_leading_ui_and_a_warning_by_all() {
 }
 
 #[test]
+fn a_notice_reaches_a_new_ui_while_the_leading_one_is_slow_to_answer() {
+    let mut world = project(80, 24, &["a"]);
+    world.uis[0].is_frozen = true;
+    world.join_sharing(80, 24);
+    world.notify(1, "done");
+    assert!(!world.uis[1].app.client().is_leading());
+    world.uis[0].is_frozen = false;
+    world.run();
+    assert!(world.status(1).contains("done"), "{}", world.status(1));
+}
+
+#[test]
 fn cleaning_up_spares_what_another_ui_shows() {
     let mut world = project(80, 24, &["a"]);
     world.act(0, "key Alt-3");

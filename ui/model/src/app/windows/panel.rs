@@ -84,7 +84,7 @@ impl Panel {
         // Tools show their results in windows of their own, and print mostly errors.
         let is_error = awaits_tool || ws.unseen_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
-        let is_default = ws.session.is_default_ui();
+        let is_default = ws.is_default_ui();
         // Output that arrives in another project is no news on returning there.
         let elsewhere = ws.geometry.panes.catalog.outputs_elsewhere.iter();
         let seen = |id: &WindowId| Some((*id, Output::seen(ws.buffer(ViewId::Body(*id))?)));
