@@ -2,13 +2,14 @@
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
 
-use apex_tests::harness::home::text;
+use apex_tests::harness::home::{self, text};
 use apex_tests::harness::{Home, Peer, Pty};
 use serde_json::json;
 
 use super::state;
-use crate::e2e::PUT;
+use crate::e2e::{PUT, screen};
 
 const F12: &str = "\x1b[24~";
 const FORMAT: &str = "\x1b=";
@@ -129,4 +130,25 @@ fn a_refused_or_revoked_tool_stays_off_and_its_key_says_so() {
     ui.wait_for("text");
     ui.keys("\x1bj");
     ui.wait_for("git is denied; run Grant git");
+}
+
+#[test]
+fn tools_run_on_a_server_that_limits_the_address_space() {
+    let home = Home::new();
+    let (apexd, plugins) = (home::program("apexd"), home.plugins());
+    let script = r#"ulimit -v 4000000; exec "$0" --plugins "$1""#;
+    let arguments = ["-c", script, text(&apexd), text(&plugins)];
+    let _daemon = Home::start(home.program(Path::new("sh"), &arguments));
+    let path = home.file("a.txt", b"");
+    let mut ui = screen(&home, &path);
+    for tool in ["tidy", "watch"] {
+        home.add_tool(tool);
+        home.wait_tool(tool, |tool| state(tool) == "running");
+    }
+    ui.keys(&format!("typed  {PUT}"));
+    Peer::follow(&home).wait_buffer(&path, |buffer| {
+        *buffer.text() == "typed\n".into() && !buffer.is_modified()
+    });
+    home.file("a.txt", b"reloaded\n");
+    ui.wait_for("reloaded");
 }

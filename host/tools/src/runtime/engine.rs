@@ -3,11 +3,15 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use rustix::process::{Resource, getrlimit};
 use wasmtime::{Config, Engine, ResourceLimiter, WasmBacktraceDetails};
 
 use super::clock::Clock;
 use crate::limits;
 use crate::log::ToolLog;
+
+/// The unmapped bytes on each side of a memory whose bounds are checked.
+const SMALL_GUARD_LEN: u64 = 64 << 10;
 
 /// The engine of all tools; the epochs stop when it is dropped.
 #[derive(Debug)]
@@ -64,6 +68,15 @@ pub fn engine() -> wasmtime::Result<Engine> {
         .wasm_tail_call(true)
         .wasm_custom_page_sizes(false)
         .wasm_wide_arithmetic(false);
+    // By default each memory reserves 4 GiB of addresses, which saves bounds checks. Under
+    // `ulimit -v`, a few tools would use up the limit and leave nothing for the user's text.
+    if getrlimit(Resource::As).current.is_some() {
+        let len = limits::MEMORY_MIB_DEFAULT << 20;
+        config
+            .memory_reservation(len)
+            .memory_reservation_for_growth(len)
+            .memory_guard_size(SMALL_GUARD_LEN);
+    }
     Engine::new(&config)
 }
 
