@@ -115,10 +115,14 @@ export class Glide {
       return [...slice(runs, 0, x), blank, ...slice(runs, x + width, Infinity)];
     });
     this.surround.show(rows, painter);
-    const [across, down] = [width * cell.width, height * cell.height];
-    const whole = ["M 0 0 H", innerWidth, "V", innerHeight, "H 0 Z"];
-    const hole = ["M", x * cell.width, y * cell.height, "v", down, "h", across, "v", -down, "Z"];
-    element("surround").style.clipPath = `path("${[...whole, ...hole].join(" ")}")`;
+    // A clipping path with a hole would make the compositor mask the whole screen in each frame.
+    const beyond = (length: number) => `calc(100% - ${px(length)})`;
+    element("surround").style.backgroundSize = [
+      `100% ${px(y * cell.height)}`,
+      `${beyond((x + width) * cell.width)} 100%`,
+      `100% ${beyond((y + height) * cell.height)}`,
+      `${px(x * cell.width)} 100%`,
+    ].join();
   }
 }
 
