@@ -48,21 +48,21 @@ fn a_file_has_one_buffer_under_every_spelling() {
 #[test]
 fn a_rename_can_change_only_the_case_and_keeps_unsaved_text() {
     check(|ws| {
-        ws.write("disk/readme", "text");
-        ws.write("disk/other", "kept");
-        ws.open("disk/readme");
+        ws.write("disk/readme.txt", "text");
+        ws.write("disk/other.txt", "kept");
+        ws.open("disk/readme.txt");
         ws.check(&[
             ("insert,unsaved", "ok"),
-            ("delete,@/disk/ReadMe", "error 10"),
-            ("rename,@/disk/readme,@/disk/OTHER", "error 11"),
-            ("rename,@/disk/readme,@/disk/README", "ok"),
+            ("delete,@/disk/ReadMe.txt", "error 10"),
+            ("rename,@/disk/readme.txt,@/disk/OTHER.txt", "error 11"),
+            ("rename,@/disk/readme.txt,@/disk/README.txt", "ok"),
         ]);
-        assert_eq!(buffers(ws), [("README".into(), false)]);
+        assert_eq!(buffers(ws), [("README.txt".into(), false)]);
         ws.ok("Put");
         let mut entries = fs::read_dir(ws.path("disk")).unwrap();
-        assert!(entries.any(|it| it.unwrap().file_name() == "README"));
-        assert_eq!(ws.on_disk("disk/README"), "unsavedtext");
-        assert_eq!(ws.on_disk("disk/other"), "kept");
+        assert!(entries.any(|it| it.unwrap().file_name() == "README.txt"));
+        assert_eq!(ws.on_disk("disk/README.txt"), "unsavedtext");
+        assert_eq!(ws.on_disk("disk/other.txt"), "kept");
     });
 }
 

@@ -63,9 +63,13 @@ impl Fixture {
     /// Returns the keys for all events so far. Each of the two sources keeps its events in order,
     /// so a last one from each marks the end.
     fn keys(&self) -> Vec<u8> {
-        for depth in [Depth::Entries, Depth::Contents] {
+        let sources: [fn(&Watcher, &Path) -> Watch; 2] = [
+            |marker, dir| marker.path((), dir, Depth::Entries),
+            |marker, dir| marker.directory(dir, &[(None, ())]),
+        ];
+        for watch in sources {
             let (dir, marker) = (TempDir::new(), Watcher::default());
-            let _watch = marker.path((), &dir, depth);
+            let _watch = watch(&marker, &dir);
             fs::create_dir(dir.join("marker")).unwrap();
             changed(&marker);
         }
@@ -138,7 +142,12 @@ fn a_renamed_and_a_recreated_directory_keep_their_own_watches() {
     let f = Fixture::new();
     let watch = |key, name| f.watcher.directory(&f.dir.join(name), &[(None, key)]);
     fs::create_dir_all(f.dir.join("d/sub")).unwrap();
-    let old = (f.watch(0, "d"), watch(1, "d/sub"));
+    // Only an event tells the watches below a rename of it, and a polled path has no events.
+    let above = match IS_PORTABLE {
+        true => watch(0, "d"),
+        false => f.watch(0, "d"),
+    };
+    let old = (above, watch(1, "d/sub"));
     f.rename("d", "e");
     assert_eq!(f.keys(), [0, 1]);
     fs::create_dir_all(f.dir.join("d/sub")).unwrap();

@@ -68,7 +68,9 @@ mod tests {
     #[tokio::test]
     async fn a_tool_has_at_most_1024_watches_at_once() {
         let (dir, mut watches) = (TempDir::new(), RepositoryWatches::default());
-        let [changing, quiet] = ["changing", "quiet"].map(|name| [dir.path().join(name)]);
+        let changing = [dir.path().join("changing")];
+        // The portable layer would also report a new file, or a missing one in the same directory.
+        let quiet = [concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml").into()];
         let id = BufferId::new;
         for buffer in 1..=1024 {
             watches.insert(id(buffer), &quiet).unwrap();
