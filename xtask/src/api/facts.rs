@@ -20,9 +20,14 @@ const UNSTABLE: [&str; 4] = [
     "UnsafeUnpin",
 ];
 
+/// Starts the hidden macros that wit-bindgen generates for its own `export!`. Their names contain
+/// the version of the interface.
+const GENERATED: &str = "::__export_apex_tool_";
+
 /// Lists the facts about the released paths, or without a release about all paths.
 pub(super) fn list(crates: &Crates, released: Option<&List>) -> List {
     let mut paths = crates.paths(&PROMISED);
+    paths.retain(|(path, _)| !path.contains(GENERATED));
     paths.retain(|(path, _)| released.is_none_or(|list| list.has(path)));
     let mut names = BTreeMap::new();
     for (path, key) in &paths {
