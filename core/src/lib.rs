@@ -15,6 +15,12 @@ pub mod limits;
 #[doc(hidden)]
 pub mod timeouts;
 
+#[doc(hidden)]
+pub mod sort;
+
+#[doc(hidden)]
+pub mod small_map;
+
 pub mod canary;
 
 pub mod ids;

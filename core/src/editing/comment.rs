@@ -14,6 +14,7 @@ use super::plan::{Plan, PlanError};
 use super::selection::Selection;
 use super::syntax::Syntax;
 use super::{lines, tags};
+use crate::sort::Sort;
 use crate::text::edit::Splice;
 use crate::text::{Span, Text};
 
@@ -46,7 +47,7 @@ pub fn toggle(cx: &Context<'_>) -> Result<Plan, PlanError> {
         let marks = if is_child { JSX_MARKS } else { usual };
         splices.extend(toggle_block(&cx.text, &code, lines, marks)?);
     }
-    splices.sort_by_key(|splice| splice.at);
+    splices.order_by_key(|splice| splice.at);
     // Several cursors can be in one comment.
     splices.dedup_by(|next, last| next.at.q0 < last.at.q1);
     let line_ends: Vec<_> = blocks.iter().flatten().map(|line| line.q1).collect();

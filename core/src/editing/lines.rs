@@ -12,6 +12,7 @@ use super::context::Context;
 use super::plan::Plan;
 use super::prefix::Prefixes;
 use super::selection::{Selection, Selections};
+use crate::sort::Sort;
 use crate::text::edit::{self, Bias, Mapping, Splice};
 use crate::text::{Span, Text, diff};
 
@@ -288,7 +289,7 @@ pub fn sort(cx: &Context<'_>) -> Plan {
         let rows: Vec<_> = cx.rows(block.clone()).collect();
         let spans: Vec<_> = rows.iter().map(|row| content(text, row)).collect();
         let mut lines: Vec<_> = spans.iter().map(|at| text.slice(*at)).zip(rows).collect();
-        lines.sort_by_cached_key(|(line, _)| (line.to_lowercase(), Reverse(line.clone())));
+        lines.order_by_cached_key(|(line, _)| (line.to_lowercase(), Reverse(line.clone())));
         let mut start = block.start;
         for (_, row) in &lines {
             kept.push((row.clone(), start));

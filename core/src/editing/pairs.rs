@@ -15,6 +15,7 @@ use super::syntax::Syntax;
 use super::word::is_word;
 use crate::model::entry::BufferKind;
 use crate::model::switch::truth;
+use crate::sort::Sort;
 use crate::text::edit::Splice;
 use crate::text::reader::Reader;
 use crate::text::{Span, Text};
@@ -229,7 +230,7 @@ fn sorted_plan(cx: &Context<'_>, mut splices: Vec<Splice>) -> Result<Plan, PlanE
     if splices.is_empty() {
         return Err(PlanError::NoPair);
     }
-    splices.sort_by_key(|splice| splice.at);
+    splices.order_by_key(|splice| splice.at);
     // Several cursors can mean one pair.
     splices.dedup_by(|next, last| next.at.q0 < last.at.q1);
     Ok(Plan::in_place(splices, &cx.selections))

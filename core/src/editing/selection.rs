@@ -139,7 +139,10 @@ impl Selections {
     /// `list`; one past its end means the last. Returns `None` if the list is empty.
     #[must_use]
     pub fn new(list: impl IntoIterator<Item = Selection>, primary: usize) -> Option<Self> {
-        let mut list: Vec<_> = list.into_iter().collect();
+        Self::from_vec(list.into_iter().collect(), primary)
+    }
+
+    fn from_vec(mut list: Vec<Selection>, primary: usize) -> Option<Self> {
         let primary = list.get(primary).or(list.last())?.span();
         list.sort_by_key(|selection| selection.span());
         list.dedup_by(|next, last| last.merge(*next).map(|union| *last = union).is_some());

@@ -37,6 +37,7 @@ use crate::replica::undo::{self, Direction};
 use crate::replica::{buffers, private, windows};
 use crate::sam::command::Memory;
 use crate::sam::command::monitor::Monitor;
+use crate::small_map::SmallMap;
 use crate::text::Span;
 
 /// The longest text, in characters, that one pass may read without a job.
@@ -173,9 +174,9 @@ impl Drop for Task {
 /// The state that outlives a call to the engine.
 #[derive(Default)]
 pub(crate) struct Runtime {
-    pub(crate) tasks: BTreeMap<u64, Task>,
+    pub(crate) tasks: SmallMap<u64, Task>,
     /// Each continuation, with the id of its task.
-    pub(super) waits: BTreeMap<Key, (u64, Wait)>,
+    pub(super) waits: SmallMap<Key, (u64, Wait)>,
     /// Cancelled requests whose process must be killed once its id is known.
     pub(super) abandoned: BTreeSet<RequestId>,
     /// The version at which the user was warned about losing each buffer.
@@ -183,7 +184,7 @@ pub(crate) struct Runtime {
     /// The saves that wait for a connection.
     pub(super) deferred_saves: Vec<Save>,
     pub(super) question: Option<Question>,
-    pub(super) walks: BTreeMap<BufferId, Walk>,
+    pub(super) walks: SmallMap<BufferId, Walk>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,
     /// The clipboard when there is no UI.
@@ -274,7 +275,7 @@ impl<'a> Context<'a> {
     pub(super) fn spawn(&mut self, view: ViewId, run: impl FnOnce(&mut Self) -> Result) {
         let ticket = self.runtime.watched.take();
         let id = ticket.map_or_else(|| self.runtime.next_id(), |it| it.0);
-        let task = self.runtime.tasks.entry(id).or_default();
+        let task = self.runtime.tasks.get_or_default(id);
         task.ticket = ticket;
         task.directory = self.env.directory(view);
         task.started = self.env.now;
@@ -357,7 +358,7 @@ impl<'a> Context<'a> {
         let Driver::Client(client) = &mut self.env.driver else {
             return;
         };
-        for (_, (_, wait)) in self.runtime.waits.range(Key::Condition(0)..) {
+        for (_, (_, wait)) in self.runtime.waits.iter_from(&Key::Condition(0)) {
             if let Wait::Lead(shards, _) = wait {
                 let request = client.request_leases(&[&[Shard::Layout], &shards[..]].concat());
                 self.effects.extend(request.map(Effect::Send));
@@ -379,11 +380,8 @@ impl<'a> Context<'a> {
         if !self.runtime.tasks.contains_key(&id) {
             return;
         }
-        let waits = self
-            .runtime
-            .waits
-            .extract_if(.., |_, (task, _)| *task == id);
-        for (key, (_, wait)) in waits.collect::<Vec<_>>() {
+        let waits = self.runtime.waits.remove_if(|_, (task, _)| *task == id);
+        for (key, (_, wait)) in waits {
             if let (Key::Request(request), Wait::Request(pending)) = (key, wait) {
                 match pending.process {
                     Some(process) => self.kill(process),

@@ -419,7 +419,7 @@ fn show_new_output(cx: &mut Context<'_>) {
 /// Resumes the tasks whose conditions hold, oldest first.
 fn wake_ready(cx: &mut Context<'_>) {
     loop {
-        let mut conditions = cx.runtime.waits.range(Key::Condition(0)..);
+        let mut conditions = cx.runtime.waits.iter_from(&Key::Condition(0));
         let ready = conditions.find(|(_, (task, wait))| match wait {
             Wait::Condition(is_ready, deadline, _) => {
                 deadline.is_some_and(|at| at <= cx.env.now) || is_ready(&cx.env)
@@ -430,7 +430,7 @@ fn wake_ready(cx: &mut Context<'_>) {
             }
             _ => !cx.runtime.is_blocked(*task),
         });
-        let Some((&key, _)) = ready else { return };
+        let Some(&(key, _)) = ready else { return };
         cx.wake(key, |cx, wait| match wait {
             Wait::Condition(_, _, then)
             | Wait::Lead(_, then)

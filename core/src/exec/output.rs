@@ -14,6 +14,7 @@ use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::shell::BUILD_WINDOW;
 use crate::replica::anchor::Revision;
 use crate::replica::windows;
+use crate::sort::{Gather, Sort};
 use crate::text::Text;
 
 /// The most windows whose latest command is remembered.
@@ -148,7 +149,7 @@ impl Output {
                 ))
             })
             .collect();
-        windows.sort_unstable();
+        windows.order();
         windows.iter().map(|(_, id)| ViewId::Body(id.0)).collect()
     }
 
@@ -157,7 +158,7 @@ impl Output {
         self.is_quiet = true;
         self.seen = scratch_buffers(env)
             .map(|(id, buffer)| (id, buffer.version()))
-            .collect();
+            .gather();
         let old = self.list.take();
         self.list = view.map(|view| {
             let version = env.buffer(view).ok().map(|(_, buffer)| buffer.version());

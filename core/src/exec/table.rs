@@ -17,6 +17,7 @@ use super::kind::{Kind, Risk, ToolAccess};
 use crate::model::records;
 use crate::model::state::State;
 use crate::model::term::program_of;
+use crate::sort::Gather;
 use crate::text::name::last_word;
 
 /// How the arguments of a command are completed.
@@ -495,18 +496,18 @@ pub fn completions(state: &State, line: &str) -> Option<Vec<String>> {
         None => {
             let offered = records::COMMAND.members(meta).map(|(name, _)| name);
             let built_in = COMMANDS.iter().flat_map(Command::names);
-            built_in.chain(offered).collect()
+            built_in.chain(offered).gather()
         }
         Some(first) => match find(first)?.completion {
             Completion::Files | Completion::Directories | Completion::Shell => return None,
             Completion::None => BTreeSet::new(),
-            Completion::Words(words) => words.iter().copied().collect(),
-            Completion::Tools => meta.grants.keys().map(String::as_str).collect(),
+            Completion::Words(words) => words.iter().copied().gather(),
+            Completion::Tools => meta.grants.keys().map(String::as_str).gather(),
             Completion::Processes => meta
                 .processes
                 .values()
                 .map(|process| program_of(&process.command))
-                .collect(),
+                .gather(),
         },
     };
     let names: Vec<String> = names

@@ -81,6 +81,7 @@ use crate::protocol::features::Features;
 use crate::protocol::v2::change::check_support;
 use crate::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMessage};
 use crate::protocol::wire;
+use crate::sort::Sort;
 
 /// Format of the logs that this version writes.
 pub const FORMAT: u32 = 1;
@@ -457,7 +458,7 @@ impl Authority {
             records.extend(self.node.log().after(shard, published).cloned());
         }
         if canary::is_on(Canary::MetaLast) {
-            records.sort_by_key(|record| core::cmp::Reverse(record.shard));
+            records.order_by_key(|record| core::cmp::Reverse(record.shard));
         }
         self.distribute(None, records, out);
         self.reservations.renew(&self.node, &mut self.durability);

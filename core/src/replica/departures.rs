@@ -7,6 +7,7 @@ use crate::ids::{AttachmentId, BufferId, Shard, WindowId};
 use crate::model::entry::{BufferOp, WindowOp};
 use crate::model::records::TAG_SEGMENT;
 use crate::replica::node::{Node, NodeError};
+use crate::sort::Gather;
 
 /// Removes a departed attachment's data from the buffers and tags that this node leads.
 pub(crate) fn forget(node: &mut Node, attachment: AttachmentId) -> Result<(), NodeError> {
@@ -31,7 +32,7 @@ pub(crate) fn forget_gone(node: &mut Node, id: BufferId) -> Result<(), NodeError
     let gone: BTreeSet<AttachmentId> = buffer
         .owners()
         .filter(|owner| !node.is_attached(*owner))
-        .collect();
+        .gather();
     for attachment in gone {
         node.append_buffer(id, BufferOp::Forget(attachment))?;
     }

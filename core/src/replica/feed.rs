@@ -25,6 +25,7 @@ use crate::model::state::snapshot::Snapshot;
 use crate::model::term::Term;
 use crate::protocol::v2::extension::feed::{Delivery, FeedRequest, Inventory, Omitted};
 use crate::protocol::v2::{ServerMessage, Welcome};
+use crate::sort::{Gather, Sort};
 
 /// The error of anything that needs the text of a placeholder and cannot wait for it.
 pub const NOT_ARRIVED: &str = "the file has not arrived yet; try again when it has";
@@ -90,7 +91,7 @@ impl Feed {
             .inventory
             .take()
             .unwrap_or_else(|| self.assume_inventory(&state));
-        let copies: BTreeMap<_, _> = inventory.copies.iter().map(|it| (it.shard, it)).collect();
+        let copies: BTreeMap<_, _> = inventory.copies.iter().map(|it| (it.shard, it)).gather();
         let unchanged = welcome
             .marks
             .iter()
@@ -109,7 +110,7 @@ impl Feed {
             .deferred
             .iter()
             .map(|it| (*it, Transfer::of_copy(*it)));
-        self.deferred = transfers.collect();
+        self.deferred = transfers.gather();
         self.flow.forget_probes();
         Delivery::Omitted(omitted).to_message()
     }
@@ -280,7 +281,7 @@ fn choose_deferred(state: &State, inventory: &Inventory) -> Vec<Shard> {
         .map(|(id, _)| Shard::Buffer(id))
         .chain(terminals)
         .collect();
-    shards.sort_by_key(|shard| len_of(state, *shard));
+    shards.order_by_key(|shard| len_of(state, *shard));
     let mut total = 0;
     shards.retain(|shard| {
         let len = len_of(state, *shard);

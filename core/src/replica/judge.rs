@@ -25,6 +25,7 @@ use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::{self, Direction, formats};
 use crate::replica::windows::{self, Placement, comparisons, consoles, panels, sides, tags};
 use crate::replica::{buffers, rewriting, transcripts};
+use crate::sort::Gather;
 use crate::text::Span;
 use crate::text::edit::{self, Composition};
 
@@ -314,7 +315,7 @@ fn versions_before(node: &Node, proposal: &Proposal) -> BTreeMap<BufferId, Versi
     let buffers = proposal.changes.iter().filter_map(Change::buffer);
     buffers
         .filter_map(|id| Some((id, node.state().buffer(id)?.version())))
-        .collect()
+        .gather()
 }
 
 /// Returns a proposal's undo group, which is the same for all its parts and leaders.

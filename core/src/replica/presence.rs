@@ -4,7 +4,6 @@
 //!    reports only a position that differs from the result, so typing sends nothing.
 //! 2. An update is the whole list, so one that is put off for a slow UI needs no queue.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -17,6 +16,7 @@ use crate::protocol::v2::extension::call::SelectionList;
 use crate::protocol::v2::extension::presence::{
     NAME_COUNT_MAX, Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
 };
+use crate::small_map::SmallMap;
 use crate::text::edit::{Bias, Mapping};
 
 /// The least time between two updates, in milliseconds.
@@ -27,7 +27,7 @@ const POSITION_MAX: u64 = u64::MAX >> 2;
 /// The participants of one session.
 #[derive(Debug, Default)]
 pub struct Roster {
-    members: BTreeMap<AttachmentId, Member>,
+    members: SmallMap<AttachmentId, Member>,
     /// No update is sent before this time.
     quiet_until: Millis,
 }
@@ -132,7 +132,7 @@ impl Roster {
         }
         self.quiet_until = now.after(UPDATE_MS);
         let mut recipients = Vec::new();
-        for (id, member) in &mut self.members {
+        for (id, member) in self.members.iter_mut() {
             if member.is_stale && is_ready(*id) {
                 member.is_stale = false;
                 recipients.push(*id);
@@ -151,7 +151,7 @@ impl Roster {
     }
 
     fn invalidate(&mut self, is_concerned: impl Fn(AttachmentId) -> bool) {
-        for (id, member) in &mut self.members {
+        for (id, member) in self.members.iter_mut() {
             member.is_stale |= is_concerned(*id);
         }
     }

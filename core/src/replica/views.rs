@@ -29,12 +29,13 @@ use crate::model::proposal::Refusal;
 use crate::model::records::SHARING_UI;
 use crate::protocol::v2::{ClientMessage, ServerMessage};
 use crate::protocol::wire;
+use crate::small_map::SmallMap;
 use crate::text::Span;
 
 /// A UI's views. Call [`Self::update`] after changing a buffer by other means.
 #[derive(Debug, Default)]
 pub struct Views {
-    lists: BTreeMap<ViewId, List>,
+    lists: SmallMap<ViewId, List>,
     local: BTreeMap<ViewId, Local>,
     /// The primary selection and the origin of each local view.
     shown: BTreeMap<ViewId, View>,

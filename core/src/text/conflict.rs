@@ -18,6 +18,7 @@ use alloc::string::String;
 use core::fmt;
 
 use super::name;
+use crate::sort::Gather;
 
 const MARKER_LEN_MIN: usize = 7;
 
@@ -38,7 +39,7 @@ impl Conflict {
     /// Returns the shortest length at which no line of either text looks like a marker.
     fn marker_len(&self) -> usize {
         let lines = self.current.lines().chain(self.yours.lines());
-        let taken: BTreeSet<_> = lines.filter_map(marker).map(|(_, len)| len).collect();
+        let taken: BTreeSet<_> = lines.filter_map(marker).map(|(_, len)| len).gather();
         let mut len = MARKER_LEN_MIN;
         while taken.contains(&len) {
             len += 1;

@@ -6,6 +6,7 @@ use memchr::{memchr, memchr2};
 
 use crate::editing::language::Property;
 use crate::editing::syntax::Syntax;
+use crate::sort::Sort;
 
 /// The characters after which a slash starts a regular expression.
 const BEFORE_REGEX: &[u8] = b"(,=:[!&|?{;";
@@ -88,7 +89,7 @@ impl<'a> Lexer<'a> {
         {
             add(Class::String, mark, mark, false, true);
         }
-        forms.sort_by_key(|form| core::cmp::Reverse(form.open.len()));
+        forms.order_by_key(|form| core::cmp::Reverse(form.open.len()));
         let has_regex_literals = syntax.has(Property::RegexLiterals);
         let mut starts = [false; 256];
         starts[usize::from(b'/')] = has_regex_literals;

@@ -107,7 +107,7 @@ fn restore_columns(node: &mut Node, dump: &Dump) -> Result<Vec<ColumnId>> {
         let weights = columns.iter().copied().zip(widths.map(weight));
         node.append_layout(LayoutOp::ColumnWeights(weights.collect()))?;
     }
-    for (column, text) in &dump.tags {
+    for (column, text) in dump.tags.iter() {
         let view = column.map_or(ViewId::Top, |index| ViewId::Column(columns[index]));
         rewriting::set_scratch_text(node, node.buffer_of(view)?, text)?;
     }

@@ -19,6 +19,7 @@ use crate::model::layout::Column;
 use crate::model::term::mode;
 use crate::replica::node::NodeError;
 use crate::replica::windows::{self, Placement, sides};
+use crate::sort::Sort;
 
 /// An unnamed window with fewer characters is closed without a warning, as in acme.
 const UNNAMED_COUNT_MAX: u64 = 100;
@@ -332,7 +333,7 @@ fn close_column(cx: &mut Context<'_>, view: ViewId) -> Result {
 pub(crate) fn sort(cx: &mut Context<'_>, call: &Call) -> Result {
     let (column, mut windows) = column(&cx.env, call.view)?;
     let body = |window: &WindowId| cx.env.buffer(ViewId::Body(*window));
-    windows.sort_by_key(|window| body(window).map_or("", |(_, buffer)| buffer.name()));
+    windows.order_by_key(|window| body(window).map_or("", |(_, buffer)| buffer.name()));
     let op = LayoutOp::Sort { column, windows };
     cx.env.node_mut().append_layout(op)?;
     Ok(())

@@ -9,6 +9,7 @@ use super::history::Step;
 use super::{Buffer, View};
 use crate::ids::{Version, ViewId};
 use crate::model::entry::ApplyLimits;
+use crate::sort::{Gather, Sort};
 use crate::text::Span;
 
 /// The most characters that are included for one row of the screen.
@@ -41,7 +42,7 @@ impl Buffer {
         let views = self.views.keys().map(|view| (*view, View::default()));
         let mut placeholder = Self {
             version,
-            views: views.collect(),
+            views: views.gather(),
             ..self.emptied()
         };
         // Undoing a change to several files must find this one, and ask its leader.
@@ -60,7 +61,7 @@ impl Buffer {
         let (text, mut excerpt) = (&self.text, Excerpt::default());
         let lines = |from, to| u32::try_from(text.line_of(to) - text.line_of(from)).unwrap_or(0);
         let mut views: Vec<_> = self.views().collect();
-        views.sort_by_key(|(_, view)| view.origin);
+        views.order_by_key(|(_, view)| view.origin);
         // The end of the last piece in the buffer, and the characters omitted before it.
         let (mut end, mut omitted) = (0, 0);
         for (id, View { dot, origin }) in views {

@@ -14,6 +14,7 @@ use super::Buffer;
 use super::history::{Group, Groups, Step};
 use crate::ids::{GroupId, Version};
 use crate::model::records::{REDOES, UNDOES};
+use crate::sort::Gather;
 use crate::text::edit::reversal::{self, Reversible};
 use crate::text::edit::{self, Splice};
 
@@ -115,7 +116,7 @@ impl<'a> Timeline<'a> {
         let redos = REDOES
             .members(buffer)
             .map(|(id, of)| (id, (of, Kind::Redo)));
-        let links: BTreeMap<GroupId, (GroupId, Kind)> = undos.chain(redos).collect();
+        let links: BTreeMap<GroupId, (GroupId, Kind)> = undos.chain(redos).gather();
         let event = |group: &'a Group, place| {
             let link = links.get(&group.id()).copied();
             let (subject, kind) = link.unwrap_or((group.id(), Kind::Edit));

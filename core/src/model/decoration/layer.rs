@@ -308,7 +308,7 @@ impl Layer {
         // Inline text can stay before an insertion that an earlier item has moved past.
         let moved = self.items[..kept].iter().rev();
         let count = moved.take_while(|item| item.at.q0 >= changed.q0).count();
-        self.items[kept - count..kept].sort_by_key(|item| item.at.q0);
+        sort_by_start(&mut self.items[kept - count..kept]);
     }
 
     /// Returns the start and the end of each sign. Call [`Self::sort`] after changing them.
@@ -325,7 +325,7 @@ impl Layer {
         for Item { at, .. } in &mut self.items {
             at.q1 = at.q1.max(at.q0);
         }
-        self.items.sort_by_key(|item| item.at.q0);
+        sort_by_start(&mut self.items);
     }
 
     /// Moves the layer through edits that lead to `version`.
@@ -358,7 +358,7 @@ impl Layer {
             ..item.clone()
         }));
         result.items.extend(after.items);
-        result.items.sort_by_key(|item| item.at.q0);
+        sort_by_start(&mut result.items);
         result
     }
 
@@ -369,4 +369,8 @@ impl Layer {
             self.styles.len() - 1
         })
     }
+}
+
+fn sort_by_start(items: &mut [Item]) {
+    items.sort_by_key(|item| item.at.q0);
 }

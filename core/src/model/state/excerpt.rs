@@ -12,6 +12,7 @@ use crate::limits;
 use crate::model::buffer::excerpt::Excerpt;
 use crate::model::entry::BufferKind;
 use crate::model::records::PANES;
+use crate::sort::Sort;
 
 /// The bytes of text below which the snapshot itself is quick enough.
 const TEXT_LEN_MIN: u64 = 512 << 10;
@@ -34,7 +35,7 @@ impl State {
             .flat_map(|column| &column.windows)
             .collect();
         let visible = self.visible_windows();
-        slots.sort_by_key(|slot| Reverse((visible.contains(&slot.window), slot.weight)));
+        slots.order_by_key(|slot| Reverse((visible.contains(&slot.window), slot.weight)));
         slots.truncate(WINDOW_COUNT_MAX);
         let bodies = slots
             .iter()

@@ -13,6 +13,7 @@ use crate::limits;
 use crate::model::entry::AttachmentKind;
 use crate::protocol::features::Features;
 use crate::protocol::v2::{Hello, Resume};
+use crate::small_map::SmallMap;
 
 /// Whether an attachment can be reached. It is detached, in either state, by removing it.
 ///
@@ -96,11 +97,11 @@ impl Attachment {
 
 #[derive(Debug, Default)]
 pub(super) struct Attachments {
-    all: BTreeMap<AttachmentId, Attachment>,
+    all: SmallMap<AttachmentId, Attachment>,
     /// An index of the connected ones.
-    by_connection: BTreeMap<ConnectionId, AttachmentId>,
+    by_connection: SmallMap<ConnectionId, AttachmentId>,
     /// The features of the connections that may be of another build.
-    features: BTreeMap<ConnectionId, Features>,
+    features: SmallMap<ConnectionId, Features>,
     /// The connections whose UI has offered to share the session.
     sharing: BTreeSet<ConnectionId>,
 }
@@ -195,7 +196,7 @@ impl Attachments {
         owner: Option<(AttachmentId, String)>,
     ) -> BTreeSet<AttachmentId> {
         let mut changed = BTreeSet::new();
-        for (id, attachment) in &mut self.all {
+        for (id, attachment) in self.all.iter_mut() {
             changed.extend(attachment.settings.remove(&key).map(|_| *id));
         }
         if let Some((id, value)) = owner

@@ -8,6 +8,7 @@ use crate::ids::{Seq, Shard};
 use crate::limits;
 use crate::log::Log;
 use crate::protocol::v2::{Mark, ServerMessage, Standing};
+use crate::sort::Gather;
 
 pub(super) struct CatchUp<'a> {
     log: &'a Log,
@@ -17,7 +18,7 @@ pub(super) struct CatchUp<'a> {
 
 impl<'a> CatchUp<'a> {
     pub(super) fn new(log: &'a Log, marks: &[Mark]) -> Self {
-        let marks = marks.iter().map(|mark| (mark.shard, *mark)).collect();
+        let marks = marks.iter().map(|mark| (mark.shard, *mark)).gather();
         Self { log, marks }
     }
 

@@ -19,6 +19,7 @@ use crate::log::{Log, SharedRecord};
 use crate::model::buffer::private::ends_journaling;
 use crate::model::entry::Op;
 use crate::protocol::v2::{AckMark, ServerMessage};
+use crate::small_map::SmallMap;
 
 #[derive(Debug)]
 pub(super) struct Durability {
@@ -168,9 +169,9 @@ impl Durability {
     /// Records the journal's progress, and sends the acknowledgements and replies that are due.
     pub(super) fn advance(&mut self, to: Marks, attachments: &Attachments, out: &mut Vec<Output>) {
         self.progress = to;
-        let mut acks: BTreeMap<AttachmentId, BTreeMap<Shard, AckMark>> = BTreeMap::new();
+        let mut acks: SmallMap<AttachmentId, BTreeMap<Shard, AckMark>> = SmallMap::new();
         let mut acknowledge = |append: &Append, is_synced: bool| {
-            let marks = acks.entry(append.leader).or_default();
+            let marks = acks.get_or_default(append.leader);
             for &(shard, seq) in &append.heads {
                 let new = ack((shard, seq), true, is_synced);
                 let mark = marks.entry(shard).or_insert(new);

@@ -19,6 +19,7 @@ use crate::model::role;
 use crate::protocol::v2::ServerMessage;
 use crate::replica::sharing::{self, Tie};
 use crate::replica::windows;
+use crate::sort::Gather;
 
 /// Requests.
 impl Authority {
@@ -231,7 +232,7 @@ impl Authority {
         });
         let shards: BTreeSet<Shard> = part.shards(&self.node).chain(shown).collect();
         let leases = shards.iter().filter_map(|it| self.node.log().lease(*it));
-        let holders: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).collect();
+        let holders: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).gather();
         let is_scattered =
             part.is_atomic() && holders.len() > 1 && holders.iter().all(|id| self.shares(*id));
         let leader = self.leading_ui();
@@ -252,7 +253,7 @@ impl Authority {
     pub(super) fn watch_holders(&mut self, now: Millis) {
         let transfers = self.leases.transfers();
         let leases = transfers.filter_map(|(shard, _)| self.node.log().lease(shard));
-        let mut awaited: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).collect();
+        let mut awaited: BTreeSet<AttachmentId> = leases.map(|lease| lease.holder).gather();
         awaited.retain(|holder| self.shares(*holder));
         for part in self.proposals.parts() {
             let shards = part.shards(&self.node);

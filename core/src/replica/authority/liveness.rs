@@ -4,15 +4,16 @@
 //! its leases, only after it has kept someone waiting for longer than its link explains. Its next
 //! message ends the suspension.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Millis};
+use crate::small_map::SmallMap;
 
 #[derive(Debug, Default)]
 pub(super) struct Liveness {
     /// When each awaited UI will be suspended.
-    deadlines: BTreeMap<AttachmentId, Millis>,
+    deadlines: SmallMap<AttachmentId, Millis>,
     /// The UIs that owe an answer to a ping.
     pinged: BTreeSet<AttachmentId>,
     suspended: BTreeSet<AttachmentId>,
@@ -49,7 +50,7 @@ impl Liveness {
         self.deadlines.retain(|ui, _| awaited.contains(ui));
         for ui in awaited {
             let latest = now.after(patience_ms(ui));
-            let deadline = self.deadlines.entry(ui).or_insert(latest);
+            let deadline = self.deadlines.get_or_insert_with(ui, || latest);
             *deadline = latest.min(*deadline);
         }
     }
@@ -60,8 +61,8 @@ impl Liveness {
 
     /// Suspends the UIs whose deadline has passed, and returns them.
     pub(super) fn expire(&mut self, now: Millis) -> Vec<AttachmentId> {
-        let overdue = self.deadlines.extract_if(.., |_, at| *at <= now);
-        let overdue: Vec<AttachmentId> = overdue.map(|(ui, _)| ui).collect();
+        let overdue = self.deadlines.remove_if(|_, at| *at <= now);
+        let overdue: Vec<AttachmentId> = overdue.into_iter().map(|(ui, _)| ui).collect();
         self.pinged.retain(|ui| !overdue.contains(ui));
         self.suspended.extend(&overdue);
         overdue

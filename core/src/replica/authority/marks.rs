@@ -2,7 +2,7 @@
 //! the followers.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::output::Output;
@@ -13,6 +13,7 @@ use crate::model::state::combine;
 use crate::protocol::v2::{Answer, ShardHash};
 use crate::replica::node::Node;
 use crate::replica::node::marks::{Divergence, Pace, hash_of};
+use crate::small_map::SmallMap;
 
 #[derive(Debug, Default)]
 pub(super) struct HashMarks {
@@ -119,7 +120,7 @@ fn divergence(node: &Node, ours: ShardHash, theirs: ShardHash) -> Divergence {
 /// The requests for a client's hashes that it has not answered yet.
 #[derive(Debug, Default)]
 pub(super) struct HashQueries {
-    pending: BTreeMap<(AttachmentId, RequestId), Requester>,
+    pending: SmallMap<(AttachmentId, RequestId), Requester>,
     last_id: RequestId,
 }
 

@@ -5,7 +5,7 @@
 //! this by requesting a snapshot (`Resync`) and confirming it (`Ack`). Until then, the authority
 //! must distrust whatever the client bases on those entries.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::bytes::Bytes;
@@ -14,9 +14,10 @@ use crate::limits;
 use crate::model::entry::Origin;
 use crate::model::proposal::{Change, NO_VERSION};
 use crate::protocol::wire;
+use crate::small_map::SmallMap;
 
 #[derive(Debug, Default)]
-pub(super) struct Mirrors(BTreeMap<AttachmentId, Mirror>);
+pub(super) struct Mirrors(SmallMap<AttachmentId, Mirror>);
 
 /// The state of one client, for the lifetime of its connection.
 #[derive(Debug, Default)]
@@ -111,6 +112,6 @@ impl Mirrors {
     }
 
     fn of(&mut self, id: AttachmentId) -> &mut Mirror {
-        self.0.entry(id).or_default()
+        self.0.get_or_default(id)
     }
 }

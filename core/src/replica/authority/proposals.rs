@@ -37,7 +37,6 @@ mod history;
 mod part;
 mod router;
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 pub(super) use self::history::History;
@@ -52,16 +51,17 @@ use crate::model::entry::Origin;
 use crate::model::proposal::{self, Change, Outcome, Parts, Proposal, Refusal};
 use crate::replica::judge;
 use crate::replica::node::Node;
+use crate::small_map::SmallMap;
 
 /// Every proposal from its submission to its outcome.
 #[derive(Debug, Default)]
 pub(super) struct Proposals {
     /// The proposals whose authors are waiting for an outcome.
-    pending: BTreeMap<Origin, Pending>,
+    pending: SmallMap<Origin, Pending>,
     /// The parts without a leader, in routing order.
     queue: Vec<Part>,
     /// The parts that are [`Stage::Sent`] or [`Stage::Applied`], by proposal and leader.
-    assigned: BTreeMap<(Origin, AttachmentId), Part>,
+    assigned: SmallMap<(Origin, AttachmentId), Part>,
     pub(super) history: History,
 }
 
@@ -200,8 +200,8 @@ impl Proposals {
     ) {
         let ended = self
             .assigned
-            .extract_if(.., |(_, to), part| *to == leader && condition(part));
-        for (_, mut part) in ended.collect::<Vec<_>>() {
+            .remove_if(|(_, to), part| *to == leader && condition(part));
+        for (_, mut part) in ended {
             part.withdraw(now);
             self.requeue(part);
         }
@@ -224,13 +224,13 @@ impl Proposals {
         node: &Node,
         attachments: &Attachments,
     ) -> Vec<(Part, Outcome)> {
-        let assigned = self.assigned.extract_if(.., |_, part| part.is_overdue(now));
+        let assigned = self.assigned.remove_if(|_, part| part.is_overdue(now));
         let queued = self.queue.extract_if(.., |part| part.is_overdue(now));
         let with_outcome = |part: Part| {
             let outcome = part.outcome_at_deadline(node, attachments);
             (part, outcome)
         };
-        let overdue = assigned.map(|(_, part)| part).chain(queued);
+        let overdue = assigned.into_iter().map(|(_, part)| part).chain(queued);
         overdue.map(with_outcome).collect()
     }
 
@@ -268,7 +268,7 @@ impl Proposals {
 
     /// Notes that an author has reconnected, and will resend its pending proposals.
     pub(super) fn expect_resend(&mut self, author: AttachmentId) {
-        for (origin, pending) in &mut self.pending {
+        for (origin, pending) in self.pending.iter_mut() {
             pending.awaits_resend |= origin.author == author;
         }
     }

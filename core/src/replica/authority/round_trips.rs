@@ -4,11 +4,11 @@
 //! second slowest answer counts, because one download or stall says nothing about the link. A UI is
 //! measured when it connects, and again after each missed deadline, in case its link is slower now.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, Millis, ProposalId};
 use crate::limits;
+use crate::small_map::SmallMap;
 use crate::timeouts::Deadline;
 
 /// The id of every probe. Allocating one would make the ids of buffers depend on timing.
@@ -22,7 +22,7 @@ const TRIP_MS_MAX: u64 = 3_000;
 #[derive(Debug, Default)]
 pub(super) struct RoundTrips {
     pub(super) is_enabled: bool,
-    links: BTreeMap<AttachmentId, Link>,
+    links: SmallMap<AttachmentId, Link>,
 }
 
 #[derive(Debug, Default)]
@@ -50,7 +50,7 @@ impl RoundTrips {
     /// Starts a measurement. The last result applies until the first answer.
     pub(super) fn measure(&mut self, ui: AttachmentId) {
         if self.is_enabled {
-            let link = self.links.entry(ui).or_default();
+            let link = self.links.get_or_default(ui);
             link.samples.clear();
         }
     }
@@ -61,7 +61,7 @@ impl RoundTrips {
     }
 
     pub(super) fn note_probe(&mut self, now: Millis, ui: AttachmentId) {
-        self.links.entry(ui).or_default().probe = Some(now);
+        self.links.get_or_default(ui).probe = Some(now);
     }
 
     /// Notes that a UI has decided on a proposal, which may be a probe.

@@ -6,6 +6,7 @@ use super::outbox::previous;
 use crate::ids::{BufferId, Seq, Shard};
 use crate::protocol::v2::{Standing, Welcome};
 use crate::replica::node::Node;
+use crate::sort::Gather;
 
 /// The state of the link to the daemon.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -62,7 +63,7 @@ impl Continuity {
             Some((id, (previous(first), previous(foreign.entry.seq))))
         });
         Self {
-            interleaved: interleaved.collect(),
+            interleaved: interleaved.gather(),
             ..Self::default()
         }
     }

@@ -3,7 +3,6 @@
 //! A proposal is queued until the client is ready, and then decided. After a reconnection the
 //! daemon may route it again, and gets the same outcome.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::mem;
 
@@ -11,11 +10,12 @@ use crate::ids::{AttachmentId, ProposalId};
 use crate::model::proposal::{Atomicity, Outcome, Proposal, Refusal};
 use crate::replica::judge::{self, FollowUp};
 use crate::replica::node::Node;
+use crate::small_map::SmallMap;
 
 /// The number of outcomes in each of the two generations that are remembered.
 const GENERATION_COUNT: usize = 256;
 
-type Outcomes = BTreeMap<(AttachmentId, ProposalId), Outcome>;
+type Outcomes = SmallMap<(AttachmentId, ProposalId), Outcome>;
 
 pub(super) enum Decision {
     /// The node has decided now, and may have appended entries.

@@ -10,6 +10,7 @@ use crate::ids::{BufferId, ProposalId, Version};
 use crate::model::proposal::{Atomicity, Change, NO_VERSION, Outcome, Proposal, Refusal};
 use crate::protocol::v2::ClientMessage;
 use crate::replica::node::Node;
+use crate::sort::Gather;
 
 /// For each buffer whose history has forked, the last version that client and daemon share.
 pub(super) type Forks = BTreeMap<BufferId, Version>;
@@ -132,6 +133,6 @@ impl Proposals {
     fn transition(&mut self, mut next: impl FnMut(ProposalId, Pending) -> Option<Pending>) {
         let all = core::mem::take(&mut self.pending).into_iter();
         let all = all.filter_map(|(id, pending)| Some((id, next(id, pending)?)));
-        self.pending = all.collect();
+        self.pending = all.gather();
     }
 }

@@ -17,6 +17,7 @@ use crate::model::entry::{BufferOp, Op, SaveCause};
 use crate::protocol::v2::Mark;
 use crate::replica::node::Node;
 use crate::replica::windows::tags;
+use crate::sort::Gather;
 
 /// The comparison of an old node with the fresh one that replaces it.
 pub(super) struct Reconciler<'a> {
@@ -38,7 +39,7 @@ impl Reconciler<'_> {
         // A closed buffer is back if the daemon lost its deletion. No shared version is known.
         let buffers = self.fresh.state.buffers().map(|(id, _)| id);
         let reopened = buffers.filter(|id| old.state.buffer(*id).is_none());
-        let mut forks: Forks = reopened.map(|id| (id, Version::default())).collect();
+        let mut forks: Forks = reopened.map(|id| (id, Version::default())).gather();
         forks.extend(old.log.shards().filter_map(|shard| self.reconcile(shard)));
         let names = tags::resume_rename(self.fresh, old);
         self.renames.add(&self.fresh.state, names);

@@ -11,6 +11,7 @@ use crate::ids::{BufferId, GroupId, Seq, Shard};
 use crate::model::entry::{BufferKind, BufferOp, Op};
 use crate::replica::draft::history::{Stage, Target};
 use crate::replica::node::Node;
+use crate::sort::Gather;
 
 /// The text that each undo group has inserted.
 type Texts = BTreeMap<GroupId, String>;
@@ -55,5 +56,5 @@ fn recorded(node: &Node, id: BufferId) -> BTreeSet<Seq> {
             Stage::Appended(seq, _) => Some(seq),
             _ => None,
         })
-        .collect()
+        .gather()
 }

@@ -19,6 +19,7 @@ use crate::ids::{AttachmentId, GroupId, SERVER};
 use crate::model::buffer::Buffer;
 use crate::model::buffer::history::Standing;
 use crate::model::entry::BufferKind;
+use crate::sort::Sort;
 use crate::text::diff::{self, Hunk, cautious};
 use crate::text::edit::{self, Bias, Mapping, Splice};
 use crate::text::{Span, Text};
@@ -63,7 +64,7 @@ impl Tally {
         if firsts.contains(&NO_GROUP) || shown.undo_standing(*firsts.first()?) == Standing::Apart {
             return None;
         }
-        firsts.sort();
+        firsts.order();
         firsts.dedup_by_key(|it| author_of(*it));
         let mut groups = Vec::new();
         for first in firsts {
@@ -190,7 +191,7 @@ fn closest(base: &Text, sent: &[Stroke], counts: &BTreeSet<usize>, now: &Text) -
         let is_equal = || bound(text) == 0 && trimmed(text, head, tail) == now;
         counts.contains(count) || Some(count) > counts.last() && is_equal()
     });
-    candidates.sort_by_key(|(_, text)| bound(text));
+    candidates.order_by_key(|(_, text)| bound(text));
     let allowance = CANDIDATE_COUNT_MIN + WORK_MAX / (now.len() + 1);
     let least = counts.first().copied().unwrap_or(0);
     let mut best = (u64::MAX, least);

@@ -11,6 +11,7 @@ use super::patch::Patch;
 use super::stroke::{self, Stroke};
 use crate::canary::{self, InputCanary};
 use crate::model::entry::BufferKind;
+use crate::sort::Sort;
 use crate::text::conflict::Conflict;
 use crate::text::diff::cautious;
 use crate::text::edit::{self, Bias, Mapping, Splice};
@@ -141,7 +142,7 @@ impl Sides<'_> {
     fn regions(&self) -> Vec<Region> {
         let splices = self.ours.iter().chain(&self.theirs);
         let mut spans: Vec<Span> = splices.map(|it| lines_of(self.base, it.at)).collect();
-        spans.sort_by_key(|it| it.q0);
+        spans.order_by_key(|it| it.q0);
         spans.dedup_by(|next, last| {
             let is_shared = next.q0 <= last.q1;
             if is_shared {

@@ -18,6 +18,7 @@ use super::{retrace, stroke};
 use crate::ids::{AttachmentId, BufferId, GroupId};
 use crate::model::buffer::Buffer;
 use crate::protocol::v2::change::Joining;
+use crate::sort::Sort;
 use crate::text::edit::hunks::Hunks;
 use crate::text::edit::{self, Bias, Mapping, Splice, Splices};
 use crate::text::{Span, Text};
@@ -381,7 +382,7 @@ impl Stored {
     /// Returns the base with newlines in its holes, which take no memory.
     fn base(&self) -> Option<(Text, Vec<Hole>)> {
         let mut blocks: Vec<&Block> = self.whole.blocks.iter().collect();
-        blocks.sort_by_key(|block| block.start);
+        blocks.order_by_key(|block| block.start);
         let end = Block {
             start: u32::try_from(self.whole.base_len).ok()?.into(),
             line: 0,

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::Node;
 use crate::ids::{BufferId, SERVER};
 use crate::model::decoration::{Diagnostic, Displaced, Kind, Layer, LayerId, Severity};
+use crate::sort::Sort;
 
 #[derive(Debug)]
 struct Stored {
@@ -208,7 +209,7 @@ impl Store {
                 });
             }
         }
-        found.sort_by(|a, b| (&a.name, a.at).cmp(&(&b.name, b.at)));
+        found.order_by(|a, b| (&a.name, a.at).cmp(&(&b.name, b.at)));
         found
     }
 }

@@ -13,6 +13,7 @@ use crate::log::{Log, Record};
 use crate::model::entry::{BufferKind, BufferOp, LayoutOp, Op, WindowOp};
 use crate::model::records::{self, Owner, Scope, Store as _};
 use crate::model::state::State;
+use crate::sort::Gather;
 
 /// The description of each change, and the window that it had added.
 pub(crate) type Changes = BTreeMap<String, Option<WindowId>>;
@@ -32,7 +33,7 @@ pub(in crate::replica) fn find(
         _ => None,
     };
     own.filter_map(|it| Some((describe(it, old, new)?, added(it))))
-        .collect()
+        .gather()
 }
 
 fn describe(record: &Record, old: &State, new: &State) -> Option<String> {

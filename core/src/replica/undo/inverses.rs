@@ -13,6 +13,7 @@ use crate::model::entry::{BufferOp, Dot};
 use crate::model::records::{REDOES, UNDO_VALUE, UNDOES, undoable_keys};
 use crate::replica::node::{Node, NodeError};
 use crate::replica::undo::formats;
+use crate::sort::Gather;
 use crate::text::Span;
 use crate::text::edit::{self, Splice};
 
@@ -89,7 +90,7 @@ pub(super) fn append_inverse(
 /// Removes the links of inverses that have left the history.
 fn sweep_links(node: &mut Node, id: BufferId) -> Result<(), NodeError> {
     let buffer = node.existing(id)?;
-    let live: BTreeSet<GroupId> = buffer.undo_groups().map(Group::id).collect();
+    let live: BTreeSet<GroupId> = buffer.undo_groups().map(Group::id).gather();
     let undos = UNDOES.members(buffer).map(|(group, _)| (group, UNDOES));
     let redos = REDOES.members(buffer).map(|(group, _)| (group, REDOES));
     let obsolete = undos.chain(redos).filter(|it| !live.contains(&it.0));

@@ -5,6 +5,7 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::{Conflict, marker};
+use crate::sort::Sort;
 use crate::text::edit::Splice;
 use crate::text::{Span, Text, count, diff, name};
 
@@ -149,7 +150,7 @@ impl Block {
             }
         }
         splices.push(Splice::new(at, ""));
-        splices.sort_by_key(|splice| splice.at);
+        splices.order_by_key(|splice| splice.at);
         splices
     }
 }

@@ -10,6 +10,7 @@ use crate::editing::plan::Plan;
 use crate::editing::selection::{Selection, Selections};
 use crate::editing::vi::lines;
 use crate::editing::vi::region::Region;
+use crate::sort::Sort;
 use crate::text::Span;
 use crate::text::edit::{Bias, Mapping, Splice};
 
@@ -25,7 +26,7 @@ impl Regions {
     #[must_use]
     pub fn new(mut list: Vec<Region>, primary: usize) -> Self {
         let start = list.get(primary).map_or(0, Region::start);
-        list.sort_by_key(Region::start);
+        list.order_by_key(Region::start);
         list.dedup_by(|next, last| last.merge(*next).map(|union| *last = union).is_some());
         let primary = list.partition_point(|it| it.start() <= start);
         Self {

@@ -1,10 +1,11 @@
 //! Parses the dump files of acme, from Plan 9 or plan9port.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::replica::tag_text::{split_tag, tag_name};
+use crate::small_map::SmallMap;
 use crate::text::lines::BOM;
 use crate::text::name::unquote;
 use crate::text::{Span, escaped_byte};
@@ -19,7 +20,7 @@ pub(super) struct Dump {
     /// The left edge of each column, in percent.
     pub(super) columns: Vec<f64>,
     /// The tags of columns by index, and of the top row.
-    pub(super) tags: BTreeMap<Option<usize>, String>,
+    pub(super) tags: SmallMap<Option<usize>, String>,
     pub(super) windows: VecDeque<Window>,
 }
 

@@ -10,6 +10,7 @@ use crate::exec::error::{Error, Result};
 use crate::exec::kind::Kind;
 use crate::ids::{BufferId, Version};
 use crate::replica::{buffers, sharing};
+use crate::sort::Gather;
 
 pub(crate) fn exit(cx: &mut Context<'_>, call: &Call) -> Result {
     let view = call.view;
@@ -33,7 +34,7 @@ fn saved_versions(cx: &Context<'_>) -> BTreeSet<(BufferId, Version)> {
     let buffers = cx.env.state().buffers();
     buffers
         .filter_map(|(id, it)| Some((id, it.saved()?.version)))
-        .collect()
+        .gather()
 }
 
 /// Spares the user a warning about what other UIs have typed into a file during its save.

@@ -16,6 +16,7 @@ use crate::exec::restoration::{self, Restoration};
 use crate::ids::{BufferId, Shard, ViewId};
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::extension::versions::{Contents, VersionRequest};
+use crate::sort::Sort;
 
 use crate::replica::windows::{self, Placement};
 use crate::text::Span;
@@ -61,7 +62,7 @@ pub(super) fn files(cx: &mut Context<'_>, mut targets: Vec<Target>, options: Opt
         }
         let mut all = mem::take(&mut cx.task().restorations);
         // The first file gets the focus, and Undo needs an edit there.
-        all.sort_by_key(|it| (it.first_change().is_none(), cx.env.name(it.buffer)));
+        all.order_by_key(|it| (it.first_change().is_none(), cx.env.name(it.buffer)));
         apply(cx, all, |cx, all| conclude(cx, all, options))
     });
     Ok(())

@@ -43,7 +43,7 @@ fn step(
 ) -> Result {
     let buffer = start.buffer;
     let newest = versions.first().map_or(0, |it| it.id);
-    let stops = cx.runtime.walks.entry(buffer).or_default().stops(versions);
+    let stops = cx.runtime.walks.get_or_default(buffer).stops(versions);
     let index = stops.destination(direction, distance);
     if index == stops.position {
         cx.say(match direction {
@@ -66,11 +66,7 @@ fn step(
     let path = path_of(&cx.env, start.view)?;
     restore::read(cx, Target { id, path }, start, move |cx, edit| {
         restore::apply(cx, vec![edit], move |cx, done| {
-            cx.runtime
-                .walks
-                .entry(buffer)
-                .or_default()
-                .record(newest, id);
+            cx.runtime.walks.get_or_default(buffer).record(newest, id);
             cx.say(&message);
             restore::show(cx, &done[0])
         })

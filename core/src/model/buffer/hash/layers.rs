@@ -16,6 +16,7 @@ use serde::Serialize;
 use crate::ids::AttachmentId;
 use crate::model::buffer::layer::Layer;
 use crate::model::encoding::hash_of;
+use crate::small_map::SmallMap;
 use crate::text::digest::{BASE, PRIME, reduce, times};
 
 /// Bytes that an annotation is taken for.
@@ -29,7 +30,7 @@ type Key = (AttachmentId, String);
 
 /// What is kept of the layers of one buffer between two hashes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Layers(BTreeMap<Key, Known>);
+pub(super) struct Layers(SmallMap<Key, Known>);
 
 /// What is kept of one layer.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! The record of which proposals are in the log, and of the outcomes that their authors got.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::canary::{self, Canary};
@@ -10,6 +10,7 @@ use crate::model::entry::Origin;
 use crate::model::proposal::{self, Atomicity, Change, Landed, Outcome, Parts, Proposal};
 use crate::replica::judge;
 use crate::replica::node::Node;
+use crate::small_map::SmallMap;
 
 /// Each author's newest [`limits::TOLD_COUNT_MAX`] applied proposals and outcomes. For older ones
 /// the leader's own check remains: a buffer remembers the highest id of each author.
@@ -20,12 +21,12 @@ pub(in crate::replica::authority) struct History {
     outcomes: ByAuthor<Outcome>,
 }
 
-type ByAuthor<T> = BTreeMap<AttachmentId, BTreeMap<ProposalId, T>>;
+type ByAuthor<T> = SmallMap<AttachmentId, SmallMap<ProposalId, T>>;
 
 impl History {
     pub(in crate::replica::authority) fn record_applied(&mut self, origin: Origin, shard: Shard) {
-        let applied = self.applied.entry(origin.author).or_default();
-        applied.entry(origin.id).or_default().insert(shard);
+        let applied = self.applied.get_or_default(origin.author);
+        applied.get_or_default(origin.id).insert(shard);
         trim(applied);
     }
 
@@ -41,7 +42,7 @@ impl History {
     pub(in crate::replica::authority) fn to_checkpoint(&self) -> Vec<(Origin, Shard)> {
         let mut all = Vec::new();
         for (&author, applied) in self.applied.iter().filter(|(id, _)| **id != SERVER) {
-            for (&id, shards) in applied {
+            for (&id, shards) in applied.iter() {
                 all.extend(shards.iter().map(|shard| (Origin { author, id }, *shard)));
             }
         }
@@ -51,7 +52,7 @@ impl History {
     /// Remembers an outcome, unless it contains a `Retry`, which invites another attempt.
     pub(super) fn record_outcome(&mut self, origin: Origin, outcome: &Outcome) {
         if origin.author != SERVER && !proposal::is_put_off(outcome) {
-            let outcomes = self.outcomes.entry(origin.author).or_default();
+            let outcomes = self.outcomes.get_or_default(origin.author);
             outcomes.insert(origin.id, outcome.clone());
             trim(outcomes);
         }
@@ -121,7 +122,7 @@ fn find<T>(all: &ByAuthor<T>, origin: Origin) -> Option<&T> {
     found.filter(|_| !canary::is_on(Canary::DedupeSkipped))
 }
 
-fn trim<T>(newest: &mut BTreeMap<ProposalId, T>) {
+fn trim<T>(newest: &mut SmallMap<ProposalId, T>) {
     if newest.len() > limits::TOLD_COUNT_MAX {
         newest.pop_first();
     }

@@ -1,6 +1,6 @@
 //! Chooses where a queued proposal goes. The router changes nothing.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec;
 use alloc::vec::Vec;
 
@@ -13,6 +13,7 @@ use crate::replica::authority::leases::Leases;
 use crate::replica::authority::mirrors::Mirrors;
 use crate::replica::judge;
 use crate::replica::node::Node;
+use crate::small_map::SmallMap;
 
 /// Where a part goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,7 +72,7 @@ impl Router<'_> {
 
     fn route_each(&self, part: Part) -> Vec<(Route, Part)> {
         let (origin, changes) = (part.origin(), &part.proposal().changes);
-        let mut routes: BTreeMap<Route, Vec<usize>> = BTreeMap::new();
+        let mut routes: SmallMap<Route, Vec<usize>> = SmallMap::new();
         for (shard, indexes) in judge::parts_of(self.node, part.proposal()) {
             let route = if self.history.is_applied_to(origin, shard) {
                 Route::Applied
@@ -80,10 +81,10 @@ impl Router<'_> {
                 let shards = indexes.iter().flat_map(shards_of).chain([shard]);
                 self.find_leader(origin, &shards.collect())
             };
-            routes.entry(route).or_default().extend(indexes);
+            routes.get_or_default(route).extend(indexes);
         }
         if routes.len() == 1 {
-            return routes.into_keys().zip([part]).collect();
+            return routes.keys().copied().zip([part]).collect();
         }
         let split = |(route, mut indexes): (Route, Vec<usize>)| {
             indexes.sort_unstable();
