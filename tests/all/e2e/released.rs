@@ -1,5 +1,6 @@
 //! Everything that apex 0.1.0 stored still opens in full.
 
+mod fourth;
 mod second;
 mod third;
 
@@ -25,7 +26,7 @@ const NOTES: &str = "first line\nbefore the restart\nafter the restart: é漢\n"
 pub(super) fn home_with(parts: &[&str]) -> Home {
     let home = Home::new();
     for part in parts {
-        let arguments = ["-r", &format!("{FIXTURE}/{part}"), text(home.path())];
+        let arguments = ["-R", &format!("{FIXTURE}/{part}"), text(home.path())];
         let status = home.program(Path::new("cp"), &arguments).status();
         assert!(status.unwrap().success());
     }

@@ -23,12 +23,12 @@ fn home_with(part: &str) -> Home {
     super::home_with(&[&format!("../state-631a0b4/{part}")])
 }
 
-fn file(name: &str) -> PathBuf {
+pub(super) fn file(name: &str) -> PathBuf {
     Path::new(FILES).join(name)
 }
 
 #[track_caller]
-fn wait_text(peer: &mut Peer, path: &Path, expected: &str) {
+pub(super) fn wait_text(peer: &mut Peer, path: &Path, expected: &str) {
     peer.wait_buffer(path, |buffer| buffer.text().to_string() == expected);
 }
 
@@ -36,17 +36,18 @@ fn wait_text(peer: &mut Peer, path: &Path, expected: &str) {
 fn check_main(home: &Home) -> Peer {
     let mut peer = Peer::follow(home);
     check_buffers(home);
+    let build = home.ok(&["cat", &format!("{FILES}/+Build")]);
+    assert!(build.starts_with("$ echo built\nbuilt\n"));
     check_settings(&mut peer);
     check_records(&peer);
     peer
 }
 
-fn check_buffers(home: &Home) {
+pub(super) fn check_buffers(home: &Home) {
     let cat = |name: &str| home.ok(&["cat", &format!("{FILES}/{name}")]);
     assert_eq!(cat("notes.txt"), NOTES);
     assert_eq!(cat("shared.txt"), "one middle\ntwo");
     assert_eq!(cat("src/a.recipe"), "bake bread\n");
-    assert!(cat("+Build").starts_with("$ echo built\nbuilt\n"));
 }
 
 /// `wrap` came from a settings file that this user lacks, and `rulers` from `apex set`.
@@ -78,7 +79,7 @@ fn check_records(peer: &Peer) {
 }
 
 /// Starts a UI, and switches to the fixture's project, whose directory does not exist.
-fn open_project(home: &Home) -> Pty {
+pub(super) fn open_project(home: &Home) -> Pty {
     let mut ui = Pty::apex(home, &[]);
     ui.keys("\x1bhr");
     ui.wait_for("this project");
@@ -87,7 +88,7 @@ fn open_project(home: &Home) -> Pty {
     ui
 }
 
-fn check_panes(ui: &Pty) {
+pub(super) fn check_panes(ui: &Pty) {
     ui.wait("two panes at the right, one above the other", |screen| {
         let (upper_x, upper_y) = screen.find("one middle")?;
         let (lower_x, lower_y) = screen.find("bake bread")?;
@@ -95,7 +96,7 @@ fn check_panes(ui: &Pty) {
     });
 }
 
-fn check_selection_and_undo(ui: &mut Pty, peer: &mut Peer) {
+pub(super) fn check_selection_and_undo(ui: &mut Pty, peer: &mut Peer) {
     ui.keys("\x1bwa.recipe\rmix");
     wait_text(peer, &file("src/a.recipe"), "mix bread\n");
     ui.keys("\x1bwshared.txt\r");
@@ -147,16 +148,20 @@ fn a_panel_keeps_its_rows_side_and_width() {
     });
 }
 
-#[test]
-fn every_record_keeps_its_key_and_scope() {
+pub(super) fn check_record_keys(fixture: &str) {
     let current: Vec<_> = records::ALL
         .iter()
         .map(|spec| format!("{:?} {}", spec.scope, spec.pattern))
         .collect();
-    let released = fs::read_to_string(format!("{FIXTURE}/record-keys.txt")).unwrap();
+    let released = fs::read_to_string(format!("{fixture}/record-keys.txt")).unwrap();
     for record in released.lines() {
         assert!(current.iter().any(|it| it == record), "{record} is gone");
     }
+}
+
+#[test]
+fn every_record_keeps_its_key_and_scope() {
+    check_record_keys(FIXTURE);
 }
 
 #[test]
