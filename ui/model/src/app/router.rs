@@ -20,6 +20,7 @@ use std::collections::BTreeMap;
 
 use apex_core::exec::{Engine, Invocation, Kind, kind_of};
 use apex_core::ids::ViewId;
+use apex_core::sort::Gather;
 use apex_core::text::name::last_word;
 
 use super::browser::buttons::CloseButtons;
@@ -148,7 +149,7 @@ impl Router {
     ) -> Self {
         let mut router = Self {
             bindings,
-            functions: functions.collect(),
+            functions: functions.gather(),
             awaited: opening.waits.then(|| Awaited::new(&opening)),
             ..Self::default()
         };

@@ -23,6 +23,7 @@ use apex_core::replica::node::Node;
 use apex_core::replica::node::decorations::Store;
 use apex_core::replica::pending::Pending;
 use apex_core::replica::windows::{self, tags};
+use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
 use super::events::{Effect, Exit};
@@ -69,7 +70,7 @@ pub(super) struct Workspace {
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
     /// Each tool's texts for the top row.
-    pub(super) segments: BTreeMap<AttachmentId, Vec<StatusSegment>>,
+    pub(super) segments: SmallMap<AttachmentId, Vec<StatusSegment>>,
     pub(super) outlines: Outlines,
     pub(super) comparisons: Comparisons,
     pub(super) activities: Activities,
@@ -124,7 +125,7 @@ impl Workspace {
             placement: History::default(),
             recent: RecentWindows::default(),
             decorations: Store::default(),
-            segments: BTreeMap::new(),
+            segments: SmallMap::new(),
             outlines: Outlines::default(),
             comparisons: Comparisons::default(),
             activities: Activities::default(),

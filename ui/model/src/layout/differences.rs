@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use apex_core::sort::Sort;
 use apex_core::text::{Span, Text, diff};
 
 use super::folds::Fold;
@@ -188,7 +189,7 @@ impl Differences {
         let mut shown: Vec<_> = self.changes.iter().map(|it| it[side].clone()).collect();
         let kept = kept.filter(|line| self.change_at(side, *line).is_none());
         shown.extend(kept.map(|line| line..line + 1));
-        shown.sort_by_key(|it| it.start);
+        shown.order_by_key(|it| it.start);
         // The first line is the header of the first fold.
         let starts = [1]
             .into_iter()

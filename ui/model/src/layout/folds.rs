@@ -10,6 +10,7 @@ use std::cmp::Reverse;
 
 use apex_core::editing::Selections;
 use apex_core::model::decoration::{Layer, Mapping};
+use apex_core::sort::Sort;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
@@ -139,7 +140,7 @@ impl Closed {
     pub(crate) fn close(&mut self, folds: impl IntoIterator<Item = Fold>) {
         self.folds.extend(folds);
         self.folds
-            .sort_by_key(|fold| (fold.hidden.q0, Reverse(fold.hidden.q1)));
+            .order_by_key(|fold| (fold.hidden.q0, Reverse(fold.hidden.q1)));
         self.folds.dedup_by_key(|fold| fold.hidden.q0);
         self.merge();
     }

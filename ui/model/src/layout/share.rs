@@ -1,5 +1,7 @@
 //! Decides which windows of a column give up rows for one that needs them.
 
+use apex_core::sort::Sort;
+
 /// The height, with its tag, below which a window is too small to work in.
 pub(crate) const USABLE_ROWS: u16 = 6;
 /// A long file asks for this height, or for two thirds of a tall column.
@@ -125,7 +127,7 @@ fn by_age(panes: &[Pane], except: usize) -> Vec<usize> {
     let mut indices: Vec<_> = (0..panes.len())
         .filter(|index| *index != except && panes[*index].rows > 0)
         .collect();
-    indices.sort_by_key(|index| (panes[*index].is_protected, panes[*index].used));
+    indices.order_by_key(|index| (panes[*index].is_protected, panes[*index].used));
     indices
 }
 

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use apex_config::spelling;
+use apex_core::sort::Sort;
 use toml::{Spanned, Value};
 
 use super::bundled::{self, Bundled};
@@ -61,10 +62,11 @@ impl Files {
     /// Returns the name and a short description of each theme: apex's own, then the user's files
     /// in apex's directory, the bundled themes and Helix's files.
     pub(crate) fn themes(self) -> Vec<(String, String)> {
-        let mut seen = BTreeSet::from(BUILT_IN.map(|(name, ..)| name.to_owned()));
+        let mut seen = BTreeSet::new();
+        seen.extend(BUILT_IN.map(|(name, ..)| name.to_owned()));
         let mut files = (self.list)();
         files.retain(|file| seen.insert(file.name.clone()));
-        files.sort_by(|a, b| a.name.cmp(&b.name));
+        files.order_by(|a, b| a.name.cmp(&b.name));
         let (helix, own): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| file.is_helix);
         let built_in = BUILT_IN.map(|(name, about, _)| (name.to_owned(), about.to_owned()));
         let bundled = bundled::ALL

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use apex_core::model::decoration::{Item, Kind, Layer, Severity};
+use apex_core::sort::Sort;
 use apex_core::text::{Span, Text};
 use unicode_width::UnicodeWidthChar as _;
 
@@ -206,7 +207,7 @@ impl Line {
             let label = placeholder(self.hidden_count);
             rest = rest.indented(1 + glyphs::note(grid, rest.indented(1), &label, role));
         }
-        texts.sort_by_key(|text| Reverse(text.severity));
+        texts.order_by_key(|text| Reverse(text.severity));
         texts.dedup_by_key(|text| text.content.text);
         for Styled { content, .. } in texts {
             let at = rest.indented(GAP_WIDTH);

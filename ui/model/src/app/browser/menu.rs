@@ -3,6 +3,7 @@
 use apex_config::commands;
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
+use apex_core::sort::Sort;
 
 use super::transfer;
 use crate::app::events::Effect;
@@ -164,6 +165,6 @@ fn tool_entries(ws: &Workspace, view: ViewId) -> Vec<Entry> {
         let tool = tool.to_owned();
         entries.extend(label.map(|label| (label, vec![Input::Tool { tool, line }])));
     }
-    entries.sort_by(|a, b| a.0.cmp(&b.0));
+    entries.order_by(|a, b| a.0.cmp(&b.0));
     entries
 }

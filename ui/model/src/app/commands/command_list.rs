@@ -3,6 +3,7 @@
 use apex_core::exec;
 use apex_core::model::records;
 use apex_core::model::state::State;
+use apex_core::sort::Sort;
 
 use crate::input::Input;
 use crate::input::keymap::Keymap;
@@ -40,7 +41,7 @@ pub(crate) fn commands(state: &State, keymap: &Keymap) -> Vec<Command> {
             all.push(command(name, "", &format!("{tool}: {summary}")));
         }
     }
-    all.sort_by(|a, b| a.name.cmp(&b.name));
+    all.order_by(|a, b| a.name.cmp(&b.name));
     all.extend(keymap.actions().iter().map(|action| Command {
         input: action.input.clone(),
         ..command(action.name, "", action.help)

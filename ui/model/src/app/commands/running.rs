@@ -1,14 +1,13 @@
 //! The table of the commands that this UI is running, in the engine or in tools. It says what later
 //! keys wait for, and whose failure stops a macro.
 
-use std::collections::BTreeMap;
-
 use apex_core::exec::{Engine, Invocation, Kind, Ticket, path};
 use apex_core::ids::{AttachmentId, Millis, RequestId};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::call::Step;
 use apex_core::replica::private::is_private_name;
 use apex_core::sam::address::user as address;
+use apex_core::small_map::SmallMap;
 use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
@@ -24,7 +23,7 @@ pub(crate) struct Running {
     pub(crate) tasks: Vec<Row<(Ticket, Goal)>>,
     pub(crate) calls: Vec<Row<Call>>,
     /// The command for which each tool is about to open a dialog or a popup.
-    pub(crate) openers: BTreeMap<AttachmentId, RequestId>,
+    pub(crate) openers: SmallMap<AttachmentId, RequestId>,
 }
 
 #[derive(Debug)]

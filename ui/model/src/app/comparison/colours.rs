@@ -8,6 +8,7 @@ use apex_core::ids::{AttachmentId, BufferId};
 use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::model::records::{BUNDLED_TOOL, HIGHLIGHTER};
 use apex_core::protocol::v2::extension::highlight::{Source, StyledSpan};
+use apex_core::sort::Gather;
 use apex_core::text::{Span, Text};
 
 use super::sides::Sides;
@@ -109,7 +110,7 @@ impl Asked {
         let text = sides.differences.texts[side].clone();
         let visible = &sides.visible_spans()[side];
         let ends = visible.iter().flat_map(|at| [at.q0, at.q1]);
-        let mut pieces: BTreeSet<_> = ends.map(|q| piece_at(&text, q)).collect();
+        let mut pieces: BTreeSet<_> = ends.map(|q| piece_at(&text, q)).gather();
         pieces.retain(|at| !self.pieces.contains_key(at));
         for at in pieces {
             let source = Source::Code(vec![(language.clone(), text.slice(at))]);

@@ -9,6 +9,7 @@ use apex_core::exec::{self, Kind};
 use apex_core::ids::{Millis, ViewId};
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
+use apex_core::sort::Sort;
 
 use self::tool_keymaps::{Offer, ToolKeymaps};
 use super::intent::is_listing;
@@ -555,7 +556,7 @@ pub(crate) fn tool_layer(state: &State) -> Layer {
     let mut layer = Layer::default();
     let mut all: Vec<_> = records::TOOL_KEYS.members(meta).collect();
     // A key goes to a bundled tool, or else to the first by name.
-    all.sort_by_key(|(tool, _)| records::BUNDLED_TOOL.at(tool).get(meta).is_none());
+    all.order_by_key(|(tool, _)| records::BUNDLED_TOOL.at(tool).get(meta).is_none());
     for (tool, bindings) in all {
         for (name, command) in bindings {
             let word = command.split(' ').next().unwrap_or_default();

@@ -8,6 +8,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::node::Node;
+use apex_core::sort::Sort;
 use apex_core::text::Span;
 
 use crate::app::editor::moved_lines::edit_since;
@@ -119,7 +120,7 @@ impl Comparisons {
         self.foreign.clear();
         let mut records: Vec<_> = state.comparisons().collect();
         // A new one of this UI's takes the place of another UI's that the user has visited.
-        records.sort_by_key(|it| it.ui != node.attachment());
+        records.order_by_key(|it| it.ui != node.attachment());
         for record in records {
             let is_own = record.ui == node.attachment();
             let is_new = old.iter().all(|it| it.record != record);

@@ -2,8 +2,6 @@
 //! lists them all. Among several UIs, only the daemon's warnings are announced in each.
 //! Notices are copied here because the session drops a notice when its sender detaches.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{AttachmentId, Millis, NoticeId, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::entry::MetaOp;
@@ -13,6 +11,7 @@ use apex_core::model::reserved::NOTICES_WINDOW;
 use apex_core::model::role::Role;
 use apex_core::replica::rewriting;
 use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
+use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
 use crate::app::failure::Result;
@@ -34,7 +33,7 @@ const WARNING_MS: u64 = 30_000;
 
 #[derive(Debug, Default)]
 pub(crate) struct Notices {
-    all: BTreeMap<NoticeId, Notice>,
+    all: SmallMap<NoticeId, Notice>,
     last_read: Option<NoticeId>,
 }
 
@@ -70,7 +69,7 @@ impl Notices {
         let sender = sender(meta, owner);
         // Some senders name themselves.
         let text = text.strip_prefix(&format!("{sender}: ")).unwrap_or(text);
-        self.all.entry(id).or_insert_with(|| Notice {
+        self.all.get_or_insert_with(id, || Notice {
             level,
             sender,
             is_from_tool: is_tool(meta, owner),

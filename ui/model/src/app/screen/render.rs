@@ -7,6 +7,7 @@ use apex_core::editing::Selections;
 use apex_core::ids::{Version, ViewId};
 use apex_core::model::state::State;
 use apex_core::replica::node::Node;
+use apex_core::sort::Gather;
 use apex_core::text::Span;
 
 use super::file_row;
@@ -104,7 +105,7 @@ fn decors(ws: &Workspace, shows_labels: bool) -> BTreeMap<ViewId, Decor<'_>> {
         decor.shows_labels = shows_labels;
         (view, decor)
     };
-    views.map(entry).collect()
+    views.map(entry).gather()
 }
 
 /// Returns the selections of the visible bodies and the focused view, where there are several.
@@ -112,5 +113,5 @@ fn multiple_selections(ws: &Workspace) -> BTreeMap<ViewId, Selections> {
     let views = ws.geometry.visible_bodies().chain(ws.focus);
     let views = views.filter(|_| ws.session.is_attached());
     let all = views.map(|view| (view, ws.selections(view)));
-    all.filter(|(_, selections)| selections.len() > 1).collect()
+    all.filter(|(_, selections)| selections.len() > 1).gather()
 }

@@ -3,8 +3,6 @@
 pub(crate) mod follow;
 pub(crate) mod peers;
 
-use std::collections::BTreeMap;
-
 use apex_core::editing::Selections;
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::protocol::v2::extension::call::SelectionList;
@@ -12,6 +10,7 @@ use apex_core::protocol::v2::extension::presence::{
     Participant, Position, SELECTION_COUNT_MAX, WINDOW_COUNT_MAX,
 };
 use apex_core::replica::anchor::{Anchor, Gravity};
+use apex_core::small_map::SmallMap;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::terminal::attention;
@@ -92,14 +91,14 @@ pub(crate) fn summary(ws: &Workspace, has_room: bool) -> Option<String> {
     if others.is_empty() || !has_room {
         return None;
     }
-    let mut groups: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    let mut groups: SmallMap<String, Vec<&str>> = SmallMap::new();
     for other in others {
         let group = match place(ws, other) {
             _ if other.id.is_viewer() => " viewing".into(),
             Some(place) => format!(" in {}", shortened(&place, PLACE_WIDTH_MAX)),
             None => String::new(),
         };
-        groups.entry(group).or_default().push(&other.name);
+        groups.get_or_default(group).push(&other.name);
     }
     let groups = groups.iter().map(|(group, names)| names.join(", ") + group);
     let names = others.iter().map(|other| other.name.as_str());

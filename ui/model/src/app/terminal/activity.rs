@@ -1,12 +1,11 @@
 //! The daemon's reports on terminals that are not part of the session: the commands that they are
 //! running, their notifications, and who typed in them last.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{AttachmentId, RequestId, TermId};
 use apex_core::protocol::v2::extension::terminal::Activity;
 use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::replica::client::ClientEvent;
+use apex_core::small_map::SmallMap;
 
 use crate::app::sync::session::Session;
 
@@ -14,10 +13,10 @@ use crate::app::sync::session::Session;
 pub(crate) struct Activities {
     subscription: Option<RequestId>,
     /// The program that each shell is running in the foreground.
-    pub(super) running: BTreeMap<TermId, String>,
+    pub(super) running: SmallMap<TermId, String>,
     /// The latest notification of each terminal that the user has not looked at since.
-    pub(super) notifications: BTreeMap<TermId, String>,
-    typists: BTreeMap<TermId, AttachmentId>,
+    pub(super) notifications: SmallMap<TermId, String>,
+    typists: SmallMap<TermId, AttachmentId>,
 }
 
 impl Activities {

@@ -4,8 +4,6 @@
 
 mod direct;
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{Millis, RequestId, TermId};
 use apex_core::limits;
 use apex_core::model::term::Term;
@@ -13,6 +11,7 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::terminal::{Input, Position};
 use apex_core::protocol::v2::{Answer, ClientMessage, ErrorCode, ErrorMessage, Query};
 use apex_core::replica::client::Client;
+use apex_core::small_map::SmallMap;
 
 use self::direct::DirectInput;
 
@@ -45,9 +44,9 @@ pub(crate) struct Outgoing<'a> {
 pub(crate) struct Delivery {
     pub(crate) transport: Transport,
     pub(crate) direct: DirectInput,
-    streams: BTreeMap<TermId, Stream>,
+    streams: SmallMap<TermId, Stream>,
     /// The terminals that take no input, and why.
-    stopped: BTreeMap<TermId, String>,
+    stopped: SmallMap<TermId, String>,
     confirm_at: Option<Millis>,
     /// The id of the next stream. It starts at a random value.
     pub(crate) next_stream: u64,
@@ -99,7 +98,7 @@ impl Delivery {
             return;
         }
         let next = self.next_stream.wrapping_add(1);
-        let stream = self.streams.entry(term).or_insert_with(|| Stream {
+        let stream = self.streams.get_or_insert_with(term, || Stream {
             request: client.next_request(),
             start: Position {
                 stream: std::mem::replace(&mut self.next_stream, next),
@@ -124,7 +123,7 @@ impl Delivery {
         self.streams.retain(|term, _| is_running(term));
         self.stopped.retain(|term, _| is_running(term));
         let is_due = self.confirm_at.take_if(|at| *at <= now).is_some();
-        for (term, stream) in &mut self.streams {
+        for (term, stream) in self.streams.iter_mut() {
             while stream.sent_len < stream.unconfirmed.len() {
                 stream.take_back(out);
                 stream.send(*term, self.transport, out);
@@ -144,8 +143,11 @@ impl Delivery {
 
     pub(crate) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
         self.direct.on_reply(request, answer);
-        let mut streams = self.streams.iter_mut();
-        let Some((&term, stream)) = streams.find(|(_, stream)| stream.request == request) else {
+        let found = self
+            .streams
+            .iter_mut()
+            .find(|(_, it)| it.request == request);
+        let Some((&term, stream)) = found else {
             return;
         };
         match answer {

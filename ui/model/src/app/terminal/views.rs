@@ -1,11 +1,10 @@
 //! Keeps terminals and their windows in step: scrolling, size, focus reports and the bell.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{TermId, ViewId};
 use apex_core::model::buffer::View;
 use apex_core::model::term::{Term, mode};
 use apex_core::protocol::v2::ClientMessage;
+use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
 use super::{attention, pan};
@@ -15,7 +14,7 @@ use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]
 pub(crate) struct TerminalViews {
-    known: BTreeMap<TermId, Known>,
+    known: SmallMap<TermId, Known>,
     /// The program that was last told that it has the focus.
     focused: Option<TermId>,
     /// Whether another desktop application has the focus.
@@ -38,7 +37,7 @@ impl TerminalViews {
         self.known.retain(|id, _| state.term(*id).is_some());
         let mut has_rung = false;
         for (id, term) in state.terms() {
-            let known = self.known.entry(id).or_insert(Known {
+            let known = self.known.get_or_insert_with(id, || Known {
                 dropped: term.gone(),
                 bells: term.bells,
                 requested_size: None,
@@ -91,7 +90,7 @@ impl TerminalViews {
     /// Asks for the size of each terminal's smallest visible window. The daemon chooses among the
     /// sizes of several UIs, so it needs even one that the terminal has already.
     fn resize(&mut self, ws: &mut Workspace) {
-        for (id, known) in &mut self.known {
+        for (id, known) in self.known.iter_mut() {
             let Some(term) = ws.state().term(*id).filter(|term| term.is_running()) else {
                 continue;
             };

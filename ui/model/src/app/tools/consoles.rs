@@ -1,10 +1,9 @@
 //! Keys in a console. Its field is edited like any text, so only sending is special.
 
-use std::collections::BTreeMap;
-
 use apex_core::editing::Plan;
 use apex_core::ids::ViewId;
 use apex_core::model::console;
+use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
@@ -21,7 +20,7 @@ const MESSAGE_LEN_MAX: usize = 1 << 20;
 #[derive(Debug, Default)]
 pub(crate) struct Consoles {
     /// The messages that this UI has sent from each field, oldest first and without repetitions.
-    history: BTreeMap<ViewId, Vec<String>>,
+    history: SmallMap<ViewId, Vec<String>>,
 }
 
 impl Consoles {
@@ -82,7 +81,7 @@ impl Consoles {
         let end = Span::at(ws.end_of(field));
         replace_end(ws, field, end, &mark)?;
         self.history.retain(|view, _| ws.buffer(*view).is_some());
-        let sent = self.history.entry(field).or_default();
+        let sent = self.history.get_or_default(field);
         sent.retain(|it| *it != message);
         sent.push(message);
         if sent.len() > HISTORY_COUNT_MAX {

@@ -9,6 +9,7 @@ use apex_core::editing::clip::{Clip, Shape};
 use apex_core::ids::{Millis, Shard, ViewId};
 use apex_core::limits::NAME_LEN_MAX;
 use apex_core::model::records::VIM_MEMORY;
+use apex_core::sort::Gather;
 use serde::{Deserialize, Serialize};
 
 use super::marks::FileMark;
@@ -103,7 +104,7 @@ impl Archive {
         {
             let histories = self.public_histories.clone().unwrap_or_else(histories);
             let items = items(ws, memory).chain(histories);
-            let new: BTreeMap<_, _> = items.map(|it| (it.key(), it)).collect();
+            let new: BTreeMap<_, _> = items.map(|it| (it.key(), it)).gather();
             if !ws.leads_text(ViewId::Top) {
                 let session = &mut ws.session;
                 self.delays_exit = is_exiting && new != *known && session.client.awaits_lead(&[]);
@@ -163,7 +164,7 @@ fn load(
     let items = [Item::Commands(Vec::new()), Item::Searches(Vec::new())]
         .into_iter()
         .chain(stored);
-    let known: BTreeMap<String, Item> = items.map(|it| (it.key(), it)).collect();
+    let known: BTreeMap<String, Item> = items.map(|it| (it.key(), it)).gather();
     memory.registers.is_transient = false;
     memory.registers.source = None;
     for item in known.values().cloned() {

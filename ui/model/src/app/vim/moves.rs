@@ -6,6 +6,7 @@ use apex_core::editing::vi::motion::{self, Landing, Motion, Purpose, Request};
 use apex_core::editing::vi::object::{self, Extent};
 use apex_core::editing::vi::region::{Reach, Region};
 use apex_core::editing::{Context, Selection, Selections};
+use apex_core::sort::Sort;
 use apex_core::text::Span;
 
 use super::scene::{Next, Scene, context};
@@ -189,7 +190,7 @@ fn next_mark(scene: &Scene<'_>, (way, count): (Way, u64), shape: Shape) -> Resul
     };
     let mut ahead: Vec<u64> = ('a'..='z').flat_map(|name| scene.marked(name)).collect();
     ahead.retain(|q| rank(q) > rank(&cursor));
-    ahead.sort_by_key(rank);
+    ahead.order_by_key(rank);
     ahead.dedup_by_key(|q| rank(q));
     Ok((0..count).zip(ahead).last().map_or(cursor, |(_, q)| q))
 }

@@ -3,10 +3,10 @@
 //! A macro is text, so it can be put, edited and yanked again. Text cannot say which completion a
 //! key chose, so the recorded steps are played instead for as long as the text is unchanged.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_core::editing::clip::{Clip, Shape};
+use apex_core::small_map::SmallMap;
 
 use super::registers::Registers;
 use crate::app::failure::{Result, fail};
@@ -19,7 +19,7 @@ use crate::input::{Edit, Input};
 pub(crate) struct Recorder {
     recording: Option<(char, Vec<Step>)>,
     /// The text and the steps of each recorded register.
-    recorded: BTreeMap<char, (String, Rc<[Step]>)>,
+    recorded: SmallMap<char, (String, Rc<[Step]>)>,
     pub(super) last_played: Option<char>,
 }
 

@@ -1,19 +1,20 @@
 //! The registers. Each UI has its own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::app::failure::Result;
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::ids::BufferId;
 use apex_core::model::state::State;
+use apex_core::small_map::SmallMap;
 
 pub(super) const UNNAMED: char = '"';
 const BLACK_HOLE: char = '_';
 
 #[derive(Debug, Default)]
 pub(super) struct Registers {
-    clips: BTreeMap<char, Contents>,
+    clips: SmallMap<char, Contents>,
     /// Whether text that is stored now must end with this UI.
     pub(super) is_transient: bool,
     /// The buffer that such text is from.

@@ -6,6 +6,7 @@ use apex_core::editing::vi::object::{self, Object, Request};
 use apex_core::editing::vi::operator::Regions;
 use apex_core::editing::vi::region::Region;
 use apex_core::editing::{BufferSettings, Context, Plan, Selection, Selections, indent};
+use apex_core::sort::Sort;
 use apex_core::text::edit::{Bias, Splice};
 use apex_core::text::{Span, Text};
 
@@ -97,7 +98,7 @@ pub(super) fn replace(scene: &Scene<'_>, command: &Command) -> Result<Plan> {
         edits.push((*last, close.clone()));
     }
     // Several cursors can be in one pair.
-    edits.sort_by_key(|it| it.0);
+    edits.order_by_key(|it| it.0);
     edits.dedup_by(|next, last| next.0.q0 < last.0.q1);
     plan(scene, edits, found.iter().map(|it| it[0].q0).collect())
 }

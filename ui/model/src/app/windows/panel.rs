@@ -12,6 +12,7 @@ use apex_core::ids::{ProcessId, Version, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::entry::MetaOp;
 use apex_core::replica::sharing;
+use apex_core::sort::Gather;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -88,7 +89,7 @@ impl Panel {
         // Output that arrives in another project is no news on returning there.
         let elsewhere = ws.geometry.panes.catalog.outputs_elsewhere.iter();
         let seen = |id: &WindowId| Some((*id, Output::seen(ws.buffer(ViewId::Body(*id))?)));
-        let mut outputs: BTreeMap<_, _> = elsewhere.filter_map(seen).collect();
+        let mut outputs: BTreeMap<_, _> = elsewhere.filter_map(seen).gather();
         let mut news = Vec::new();
         for &window in &ws.geometry.panes.catalog.outputs {
             let Some(buffer) = ws

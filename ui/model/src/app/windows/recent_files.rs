@@ -5,6 +5,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::records::RECENT_FILES;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::replica::private::is_private_name;
+use apex_core::sort::Sort;
 
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
@@ -23,7 +24,7 @@ impl RecentFiles {
     pub(crate) fn items(&self, ws: &Workspace) -> Vec<Item> {
         let current = ws.last_window.and_then(|window| public_path(ws, window));
         let mut paths: Vec<_> = self.paths.iter().flatten().collect();
-        paths.sort_by_key(|path| Some(*path) == current.as_ref());
+        paths.order_by_key(|path| Some(*path) == current.as_ref());
         let item = |path: &String| Item {
             label: ws.relative(path),
             detail: String::new(),
@@ -64,7 +65,7 @@ pub(crate) fn below(ws: &Workspace, directory: &str) -> Vec<String> {
     let windows = ws.recent.all().iter().take(COUNT_MAX);
     let open = windows.filter_map(|window| public_path(ws, *window));
     let mut paths: Vec<_> = open.chain(stored(ws)).collect();
-    paths.sort_by_key(|path| Some(path) == current.as_ref());
+    paths.order_by_key(|path| Some(path) == current.as_ref());
     let prefix = format!("{}/", directory.trim_end_matches('/'));
     let relative = paths.iter().filter_map(|path| path.strip_prefix(&prefix));
     relative.map(String::from).collect()

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::WindowId;
 use apex_core::model::entry::LayoutOp;
+use apex_core::sort::Gather;
 
 use crate::app::workspace::Workspace;
 
@@ -38,7 +39,7 @@ pub(crate) fn set_weights(ws: &mut Workspace, mut weights: Vec<(WindowId, u32)>)
         .flat_map(|column| &column.windows)
         .filter(|slot| named.contains(&slot.window))
         .map(|slot| (slot.window, slot.weight))
-        .collect();
+        .gather();
     weights.retain(|(window, weight)| current.get(window) != Some(weight));
     if !weights.is_empty() {
         change_layout(ws, LayoutOp::WindowWeights(weights));

@@ -7,6 +7,8 @@ use apex_config::settings::{KEYMAPS, KEYS, VIM_KEYS};
 use apex_config::spelling;
 use apex_config::statements::{self, Statement};
 use apex_core::editing::vi::{motion, object};
+use apex_core::small_map::SmallMap;
+use apex_core::sort::Sort;
 use toml::Value;
 
 use super::layer::{Binding, Layer, Lookup, Mode, Switch, Target};
@@ -25,7 +27,7 @@ pub(super) struct Layers {
     pub(super) editor: Layer,
     pub(super) terminal: Layer,
     pub(super) modes: BTreeMap<String, Mode>,
-    pub(super) vim: BTreeMap<word::Mode, Layer>,
+    pub(super) vim: SmallMap<word::Mode, Layer>,
     /// Whether the file chooses vim keys, if it overrides the session's setting.
     pub(super) has_vim_keys: Option<bool>,
     /// The key that `<Leader>` stands for, unless it is Space.
@@ -133,7 +135,7 @@ pub(super) fn parse(
     let entries = statements.into_iter().filter_map(|next| reader.entry(next));
     let mut entries: Vec<_> = entries.collect();
     // This order decides among duplicates, and must not change for existing files.
-    entries.sort_by(|a, b| (a.kind, &a.name).cmp(&(b.kind, &b.name)));
+    entries.order_by(|a, b| (a.kind, &a.name).cmp(&(b.kind, &b.name)));
     for entry in &entries {
         if let Err(cause) = reader.apply(entry) {
             reader.problems.push(Problem::new(entry.line, cause));
@@ -148,7 +150,7 @@ pub(super) fn parse(
         reader.layers.vim.insert(word::Mode::Panel, shared);
     }
     reader.report_unreachable();
-    reader.problems.sort_by_key(|problem| problem.line);
+    reader.problems.order_by_key(|problem| problem.line);
     (reader.layers, reader.problems)
 }
 
@@ -299,7 +301,7 @@ impl<'a> Reader<'a> {
             Place::Editor => &mut self.layers.editor,
             Place::Terminal => &mut self.layers.terminal,
             Place::Mode(name) => &mut self.layers.modes.entry(name.clone()).or_default().layer,
-            Place::Vim(mode) => self.layers.vim.entry(*mode).or_default(),
+            Place::Vim(mode) => self.layers.vim.get_or_default(*mode),
         };
         layer.extend(bindings);
     }

@@ -1,7 +1,8 @@
 //! The built-in layers of vim keys.
 
-use std::collections::BTreeMap;
 use std::sync::OnceLock;
+
+use apex_core::small_map::SmallMap;
 
 use super::layer::{Binding, Layer, Target};
 use crate::input::action::{Definition, Input};
@@ -13,7 +14,7 @@ use crate::input::vim::word::{Mode, Token};
 /// The layers are built on first use, so that they cost a modeless UI nothing.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BuiltIn {
-    layers: OnceLock<BTreeMap<Mode, Layer>>,
+    layers: OnceLock<SmallMap<Mode, Layer>>,
     /// A key that opens the menu as Space does.
     leader: Option<Key>,
 }
@@ -77,8 +78,8 @@ pub(super) fn is_for_panels(key: Key) -> bool {
         || own.any(|keys| sequence(keys)[0] == key)
 }
 
-fn build(actions: &[Definition], leader: Option<Key>) -> BTreeMap<Mode, Layer> {
-    let mut layers = BTreeMap::<Mode, Layer>::new();
+fn build(actions: &[Definition], leader: Option<Key>) -> SmallMap<Mode, Layer> {
+    let mut layers = SmallMap::<Mode, Layer>::new();
     for row in table::rows() {
         for (keys, meaning) in row.bindings() {
             let target = match meaning {
@@ -104,8 +105,7 @@ fn build(actions: &[Definition], leader: Option<Key>) -> BTreeMap<Mode, Layer> {
             });
             for mode in row.modes {
                 layers
-                    .entry(*mode)
-                    .or_default()
+                    .get_or_default(*mode)
                     .extend([binding.clone()].into_iter().chain(twin.clone()));
             }
         }

@@ -5,6 +5,7 @@
 use apex_core::ids::{BufferId, Version};
 use apex_core::model::decoration::{Item, Kind, Layer};
 use apex_core::replica::node::decorations::Store;
+use apex_core::sort::Sort;
 use apex_core::text::Span;
 
 use crate::layout::differences::Differences;
@@ -162,7 +163,7 @@ impl<'a> Decor<'a> {
             .texts(&[Kind::Inline, Kind::Ghost], within)
             .take(INLAY_COUNT_MAX);
         let mut inlays: Vec<_> = found.chain(self.concealed_at(q)).map(inlay).collect();
-        inlays.sort_by_key(|inlay| (inlay.content.kind != Kind::Ghost, inlay.leads));
+        inlays.order_by_key(|inlay| (inlay.content.kind != Kind::Ghost, inlay.leads));
         inlays
     }
 

@@ -3,6 +3,7 @@
 //! They cover rows instead of moving them, so the text stays in place when their number changes.
 
 use apex_core::model::decoration::Kind;
+use apex_core::sort::Sort;
 use apex_core::text::{Span, Text};
 
 use super::decor::Virtual;
@@ -83,7 +84,7 @@ impl<'a> Flow<'a> {
                 content,
             })
             .collect();
-        pins.sort_by_key(|pin| pin.start);
+        pins.order_by_key(|pin| pin.start);
         pins.dedup_by_key(|pin| (pin.start, pin.content.text));
         pins
     }

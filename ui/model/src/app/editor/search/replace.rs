@@ -8,6 +8,7 @@ use apex_core::ids::{GroupId, ViewId};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::rewriting::{self, Rewrite};
 use apex_core::replica::sharing;
+use apex_core::sort::Sort;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
@@ -115,7 +116,7 @@ impl Replace {
             .filter(|(old, new)| is_intact(*old, *new))
             .collect();
         // Empty matches meet when someone deletes the text between them.
-        chosen.sort_by_key(|(_, new)| *new);
+        chosen.order_by_key(|(_, new)| *new);
         chosen.dedup_by_key(|(_, new)| *new);
         self.replaced += chosen.len();
         let mut splices: Vec<Splice> = chosen.into_iter().map(splice).collect();

@@ -6,6 +6,7 @@
 use std::convert::Infallible;
 
 use apex_core::sam::regexp::RegexpError;
+use apex_core::sort::Sort;
 use regex_syntax::ast::{self, AssertionKind, Ast, ClassSetItem, RepetitionKind};
 use regex_syntax::hir::Hir;
 
@@ -110,7 +111,7 @@ impl Survey {
             .flat_map(|at| [(at.start.offset, "["), (at.end.offset, r"--\n]")])
             .collect();
         // Where two classes meet, the first is closed before the second is opened.
-        insertions.sort_by_key(|(offset, text)| (*offset, *text == "["));
+        insertions.order_by_key(|(offset, text)| (*offset, *text == "["));
         let mut confined = source.to_owned();
         for (offset, text) in insertions.into_iter().rev() {
             confined.insert_str(offset, text);

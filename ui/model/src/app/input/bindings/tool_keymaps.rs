@@ -10,6 +10,7 @@ use apex_core::model::records::{TOOL_KEYMAP, TOOL_TERMINALS};
 use apex_core::model::state::State;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::sort::Sort;
 use apex_core::text::wildcard;
 
 use super::stranded::{Layers, StrandedKeys};
@@ -108,7 +109,7 @@ impl ToolKeymaps {
         self.stranded.update(everywhere);
         // Of two tools, the same one comes first in every session.
         self.all
-            .sort_by_key(|it| (it.rank(), &state.meta().attachments[&it.tool].name));
+            .order_by_key(|it| (it.rank(), &state.meta().attachments[&it.tool].name));
         let mode = self.mode.take();
         self.set_mode(mode);
     }

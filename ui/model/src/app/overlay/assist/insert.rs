@@ -4,6 +4,7 @@ use apex_core::editing::language::Property;
 use apex_core::editing::{BufferSettings, Plan, Selections, indent};
 use apex_core::ids::{GroupId, Version, ViewId};
 use apex_core::replica::rewriting::{self, Rewrite};
+use apex_core::sort::Sort;
 use apex_core::text::edit::{self, Splice};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::{Span, Text};
@@ -67,7 +68,7 @@ pub(super) fn plan(
         parts.push((Splice::new(at, text), stops));
         end = at.q1;
     }
-    parts.sort_by_key(|(splice, _)| splice.at);
+    parts.order_by_key(|(splice, _)| splice.at);
     let (splices, own_stops): (Vec<_>, Vec<_>) = parts.into_iter().unzip();
     edit::check(&splices, buffer.text().len()).ok()?;
     let mut stops = Vec::<Vec<Field>>::new();
@@ -129,7 +130,7 @@ pub(super) fn carry(
     mut extra: Vec<Splice>,
 ) -> Option<Vec<Splice>> {
     let (id, buffer, _) = ws.text(view)?;
-    extra.sort_by_key(|splice| splice.at);
+    extra.order_by_key(|splice| splice.at);
     let carried = ws.node().carry(id, base, extra).ok()?;
     let aligned = |splice: &Splice| {
         let at = buffer.text().align_span(splice.at);

@@ -4,7 +4,6 @@
 //! therefore valid up to the requested position, and shifted by the typed text after it.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apex_core::ids::{AttachmentId, BufferId, Millis, Version, ViewId, WindowId};
@@ -14,6 +13,7 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::overlay::{
     Completion, CompletionRequest, Event, Resolution,
 };
+use apex_core::small_map::SmallMap;
 use apex_core::text::{Span, Text};
 
 use super::insert::Insertion;
@@ -341,12 +341,12 @@ impl Menu {
 
     fn rank(&mut self, ws: &mut Workspace) {
         self.offer_snippets(ws);
-        let mut queries = BTreeMap::new();
+        let mut queries = SmallMap::new();
         let mut ranks = Vec::new();
         for (index, candidate) in self.candidates.iter().enumerate() {
             let Candidate { item, start, .. } = candidate;
             let origin = candidate.origin;
-            let (query, typed) = queries.entry(*start).or_insert_with(|| {
+            let (query, typed) = queries.get_or_insert_with(*start, || {
                 let typed = self.caret.text_from(ws, *start);
                 (Query::new(&typed), typed)
             });

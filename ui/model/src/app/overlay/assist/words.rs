@@ -6,6 +6,7 @@ use apex_core::editing::word::{self, is_word};
 use apex_core::ids::BufferId;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
+use apex_core::sort::Sort;
 use apex_core::text::{Span, Text};
 
 /// How far from its cursor each buffer is searched, in code points.
@@ -68,7 +69,7 @@ pub(super) fn find(state: &State, current: BufferId, start: u64, prefix: &str) -
         }
     }
     let mut words: Vec<_> = distances.into_iter().collect();
-    words.sort_by_key(|(_, distance)| *distance);
+    words.order_by_key(|(_, distance)| *distance);
     words
         .into_iter()
         .take(WORD_COUNT_MAX)

@@ -9,6 +9,7 @@ use apex_core::model::entry::{AttachmentKind, BufferKind};
 use apex_core::protocol::v2::SessionInfo;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::protocol::v2::extension::presence::Participant;
+use apex_core::sort::{Gather, Sort};
 
 use super::list::{SETTING_PREFIX, item};
 use crate::app::commands::command_list::{self, Command};
@@ -125,7 +126,7 @@ pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
 pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     let state = ws.state();
     let mut ids: Vec<_> = state.windows().map(|(id, _)| id).collect();
-    ids.sort_by_cached_key(|id| {
+    ids.order_by_cached_key(|id| {
         let age = recent.iter().position(|other| other == id);
         (
             ws.last_window == Some(*id),
@@ -189,7 +190,7 @@ pub(super) fn projects(ws: &Workspace) -> Entries {
         let buffers: BTreeSet<_> = own
             .iter()
             .filter_map(|id| ws.state().buffer_of(ViewId::Body(*id)))
-            .collect();
+            .gather();
         let unsaved = buffers
             .iter()
             .filter_map(|id| ws.node().shown(*id))
@@ -210,7 +211,7 @@ pub(super) fn projects(ws: &Workspace) -> Entries {
             rows.push(((is_current, age.unwrap_or(usize::MAX)), item, root));
         }
     }
-    rows.sort_by_key(|(rank, ..)| *rank);
+    rows.order_by_key(|(rank, ..)| *rank);
     let rows = rows
         .into_iter()
         .map(|(_, item, root)| (item, Target::Project(root.into())));
@@ -264,6 +265,6 @@ pub(super) fn sessions(sessions: &[SessionInfo], current: &str) -> Entries {
         (item, Target::Session(session.label.clone()))
     };
     let mut entries: Entries = sessions.iter().map(entry).collect();
-    entries.sort_by_key(|(item, _)| item.label == current);
+    entries.order_by_key(|(item, _)| item.label == current);
     entries
 }

@@ -5,6 +5,7 @@ use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::{self, Put, Regions, Side};
 use apex_core::editing::vi::region::Region;
 use apex_core::editing::{Context, Plan, Selections};
+use apex_core::sort::Sort;
 use apex_core::text::Span;
 
 use super::call::{self, Call};
@@ -157,7 +158,7 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     let mut plan = operator::delete(&cx, &regions);
     plan.splices
         .extend(insertion(&cx.clone().with_folds(&[]), after, text)?.splices);
-    plan.splices.sort_by_key(|splice| splice.at);
+    plan.splices.order_by_key(|splice| splice.at);
     plan.kept_lines.push((first..last + 1, top));
     let carried = marks_in(scene, call.content(&cx));
     scene.edit(plan)?;

@@ -9,6 +9,7 @@ use apex_core::editing::vi::lines;
 use apex_core::exec::Invocation;
 use apex_core::model::records::{ENCODING, EOL};
 use apex_core::model::switch::truth;
+use apex_core::sort::Sort;
 use apex_core::text::name::one_line;
 
 use super::call::{Call, apex, play};
@@ -64,7 +65,7 @@ const LISTED_COUNT_MAX: usize = 200;
 pub(super) fn set(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let mut words: Vec<_> = call.argument.split_whitespace().collect();
     // A width would switch to spaces again.
-    words.sort_by_key(|it| matches!(*it, "noexpandtab" | "noet"));
+    words.order_by_key(|it| matches!(*it, "noexpandtab" | "noet"));
     match words[..] {
         [] => play([apex("Settings")]),
         [word] if lists(ALWAYS, word) => Ok(Next::Nothing),

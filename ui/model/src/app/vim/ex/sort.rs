@@ -2,6 +2,7 @@
 
 use apex_core::editing::Plan;
 use apex_core::editing::vi::lines;
+use apex_core::sort::Sort;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
@@ -43,8 +44,8 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     };
     let mut all: Vec<Span> = (first..=last).map(|it| lines::content(text, it)).collect();
     match NUMBERS.iter().find(|it| flags.contains(it.0)) {
-        Some((_, radix, prefix)) => all.sort_by_cached_key(|it| number(&key(it), *radix, prefix)),
-        None => all.sort_by_cached_key(key),
+        Some((_, radix, prefix)) => all.order_by_cached_key(|it| number(&key(it), *radix, prefix)),
+        None => all.order_by_cached_key(key),
     }
     if call.is_forced {
         all.reverse();

@@ -10,6 +10,7 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::records::{PROJECT_ID, PROJECT_PANES, PathDigest};
 use apex_core::model::state::State;
+use apex_core::sort::Gather;
 
 use super::catalog::terminal_project;
 use super::sets::Guests;
@@ -70,11 +71,11 @@ impl<'a> Projects<'a> {
         own: impl Iterator<Item = (&'a str, &'a BTreeSet<WindowId>)>,
     ) -> Self {
         let stored = Visit::stored(state).map(|(root, visit)| (root, visit.guests.into_all()));
-        let mut visited: BTreeMap<_, _> = stored.collect();
+        let mut visited: BTreeMap<_, _> = stored.gather();
         for (root, guests) in own {
             visited.entry(root).or_default().extend(guests);
         }
-        let mut roots: BTreeSet<_> = visited.keys().copied().collect();
+        let mut roots: BTreeSet<_> = visited.keys().copied().gather();
         for kind in [BufferKind::File, BufferKind::Directory] {
             let bodies = state.windows().filter_map(|(id, _)| body(state, id));
             for buffer in bodies.filter(|it| it.kind() == kind) {

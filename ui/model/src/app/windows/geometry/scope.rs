@@ -6,6 +6,7 @@ use std::rc::Rc;
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
 use apex_core::model::buffer::is_recovered_name;
 use apex_core::model::state::{Bookmark, State};
+use apex_core::sort::Gather;
 
 use super::projects::{Projects, Visit, body, directories, is_terminal, locating_name, root_of};
 use super::sets::{Counts, Guests, include};
@@ -140,7 +141,7 @@ impl Scope {
     /// Reads the visited projects, and adds the windows whose hosts have changed.
     fn read_visits(&mut self, state: &State, root: &Rc<str>, changed: &mut BTreeSet<WindowId>) {
         let stored = Visit::stored(state).map(|(root, it)| (root.into(), it.guests.into_all()));
-        let mut visited: BTreeMap<Rc<str>, BTreeSet<WindowId>> = stored.collect();
+        let mut visited: BTreeMap<Rc<str>, BTreeSet<WindowId>> = stored.gather();
         visited.entry(root.clone()).or_default();
         for (root, visit) in &self.left {
             visited

@@ -1,11 +1,12 @@
 //! Reads the local pictures that previews refer to, one at a time, through the daemon.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 
 use apex_core::exec::path::{directory_of, join};
 use apex_core::ids::{RequestId, WindowId};
 use apex_core::protocol::v2::{Answer, ClientMessage};
 use apex_core::replica::private::is_private_name;
+use apex_core::small_map::SmallMap;
 use apex_core::text::encode;
 use pulldown_cmark::{Event, Tag};
 
@@ -21,7 +22,7 @@ const COUNT_MAX: usize = 100;
 
 #[derive(Debug, Default)]
 pub(super) struct LinkedPictures {
-    previews: BTreeMap<WindowId, Preview>,
+    previews: SmallMap<WindowId, Preview>,
     waiting: VecDeque<Wanted>,
     /// The request for the first of `waiting`, and the bytes so far.
     reading: Option<(RequestId, Vec<u8>)>,
@@ -50,7 +51,7 @@ impl LinkedPictures {
         let Media::Markdown(text) = media else {
             return;
         };
-        let Preview { blocks, urls, .. } = self.previews.entry(window).or_default();
+        let Preview { blocks, urls, .. } = self.previews.get_or_default(window);
         let (parsed, _) = blocks.update(text);
         for url in blocks.all()[parsed].iter().flat_map(|it| it.value.urls()) {
             if let Some(path) = relative_path(&url)
@@ -111,7 +112,7 @@ impl LinkedPictures {
         let Some(wanted) = self.waiting.pop_front() else {
             return;
         };
-        let preview = self.previews.entry(wanted.window).or_default();
+        let preview = self.previews.get_or_default(wanted.window);
         match answer {
             Ok(Answer::Text(piece)) => {
                 bytes.extend(encode(piece));
