@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, Weak};
 use apex_core::ids::{ConnectionId, SessionId};
 use apex_core::protocol::v2::extension::shell::Login;
 use apex_core::protocol::v2::{Hello, Takeover};
+use apex_core::small_map::SmallMap;
 use tokio::process::Command;
 
 use self::agent::AgentLink;
@@ -184,9 +185,9 @@ pub struct Environments(Arc<Mutex<Sources>>);
 struct Sources {
     /// Project roots, oldest first.
     projects: Vec<(PathBuf, Arc<Environment>)>,
-    uis: BTreeMap<ConnectionId, Arc<Environment>>,
+    uis: SmallMap<ConnectionId, Arc<Environment>>,
     /// The project that each of those UIs was started in.
-    roots: BTreeMap<ConnectionId, PathBuf>,
+    roots: SmallMap<ConnectionId, PathBuf>,
     leader: Option<ConnectionId>,
     creator: Option<Arc<Environment>>,
     /// Whether the session is new and no client has attached yet.

@@ -5,6 +5,9 @@
 //! Read in this order; a module imports only modules above it.
 pub mod clock;
 
+#[doc(hidden)]
+pub mod tasks;
+
 pub mod logging;
 
 pub mod durations;

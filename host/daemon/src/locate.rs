@@ -10,6 +10,7 @@ use std::sync::mpsc;
 
 use apex_core::exec::path::join;
 use apex_core::protocol::v2::extension::shell::{Convention, Mention, Origin, Reach};
+use apex_core::sort::Sort;
 
 use crate::project::{self, walk};
 use crate::storage::files::paths::expand_home;
@@ -63,7 +64,7 @@ pub(crate) fn locate(directory: &str, mentions: &[(Mention, Origin)]) -> Vec<Str
     for (index, (mention, origin)) in mentions.iter().enumerate() {
         let (mut paths, mut seen) = (search.find(mention, origin), BTreeSet::new());
         paths.retain(|path| seen.insert(project::resolve(path)));
-        paths.sort();
+        paths.order();
         paths.truncate(MATCH_COUNT_MAX);
         if !paths.is_empty() {
             let paths = paths.iter().map(|path| join("/", &name_of(path)));

@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
+use crate::tasks;
+
 /// Posts values to a queue, from any thread and without waiting.
 ///
 /// A mailbox hides the queue's own item type, so a sender needs to know only its own messages.
@@ -40,7 +42,7 @@ impl<T: Send + 'static> Mailbox<T> {
     /// Runs blocking work on another thread, and posts its result.
     pub(crate) fn post_result(&self, work: impl FnOnce() -> T + Send + 'static) {
         let this = self.clone();
-        tokio::task::spawn_blocking(move || this.post(work()));
+        tasks::spawn_blocking(move || _ = this.post(work()));
     }
 }
 

@@ -18,6 +18,7 @@ use tokio::process::{Child, ChildStdin};
 use crate::config::{OUTPUT_LEN_MAX, OUTPUT_PIECE_LEN_MAX};
 use crate::environment::Environment;
 use crate::storage::files;
+use crate::tasks;
 
 /// The code points written to a command's input at once.
 const INPUT_PIECE_COUNT: u64 = 16 << 10;
@@ -181,7 +182,7 @@ fn spawn(job: &Job, directory: &Path, environment: &Environment) -> io::Result<R
     drop(command);
     let group = Group::of(&child).ok_or_else(|| io::Error::other("the process has no id"))?;
     if let (Some(stdin), Some((text, at))) = (child.stdin.take(), &job.input) {
-        tokio::spawn(feed(stdin, text.clone(), *at));
+        tasks::spawn(feed(stdin, text.clone(), *at));
     }
     Ok(Running {
         child,

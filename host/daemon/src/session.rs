@@ -65,6 +65,7 @@ use crate::channels::session::{Input, Queued, SessionHandle, Status, Stop};
 use crate::environment::Environments;
 use crate::mailbox::Mailbox;
 use crate::storage::files::known::KnownFiles;
+use crate::tasks;
 
 /// The number of messages after which a step ends, so that their effects reach the clients.
 const STEP_MESSAGE_COUNT_MAX: usize = 256;
@@ -549,11 +550,11 @@ impl Session {
             }
             Request::Subscribe(Topic::Sessions) => {
                 let daemon = self.config.daemon.clone();
-                tokio::spawn(async move { daemon.send(daemon::Input::Subscribe(reply)).await });
+                tasks::spawn(async move { daemon.send(daemon::Input::Subscribe(reply)).await });
             }
             Request::Daemon(request) => {
                 let daemon = self.config.daemon.clone();
-                tokio::spawn(async move { daemon.request(reply, request).await });
+                tasks::spawn(async move { daemon.request(reply, request).await });
             }
             Request::Inspect(_, what) => self.inspect(reply, what),
             _ => ctx.answer(&reply, Err(extension::unsupported())),

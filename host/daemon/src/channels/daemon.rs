@@ -11,6 +11,7 @@ use super::reply::{Reply, Response};
 use super::session::{ConnectionIds, Move, SessionHandle};
 use crate::config::VIEWER_COUNT_MAX;
 use crate::storage::files::{self, paths};
+use crate::tasks;
 use crate::terminal::{Holders, Routes};
 use crate::trust::TrustStore;
 use crate::{environment, locate};
@@ -141,7 +142,7 @@ where
 
 /// Runs blocking work on another thread.
 async fn blocking(work: impl FnOnce() -> Response + Send + 'static) -> Response {
-    let result = tokio::task::spawn_blocking(work).await;
+    let result = tasks::run_blocking(work).await;
     let failed =
         |error: tokio::task::JoinError| ErrorMessage::new(ErrorCode::System, error.to_string());
     result.map_err(failed)?

@@ -15,12 +15,14 @@ use apex_core::protocol::features::{Feature, Features};
 use apex_core::protocol::v2::extension::call::{Origin, Step};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{ServerMessage, adapter};
+use apex_core::small_map::SmallMap;
 use tokio::sync::Notify;
 
 use crate::channels::decorations::{Exchange, Update};
 use crate::channels::send_queue::SendQueue;
 use crate::lock::lock;
 use crate::mailbox::Mailbox;
+use crate::tasks;
 
 /// The most bytes that wait for one UI. Beyond that, it has to subscribe again.
 const UI_QUEUE_LEN_MAX: usize = 32 << 20;
@@ -42,11 +44,11 @@ pub struct Channel(Arc<Mutex<Members>>);
 
 #[derive(Debug, Default)]
 struct Members {
-    uis: BTreeMap<AttachmentId, Arc<Subscriber>>,
-    tools: BTreeMap<AttachmentId, Arc<Inbox>>,
+    uis: SmallMap<AttachmentId, Arc<Subscriber>>,
+    tools: SmallMap<AttachmentId, Arc<Inbox>>,
     decorations: Arc<Exchange>,
     /// Each tool's latest message on each topic, for the UIs that subscribe later.
-    published: BTreeMap<(AttachmentId, &'static str), Bytes>,
+    published: SmallMap<(AttachmentId, &'static str), Bytes>,
     /// The request that carried each recent command.
     requests: BTreeMap<ExecId, RequestId>,
     /// The buffers whose decorations viewers do not get. They get no other message at all.
@@ -109,7 +111,7 @@ impl Channel {
         self.unsubscribe(ui);
         lock(&self.0).add_ui(ui, &subscriber);
         let channel = self.clone();
-        tokio::spawn(async move {
+        tasks::spawn(async move {
             subscriber.forward().await;
             let mut members = lock(&channel.0);
             if members
@@ -160,7 +162,7 @@ impl Channel {
             return;
         }
         let Some(bytes) = encode(message) else { return };
-        for (id, subscriber) in &lock(&self.0).uis {
+        for (id, subscriber) in lock(&self.0).uis.iter() {
             if ui.is_none_or(|ui| ui == *id) && !id.is_viewer() {
                 subscriber.send(bytes.clone());
             }
@@ -178,7 +180,7 @@ impl Channel {
         let Some(whole) = message(layer.cloned()) else {
             return;
         };
-        for (other, subscriber) in &lock(&self.0).uis {
+        for (other, subscriber) in lock(&self.0).uis.iter() {
             if ui.is_none_or(|ui| ui == *other) && (is_public || !other.is_viewer()) {
                 let reduced = layer.and_then(|it| reduced(it, subscriber.features));
                 let bytes = reduced.and_then(|it| message(Some(it)));

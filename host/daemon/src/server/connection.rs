@@ -19,7 +19,6 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::Notify;
-use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
 
 use super::viewer::Viewer;
@@ -32,6 +31,7 @@ use crate::config::{HANDSHAKE_TIMEOUT_MS, READ_LEN};
 use crate::environment::Origin;
 use crate::project;
 use crate::storage::files::path_of;
+use crate::tasks;
 
 /// The daemon's name and version, as the preamble gives them.
 pub const BUILD: &str = concat!("apexd ", env!("CARGO_PKG_VERSION"));
@@ -132,7 +132,7 @@ async fn write(mut writer: OwnedWriteHalf, queue: SendQueue, drained: &Notify) {
             Next::Write => {
                 if batch.len() >= wire::COMPRESSED_LEN_MIN && queue.is_compressed() {
                     // A long batch would delay the other tasks of this thread.
-                    match spawn_blocking(move || wire::compress(batch)).await {
+                    match tasks::run_blocking(move || wire::compress(batch)).await {
                         Ok(compressed) => batch = compressed,
                         Err(_) => return queue.abort(),
                     }

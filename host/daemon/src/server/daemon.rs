@@ -11,9 +11,10 @@ use apex_core::ids::{Millis, SessionId};
 use apex_core::protocol::request::DaemonRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension};
 use apex_core::replica::authority::Authority;
+use apex_core::sort::Sort;
 use apex_sys::private;
 use tokio::sync::mpsc;
-use tokio::task::{JoinError, JoinSet, spawn_blocking};
+use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep_until, timeout};
 
 use self::state_watch::StateWatch;
@@ -34,6 +35,7 @@ use crate::session::{self, Failure, Origin};
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::restore::{Restored, restore};
 use crate::storage::{files, journal};
+use crate::tasks;
 use crate::terminal::Holders;
 use crate::trust::TrustStore;
 
@@ -344,7 +346,7 @@ impl Daemon {
     async fn restore(&mut self, dirs: Vec<PathBuf>) {
         let spawn = |dir: &PathBuf| {
             let (dir, quarantine, now) = (dir.clone(), self.quarantine(), self.clock.now());
-            spawn_blocking(move || restore(&dir, &quarantine, now))
+            tasks::run_blocking(move || restore(&dir, &quarantine, now))
         };
         let tasks: Vec<_> = dirs.iter().map(spawn).collect();
         let mut sessions: Vec<Restored> = Vec::new();
@@ -356,7 +358,7 @@ impl Daemon {
             }
         }
         // A session that lost a rename must not take the label of an intact one.
-        sessions.sort_by_key(|restored| restored.is_incomplete);
+        sessions.order_by_key(|restored| restored.is_incomplete);
         // Sessions start only now, so that each one shows the warnings about all of them.
         for restored in sessions {
             let old = restored.authority.node().state().meta().label.clone();
@@ -413,7 +415,7 @@ impl Daemon {
         self.gate.check_session(self.sessions.count())?;
         let now = self.clock.now();
         self.tasks.spawn(async move {
-            let read = spawn_blocking(move || import::read(Path::new(&path), now)).await;
+            let read = tasks::run_blocking(move || import::read(Path::new(&path), now)).await;
             let read = read.unwrap_or_else(|error| {
                 let message = format!("the session in the file cannot be read: {error}");
                 Err(ErrorMessage::new(ErrorCode::System, message))
@@ -571,7 +573,8 @@ fn stop(
 async fn settings_file(path: PathBuf) -> Response {
     let name = files::name_of(&path);
     let template = apex_config::settings_file::template();
-    let created = spawn_blocking(move || private::create_missing(&path, template.as_bytes())).await;
+    let created =
+        tasks::run_blocking(move || private::create_missing(&path, template.as_bytes())).await;
     match created.unwrap_or_else(|error| Err(error.into())) {
         Ok(()) => Ok(Answer::Lines(vec![name])),
         Err(error) => {
@@ -583,7 +586,7 @@ async fn settings_file(path: PathBuf) -> Response {
 
 fn answer_later(reply: &Reply, answer: impl Future<Output = Response> + Send + 'static) {
     let reply = reply.clone();
-    tokio::spawn(async move { reply.send(answer.await) });
+    tasks::spawn(async move { reply.send(answer.await) });
 }
 
 fn no_tools() -> ErrorMessage {

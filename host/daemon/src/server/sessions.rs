@@ -1,12 +1,12 @@
 //! The daemon's table of running sessions, and the clients that subscribe to it.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{Millis, SessionId};
 use apex_core::limits;
 use apex_core::model::registry::{Registry, RegistryOp};
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage, SessionName};
+use apex_core::small_map::SmallMap;
+use apex_core::sort::Sort;
 use apex_core::timeouts::Deadline;
 use tokio::time::timeout_at;
 
@@ -21,7 +21,7 @@ pub(super) struct Sessions {
     /// The labels, as a log that subscribers follow.
     registry: Registry,
     /// Each session's handle, and when it started.
-    running: BTreeMap<SessionId, (SessionHandle, Millis)>,
+    running: SmallMap<SessionId, (SessionHandle, Millis)>,
     subscriptions: Subscriptions,
 }
 
@@ -124,7 +124,7 @@ impl Sessions {
             for answer in answers {
                 statuses.extend(timeout_at(deadline, answer).await.into_iter().flatten());
             }
-            statuses.sort_by(|a, b| a.info.label.cmp(&b.info.label));
+            statuses.order_by(|a, b| a.info.label.cmp(&b.info.label));
             statuses
         }
     }

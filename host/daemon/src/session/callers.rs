@@ -1,17 +1,16 @@
 //! Finds the UI for which an `apex` command acts, from the environment of the program that ran it.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{AttachmentId, ConnectionId, RequestId, ViewId, WindowId};
 use apex_core::model::records::WIN_INPUT;
 use apex_core::protocol::v2::extension::cause::Cause;
+use apex_core::small_map::SmallMap;
 
 use super::context::Context;
 use super::services::terminals::Terminals;
 use crate::caller::{Caller, Parent};
 
 #[derive(Debug, Default)]
-pub(super) struct Callers(BTreeMap<ConnectionId, Caller>);
+pub(super) struct Callers(SmallMap<ConnectionId, Caller>);
 
 impl Callers {
     pub(super) fn connect(&mut self, connection: ConnectionId, caller: Caller) {

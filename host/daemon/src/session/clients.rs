@@ -16,6 +16,7 @@ use apex_core::protocol::v2::{
 use apex_core::protocol::wire;
 use apex_core::replica::authority::{Authority, Output};
 use apex_core::replica::feed::Feed;
+use apex_core::small_map::SmallMap;
 use apex_core::timeouts::Deadline;
 
 use crate::channels::reply::{Peer, Reply};
@@ -41,7 +42,7 @@ impl Client {
 
 #[derive(Debug, Default)]
 pub(super) struct Clients {
-    connected: BTreeMap<ConnectionId, Client>,
+    connected: SmallMap<ConnectionId, Client>,
     /// Requests that wait for another client's answer, and their deadlines. Their senders need not
     /// be connected to this session.
     relayed: BTreeMap<(ConnectionId, RequestId), (Reply, Millis)>,
@@ -91,7 +92,7 @@ impl Clients {
 
     /// Closes every connection but one.
     pub(super) fn close_all(&mut self, except: Option<ConnectionId>, reason: &ErrorMessage) {
-        for (_, client) in self.connected.extract_if(.., |id, _| Some(*id) != except) {
+        for (_, client) in self.connected.remove_if(|id, _| Some(*id) != except) {
             client.peer.close(reason.clone());
         }
     }
@@ -147,7 +148,7 @@ impl Clients {
         records: &[SharedRecord],
     ) -> bool {
         let mut unfiltered = Vec::new();
-        for (id, client) in &mut self.connected {
+        for (id, client) in self.connected.iter_mut() {
             if !client.is_following() || Some(*id) == except {
                 continue;
             }
@@ -188,7 +189,7 @@ impl Clients {
         out: &mut Vec<Output>,
     ) -> bool {
         let mut has_sent = false;
-        for (id, client) in &mut self.connected {
+        for (id, client) in self.connected.iter_mut() {
             if client.is_following()
                 && let Some(feed) = &mut client.feed
             {

@@ -7,11 +7,12 @@ use apex_core::replica::node::marks::Divergence;
 
 use crate::clock;
 use crate::config::DIVERGED_FILE_COUNT_MAX;
+use crate::tasks;
 
 /// Writes the dump on another thread, and logs where it is.
 pub(super) fn dump(dir: &Path, session: &str, divergence: Box<Divergence>) {
     let (dir, session) = (dir.to_owned(), session.to_owned());
-    tokio::task::spawn_blocking(move || {
+    tasks::spawn_blocking(move || {
         let shard = divergence.ours.shard;
         let dump = match write(&dir, &divergence) {
             Ok(path) => format!("a diagnostic dump is in {}", path.display()),

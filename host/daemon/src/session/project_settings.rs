@@ -10,6 +10,7 @@ use apex_core::model::entry::{BufferOp, MetaOp, Op};
 use apex_core::model::records::{PROJECT_ID, PROJECT_SETTING, PathDigest};
 use apex_core::model::state::Bookmark;
 use apex_core::protocol::v2::wording::Warning;
+use apex_core::small_map::SmallMap;
 use tokio::task::JoinHandle;
 
 use super::context::Context;
@@ -17,6 +18,7 @@ use crate::mailbox::Mailbox;
 use crate::project;
 use crate::project::file_watch::FileWatch;
 use crate::storage::files::{name_of, path_of};
+use crate::tasks;
 use crate::trust::{TrustStatus, TrustStore};
 
 const PROJECT_COUNT_MAX: usize = 64;
@@ -27,7 +29,7 @@ pub(super) struct ProjectSettings {
     trust: Option<TrustStore>,
     /// Receives the projects whose file or trust may have changed.
     mailbox: Mailbox<PathDigest>,
-    projects: BTreeMap<PathDigest, Project>,
+    projects: SmallMap<PathDigest, Project>,
     /// Whether a buffer was created or deleted since the projects were last listed.
     is_stale: bool,
     bookmark: Bookmark,
@@ -49,7 +51,7 @@ impl ProjectSettings {
         Self {
             trust,
             mailbox,
-            projects: BTreeMap::new(),
+            projects: SmallMap::new(),
             is_stale: true,
             bookmark: Bookmark::default(),
             project_of: BTreeMap::new(),
@@ -110,7 +112,7 @@ impl ProjectSettings {
         let mut file = FileWatch::new(root.join(PROJECT_PATH));
         let mut trust = self.trust.as_ref().map(TrustStore::subscribe);
         let mailbox = self.mailbox.clone();
-        let watch = tokio::spawn(async move {
+        let watch = tasks::spawn(async move {
             loop {
                 tokio::select! {
                     () = file.change() => {}
@@ -131,7 +133,7 @@ impl ProjectSettings {
 
     fn publish(&self, ctx: &mut Context) {
         let mut wanted = BTreeMap::new();
-        for (id, project) in &self.projects {
+        for (id, project) in self.projects.iter() {
             let values = project.values.iter();
             wanted.extend(values.map(|(key, it)| PROJECT_SETTING.at((*id, key)).entry(it)));
         }

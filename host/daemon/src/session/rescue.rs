@@ -5,11 +5,13 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use apex_core::model::state::State;
+use apex_core::sort::Sort;
 use apex_core::text::Text;
 
 use crate::clock;
 use crate::storage::disk;
 use crate::storage::files;
+use crate::tasks;
 
 /// Rescues a session's unsaved text, and returns the files that hold it.
 pub(super) async fn save(state: &State, rescue_dirs: &[PathBuf; 2]) -> Vec<PathBuf> {
@@ -17,7 +19,7 @@ pub(super) async fn save(state: &State, rescue_dirs: &[PathBuf; 2]) -> Vec<PathB
         .each_ref()
         .map(|it| dir(it, &state.meta().label));
     let texts = texts(state);
-    let writing = tokio::task::spawn_blocking(move || write(&dirs, &texts));
+    let writing = tasks::run_blocking(move || write(&dirs, &texts));
     writing.await.unwrap_or_default()
 }
 
@@ -84,7 +86,7 @@ pub(super) fn found(rescue_dirs: &[PathBuf], label: &str) -> Vec<String> {
         seconds.is_some_and(|seconds| seconds.bytes().all(|byte| byte.is_ascii_digit()))
     };
     let mut dirs: Vec<PathBuf> = dirs.filter(of_session).collect();
-    dirs.sort();
+    dirs.order();
     let warning = |dir: &PathBuf| {
         format!(
             "apexd could not journal some buffers and saved them in {}; delete it once you have \

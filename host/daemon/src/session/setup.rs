@@ -11,6 +11,7 @@ use super::config::Config;
 use super::context::Context;
 use super::services::files::first_piece;
 use crate::storage::files::{self, Found};
+use crate::tasks;
 
 pub(crate) fn new_authority(label: String) -> Authority {
     Authority::new(Genesis {
@@ -33,7 +34,7 @@ pub(super) fn record_home(ctx: &mut Context, config: &Config) {
 pub(super) async fn lay_out(ctx: &mut Context, config: &Config) -> Vec<String> {
     let directory = &config.directory;
     let path = files::path_of(directory);
-    let read = tokio::task::spawn_blocking(move || files::find(&path)).await;
+    let read = tasks::run_blocking(move || files::find(&path)).await;
     let found = read.expect("reading a directory does not panic");
     let mut warnings = Vec::new();
     let listing = match found {

@@ -15,10 +15,11 @@ use apex_sys::process::Process;
 use apex_sys::socket::with_short_path;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::JoinSet;
 
 use super::holder::{HOLDER_NAME, receive_handles};
 use super::spawn::{Handles, Launch, memory_file};
+use crate::tasks;
 
 /// How long a holder may take to answer.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
@@ -87,7 +88,7 @@ impl Holders {
             return Ok(None);
         };
         let held = Held::receive(ours).inspect_err(|_| drop(child.start_kill()));
-        tokio::spawn(async move { child.wait().await });
+        tasks::spawn(async move { drop(child.wait().await) });
         match held {
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(None),
             held => held.map(Some),
@@ -108,7 +109,10 @@ impl Holders {
                 && let Some(term) = name.rsplit('.').next().and_then(|id| id.parse().ok())
             {
                 let path = entry.path();
-                connecting.push((TermId::new(term), spawn_blocking(move || connect(&path))));
+                connecting.push((
+                    TermId::new(term),
+                    tasks::run_blocking(move || connect(&path)),
+                ));
             }
         }
         let mut found = Vec::new();

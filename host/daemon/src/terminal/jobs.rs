@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use apex_core::model::term::is_shell;
+use apex_core::sort::Gather;
 use apex_sys::process::{Process, Status};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use tokio::time::{Instant, sleep};
@@ -64,7 +65,7 @@ pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
         stubborn.map(|it| it.group).chain(leaders).collect(),
     );
     let spared = before.iter().filter(|member| is_spared(member));
-    let mixed: BTreeSet<i32> = spared.map(|member| member.group).collect();
+    let mixed: BTreeSet<i32> = spared.map(|member| member.group).gather();
     escalate(session, |signal| {
         let (mut singles, whole): (Vec<_>, Vec<_>) = members(session)
             .filter(|member| groups.contains(&member.group))
@@ -82,7 +83,7 @@ pub(super) async fn hang_up(session: Pid, foreground: Option<Pid>) {
 /// Returns `groups` with their descendants, except the jobs of shells that have `disown`.
 fn attached_groups(members: &[Status], mut groups: BTreeSet<i32>) -> BTreeSet<i32> {
     let by_pid: BTreeMap<i32, &Status> =
-        members.iter().map(|it| (it.pid.as_raw_pid(), it)).collect();
+        members.iter().map(|it| (it.pid.as_raw_pid(), it)).gather();
     while let Some(child) = members.iter().find(|child| {
         let parent = child.parent.and_then(|pid| by_pid.get(&pid.as_raw_pid()));
         !groups.contains(&child.group)
@@ -113,7 +114,7 @@ async fn escalate(session: Pid, send: impl Fn(Signal) -> usize) {
 /// Signals whole process groups, so that forking is no escape. Returns their number.
 fn signal_groups(members: impl IntoIterator<Item = Status>, signal: Signal) -> usize {
     let groups = members.into_iter().map(|member| member.group);
-    let groups: BTreeSet<i32> = groups.collect();
+    let groups: BTreeSet<i32> = groups.gather();
     for group in groups.iter().copied().filter_map(Pid::from_raw) {
         // It may have exited since.
         let _sent = kill_process_group(group, signal);

@@ -17,6 +17,7 @@ use super::jobs;
 use super::keys::Keys;
 use crate::config::KILL_WAIT_MS;
 use crate::storage::files;
+use crate::tasks;
 
 /// Most bytes that are read at once.
 const BUFFER_LEN: usize = 64 << 10;
@@ -209,12 +210,12 @@ impl Program {
     /// Ends the job that has the terminal; all that runs in it when that is the first program.
     pub(super) fn kill_job(&self) {
         let Some(job) = self.foreground_job() else {
-            tokio::spawn(jobs::terminate(self.pid));
+            tasks::spawn(jobs::terminate(self.pid));
             return;
         };
         // It may have ended since.
         let _sent = rustix::process::kill_process_group(job, Signal::TERM);
-        tokio::spawn(async move {
+        tasks::spawn(async move {
             tokio::time::sleep(Duration::from_millis(KILL_WAIT_MS)).await;
             let _sent = rustix::process::kill_process_group(job, Signal::KILL);
         });

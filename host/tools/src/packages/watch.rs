@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use apex_daemon::tasks;
 use apex_sys::file::read_bounded;
 use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::sync::{mpsc, watch};
@@ -77,7 +78,7 @@ pub(crate) async fn watch_with(
     let mut start = Some(apex_daemon::clock::unix_time());
     while !events.is_closed() {
         let (start, sender) = (start.take(), events.clone());
-        let scan = tokio::task::spawn_blocking(move || {
+        let scan = tasks::run_blocking(move || {
             if let Some(now) = start {
                 scanner.accept_old_files(now);
             }

@@ -12,6 +12,7 @@ use apex_daemon::environment::Environment;
 use apex_daemon::lock::lock;
 use apex_daemon::process::Group;
 use apex_daemon::storage::files::path_of;
+use apex_daemon::tasks;
 use rustix::process::Pid;
 use tokio::net::unix::pipe;
 use tokio::process;
@@ -166,7 +167,7 @@ impl Child {
     /// Starts the process. A failure is reported as a shell would: a message and an exit code.
     pub(super) fn start(self: &Arc<Self>, variables: Vec<(&str, String)>) {
         let (child, spawned) = (Arc::clone(self), self.spawn(variables));
-        tokio::spawn(async move {
+        tasks::spawn(async move {
             let exit = match spawned {
                 Ok((process, outputs)) => child.serve(process, &outputs).await,
                 Err(error) => {
@@ -203,7 +204,7 @@ impl Child {
     fn terminate(&self) {
         if let Some(group) = lock(&self.group).take() {
             group.terminate();
-            tokio::spawn(async move {
+            tasks::spawn(async move {
                 tokio::time::sleep(CLEAN_UP).await;
                 group.kill();
             });

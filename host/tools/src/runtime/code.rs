@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use apex_daemon::tasks;
 use tokio::sync::OnceCell;
 
 use super::loader::{Loaded, Loader};
@@ -22,7 +23,7 @@ impl Source {
     /// Loads it on a thread that may block.
     pub(super) async fn load(self, loader: Arc<Loader>) -> Result<Arc<Loaded>, String> {
         let load = move || loader.load_package(&self.path, self.script.as_deref(), &self.package);
-        match tokio::task::spawn_blocking(load).await {
+        match tasks::run_blocking(load).await {
             Ok(loaded) => loaded.map(Arc::new),
             Err(error) => Err(format!("compilation failed: {error}")),
         }

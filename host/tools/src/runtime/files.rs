@@ -21,6 +21,7 @@ use apex_core::model::state::{Bookmark, State};
 use apex_daemon::storage::disk::Digest;
 use apex_daemon::storage::files::known::KnownFiles;
 use apex_daemon::storage::files::{self, Known};
+use apex_daemon::tasks;
 use apex_sys::watch::{Depth, Watch, Watcher};
 use tokio::time::{Instant, sleep_until};
 
@@ -236,7 +237,7 @@ impl Files {
             }
             (watch, OnDisk::read(&path, is_directory, cached))
         };
-        let Ok((watch, on_disk)) = tokio::task::spawn_blocking(read).await else {
+        let Ok((watch, on_disk)) = tasks::run_blocking(read).await else {
             return;
         };
         watched.on_disk = on_disk;

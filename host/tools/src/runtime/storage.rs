@@ -11,6 +11,8 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use apex_daemon::tasks;
+
 use self::file::{Changes, Kind, Name, Snapshot};
 use super::bindings::{Code, Result, check_limit};
 use crate::packages::owner::Owner;
@@ -103,8 +105,7 @@ impl Storage {
         {
             let kind = self.kind;
             let shown = directory.display().to_string();
-            let write =
-                tokio::task::spawn_blocking(move || Snapshot::write(&directory, kind, changes));
+            let write = tasks::run_blocking(move || Snapshot::write(&directory, kind, changes));
             let written = write.await.unwrap_or_else(|why| Err(io::Error::other(why)));
             let snapshot = written.unwrap_or_else(|why| {
                 let warning = format!("cannot save its {} in {shown}: {why}", kind.name());

@@ -21,6 +21,7 @@ use apex_daemon::channels::reply::Delivery;
 use apex_daemon::channels::tool_host::{
     Grants, SessionRecords, ToolConfig, ToolHandle, ToolHostMessage,
 };
+use apex_daemon::tasks;
 use apex_daemon::trust::TrustStore;
 use apex_sys::allocator;
 use tokio::runtime::{Handle, Runtime, RuntimeFlavor};
@@ -71,8 +72,8 @@ impl ToolHost {
             compiling: handle.compiling.clone(),
         };
         let trust = TrustStore::beside(&config.grants_path, handle.trust_changes.clone());
-        tokio::spawn(async move {
-            if let Ok(Ok(workers)) = tokio::task::spawn_blocking(Workers::start).await {
+        tasks::spawn(async move {
+            if let Ok(Ok(workers)) = tasks::run_blocking(Workers::start).await {
                 let (supervisor, inputs) =
                     blocking(|| Supervisor::new(config, &workers.handle, published, trust));
                 supervisor.run(messages, inputs).await;

@@ -20,6 +20,7 @@ use crate::storage::journal;
 use crate::storage::journal::quarantine::Quarantine;
 use crate::storage::journal::usage::Usage;
 use crate::storage::journal::writer::JournalWriter;
+use crate::tasks;
 
 /// The delay before a journal that has failed is tried again, in milliseconds.
 const RETRY_MS: u64 = 1_000;
@@ -303,7 +304,7 @@ impl Journal {
             rewriter: writer.rewriter(),
         });
         let (session, label) = (ctx.authority.session(), ctx.label().to_owned());
-        tokio::spawn(async move {
+        tasks::spawn(async move {
             if let Err(message) = export::send(&reply, source, session, &label).await {
                 reply.send(Err(ErrorMessage::new(ErrorCode::System, message)));
             }
@@ -325,7 +326,7 @@ impl Journal {
         self.close(ctx, false).await;
         let dir = self.dir(ctx);
         // `remove` logs its own failure.
-        drop(tokio::task::spawn_blocking(move || journal::remove(&dir)).await);
+        drop(tasks::run_blocking(move || journal::remove(&dir)).await);
     }
 }
 

@@ -3,8 +3,6 @@
 //! It also tells tools where users are typing. A UI types at its cursors from its first edit of a
 //! file until it saves or runs a tool's command, so it never holds back its own formatting.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{AttachmentId, BufferId, ConnectionId, Millis, Shard};
 use apex_core::log::SharedRecord;
 use apex_core::model::entry::{AttachmentKind, BufferKind, BufferOp, MetaOp, Op};
@@ -13,6 +11,7 @@ use apex_core::protocol::v2::ErrorCode;
 use apex_core::protocol::v2::extension::presence::PresenceRequest;
 use apex_core::protocol::v2::extension::{self, payload};
 use apex_core::replica::presence::Roster;
+use apex_core::small_map::SmallMap;
 
 use crate::channels::reply::{Peer, Reply};
 use crate::channels::typing::Typing;
@@ -25,9 +24,9 @@ const QUEUED_LEN_MAX: u64 = 64 << 10;
 pub(in crate::session) struct Presence {
     roster: Roster,
     /// The way to each UI, and the name that it asked for.
-    members: BTreeMap<AttachmentId, (Reply, String)>,
+    members: SmallMap<AttachmentId, (Reply, String)>,
     /// The file in which each UI is typing.
-    typists: BTreeMap<AttachmentId, BufferId>,
+    typists: SmallMap<AttachmentId, BufferId>,
     typing: Typing,
 }
 
@@ -69,7 +68,7 @@ impl Presence {
         let is_gone = |_: &AttachmentId, (reply, _): &mut (Reply, String)| {
             reply.connection() == Some(connection)
         };
-        for (id, _) in self.members.extract_if(.., is_gone) {
+        for (id, _) in self.members.remove_if(is_gone) {
             self.roster.leave(id);
             self.typists.remove(&id);
         }
@@ -135,7 +134,7 @@ impl Presence {
 
     fn share_typing(&self, state: &State) {
         let mut lines = Vec::new();
-        for (&ui, &id) in &self.typists {
+        for (&ui, &id) in self.typists.iter() {
             let Some(buffer) = state.buffer(id) else {
                 continue;
             };

@@ -5,7 +5,6 @@ mod packages;
 mod reader;
 mod variables;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use apex_core::exec::escapes::{Overwriter, Stripper};
@@ -23,6 +22,7 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Pipe, PipeInput, 
 use apex_core::replica::node::Node;
 use apex_core::replica::node::recent::CarryError;
 use apex_core::replica::private;
+use apex_core::small_map::SmallMap;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 use tokio::sync::{Notify, oneshot};
@@ -37,12 +37,13 @@ use crate::mailbox::Mailbox;
 use crate::process::{self, Group, Job, Way};
 use crate::session::context::{Context, Then};
 use crate::storage::files::name_of;
+use crate::tasks;
 use crate::trust::TrustStore;
 
 #[derive(Debug)]
 pub(in crate::session) struct Processes {
     /// The commands that run, or whose children still hold their output open.
-    running: BTreeMap<ProcessId, Command>,
+    running: SmallMap<ProcessId, Command>,
     mailbox: Mailbox<Event>,
     launcher: Launcher,
     tools: ToolHandle,
@@ -83,7 +84,7 @@ impl Processes {
         trust: Option<TrustStore>,
     ) -> Self {
         Self {
-            running: BTreeMap::new(),
+            running: SmallMap::new(),
             mailbox,
             launcher,
             tools,
@@ -117,7 +118,7 @@ impl Processes {
             ProcessRequest::SetVariables(run, names) => {
                 let environment = self.launcher.environment(ctx, &reply, &run.directory);
                 let session = self.launcher.environments.clone();
-                tokio::spawn(async move {
+                tasks::spawn(async move {
                     reply.send(variables::assign(&session, &environment, &run, names).await);
                 });
                 return;
@@ -226,7 +227,7 @@ impl Processes {
         };
         self.running.insert(process, command);
         let (mailbox, tools) = (self.mailbox.clone(), self.tools.clone());
-        tokio::spawn(reader::read(process, running, kill, mailbox, tools));
+        tasks::spawn(reader::read(process, running, kill, mailbox, tools));
         Ok(Answer::Started(process))
     }
 
@@ -281,7 +282,7 @@ impl Command {
             process::Event::Output(Way::Answer, text) => {
                 let requester = self.requester.clone().unwrap_or(Reply::NOBODY);
                 ctx.answer(&requester, Ok(Answer::Text(text)));
-                tokio::spawn(async move {
+                tasks::spawn(async move {
                     requester.ready().await;
                     let _ = resume.send(());
                 });

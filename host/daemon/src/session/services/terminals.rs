@@ -8,7 +8,6 @@ mod relay;
 mod restart;
 mod seats;
 
-use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -27,6 +26,7 @@ use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Run, ServerMessag
 use apex_core::replica::authority::Output;
 use apex_core::replica::private::COMMAND_PLACEHOLDER;
 use apex_core::replica::terminals;
+use apex_core::small_map::SmallMap;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
@@ -41,6 +41,7 @@ use crate::channels::reply::{Reply, Response};
 use crate::channels::send_queue::SendQueue;
 use crate::mailbox::Mailbox;
 use crate::session::context::{Context, Level};
+use crate::tasks;
 use crate::terminal::{
     Control, Held, Holders, Keys, LOST_STATUS, Launch, Report, Route, Routes, Shared, Terminal,
     TerminalError, TerminalEvent,
@@ -92,7 +93,7 @@ pub(in crate::session) enum StopCause {
 
 #[derive(Debug)]
 pub(in crate::session) struct Terminals {
-    open: BTreeMap<TermId, Handle>,
+    open: SmallMap<TermId, Handle>,
     tasks: JoinSet<()>,
     shared: Shared,
     /// The tasks that keep their holders until the exit status is in the journal, each with the
@@ -154,7 +155,7 @@ impl Terminals {
         routes: Routes,
     ) -> Self {
         Self {
-            open: BTreeMap::new(),
+            open: SmallMap::new(),
             tasks: JoinSet::new(),
             shared: Shared::default(),
             exits: Vec::new(),
@@ -640,7 +641,7 @@ fn resume_when_ready(resume: oneshot::Sender<()>, queue: Option<&SendQueue>) {
         let _ = resume.send(());
         return;
     };
-    tokio::spawn(async move {
+    tasks::spawn(async move {
         drop(tokio::time::timeout(FRAME_DELAY_MAX, queue.room()).await);
         let _ = resume.send(());
     });

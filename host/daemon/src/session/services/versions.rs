@@ -15,6 +15,7 @@ use crate::mailbox::Mailbox;
 use crate::session::comparisons;
 use crate::session::context::Context;
 use crate::storage::history::{History, Report};
+use crate::tasks;
 
 /// The most requests that wait for the history's thread.
 const REQUEST_COUNT_MAX: usize = 4096;
@@ -102,7 +103,7 @@ impl Versions {
             Event::Forgotten(reply, mut answer) => {
                 let rewritten = journal.rewrite();
                 let mailbox = self.mailbox.clone();
-                tokio::spawn(async move {
+                tasks::spawn(async move {
                     if !rewritten.await && answer.is_ok() {
                         let message = "cannot erase the text from the journal; make room on the \
                             disk, then forget the file again";
@@ -124,7 +125,7 @@ impl Versions {
 
     pub(in crate::session) async fn stop(&self, is_deleted: bool) {
         let history = self.history.clone();
-        drop(tokio::task::spawn_blocking(move || history.stop(is_deleted)).await);
+        drop(tasks::run_blocking(move || history.stop(is_deleted)).await);
     }
 }
 

@@ -14,6 +14,7 @@ use std::sync::mpsc;
 use apex_core::ids::AttachmentId;
 use apex_core::protocol::v2::extension::versions::{Contents, VersionRequest};
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::sort::Sort;
 use rusqlite::params;
 
 use super::History;
@@ -116,7 +117,7 @@ impl Snapshots {
         let previous = previous.unwrap_or_default();
         // A snapshot must not push out its own versions, or all of the user's.
         let mut room = policy.store_len_max() / 2;
-        found.sort_by_key(|(_, it)| it.metadata().map(Metadata::len));
+        found.order_by_key(|(_, it)| it.metadata().map(Metadata::len));
         let mut files = Vec::new();
         for (name, sighted) in found {
             let metadata = sighted.metadata().filter(|it| !it.is_dir()).cloned();

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use apex_core::journal::{Folder as _, Source as _};
 use apex_core::protocol::v2::wording::Warning;
+use apex_core::sort::Sort;
 use apex_core::text::Text;
 
 use super::directory::{Directory, DirectoryError};
@@ -61,7 +62,7 @@ impl Quarantine {
     pub(crate) fn warnings(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.0).into_iter().flatten().flatten();
         let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-        dirs.sort();
+        dirs.order();
         dirs.iter().filter_map(|dir| warning(dir).ok()).collect()
     }
 }

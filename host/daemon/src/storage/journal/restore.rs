@@ -12,6 +12,7 @@ use apex_core::model::records;
 use apex_core::model::state::State;
 use apex_core::replica::authority::{Authority, RecoverError};
 use apex_core::replica::node::{Node, NodeError};
+use apex_core::sort::Gather;
 
 use super::DiskJournalError;
 use super::directory::{Directory, DirectoryError};
@@ -201,7 +202,7 @@ fn list(names: Vec<&str>) -> String {
         "" => "an unnamed buffer",
         name => name,
     };
-    let names: BTreeSet<&str> = names.into_iter().map(shown).collect();
+    let names: BTreeSet<&str> = names.into_iter().map(shown).gather();
     let first: Vec<&str> = names.iter().copied().take(NAME_COUNT_MAX).collect();
     match names.len() - first.len() {
         0 => first.join(", "),

@@ -17,6 +17,7 @@ use apex_daemon::caller;
 use apex_daemon::channels::reply::{Delivery, Response};
 use apex_daemon::channels::tool_channel::Port;
 use apex_daemon::channels::tool_port::ToolPort;
+use apex_daemon::tasks;
 use tokio::time::{Instant, sleep_until};
 
 use super::commands::{RunningCommands, errors_window};
@@ -582,7 +583,7 @@ impl<'w, 'a> Worker<'w, 'a> {
             Some(callback @ Callback::BeforePut(_)) => {
                 let queue = requests.callbacks();
                 self.pending.defer(Action::new(move || {
-                    tokio::spawn(async move { drop(queue.send(callback).await) });
+                    tasks::spawn(async move { drop(queue.send(callback).await) });
                 }));
                 Ok(())
             }

@@ -4,11 +4,11 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use apex_daemon::tasks;
 use apex_sys::listeners::Listener;
 use rustix::process::Pid;
 use tokio::io::AsyncReadExt as _;
 use tokio::net::TcpStream;
-use tokio::task::spawn_blocking;
 
 use super::http::{self, Exchange};
 use crate::limits;
@@ -123,7 +123,7 @@ async fn own_listeners(program: Pid, port: u16, known: Vec<Listener>) -> Result<
         let message = format!("another program listens on port {port}; choose a free port");
         Err(Code::NotGranted.error(message))
     };
-    spawn_blocking(check).await.map_err(failed)?
+    tasks::run_blocking(check).await.map_err(failed)?
 }
 
 /// Passes bytes both ways until the program closes the connection.

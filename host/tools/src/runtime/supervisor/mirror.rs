@@ -8,6 +8,7 @@ use apex_core::ids::{ConnectionId, RequestId};
 use apex_core::protocol::v2::ClientMessage;
 use apex_daemon::channels::session_link::SessionLink;
 use apex_daemon::channels::tool_host::{SessionRecords, SessionSnapshot};
+use apex_daemon::tasks;
 
 use super::demand::Demand;
 use crate::runtime::replica::{Backlog, Chunk, Replica};
@@ -119,7 +120,7 @@ impl Mirror {
             self.link.clone(),
             ClientMessage::HashMark { request, hashes },
         );
-        tokio::spawn(async move {
+        tasks::spawn(async move {
             // The session may have been closed.
             let _ = link.send(connection, vec![reply]).await;
         });

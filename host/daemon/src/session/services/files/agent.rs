@@ -18,6 +18,7 @@ use apex_core::protocol::v2::extension::agent::{
 use apex_core::protocol::v2::extension::{self, payload};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage};
 use apex_core::replica::private::is_private_name;
+use apex_core::sort::Sort;
 
 use super::tracker::Tracker;
 use super::{lookup, merge_mark};
@@ -264,7 +265,7 @@ impl Scope<'_> {
         if summary.problem.is_some() && within.is_file() && found.is_empty() {
             return Err(unreadable(&format!("cannot search {}", search.path)));
         }
-        found.sort();
+        found.order();
         found.truncate(search.limit);
         Ok(found)
     }

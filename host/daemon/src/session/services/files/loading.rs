@@ -26,6 +26,7 @@ use crate::storage::disk::DiskError;
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::known::KnownFiles;
 use crate::storage::files::{Known, Loaded};
+use crate::tasks;
 
 /// A content that no version has. Saving it leaves a buffer modified, whatever is undone.
 pub(super) const NO_CONTENT: Version = Version::new(u64::MAX);
@@ -125,7 +126,7 @@ impl Loader {
         ctx.authority.begin_load(Shard::Buffer(id));
         self.running.entry(id).or_default().path = path;
         let mailbox = self.mailbox.clone();
-        tokio::task::spawn_blocking(move || {
+        tasks::spawn_blocking(move || {
             let post = |step| mailbox.post(Event { buffer: id, step });
             let result = file.read(|text| {
                 let (permit, permitted) = oneshot::channel();
@@ -241,7 +242,7 @@ pub(in crate::session) fn first_piece(text: &str) -> &str {
 fn pace(ctx: &Context, permit: Permit) {
     let queues = ctx.clients.followers(None).filter_map(Peer::socket);
     let queues: Vec<_> = queues.cloned().collect();
-    tokio::spawn(async move {
+    tasks::spawn(async move {
         let all_short = async {
             for queue in queues {
                 queue.shorter_than(LOAD_AHEAD_LEN).await;

@@ -17,6 +17,7 @@ use crate::session::context::Context;
 use crate::storage::disk::DiskError;
 use crate::storage::files::decoding::TextFile;
 use crate::storage::files::{self, Found, paths};
+use crate::tasks;
 
 /// How many pieces of a file are read ahead of the client.
 const PIECE_QUEUE_COUNT_MAX: usize = 4;
@@ -45,11 +46,11 @@ fn send_buffer(state: &State, id: BufferId, client: Reply) {
     let buffer = state.buffer(id);
     let text = buffer.map(|it| it.text().clone()).unwrap_or_default();
     let charset = buffer.map_or(Charset::UTF_8, format::charset_of);
-    tokio::spawn(async move {
+    tasks::spawn(async move {
         // Text that its encoding cannot represent is sent as UTF-8, so it can always be read.
         if charset != Charset::UTF_8 {
             let text = text.clone();
-            let encoding = tokio::task::spawn_blocking(move || charset.encode(&text));
+            let encoding = tasks::run_blocking(move || charset.encode(&text));
             if let Ok(Ok(bytes)) = encoding.await {
                 let pieces: Vec<Vec<u8>> = bytes.chunks(PIECE_LEN_MAX).map(Vec::from).collect();
                 return send_bytes(&client, pieces.into_iter()).await;
@@ -85,12 +86,12 @@ pub(super) fn send_file(ctx: &mut Context, client: Reply, directory: &str, path:
     };
     // A full queue pauses the reader.
     let (sender, mut answers) = tokio::sync::mpsc::channel(PIECE_QUEUE_COUNT_MAX);
-    tokio::task::spawn_blocking(move || {
+    tasks::spawn_blocking(move || {
         let send = |answer| sender.blocking_send(answer).is_ok();
         let result = read_pieces(&path, |piece| send(Ok(Answer::Text(piece))));
         send(result.map(|()| Answer::Done));
     });
-    tokio::spawn(async move {
+    tasks::spawn(async move {
         while let Some(answer) = answers.recv().await
             && client.ready().await
         {

@@ -7,11 +7,11 @@ use apex_core::journal::{Export, salvage};
 use apex_core::protocol::v2::Answer;
 use apex_core::replica::replay::replay;
 use tokio::sync::oneshot;
-use tokio::task::spawn_blocking;
 
 use crate::channels::reply::Reply;
 use crate::storage::journal::directory::OpenFiles;
 use crate::storage::journal::writer::{FilesResult, Rewriter};
+use crate::tasks;
 
 const CLOSED: &str = "the session's journal is closed; try again";
 
@@ -44,7 +44,7 @@ pub(super) async fn send(
     let held = held.ok_or(CLOSED)?.verified().await?;
     let mut export = Export::new(held, session, label).map_err(|error| error.to_string())?;
     while reply.ready().await {
-        let reading = spawn_blocking(move || (export.next_piece(), export));
+        let reading = tasks::run_blocking(move || (export.next_piece(), export));
         let (piece, rest) = reading.await.map_err(|error| error.to_string())?;
         export = rest;
         let piece = piece.map_err(|error| error.to_string())?;
@@ -65,7 +65,7 @@ async fn read_back(
     let files = files.await.map_err(|_| CLOSED)?.map_err(|error| {
         format!("cannot write the session to disk: {error}; make room, then export it again")
     })?;
-    let checking = spawn_blocking(move || check(&files, last).map(|()| files));
+    let checking = tasks::run_blocking(move || check(&files, last).map(|()| files));
     let checked = checking.await.map_err(|error| error.to_string())?;
     checked.map_err(|error| format!("cannot read the journal back: {error}; check the disk"))
 }

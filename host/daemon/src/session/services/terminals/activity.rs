@@ -1,21 +1,20 @@
 //! Passes the activity of terminals to subscribers, and remembers what a later one needs.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{AttachmentId, TermId};
 use apex_core::model::state::State;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::v2::extension::terminal::Activity;
+use apex_core::small_map::SmallMap;
 
 use crate::channels::reply::Reply;
 use crate::session::context::Context;
 
 #[derive(Debug, Default)]
 pub(super) struct Activities {
-    running: BTreeMap<TermId, Option<String>>,
-    typists: BTreeMap<TermId, Option<AttachmentId>>,
+    running: SmallMap<TermId, Option<String>>,
+    typists: SmallMap<TermId, Option<AttachmentId>>,
     /// The latest notification of each terminal, if there was no subscriber to receive it.
-    missed: BTreeMap<TermId, String>,
+    missed: SmallMap<TermId, String>,
 }
 
 impl Activities {

@@ -1,20 +1,20 @@
 //! The terminals that tools have opened. Nothing in one outlives its first program, its last window
 //! or the tool's instance.
 
-use std::collections::BTreeMap;
-
 use apex_core::ids::{AttachmentId, TermId, ViewId};
 use apex_core::model::proposal::Change;
 use apex_core::protocol::request::ToolTerminalReply;
 use apex_core::protocol::v2::extension::payload;
+use apex_core::small_map::SmallMap;
 use rustix::process::Pid;
 
 use crate::channels::reply::Reply;
 use crate::session::context::{Context, Then};
+use crate::tasks;
 use crate::terminal::terminate;
 
 #[derive(Debug, Default)]
-pub(super) struct OwnedTerminals(BTreeMap<TermId, Owned>);
+pub(super) struct OwnedTerminals(SmallMap<TermId, Owned>);
 
 #[derive(Debug)]
 struct Owned {
@@ -57,7 +57,7 @@ impl OwnedTerminals {
 
     /// Terminates one of a tool's terminals, or all of them.
     pub(super) fn terminate(&mut self, tool: AttachmentId, term: Option<TermId>) {
-        for (id, owned) in &mut self.0 {
+        for (id, owned) in self.0.iter_mut() {
             if owned.tool.attachment == tool && term.is_none_or(|term| term == *id) {
                 owned.terminate();
             }
@@ -83,7 +83,7 @@ impl OwnedTerminals {
 impl Owned {
     fn terminate(&mut self) {
         if !std::mem::replace(&mut self.is_terminating, true) {
-            tokio::spawn(terminate(self.pid));
+            tasks::spawn(terminate(self.pid));
         }
     }
 }

@@ -13,6 +13,7 @@ use crate::channels::tool_host::{
     RECORD_QUEUE_COUNT_MAX, SessionRecords, SessionSnapshot, ToolHandle, ToolHostMessage,
 };
 use crate::mailbox::Mailbox;
+use crate::tasks;
 
 /// The tool host's replica. Each state has the number that it gave to its request.
 #[derive(Clone, Copy, Debug)]
@@ -101,7 +102,7 @@ impl Feed {
             None => {
                 self.replica = Replica::Behind(number);
                 let (room, caught_up) = (Arc::clone(&self.room), self.caught_up.clone());
-                tokio::spawn(async move {
+                tasks::spawn(async move {
                     drop(room.acquire_many(permits(usize::MAX)).await);
                     caught_up.post(());
                 });

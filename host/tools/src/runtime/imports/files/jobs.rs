@@ -9,8 +9,8 @@ use apex_daemon::project::walk::{self, Summary};
 use apex_daemon::project::watch::directories::DirectoryWatcher;
 use apex_daemon::project::watch::{Change, WatchError, Watcher};
 use apex_daemon::storage::files::name_of;
+use apex_daemon::tasks;
 use tokio::sync::{Semaphore, mpsc};
-use tokio::task::spawn_blocking;
 
 use super::access::daemon_state;
 use crate::permissions::capability::Cap;
@@ -80,7 +80,7 @@ impl Job {
     ) -> Result<T> {
         let permit = Arc::clone(&self.walks).acquire_owned().await;
         let job = Arc::clone(self);
-        let thread = spawn_blocking(move || {
+        let thread = tasks::run_blocking(move || {
             let _permit = permit;
             work(&job)
         });

@@ -11,6 +11,7 @@ use apex_core::model::records::{USER_DIRECTORY, USER_PROJECT};
 use apex_core::model::state::State;
 use apex_daemon::project::search::Search;
 use apex_daemon::storage::files::{name_of, path_of};
+use apex_daemon::tasks;
 
 use super::jobs::{Work, line_match};
 use crate::permissions::capability::{Cap, OPEN_PROJECT, TRUSTED_PROJECT};
@@ -106,7 +107,7 @@ pub(super) fn start(guest: &mut Guest, directory: Option<String>, work: &Work) -
     };
     let queue = guest.requests.callbacks();
     guest.effects.push(Effect::Run(Action::new(move || {
-        tokio::spawn(async move {
+        tasks::spawn(async move {
             for callback in callbacks {
                 drop(queue.send(callback).await);
             }

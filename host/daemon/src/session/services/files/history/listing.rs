@@ -7,6 +7,7 @@ use apex_core::ids::{BufferId, GroupId, Millis};
 use apex_core::model::comparison::Row;
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::history::ChangeId;
+use apex_core::sort::{Gather, Sort};
 use apex_core::text::{Span, Text};
 
 use super::authors::Authors;
@@ -99,7 +100,7 @@ fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Ch
         .filter(|(_, it)| steps::is_tracked(it))
         .collect();
     let edits = authors.edits.iter().enumerate();
-    let times: BTreeMap<_, _> = edits.map(|(order, (id, at))| (*id, (order, *at))).collect();
+    let times: BTreeMap<_, _> = edits.map(|(order, (id, at))| (*id, (order, *at))).gather();
     let mut depths: BTreeMap<GroupId, usize> = BTreeMap::new();
     for (_, buffer) in &buffers {
         for (depth, group) in buffer.undo_groups().take(DEPTH_MAX).enumerate() {
@@ -108,7 +109,7 @@ fn recent(state: &State, authors: &Authors, filter: &str, now: Millis) -> Vec<Ch
     }
     let mut groups: Vec<GroupId> = depths.keys().copied().collect();
     groups.retain(|id| authors.of(state, *id).contains(filter));
-    groups.sort_by_key(|id| (Reverse(times.get(id)), depths[id]));
+    groups.order_by_key(|id| (Reverse(times.get(id)), depths[id]));
     groups.truncate(CHANGE_COUNT_MAX);
 
     let mut found: BTreeMap<GroupId, Vec<(BufferId, Step)>> = BTreeMap::new();

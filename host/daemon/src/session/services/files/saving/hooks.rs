@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use apex_core::ids::{AttachmentId, BufferId, Millis};
 use apex_core::model::entry::SaveCause;
 use apex_core::protocol::event::{Event, Topic};
+use apex_core::sort::Sort;
 use apex_core::timeouts::Deadline;
 
 use super::prepared::Prepared;
@@ -141,7 +142,7 @@ fn hooks(ctx: &Context) -> VecDeque<Hook> {
             });
         }
     }
-    hooks.sort_by_key(|hook| hook.order);
+    hooks.order_by_key(|hook| hook.order);
     hooks.into()
 }
 
