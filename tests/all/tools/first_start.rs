@@ -42,8 +42,7 @@ fn start(home: &Home, file: &str) -> Pty {
 
 /// Puts a scripted server on the path, which like pyright finds definitions but does not format.
 fn install_server(home: &Home) {
-    let server = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/lsp/server.py");
-    let body = format!("exec python3 '{server}' utf-16");
+    let body = format!("exec '{}' utf-16", super::lsp::SERVER);
     program(home, "pyright-langserver", &body);
     let capabilities = json!({"definitionProvider": true, "textDocumentSync": 2});
     let at = json!({"line": 0, "character": 4});

@@ -23,6 +23,8 @@ use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::servers::{configure, environment};
 use apex_tests::harness::{Ended, Home, Peer};
 
+/// The language server that tests control.
+pub(super) const SERVER: &str = env!("CARGO_BIN_EXE_scripted_server");
 /// URIs must escape this name.
 const PROJECT: &str = "my prøject";
 

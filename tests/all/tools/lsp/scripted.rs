@@ -1,11 +1,11 @@
-//! Controls `server.py`.
+//! Controls `tests/src/bin/scripted_server.rs`.
 
 use std::{fs, thread};
 
 use apex_tests::harness::{Ended, Home};
 use serde_json::{Value, json};
 
-use super::{Window, path, wait_text};
+use super::{SERVER, Window, path, wait_text};
 
 pub(super) const SOURCE: &str = "one two\nthree\n";
 pub(super) const RENAME: &str = "textDocument/rename";
@@ -13,10 +13,7 @@ pub(super) const HOVER: &str = "textDocument/hover";
 
 /// Returns the table of a server for `*.x` files, named after its position encoding.
 pub(super) fn config(encoding: &str) -> String {
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/lsp/server.py");
-    format!(
-        "[server.{encoding}]\ncommand = ['python3', '{script}', '{encoding}']\nfiles = ['*.x']\n"
-    )
+    format!("[server.{encoding}]\ncommand = ['{SERVER}', '{encoding}']\nfiles = ['*.x']\n")
 }
 
 /// Returns a user whose project has `a.x` and `b.x`. `extra` continues the server's table.

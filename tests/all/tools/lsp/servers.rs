@@ -8,14 +8,13 @@ use apex_tests::harness::{Home, Peer};
 use serde_json::{Value, json};
 
 use super::scripted::{self, HOVER, SOURCE, on, publish, range, received, send, uri};
-use super::{PROJECT, Window, assert_contains, path, start, wait_text, write};
+use super::{PROJECT, SERVER, Window, assert_contains, path, start, wait_text, write};
 
-const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/all/tools/lsp/server.py");
 const DEFINITION: &str = "textDocument/definition";
 
 /// Returns the table of a scripted server that only a language's `servers` can choose.
 fn table(name: &str, encoding: &str) -> String {
-    format!("[server.{name}]\ncommand = ['python3', '{SCRIPT}', '{encoding}']\n")
+    format!("[server.{name}]\ncommand = ['{SERVER}', '{encoding}']\n")
 }
 
 fn install(home: &Home, name: &str, script: &str) {
@@ -142,7 +141,7 @@ fn settings_reach_a_server_under_its_section_and_none_are_not_sent() {
 #[test]
 fn python_servers_use_the_virtual_environment_and_doctor_starts_them_only_with_trust() {
     let home = start("", &[("a.py", ""), (".venv/pyvenv.cfg", "")]);
-    let script = format!("exec python3 '{SCRIPT}' utf-8");
+    let script = format!("exec '{SERVER}' utf-8");
     install(&home, ".venv/bin/pyright-langserver", &script);
     install(&home, ".venv/bin/pylsp", "exit 0");
     let project = path(&home, "");
