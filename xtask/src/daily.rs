@@ -1,8 +1,9 @@
-//! The incremental, mostly unoptimized build that `test`, `test --quick` and `run --quick` share.
+//! The incremental, mostly unoptimized builds of the tests and of `run --quick`.
 //!
 //! Cargo shares work only between commands with the same profile, features and compiler wrapper,
-//! so all of them come from [`cargo`].
+//! so all of them come from this module. The two builds share every third-party crate.
 
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
@@ -17,10 +18,13 @@ use crate::toolchain;
 pub(crate) const EDITOR: &str = "--workspace --bin apex --bin apexd";
 /// The same, with the gateway.
 pub(crate) const PROGRAMS: &str = "--workspace --bin apex --bin apexd --bin apex-gateway";
-pub(crate) const CLIPPY: &str = "xtask/lint/clippy.sh";
+const CLIPPY: &str = "xtask/lint/clippy.sh";
+/// The directories under `target` that get the programs of each build.
+const TESTS_OUTPUT: &str = "quick";
+const SLOW_OUTPUT: &str = "slow";
 
 /// A test program.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Suite {
     /// Its main source file, from the root of the checkout.
     pub(crate) source: PathBuf,
@@ -37,24 +41,48 @@ pub(crate) struct Built {
     pub(crate) warning_count: usize,
 }
 
-/// Returns the directory of the programs.
+/// Returns the directory of the programs that the tests start.
 pub(crate) fn programs() -> PathBuf {
-    files::target().join("quick/release")
+    files::target().join(TESTS_OUTPUT).join("release")
 }
 
-/// Returns a cargo command for this build. Compiling a crate also lints it, if clippy is installed.
+/// Returns a cargo command for the tests' build. Compiling a crate also lints it, if clippy is
+/// installed.
 ///
 /// The simulator's planted bugs are compiled in, so that the core is built once. They are off until
-/// a test switches one on. The default features would compile the manual into the UI model.
+/// a test switches one on.
 pub(crate) fn cargo(command: &str) -> Step {
-    let target = files::target();
+    let cargo = unoptimized(command, TESTS_OUTPUT)
+        .words("--config .cargo/tests.toml --features apex-core/canaries");
+    with_clippy(cargo, CLIPPY)
+}
+
+/// Builds the selected programs in the shortest time, and returns their directory.
+pub(crate) fn build_slow(programs: &str) -> Result<PathBuf, ChoreError> {
+    unoptimized("build", SLOW_OUTPUT).words(programs).run()?;
+    Ok(files::target().join(SLOW_OUTPUT).join("release"))
+}
+
+/// The default features would compile the manual into the UI model.
+fn unoptimized(command: &str, output: &str) -> Step {
+    Step::new("cargo")
+        .words(command)
+        .words("--release --config .cargo/quick.toml --no-default-features")
+        .env("CARGO_TARGET_DIR", files::target().join(output))
+        .env("CARGO_BUILD_BUILD_DIR", files::target())
+        .folder(&files::root())
+}
+
+/// Returns a cargo command that compiles and lints the bundled tools for their native unit tests.
+pub(crate) fn cargo_for_tools(command: &str) -> Step {
+    let root = files::root();
     let cargo = Step::new("cargo")
         .words(command)
-        .words("--release --config .cargo/quick.toml")
-        .words("--no-default-features --features apex-core/canaries")
-        .env("CARGO_TARGET_DIR", target.join("quick"))
-        .env("CARGO_BUILD_BUILD_DIR", target)
-        .folder(&files::root());
+        // That package has no tests, and cannot be built without a grammar.
+        .words("--workspace --exclude syntax-package --target-dir")
+        .arg(files::target().join("guests-native"))
+        .env("CLIPPY_CONF_DIR", root.join("xtask/lint"))
+        .folder(&root.join("plugins"));
     with_clippy(cargo, CLIPPY)
 }
 
@@ -71,6 +99,7 @@ pub(crate) fn compile(cargo: Step) -> Result<Built, ChoreError> {
     let mut built = Built::default();
     cargo.arg("--message-format=json").read_lines(|line| {
         built.add(&serde_json::from_str(line).unwrap_or_default());
+        ControlFlow::Continue(())
     })?;
     built.suites.sort_by(|a, b| a.source.cmp(&b.source));
     Ok(built)
@@ -106,10 +135,13 @@ impl Suite {
         })
     }
 
-    /// Lists the tests that the space-separated arguments select, if there are any.
-    pub(crate) fn list(&self, filters: &str) -> Result<Option<String>, ChoreError> {
+    /// Returns the names of the tests that the space-separated arguments select.
+    pub(crate) fn list(&self, filters: &str) -> Result<Vec<String>, ChoreError> {
         let listed = self.command().words(filters).arg("--list").output()?;
-        Ok(listed.contains(": test").then_some(listed))
+        let names = listed
+            .lines()
+            .filter_map(|line| line.strip_suffix(": test"));
+        Ok(names.map(String::from).collect())
     }
 
     /// Returns the command that runs its tests against the programs of this build.

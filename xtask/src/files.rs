@@ -3,7 +3,7 @@
 use std::fmt;
 use std::fs;
 use std::io;
-use std::os::unix::fs::MetadataExt as _;
+use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 /// Why a file could not be read or written.
@@ -46,8 +46,7 @@ pub(crate) fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<bool, FileEr
     if fs::read(path).is_ok_and(|old| old == bytes) {
         return Ok(false);
     }
-    let folder = path.parent().unwrap_or(path);
-    fs::create_dir_all(folder).map_err(|source| failed("make the folder", folder, source))?;
+    create_parent(path)?;
     let mut new = path.as_os_str().to_owned();
     new.push(".new");
     let new = PathBuf::from(new);
@@ -64,8 +63,7 @@ pub(crate) fn install(from: &Path, to: &Path) -> Result<bool, FileError> {
 
 /// Copies a program, with its right to be run.
 pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), FileError> {
-    let folder = to.parent().unwrap_or(to);
-    fs::create_dir_all(folder).map_err(|source| failed("make the folder", folder, source))?;
+    create_parent(to)?;
     fs::copy(from, to)
         .map(drop)
         .map_err(|source| failed("copy", from, source))
@@ -79,6 +77,46 @@ pub(crate) fn copy_all(from: &Path, to: &Path) -> Result<(), FileError> {
     list(from)?
         .iter()
         .try_for_each(|path| copy_all(path, &to.join(path.file_name().unwrap_or_default())))
+}
+
+/// Like [`copy_all`], but each file keeps its time of modification.
+pub(crate) fn copy_with_times(from: &Path, to: &Path) -> Result<(), FileError> {
+    if from.is_dir() {
+        create_folder(to)?;
+        return list(from)?.iter().try_for_each(|path| {
+            copy_with_times(path, &to.join(path.file_name().unwrap_or_default()))
+        });
+    }
+    // The old file may be read-only, or have other names.
+    remove_file(to)?;
+    copy(from, to)?;
+    let set_time = || fs::File::open(to)?.set_modified(fs::metadata(from)?.modified()?);
+    set_time().map_err(|source| failed("set the time of", to, source))
+}
+
+/// Creates a symbolic link.
+pub(crate) fn link(original: &Path, path: &Path) -> Result<(), FileError> {
+    create_parent(path)?;
+    symlink(original, path).map_err(|source| failed("create the link", path, source))
+}
+
+pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), FileError> {
+    fs::rename(from, to).map_err(|source| failed("rename", from, source))
+}
+
+/// Waits for an exclusive lock, which lasts until the file is closed.
+pub(crate) fn lock(path: &Path) -> Result<fs::File, FileError> {
+    create_parent(path)?;
+    let locked = fs::File::create(path).and_then(|file| file.lock().map(|()| file));
+    locked.map_err(|source| failed("lock", path, source))
+}
+
+fn create_parent(path: &Path) -> Result<(), FileError> {
+    create_folder(path.parent().unwrap_or(path))
+}
+
+fn create_folder(path: &Path) -> Result<(), FileError> {
+    fs::create_dir_all(path).map_err(|source| failed("make the folder", path, source))
 }
 
 /// Removes a folder with all that is in it, if there is one.

@@ -23,7 +23,7 @@ const SDK: &str = "plugins/sdk";
 const FORMATTING: &str = "plugins/formatting";
 /// The library of the tools that run tests.
 const RUNNERS: &str = "plugins/runners";
-const LIBRARIES: [&str; 3] = [SDK, FORMATTING, RUNNERS];
+pub(crate) const LIBRARIES: [&str; 3] = [SDK, FORMATTING, RUNNERS];
 /// The engine of one-file tools. It is built like a bundled tool, but has no manifest.
 pub(crate) const ENGINE: &str = "script";
 /// What a tool in Rust is built from, besides its own folder.
@@ -88,7 +88,12 @@ pub(crate) fn set_up() -> Result<(), ProcessError> {
         .run_quietly()
 }
 
-/// Builds the tools in Rust and C, which are those that the usual tests need.
+/// Builds the tools in Rust, which are those that `test` needs.
+pub(crate) fn build_in_rust() -> Result<(), GuestError> {
+    build_with(&[])
+}
+
+/// Also builds the tools in C, which `test --all` needs.
 pub(crate) fn build() -> Result<(), GuestError> {
     build_with(&in_c()?)
 }
@@ -168,13 +173,6 @@ pub(crate) fn files_of(name: &str) -> Vec<String> {
         return vec![format!("{name}.engine")];
     }
     vec![format!("{name}.wasm"), format!("{name}.toml")]
-}
-
-/// Returns the directories of the bundled Rust tools and of their libraries.
-pub(crate) fn packages() -> Result<Vec<PathBuf>, GuestError> {
-    let tools = bundled()?.into_iter().map(|tool| tool.folder);
-    let libraries = LIBRARIES.map(|path| files::root().join(path));
-    Ok(tools.chain(libraries).collect())
 }
 
 /// The bundled tools. Each is built alone, so that it gets only the features that it asks for.

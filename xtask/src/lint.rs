@@ -67,15 +67,6 @@ pub(crate) fn run() -> Result<(), ChoreError> {
     Err(ChoreError::Failed(failures))
 }
 
-/// Returns whether a file, given by its path from the root, can affect the result.
-pub(crate) fn may_read(path: &Path) -> bool {
-    let is_checked_elsewhere = path.extension().is_some_and(|it| it == "rs" || it == "md");
-    !is_checked_elsewhere
-        || ["plugins", TEST_TOOLS, "xtask"]
-            .iter()
-            .any(|place| path.starts_with(place))
-}
-
 fn source_files(root: &Path) -> Result<Vec<PathBuf>, FileError> {
     let mut pending = vec![root.to_owned(), root.join(".ci")];
     let mut found = Vec::new();

@@ -25,6 +25,10 @@ mod languages;
 
 mod guests;
 
+mod outside;
+
+mod cache;
+
 mod notices;
 
 mod daily;
@@ -59,9 +63,10 @@ use say::say;
 /// The chores, as `help` shows them.
 const CHORES: &str = "the tasks are
   run [FILE[:ADDR]...]   build apex and open the files, while the tools build in the background
-  run --quick [FILE...]  the same, on the incremental and mostly unoptimized build of the tests
+  run --quick [FILE...]  the same, on an unoptimized build that compiles sooner and runs slower
   run web start          also build the gateway and the page, and serve the session to a browser
-  test [--all]           the usual checks; without --all, only those whose inputs have changed
+  test                   check the Rust code and the bundled tools, as far as they have changed
+  test --all             check all of that, the browser, other languages and outside programs
   test --quick [FILTER]  only some tests; FILTER is a part of their names, after one optional
                          prefix: config: core: host: tools: model: ui: misc: all: setup: web:
   test --long [PART...]  slow checks; the parts are api, models, simulator-1, simulator-2,
@@ -98,8 +103,10 @@ enum ChoreError {
     Failed(Vec<String>),
     /// The Rust items could not be listed, or differ from the released ones.
     Api(String),
-    /// No stage of the usual check runs the test program with this source file.
-    NoStage(PathBuf),
+    /// No area has the tests of the program with this source file.
+    NoArea(PathBuf),
+    /// A table names tests that start so, and there are none.
+    NoTest(&'static str),
     /// Something other than an earlier distribution is where the new one goes.
     InTheWay(PathBuf),
     /// A dependency has no accepted licence, or its notice cannot be generated.
@@ -124,7 +131,9 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
     };
     match (&*name, rest) {
         ("run", files) => run::run(files),
-        (run::BACKGROUND_TASK, [apex]) => run::provide_tools(apex.as_ref()),
+        (run::BACKGROUND_TASK, [apex, notice]) => {
+            run::provide_tools(apex.as_ref(), &notice.to_string_lossy())
+        }
         ("test", []) => checks::run(false),
         ("test", [flag]) if flag == "--all" => checks::run(true),
         ("test", [flag, parts @ ..]) if flag == "--long" => checks::run_long(parts),
@@ -183,10 +192,15 @@ impl fmt::Display for ChoreError {
             Self::File(error) => error.fmt(f),
             Self::Guest(error) => error.fmt(f),
             Self::Failed(jobs) => write!(f, "these checks failed: {}", jobs.join(", ")),
-            Self::NoStage(source) => write!(
+            Self::NoArea(source) => write!(
                 f,
-                "no stage runs the tests of {}; add them in xtask/src/checks/usual.rs",
+                "no area has the tests of {}; add them in xtask/src/checks/areas.rs",
                 source.display()
+            ),
+            Self::NoTest(start) => write!(
+                f,
+                "no test's name starts with `{start}`; correct it in xtask/src/checks/areas.rs or \
+                 xtask/src/outside.rs"
             ),
             Self::Api(problem) | Self::Licence(problem) => f.write_str(problem),
             Self::InTheWay(path) => {

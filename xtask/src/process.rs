@@ -3,6 +3,7 @@
 use std::ffi::OsStr;
 use std::fmt;
 use std::io::{self, BufRead as _, BufReader};
+use std::ops::ControlFlow;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitStatus, Output, Stdio};
@@ -52,6 +53,13 @@ impl Step {
         self.line.push(' ');
         self.line.push_str(&arg.as_ref().to_string_lossy());
         self.command.arg(arg);
+        self
+    }
+
+    /// Adds arguments that are too many to show.
+    pub(crate) fn unshown_args(mut self, args: &[&str]) -> Self {
+        self.line.push_str(" ...");
+        self.command.args(args);
         self
     }
 
@@ -124,15 +132,23 @@ impl Step {
         }
     }
 
-    /// Runs it to its end, saying so, and passes on each line of its standard output.
-    pub(crate) fn read_lines(mut self, mut each: impl FnMut(&str)) -> Result<(), ProcessError> {
+    /// Runs it to its end, saying so, and passes on the lines of its standard output until `each`
+    /// breaks.
+    pub(crate) fn read_lines(
+        mut self,
+        mut each: impl FnMut(&str) -> ControlFlow<()>,
+    ) -> Result<(), ProcessError> {
         say(&self.line);
         let child = self.command.stdout(Stdio::piped()).spawn();
         let status = child.and_then(|mut child| {
             let output = child.stdout.take().expect("the output is piped");
-            for line in BufReader::new(output).lines() {
-                each(&line?);
+            let mut lines = BufReader::new(output).split(b'\n');
+            for line in &mut lines {
+                if each(&String::from_utf8_lossy(&line?)).is_break() {
+                    break;
+                }
             }
+            // The pipe is still open, so the program can write a little more.
             child.wait()
         });
         self.judge(status)

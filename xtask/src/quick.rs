@@ -7,7 +7,7 @@ use crate::ChoreError;
 use crate::browser;
 use crate::daily;
 use crate::guests;
-use crate::toolchain;
+use crate::outside::NEEDS;
 use crate::web;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
@@ -27,10 +27,6 @@ const SUITES: [(&str, &str); 9] = [
 ];
 /// The suites that run the programs.
 const INTEGRATION: [&str; 2] = ["all", "setup"];
-/// Parts of the names of the tests that start a language server.
-const WITH_SERVERS: [&str; 3] = ["lsp::real::", "lsp_bench", "docs::screenshot::"];
-/// The same for pytest and debugpy.
-const WITH_PYTHON: [&str; 3] = ["tools::testing::", "tools::debug", "running_bench"];
 
 /// Builds and runs the tests that match a filter.
 pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
@@ -51,7 +47,8 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
     let mut has_run = false;
     for (prefix, arguments) in SUITES.iter().filter(|(it, _)| selected.contains(it)) {
         for suite in daily::compile(daily::cargo("test --no-run").words(arguments))?.suites {
-            if let Some(listed) = suite.list(name)? {
+            let listed = suite.list(name)?;
+            if !listed.is_empty() {
                 prepare(prefix, &listed)?;
                 suite.command().words(name).run()?;
                 has_run = true;
@@ -65,21 +62,21 @@ pub(crate) fn run(filter: &str) -> Result<(), ChoreError> {
 }
 
 /// Builds and installs what the listed tests of a suite run.
-fn prepare(prefix: &str, listed: &str) -> Result<(), ChoreError> {
+fn prepare(prefix: &str, listed: &[String]) -> Result<(), ChoreError> {
     let is_integration = INTEGRATION.contains(&prefix);
     if is_integration || prefix == "tools" {
-        guests::build()?;
+        guests::build_in_rust()?;
     }
-    if is_integration {
-        daily::cargo("build").words(daily::PROGRAMS).run()?;
+    if !is_integration {
+        return Ok(());
     }
-    if WITH_PYTHON.iter().any(|name| listed.contains(name)) {
-        toolchain::require_python_tools()?;
+    for need in NEEDS {
+        if listed.iter().any(|test| need.is_of(test)) {
+            (need.install)()?;
+            guests::build()?;
+        }
     }
-    if WITH_SERVERS.iter().any(|name| listed.contains(name)) {
-        toolchain::require_servers(toolchain::USUAL_SERVERS)?;
-    }
-    Ok(())
+    Ok(daily::cargo("build").words(daily::PROGRAMS).run()?)
 }
 
 /// Splits a filter into the suites to search and the test name to search for.

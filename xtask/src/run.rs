@@ -16,6 +16,7 @@ use crate::web;
 pub(crate) const BACKGROUND_TASK: &str = "provide-tools";
 /// The tools that are built first, because the user misses them soonest.
 const FIRST: [&str; 2] = ["find", "syntax"];
+const SLOW: &str = "this is the slow build; `cargo xtask run daemon restart` optimizes it";
 
 /// Builds apex and replaces this process with it. The tools are built in the background.
 pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
@@ -41,6 +42,7 @@ pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
         .arg(xtask)
         .arg(BACKGROUND_TASK)
         .arg(&program)
+        .arg(if is_quick { SLOW } else { "" })
         .start_in_background(&log())?;
     Err(files
         .iter()
@@ -50,6 +52,7 @@ pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
 }
 
 fn build_quick(has_page: bool) -> Result<PathBuf, ChoreError> {
+    say(SLOW);
     if has_page {
         web::build_quick()?;
     }
@@ -58,19 +61,23 @@ fn build_quick(has_page: bool) -> Result<PathBuf, ChoreError> {
     } else {
         daily::EDITOR
     };
-    daily::cargo("build").words(programs).run()?;
-    Ok(daily::programs())
+    daily::build_slow(programs)
 }
 
-/// Builds the bundled tools. The daemon loads each as soon as it is built.
-pub(crate) fn provide_tools(program: &Path) -> Result<(), ChoreError> {
+/// Builds the bundled tools. The daemon loads each as soon as it is built. A notice that is not
+/// empty is shown once the session exists.
+pub(crate) fn provide_tools(program: &Path, notice: &str) -> Result<(), ChoreError> {
     let notify = |text: &str| {
         say(text);
-        apex(program).arg("notify").arg(text).succeeds();
+        apex(program).arg("notify").arg(text).succeeds()
     };
+    let mut owes_notice = !notice.is_empty();
     let mut tools = guests::bundled_names()?;
     tools.sort_by_key(|tool| !FIRST.contains(&tool.as_str()));
     for tool in tools {
+        if owes_notice && apex(program).arg("status").succeeds() {
+            owes_notice = !notify(notice);
+        }
         if let Err(error) = guests::build_named(&[tool.clone().into()]) {
             say(&error.to_string());
             notify(&format!("cannot build {tool}; see {}", log().display()));

@@ -33,7 +33,7 @@ impl Stages {
         result
     }
 
-    /// Returns a table of the stages' times, with their total.
+    /// Returns a table of the stages that took a second or more, with the total of all.
     pub(crate) fn table(&self) -> String {
         let total = Stage {
             name: "total".into(),
@@ -41,7 +41,8 @@ impl Stages {
             cpu: self.0.iter().map(|stage| stage.cpu).sum(),
         };
         let mut table = "time of each stage\n  elapsed     CPU".to_owned();
-        for Stage { name, elapsed, cpu } in self.0.iter().chain([&total]) {
+        let notable = self.0.iter().filter(|stage| stage.elapsed.as_secs() > 0);
+        for Stage { name, elapsed, cpu } in notable.chain([&total]) {
             let (elapsed, cpu) = (minutes(*elapsed), minutes(*cpu));
             write!(table, "\n{elapsed:>9}{cpu:>8}  {name}").expect("a string has room");
         }

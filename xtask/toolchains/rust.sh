@@ -70,10 +70,10 @@ END
 
 # A large tree-sitter parser switches optimization off if it sees __clang__, to compile sooner. For
 # WebAssembly that takes minutes instead: one pass is quadratic in the lexer's blocks, which -Oz
-# merges.
+# merges. The wrapper is found on PATH, because cargo compiles all C again if the variable changes.
 wrap_clang() {
-  export APEX_WASM_CLANG="$1" CC_wasm32_wasip2="$folder/wasi-clang/clang"
-  write_wrapper "$CC_wasm32_wasip2" <<'END'
+  export APEX_WASM_CLANG="$1" CC_wasm32_wasip2=apex-wasi-clang PATH="$folder/wasi-clang:$PATH"
+  write_wrapper "$folder/wasi-clang/$CC_wasm32_wasip2" <<'END'
 #!/bin/sh
 for source; do :; done
 case $source in

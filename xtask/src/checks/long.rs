@@ -211,7 +211,7 @@ impl Part {
     ) -> Result<(), ChoreError> {
         let mut has_run = false;
         for suite in suites.iter().filter(|it| it.source.starts_with(place)) {
-            if suite.list(filters)?.is_some() {
+            if !suite.list(filters)?.is_empty() {
                 let tests = suite.command().words(filters).env("APEX_SKIPPED", skips);
                 tests
                     .env("APEX_LONG", self.name)

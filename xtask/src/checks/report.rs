@@ -1,6 +1,6 @@
-//! The results of a run's stages, and the stamps by which the next run skips those that passed.
+//! The results of a run, and the stamps by which the next run skips the checks that passed.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use crate::ChoreError;
 use crate::files::{self, FileError};
@@ -9,12 +9,13 @@ use crate::stages::Stages;
 
 #[derive(Debug, Default)]
 pub(super) struct Report {
-    /// For each stage, the inputs with which it passed and the tests that could not run then.
+    /// For each check, the inputs with which it passed.
     directory: PathBuf,
     times: Stages,
     failed: Vec<String>,
     unchanged: Vec<String>,
-    skipped_tests: String,
+    /// The paragraphs that end the summary.
+    notes: Vec<String>,
 }
 
 impl Report {
@@ -25,12 +26,18 @@ impl Report {
         }
     }
 
-    /// Runs a stage without which the others cannot run.
-    pub(super) fn require<T>(&mut self, name: &str, work: impl FnOnce() -> T) -> T {
+    /// Creates an empty file for the tests that cannot run, and returns its path.
+    pub(super) fn start_skips(&self) -> Result<PathBuf, FileError> {
+        files::write_if_changed(&self.skips(), b"")?;
+        Ok(self.skips())
+    }
+
+    /// Runs a stage and measures its time.
+    pub(super) fn time<T>(&mut self, name: &str, work: impl FnOnce() -> T) -> T {
         self.times.run(name, work)
     }
 
-    /// Skips a stage if its last run passed with these inputs, and returns whether it did.
+    /// Skips a check if its last run passed with these inputs, and returns whether it did.
     pub(super) fn skip_if_passed(
         &mut self,
         name: &str,
@@ -40,37 +47,49 @@ impl Report {
             return Ok(false);
         }
         self.unchanged.push(name.into());
-        self.skipped_tests += &files::read_or_empty(&self.skips(name))?;
         Ok(true)
     }
 
-    /// Runs a stage and records its result. `work` gets the file for tests that cannot run.
+    /// Runs a stage and records its result.
     pub(super) fn check(
         &mut self,
         name: &str,
         inputs: Option<&str>,
-        work: impl FnOnce(&Path) -> Result<(), ChoreError>,
+        work: impl FnOnce() -> Result<(), ChoreError>,
     ) -> Result<(), FileError> {
-        // A run that fails or is interrupted must not leave an earlier pass in force.
-        files::remove_file(&self.stamp(name))?;
-        let skips = self.skips(name);
-        files::write_if_changed(&skips, b"")?;
-        if let Err(error) = self.times.run(name, || work(&skips)) {
+        self.forget(name)?;
+        if let Err(error) = self.time(name, work) {
             say(&error.to_string());
             self.failed.push(name.into());
-        } else if let Some(inputs) = inputs {
+            return Ok(());
+        }
+        self.remember(name, inputs)
+    }
+
+    /// Removes a stamp, so that a run that fails or is interrupted leaves no earlier pass in force.
+    pub(super) fn forget(&self, name: &str) -> Result<(), FileError> {
+        files::remove_file(&self.stamp(name))
+    }
+
+    /// Records that a check has passed, if its inputs are known.
+    pub(super) fn remember(&self, name: &str, inputs: Option<&str>) -> Result<(), FileError> {
+        if let Some(inputs) = inputs {
             files::write_if_changed(&self.stamp(name), inputs.as_bytes())?;
         }
-        self.skipped_tests += &files::read_or_empty(&skips)?;
         Ok(())
+    }
+
+    pub(super) fn note(&mut self, text: String) {
+        self.notes.push(text);
     }
 
     /// Prints the summary, and fails if a stage has failed.
     pub(super) fn finish(self) -> Result<(), ChoreError> {
-        if !self.skipped_tests.is_empty() {
+        let skipped_tests = files::read_or_empty(&self.skips())?;
+        if !skipped_tests.is_empty() {
             say(&format!(
                 "these tests did not run:\n{}",
-                self.skipped_tests.trim_end()
+                skipped_tests.trim_end()
             ));
         }
         say(&self.times.table());
@@ -81,6 +100,7 @@ impl Report {
                 self.unchanged.join(", ")
             ));
         }
+        self.notes.iter().for_each(|note| say(note));
         if !self.failed.is_empty() {
             return Err(ChoreError::Failed(self.failed));
         }
@@ -92,7 +112,7 @@ impl Report {
         self.directory.join(format!("{name}.passed"))
     }
 
-    fn skips(&self, name: &str) -> PathBuf {
-        self.directory.join(format!("{name}.skipped"))
+    fn skips(&self) -> PathBuf {
+        self.directory.join("skipped")
     }
 }

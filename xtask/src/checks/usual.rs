@@ -1,11 +1,13 @@
-//! The stages of the usual check, and the inputs of each.
-//!
-//! A stage lists the places that it does not read, so a new place counts for every stage. Its test
-//! programs are inputs too, which covers whatever cargo compiles into them.
+//! Runs the stages of `test` and `test --all`, once everything is built.
 
-use std::path::Path;
+use std::ffi::OsString;
 
+use super::areas::{AREAS, Area, ESSENTIALS};
 use super::inputs::Snapshot;
+use super::outcomes::{self, Outcomes};
+use super::places::{self, PROSE, SDK};
+use super::report::Report;
+use super::selection::{self, Test};
 use crate::ChoreError;
 use crate::api;
 use crate::bench;
@@ -15,200 +17,142 @@ use crate::files;
 use crate::guests;
 use crate::lint;
 use crate::notices;
+use crate::outside::{self, NEEDS};
 use crate::process::Step;
+use crate::toolchain;
 use crate::web;
 
-type Places = &'static [&'static str];
+type Job = fn() -> Result<(), ChoreError>;
 
-const PROSE: Places = &[
-    "docs",
-    "ARCHITECTURE.md",
-    "CHANGELOG.md",
-    "CONTRIBUTING.md",
-    "README.md",
+/// The stages that only `test --all` has.
+const EXTRAS: [(&str, Job); 5] = [
+    ("licences", notices::check),
+    // Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
+    ("core's documentation", || {
+        api::check_documentation("-p apex-core")
+    }),
+    ("lints of tools and scripts", lint::run),
+    ("unit tests in C", || Ok(guests::test_c()?)),
+    ("browser", || {
+        Ok(browser::test(&daily::programs(), &web::check()?, "")?)
+    }),
 ];
-/// `config` has the manifests of these tools built in.
-const CORE: Places = &[
-    "core",
-    "config",
-    "plugins/agent/agent.toml",
-    "plugins/debug/debug.toml",
-    "plugins/find/find.toml",
-    "plugins/fmt/fmt.toml",
-    "plugins/git/git.toml",
-    "plugins/lsp/lsp.toml",
-    "plugins/syntax/syntax.toml",
-    "plugins/test/test.toml",
-    "plugins/tree/tree.toml",
-];
-const HOST: Places = &[
-    "host/daemon",
-    "host/oci",
-    "host/src",
-    "host/tools",
-    "host/wasi",
-];
-/// The Rust code of the UI. The page and the templates are not part of it.
-const UI: Places = &["ui/cli", "ui/client", "ui/gateway", "ui/model", "ui/src"];
-const PAGE: Places = &["ui/web"];
-const TOOLS: Places = &["plugins", "tests/guests", "wit"];
-const INTEGRATION: Places = &["tests/all", "tests/src"];
-
-/// Parts of the names of the tests that read the manual or the whole checkout. They run in a stage
-/// of their own, and `tests/all/tidy.rs` checks that no other test reads the manual.
-const READERS: [&str; 4] = ["docs::", "::help::", "lessons::", "tidy::"];
 
 #[derive(Debug)]
-pub(super) struct Stage {
-    pub(super) name: &'static str,
-    ignores: &'static [Places],
-    work: Work,
+pub(super) struct Run<'a> {
+    pub(super) is_all: bool,
+    pub(super) may_skip: bool,
+    /// Taken before the build, so that a file that is saved during the run counts as changed.
+    pub(super) snapshot: Option<Snapshot>,
+    pub(super) report: &'a mut Report,
 }
 
-#[derive(Debug)]
-enum Work {
-    /// Runs the test programs whose sources are in these places, except for [`READERS`].
-    Tests(Places),
-    /// Runs [`READERS`], in every test program.
-    Readers,
-    Job(fn() -> Result<(), ChoreError>),
-    /// Runs the linters, which choose their files by kind and not by place.
-    Lints,
-}
-
-/// The quick stages come first.
-pub(super) const STAGES: &[Stage] = &[
-    Stage {
-        name: "format",
-        ignores: &[PROSE],
-        work: Work::Job(check_format),
-    },
-    Stage {
-        name: "manual and source rules",
-        ignores: &[],
-        work: Work::Readers,
-    },
-    Stage {
-        name: "licences",
-        ignores: &[PROSE],
-        work: Work::Job(notices::check),
-    },
-    Stage {
-        name: "core",
-        ignores: &[PROSE, HOST, UI, PAGE, TOOLS, INTEGRATION],
-        work: Work::Tests(&["core", "config", "tests/core-bench", "tests/vectors"]),
-    },
-    Stage {
-        name: "core's documentation",
-        ignores: &[PROSE, HOST, UI, PAGE, TOOLS, INTEGRATION],
-        work: Work::Job(document_core),
-    },
-    Stage {
-        name: "simulator",
-        ignores: &[PROSE, HOST, UI, PAGE, TOOLS, INTEGRATION],
-        work: Work::Tests(&["tests/sim"]),
-    },
-    Stage {
-        name: "lease models",
-        ignores: &[PROSE, CORE, HOST, UI, PAGE, TOOLS, INTEGRATION],
-        work: Work::Tests(&["tests/model"]),
-    },
-    Stage {
-        name: "host",
-        ignores: &[PROSE, UI, PAGE, INTEGRATION],
-        work: Work::Tests(&["host"]),
-    },
-    Stage {
-        name: "UI",
-        ignores: &[PROSE, HOST, INTEGRATION],
-        work: Work::Tests(&["ui"]),
-    },
-    Stage {
-        name: "tools",
-        ignores: &[PROSE, CORE, HOST, UI, PAGE, INTEGRATION],
-        work: Work::Job(test_tools),
-    },
-    Stage {
-        name: "lints of tools and scripts",
-        ignores: &[],
-        work: Work::Lints,
-    },
-    Stage {
-        name: "integration",
-        ignores: &[PROSE, PAGE],
-        work: Work::Tests(INTEGRATION),
-    },
-    // An installation has a copy of the manual, which no test opens.
-    Stage {
-        name: "installation",
-        ignores: &[PROSE, &["tests/all"]],
-        work: Work::Tests(&["xtask"]),
-    },
-    Stage {
-        name: "browser",
-        ignores: &[PROSE, INTEGRATION],
-        work: Work::Job(test_page),
-    },
-];
-
-impl Stage {
-    /// Describes everything that the stage reads.
-    pub(super) fn fingerprint(&self, snapshot: &Snapshot, suites: &[Suite]) -> String {
-        let mut text = snapshot.fingerprint(|path| self.reads(path));
-        text.extend(
-            self.suites(suites)
-                .map(|suite| files::describe(&suite.executable)),
-        );
-        text
-    }
-
-    fn reads(&self, path: &Path) -> bool {
-        if matches!(self.work, Work::Lints) {
-            return lint::may_read(path);
+impl Run<'_> {
+    pub(super) fn check(mut self, suites: &[Suite]) -> Result<(), ChoreError> {
+        let tests = selection::list(suites)?;
+        self.job("format", check_format, |path| !places::is_in(path, PROSE))?;
+        self.job("SDK's examples", test_examples, |path| {
+            places::is_read(path, &[SDK, &guests::LIBRARIES])
+        })?;
+        let outcomes = self.test(suites, &tests)?;
+        self.report.note(outcomes.slowest());
+        if self.is_all {
+            for (name, job) in EXTRAS {
+                self.report.check(name, None, job)?;
+            }
+        } else {
+            self.report.note(describe_left_out(&tests));
         }
-        !self.ignores.iter().any(|places| is_in(path, places))
+        for line in outcomes.summary() {
+            self.report.note(line);
+        }
+        Ok(())
     }
 
-    fn suites<'a>(&self, all: &'a [Suite]) -> impl Iterator<Item = &'a Suite> {
-        all.iter().filter(|suite| match self.work {
-            Work::Tests(places) => is_in(&suite.source, places),
-            Work::Readers => true,
-            Work::Job(_) | Work::Lints => false,
-        })
+    fn job(
+        &mut self,
+        name: &str,
+        job: Job,
+        is_read: fn(&std::path::Path) -> bool,
+    ) -> Result<(), ChoreError> {
+        let inputs = self.snapshot.as_ref().map(|now| now.fingerprint(is_read));
+        if !(self.may_skip && self.report.skip_if_passed(name, inputs.as_deref())?) {
+            self.report.check(name, inputs.as_deref(), job)?;
+        }
+        Ok(())
     }
 
-    pub(super) fn run(&self, suites: &[Suite], skips: &Path) -> Result<(), ChoreError> {
-        let filters = match self.work {
-            Work::Job(job) => return job(),
-            Work::Lints => return lint::run(),
-            Work::Readers => READERS.join(" "),
-            Work::Tests(_) => READERS.map(|name| format!("--skip={name}")).join(" "),
-        };
-        let mut result = Ok(());
-        for suite in self.suites(suites) {
-            if suite.list(&filters)?.is_some() {
-                let tests = suite.command().words(&filters).env("APEX_SKIPPED", skips);
-                result = result.and(tests.run());
+    /// Starts each program once, with its tests of all the selected areas.
+    fn test(&mut self, suites: &[Suite], tests: &[Test<'_>]) -> Result<Outcomes, ChoreError> {
+        let areas = self.select_areas(tests)?;
+        let mut selected = Vec::from_iter(tests);
+        selected.retain(|test| self.is_all || test.need().is_none());
+        selected.retain(|test| areas.iter().any(|(area, _)| test.is_in(area)));
+
+        let (skips, path) = (self.report.start_skips()?, self.path()?);
+        let mut outcomes = Outcomes::default();
+        for suite in suites {
+            let own = selected.iter().filter(|test| test.suite == suite);
+            let names = Vec::from_iter(own.map(|test| test.name.as_str()));
+            if names.is_empty() {
+                continue;
+            }
+            let program = suite.command().env("APEX_SKIPPED", &skips);
+            let run = || Ok(outcomes.run(&suite.source, program.env("PATH", &path), &names)?);
+            self.report
+                .check(&outcomes::title(&suite.source), None, run)?;
+        }
+        for (area, inputs) in areas {
+            let mut own = selected.iter().filter(|test| test.is_in(area));
+            if own.all(|test| outcomes.has_passed(&test.suite.source, &test.name)) {
+                self.report.remember(area.name, inputs.as_deref())?;
             }
         }
-        Ok(result?)
+        Ok(outcomes)
     }
-}
 
-fn is_in(path: &Path, places: Places) -> bool {
-    places.iter().any(|place| path.starts_with(place))
-}
-
-/// Fails if no stage runs one of the test programs.
-pub(super) fn check_coverage(suites: &[Suite]) -> Result<(), ChoreError> {
-    for Suite { source, .. } in suites {
-        let runs_it =
-            |stage: &Stage| matches!(stage.work, Work::Tests(places) if is_in(source, places));
-        if !STAGES.iter().any(runs_it) {
-            return Err(ChoreError::NoStage(source.clone()));
+    /// Returns the areas that must run, each with its inputs.
+    fn select_areas(
+        &mut self,
+        tests: &[Test<'_>],
+    ) -> Result<Vec<(&'static Area, Option<String>)>, ChoreError> {
+        let mut selected = Vec::new();
+        for area in AREAS {
+            let describe = |now| selection::fingerprint(area, tests, now);
+            let inputs = self.snapshot.as_ref().map(describe);
+            let may_skip = self.may_skip && area.name != ESSENTIALS.name;
+            if !(may_skip && self.report.skip_if_passed(area.name, inputs.as_deref())?) {
+                self.report.forget(area.name)?;
+                selected.push((area, inputs));
+            }
         }
+        Ok(selected)
     }
-    Ok(())
+
+    /// Returns the `PATH` of the tests.
+    fn path(&self) -> Result<OsString, ChoreError> {
+        if self.is_all {
+            return Ok(toolchain::path());
+        }
+        let links = files::target().join("checks/bin");
+        outside::link_other_programs(&toolchain::path(), &links)?;
+        Ok(links.into())
+    }
+}
+
+fn describe_left_out(tests: &[Test<'_>]) -> String {
+    let extras = EXTRAS.map(|(name, _)| name).join(", ");
+    let mut text = format!("`cargo xtask test --all` adds these stages: {extras}\n");
+    text += "It also adds the tests that need other programs (see xtask/src/outside.rs):";
+    for need in NEEDS {
+        let has_it = |test: &&Test<'_>| test.need().is_some_and(|own| own.what == need.what);
+        text += &format!(
+            "\n{:>9}  {}",
+            tests.iter().filter(has_it).count(),
+            need.what
+        );
+    }
+    text
 }
 
 fn check_format() -> Result<(), ChoreError> {
@@ -222,32 +166,6 @@ fn check_format() -> Result<(), ChoreError> {
     Ok(())
 }
 
-/// Only a long run documents every crate, because rustdoc makes cargo check wasmtime again.
-fn document_core() -> Result<(), ChoreError> {
-    api::check_documentation("-p apex-core")
+fn test_examples() -> Result<(), ChoreError> {
+    Ok(daily::cargo_for_tools("test --doc --quiet").run()?)
 }
-
-/// Lints and runs the tests of the tools that need no apex.
-fn test_tools() -> Result<(), ChoreError> {
-    let root = files::root();
-    for folder in guests::packages()? {
-        let cargo = || {
-            Step::new("cargo")
-                .words("test --target-dir")
-                .arg(files::target().join("guests-native"))
-                .env("RUSTC_WORKSPACE_WRAPPER", root.join(daily::CLIPPY))
-                .env("CLIPPY_CONF_DIR", root.join("xtask/lint"))
-                .folder(&folder)
-        };
-        daily::compile(cargo().arg("--no-run"))?.deny_warnings()?;
-        cargo().run()?;
-    }
-    Ok(guests::test_c()?)
-}
-
-fn test_page() -> Result<(), ChoreError> {
-    Ok(browser::test(&daily::programs(), &web::check()?, "")?)
-}
-
-#[cfg(test)]
-mod tests;

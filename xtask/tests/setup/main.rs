@@ -62,6 +62,8 @@ fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
     // Installers must not fill the user's own cache.
     command.env("APEX_SKIP_COMPILE", "1");
+    // xtask sets it for the test runner. Build scripts watch it, so cargo would rebuild everything.
+    command.env_remove("RUSTC_BOOTSTRAP");
     command
 }
 
