@@ -143,7 +143,7 @@ impl Cache {
             if path.join(FINGERPRINTS).is_dir() {
                 for fingerprint in files::list(&path.join(FINGERPRINTS))? {
                     let name = name_of(&fingerprint);
-                    if !self.own_packages.contains(split_hash(name).0) {
+                    if !self.own_packages.contains(split_hash(name).0) && is_built(&fingerprint)? {
                         products.insert(directory.join(name));
                     }
                 }
@@ -155,6 +155,12 @@ impl Cache {
         }
         Ok(products)
     }
+}
+
+/// Cargo creates a fingerprint's directory before it starts, and writes the JSON file afterwards.
+fn is_built(fingerprint: &Path) -> Result<bool, FileError> {
+    let files = files::list(fingerprint)?;
+    Ok(files.iter().any(|file| name_of(file).ends_with(".json")))
 }
 
 fn describe_compilers() -> Result<String, ChoreError> {

@@ -5,14 +5,14 @@ use super::*;
 const LOCK: &str = "version = 4\n\n[[package]]\nname = \"own-crate\"\n\n\
                     [[package]]\nname = \"regex-lite\"\nsource = \"registry+crates\"\n";
 const THIRD_PARTY: [&str; 5] = [
-    "guests-build/wasm32-wasip2/release/.fingerprint/regex-lite-02/lib",
+    "guests-build/wasm32-wasip2/release/.fingerprint/regex-lite-02/lib.json",
     "guests-build/wasm32-wasip2/release/deps/libregex_lite-02.rlib",
-    "release/.fingerprint/regex-lite-01/lib",
+    "release/.fingerprint/regex-lite-01/lib.json",
     "release/build/regex-lite-01/out/table.rs",
     "release/deps/libregex_lite-01.rlib",
 ];
 const OWN: [&str; 4] = [
-    "release/.fingerprint/own-crate-03/lib",
+    "release/.fingerprint/own-crate-03/lib.json",
     "release/deps/libown_crate-03.rlib",
     "release/incremental/own_crate-01/work",
     "release/apex",
@@ -98,7 +98,10 @@ fn another_compiler_lock_profile_or_wrapper_finds_nothing() {
 fn saving_adds_new_products_and_removes_only_older_entries() {
     let machine = Machine::new("saving");
     machine.write("cache/notes/mine", "");
-    machine.write("built/debug/.fingerprint/regex-lite-04/lib", "");
+    machine.write("built/debug/.fingerprint/regex-lite-04/invoked", "");
+    machine.save("rustc 1");
+    assert_eq!(machine.restore("rustc 1"), 2);
+    machine.write("built/debug/.fingerprint/regex-lite-04/lib.json", "");
     machine.save("rustc 1");
     assert_eq!(machine.restore("rustc 1"), 3);
     machine.save("rustc 2");
