@@ -1,6 +1,6 @@
 //! Internal: stable sorts that share one copy of the algorithm.
 //!
-//! The compiler generates a slice's own `sort` anew for every type and closure. These methods give
+//! The compiler generates a slice's own `sort` once for each type and closure. These methods give
 //! the same order with a fraction of the code, but allocate and make an indirect call for each
 //! comparison. Very long slices are therefore better left to their own methods.
 

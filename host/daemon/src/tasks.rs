@@ -1,6 +1,6 @@
 //! Internal: starts tokio's tasks through one copy of its machinery.
 //!
-//! The compiler generates that machinery anew for every type of future, closure and result. These
+//! The compiler generates that machinery once for each type of future, closure and result. These
 //! functions hide the types, at the cost of an allocation or two for each task.
 
 use std::any::Any;
