@@ -9,6 +9,12 @@ use apex_sim::run::{MERGING_SEED, SHARED_SEED};
 const SHORT_COUNT: u64 = 1500;
 /// A world that finds `EpochNotCompared`, which takes too many worlds to search for in a short run.
 const EPOCH_SEED: u64 = 2753;
+/// Worlds that spare the search for other rare bugs. An outdated one only costs that time.
+const HINTS: [(Canary, u64); 3] = [
+    (Canary::ForgetSkipped, 572),
+    (Canary::CompactedUnsynced, 338),
+    (Canary::NamesUnsynced, 794),
+];
 /// Within how many worlds each is found.
 const LIMITS: [(Canary, u64); 30] = [
     (Canary::EpochNotCompared, 3000),
@@ -78,7 +84,13 @@ fn every_known_bug_is_found() {
     }
     for (canary, limit) in LIMITS {
         if is_long_run() || limit <= SHORT_COUNT {
-            let found = find(canary, 1..1 + limit);
+            let seeds = 1..1 + limit;
+            let is_hint = |(own, seed): &(Canary, u64)| *own == canary && seeds.contains(seed);
+            let found = HINTS
+                .into_iter()
+                .filter(is_hint)
+                .find_map(|(_, seed)| find(canary, seed..seed + 1))
+                .or_else(|| find(canary, seeds.clone()));
             assert!(
                 found.is_some(),
                 "{canary:?} was not found in {limit} worlds"
