@@ -42,20 +42,10 @@ pub(super) const ESSENTIALS: Area = Area::integration(
     &[],
 );
 
-const FORMATTING: Places = &["plugins/formatting"];
-const RUNNERS: Places = &["plugins/runners"];
-/// What the tests of every tool read.
-const TOOL: Places = &[
-    "config",
-    "core",
-    "host/tools",
-    "host/wasi",
-    "plugins/Cargo.lock",
-    "plugins/Cargo.toml",
-    "plugins/sdk",
-    "tests/src",
-    "wit",
-];
+/// What the tests of a tool read, without a library and with one.
+const TOOL: &[Places] = &[CORE, TOOL_HOST, SDK, HARNESS];
+const FORMATTER: &[Places] = &[CORE, TOOL_HOST, SDK, HARNESS, &["plugins/formatting"]];
+const RUNNER: &[Places] = &[CORE, TOOL_HOST, SDK, HARNESS, &["plugins/runners"]];
 
 pub(super) const AREAS: &[Area] = &[
     RULES,
@@ -108,7 +98,15 @@ pub(super) const AREAS: &[Area] = &[
     Area::integration(
         "tool interface",
         &["tools::"],
-        &[TOOL, TOOL_HOST, DAEMON, COMMAND_LINE, TEST_TOOLS],
+        &[
+            CORE,
+            TOOL_HOST,
+            SDK,
+            HARNESS,
+            DAEMON,
+            COMMAND_LINE,
+            TEST_TOOLS,
+        ],
     ),
     Area::integration(
         "tools on the screen",
@@ -118,79 +116,87 @@ pub(super) const AREAS: &[Area] = &[
             "tools::overlays::",
             "tools::panels::",
         ],
-        &[TOOL, DAEMON, MODEL, TEST_TOOLS],
+        &[CORE, TOOL_HOST, SDK, HARNESS, DAEMON, MODEL, TEST_TOOLS],
     ),
     Area::integration(
         "hostile tools",
         &["tools::hostile::"],
-        &[TOOL, DAEMON, TEST_TOOLS, &["plugins/script"]],
+        &[
+            CORE,
+            TOOL_HOST,
+            SDK,
+            HARNESS,
+            DAEMON,
+            TEST_TOOLS,
+            &["plugins/script"],
+        ],
     ),
     Area::unit("tools' libraries", TOOLS, &[]),
     Area {
         name: "agent",
         packages: &["plugins/agent"],
         modules: &["tools::agent::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
     Area {
         name: "debug",
         packages: &["plugins/debug"],
         modules: &["tools::debug::"],
-        reads: &[TOOL, RUNNERS],
+        reads: RUNNER,
     },
     Area {
         name: "find",
         packages: &["plugins/find"],
         modules: &["tools::find::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
     Area {
         name: "fmt and tidy",
         packages: &["plugins/fmt", "plugins/tidy"],
         modules: &["tools::fmt::", "tools::project::"],
-        reads: &[TOOL, FORMATTING],
+        reads: FORMATTER,
     },
     Area {
         name: "git",
         packages: &["plugins/git"],
         modules: &["tools::git::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
     Area {
         name: "lsp",
         packages: &["plugins/lsp"],
         modules: &["tools::lsp::"],
-        reads: &[TOOL, FORMATTING],
+        reads: FORMATTER,
     },
     Area {
         name: "one-file tools",
         packages: &["plugins/script"],
         modules: &["tools::scripts::", "tools::spell::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
     Area {
         name: "syntax",
         packages: &["plugins/syntax"],
         modules: &["tools::language_packages::", "tools::syntax::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
     Area {
         name: "test",
         packages: &["plugins/test"],
         modules: &["tools::testing::"],
-        reads: &[TOOL, RUNNERS],
+        reads: RUNNER,
     },
     Area {
         name: "tree",
         packages: &["plugins/tree"],
         modules: &["tools::tree::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
     Area {
         name: "watch",
         packages: &["plugins/watch"],
         modules: &["tools::watch::"],
-        reads: &[TOOL],
+        reads: TOOL,
     },
 ];
 
