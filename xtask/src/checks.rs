@@ -9,7 +9,7 @@ use crate::cache::Cache;
 use crate::daily::{self, Suite};
 use crate::files;
 use crate::guests;
-use crate::outside::NEEDS;
+use crate::outside::{self, NEEDS};
 use crate::parallel::both;
 use crate::process::Step;
 use crate::say::say;
@@ -30,9 +30,8 @@ use report::Report;
 
 /// The programs that every check needs.
 const PROGRAMS: &str = "bash cc git tmux";
-/// Those of `test --all`. They are installed together, so that sudo is needed once.
-const ALL_PROGRAMS: &str = "bash cc go gzip less make node npm openssl python3 setpriv sha256sum \
-                            shellcheck strip tar rg tmux git top vim fish ssh /usr/sbin/sshd";
+/// Those that the stages of `test --all` add, besides what its tests need.
+const STAGES_PROGRAMS: &str = "go node npm shellcheck";
 
 /// Checks the Rust code and the bundled tools, or with `is_all` everything. A failed build ends the
 /// run; after any other failure, the remaining stages still run.
@@ -46,7 +45,9 @@ pub(crate) fn run(is_all: bool) -> Result<(), ChoreError> {
         report: &mut report,
     };
     let built = run.report.time("build and lint", || {
-        both(|| build(is_all), build_tools_tests)
+        both(build_programs, || {
+            build_tools(is_all).and_then(|()| build_tools_tests())
+        })
     });
     let checked =
         built.and_then(|(own, tools)| run.check(&Vec::from_iter(own.into_iter().chain(tools))));
@@ -64,7 +65,8 @@ pub(crate) fn run_long(names: &[OsString]) -> Result<(), ChoreError> {
     }
     let mut report = Report::new(files::target().join("checks/long"));
     report.time("set-up", || set_up(true))?;
-    let suites = report.time("build and lint", || build(true))?;
+    let build = || both(build_programs, || build_tools(true));
+    let (suites, ()) = report.time("build and lint", build)?;
     let skips = report.start_skips()?;
     for part in parts {
         report.time(&format!("build for {}", part.name), part.prepare)?;
@@ -73,17 +75,19 @@ pub(crate) fn run_long(names: &[OsString]) -> Result<(), ChoreError> {
     report.finish()
 }
 
-/// Builds the tools, the programs and the tests.
-fn build(is_all: bool) -> Result<Vec<Suite>, ChoreError> {
+/// Builds and lints the programs and their tests.
+fn build_programs() -> Result<Vec<Suite>, ChoreError> {
     let cargo = daily::cargo("build --tests --features apex-sim/canaries").words(daily::PROGRAMS);
-    let build_tools = if is_all {
-        guests::build
-    } else {
-        guests::build_in_rust
-    };
-    let (built, ()) = both(|| daily::compile(cargo), || Ok(build_tools()?))?;
+    let built = daily::compile(cargo)?;
     built.deny_warnings()?;
     Ok(built.suites)
+}
+
+fn build_tools(is_all: bool) -> Result<(), ChoreError> {
+    if is_all {
+        return Ok(guests::build()?);
+    }
+    Ok(guests::build_in_rust()?)
 }
 
 /// Builds and lints the unit tests of the bundled tools.
@@ -95,15 +99,17 @@ fn build_tools_tests() -> Result<Vec<Suite>, ChoreError> {
 
 /// Installs what the check needs, and restores the cache if there is one.
 fn set_up(is_all: bool) -> Result<Option<Cache>, ChoreError> {
-    toolchain::require(if is_all { ALL_PROGRAMS } else { PROGRAMS })?;
+    if is_all {
+        let programs = format!("{PROGRAMS} {STAGES_PROGRAMS}");
+        outside::install(&Vec::from_iter(NEEDS), &programs)?;
+        web::set_up()?;
+        browser::set_up()?;
+    } else {
+        toolchain::require(PROGRAMS)?;
+    }
     guests::set_up()?;
     need_component("rustfmt", "fmt")?;
     need_component("clippy", "clippy")?;
-    if is_all {
-        web::set_up()?;
-        browser::set_up()?;
-        NEEDS.iter().try_for_each(|need| (need.install)())?;
-    }
     let cache = Cache::from_environment()?;
     if let Some(cache) = &cache {
         cache.restore(&files::target());

@@ -20,13 +20,17 @@ pub(crate) struct Need {
     pub(crate) what: &'static str,
     /// The starts of those tests' names.
     pub(crate) tests: &'static [&'static str],
-    pub(crate) install: fn() -> Result<(), ProcessError>,
+    /// The space-separated programs that come from the system's packages.
+    programs: &'static str,
+    /// Installs the rest.
+    install: fn() -> Result<(), ProcessError>,
 }
 
 pub(crate) const NEEDS: &[Need] = &[
     Need {
         what: "pytest and debugpy",
         tests: &["tools::debug::", "tools::testing::"],
+        programs: "python3",
         install: toolchain::require_python_tools,
     },
     Need {
@@ -37,10 +41,8 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::hostile::streams::a_tool_connects_only_",
             "tools::sharing::",
         ],
-        install: || {
-            toolchain::require("openssl python3")?;
-            toolchain::of("sharing").run_quietly()
-        },
+        programs: "openssl python3",
+        install: || toolchain::of("sharing").run_quietly(),
     },
     Need {
         what: "real language servers",
@@ -49,6 +51,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::lsp::real::",
             "tools::lsp::unconfigured::",
         ],
+        programs: "node npm",
         install: || toolchain::require_servers(toolchain::USUAL_SERVERS),
     },
     Need {
@@ -60,7 +63,8 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::scripts::passwords::ssh_",
             "web::commands::a_remote_session_",
         ],
-        install: || toolchain::require("fish ssh /usr/sbin/sshd"),
+        programs: "fish ssh /usr/sbin/sshd",
+        install: || Ok(()),
     },
     Need {
         what: "fish, less, setpriv, top or vim",
@@ -72,12 +76,14 @@ pub(crate) const NEEDS: &[Need] = &[
             "e2e::programs::what_fills_the_screen_",
             "e2e::win::fish_",
         ],
-        install: || toolchain::require("fish less setpriv top vim"),
+        programs: "fish less setpriv top vim",
+        install: || Ok(()),
     },
     Need {
         what: "tools in other languages",
         tests: &[
             "tools::conform::a_component_in_c_",
+            "tools::conform::frozen_components_in_go_",
             "tools::grants::a_build_that_crashes_",
             "tools::json::",
             "tools::markdown::",
@@ -89,13 +95,14 @@ pub(crate) const NEEDS: &[Need] = &[
             "tools::todo::",
             "tools::words::",
         ],
-        install: || toolchain::require("make"),
+        programs: "make",
+        install: || Ok(()),
     },
     Need {
         what: "the benchmarks' peers",
         tests: &["bench_smoke::"],
+        programs: "rg setpriv vim",
         install: || {
-            toolchain::require("rg setpriv vim")?;
             toolchain::require_python_tools()?;
             toolchain::require_servers("rust-analyzer")
         },
@@ -103,7 +110,8 @@ pub(crate) const NEEDS: &[Need] = &[
     Need {
         what: "the programs that make an archive",
         tests: &["install::", "outside::", "static_archives::"],
-        install: || toolchain::require("gzip sha256sum strip tar"),
+        programs: "gzip sha256sum strip tar",
+        install: || Ok(()),
     },
 ];
 
@@ -111,6 +119,17 @@ impl Need {
     pub(crate) fn is_of(&self, test: &str) -> bool {
         self.tests.iter().any(|start| test.starts_with(start))
     }
+}
+
+/// Installs what some tests need. The system's packages come first and together with those for
+/// `other_programs`, so that sudo is needed once.
+pub(crate) fn install(needs: &[&Need], other_programs: &str) -> Result<(), ProcessError> {
+    let lists = needs.iter().map(|need| need.programs);
+    let programs = lists
+        .chain([other_programs])
+        .flat_map(str::split_whitespace);
+    toolchain::require(&Vec::from_iter(BTreeSet::from_iter(programs)).join(" "))?;
+    needs.iter().try_for_each(|need| (need.install)())
 }
 
 /// Fills a directory with links to the programs on a `PATH`, except for the [`HIDDEN`] ones.

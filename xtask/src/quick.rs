@@ -7,7 +7,7 @@ use crate::ChoreError;
 use crate::browser;
 use crate::daily;
 use crate::guests;
-use crate::outside::NEEDS;
+use crate::outside::{self, NEEDS, Need};
 use crate::web;
 
 /// The cargo arguments that select each suite. See xtask's Cargo.toml for why xtask is selected.
@@ -70,11 +70,11 @@ fn prepare(prefix: &str, listed: &[String]) -> Result<(), ChoreError> {
     if !is_integration {
         return Ok(());
     }
-    for need in NEEDS {
-        if listed.iter().any(|test| need.is_of(test)) {
-            (need.install)()?;
-            guests::build()?;
-        }
+    let is_needed = |need: &&Need| listed.iter().any(|test| need.is_of(test));
+    let needs = Vec::from_iter(NEEDS.iter().filter(is_needed));
+    if !needs.is_empty() {
+        outside::install(&needs, "")?;
+        guests::build()?;
     }
     Ok(daily::cargo("build").words(daily::PROGRAMS).run()?)
 }

@@ -137,13 +137,22 @@ fn a_component_in_javascript_sees_the_whole_interface() {
     check("conform-js");
 }
 
-/// Components as they were built against the interface when it was frozen, and what they printed.
-/// They are never built again.
 #[test]
-fn components_of_the_frozen_interface_see_all_that_they_saw() {
+fn frozen_components_in_rust_and_c_see_all_that_they_saw() {
+    check_frozen(&["rust", "c"]);
+}
+
+#[test]
+fn frozen_components_in_go_python_and_javascript_see_all_that_they_saw() {
+    check_frozen(&["go", "python", "javascript"]);
+}
+
+/// Checks components as they were built against the interface when it was frozen, by what they
+/// printed. They are never built again.
+fn check_frozen(languages: &[&str]) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/components-1.0.0");
     let printed = fs::read_to_string(folder.join("printed.txt")).unwrap();
-    for language in ["rust", "c", "go", "python", "javascript"] {
+    for language in languages {
         let packed = fs::File::open(folder.join(format!("{language}.wasm.gz"))).unwrap();
         let mut bytes = Vec::new();
         GzDecoder::new(packed).read_to_end(&mut bytes).unwrap();
