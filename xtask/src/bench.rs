@@ -9,7 +9,7 @@ use crate::cross::Architecture;
 use crate::daily;
 use crate::dist;
 use crate::files;
-use crate::guests;
+use crate::guests::{self, Profile};
 use crate::process::Step;
 use crate::say::say;
 use crate::toolchain;
@@ -28,7 +28,7 @@ pub(crate) fn run(names: &[OsString]) -> Result<(), ChoreError> {
     }
     if names.is_empty() || !web.is_empty() {
         browser::set_up()?;
-        guests::build_named(&["syntax".into()])?;
+        guests::build_named(Profile::Optimized, &["syntax".into()])?;
         let (programs, page) = dist::programs_and_page()?;
         browser::bench(&programs, &page)?;
     }
@@ -87,9 +87,9 @@ fn run_native(names: &[OsString]) -> Result<(), ChoreError> {
 
 /// Builds and installs what [`costs`] needs.
 pub(crate) fn prepare_costs() -> Result<(), ChoreError> {
-    toolchain::require("cc git valgrind")?;
+    toolchain::require("cc git size valgrind")?;
     guests::build()?;
-    dist::build_programs(&format!("{} --bin bench", daily::EDITOR)).map(drop)
+    dist::build_programs(&format!("{} --bin bench", daily::PROGRAMS)).map(drop)
 }
 
 /// Checks the recorded costs, or records them.

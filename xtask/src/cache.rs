@@ -35,7 +35,7 @@ const SETTINGS: [&str; 5] = [
 const BUILDS: [&str; 6] = [
     "debug",
     "guests-build",
-    "guests-native",
+    "guests-daily",
     "release",
     "toolchains/build",
     "web-build",

@@ -3,6 +3,8 @@
 //! Cargo shares work only between commands with the same profile, features and compiler wrapper,
 //! so all of them come from this module. The two builds share every third-party crate.
 
+use std::env;
+use std::ffi::OsStr;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
@@ -18,7 +20,8 @@ use crate::toolchain;
 pub(crate) const EDITOR: &str = "--workspace --bin apex --bin apexd";
 /// The same, with the gateway.
 pub(crate) const PROGRAMS: &str = "--workspace --bin apex --bin apexd --bin apex-gateway";
-const CLIPPY: &str = "xtask/lint/clippy.sh";
+/// Lints each crate while it compiles it. `cargo clippy` would first check every dependency again.
+const CLIPPY: &str = "clippy-driver";
 /// The directories under `target` that get the programs of each build.
 const TESTS_OUTPUT: &str = "quick";
 const SLOW_OUTPUT: &str = "slow";
@@ -65,7 +68,7 @@ pub(crate) fn build_slow(programs: &str) -> Result<PathBuf, ChoreError> {
 
 /// The default features would compile the manual into the UI model.
 fn unoptimized(command: &str, output: &str) -> Step {
-    Step::new("cargo")
+    with_wrapper(Step::new("cargo"))
         .words(command)
         .words("--release --config .cargo/quick.toml --no-default-features")
         .env("CARGO_TARGET_DIR", files::target().join(output))
@@ -76,22 +79,45 @@ fn unoptimized(command: &str, output: &str) -> Step {
 /// Returns a cargo command that compiles and lints the bundled tools for their native unit tests.
 pub(crate) fn cargo_for_tools(command: &str) -> Step {
     let root = files::root();
-    let cargo = Step::new("cargo")
+    let cargo = with_wrapper(Step::new("cargo"))
         .words(command)
         // That package has no tests, and cannot be built without a grammar.
         .words("--workspace --exclude syntax-package --target-dir")
-        .arg(files::target().join("guests-native"))
+        .arg(tools())
         .env("CLIPPY_CONF_DIR", root.join("xtask/lint"))
         .folder(&root.join("plugins"));
     with_clippy(cargo, CLIPPY)
 }
 
-/// Makes cargo compile apex's crates through a script that runs clippy, if clippy is installed.
-pub(crate) fn with_clippy(cargo: Step, script: &str) -> Step {
-    if !Step::new("clippy-driver").arg("--version").succeeds() {
+/// Returns a command that builds the tools in the current directory for WebAssembly.
+pub(crate) fn build_components() -> Step {
+    with_wrapper(toolchain::of("rust"))
+        .words("build --config")
+        .arg(files::root().join(".cargo/tools.toml"))
+        .arg("--target-dir")
+        .arg(tools())
+}
+
+/// Returns the target directory of the tools and their unit tests.
+pub(crate) fn tools() -> PathBuf {
+    files::target().join("guests-daily")
+}
+
+/// Makes cargo compile every crate through `rustc.sh`, and then through the user's own wrapper.
+fn with_wrapper(cargo: Step) -> Step {
+    let own = env::var_os("RUSTC_WRAPPER").unwrap_or_default();
+    let wrapper = files::root().join("xtask/toolchains/rustc.sh");
+    cargo
+        .env("APEX_RUSTC_WRAPPER", own)
+        .env("RUSTC_WRAPPER", wrapper)
+}
+
+/// Makes cargo compile apex's crates through a program that runs clippy, if clippy is installed.
+pub(crate) fn with_clippy(cargo: Step, program: impl AsRef<OsStr>) -> Step {
+    if !Step::new(CLIPPY).arg("--version").succeeds() {
         return cargo;
     }
-    cargo.env("RUSTC_WORKSPACE_WRAPPER", files::root().join(script))
+    cargo.env("RUSTC_WORKSPACE_WRAPPER", program)
 }
 
 /// Runs a cargo command that compiles tests without running them.
@@ -150,7 +176,7 @@ impl Suite {
             .env("APEX_BIN", programs())
             .env("PATH", toolchain::path())
             .folder(&self.package);
-        if std::env::var_os("RUST_TEST_THREADS").is_some() {
+        if env::var_os("RUST_TEST_THREADS").is_some() {
             return command;
         }
         // Many tests spend much of their time waiting for a daemon.

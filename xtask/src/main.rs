@@ -21,6 +21,8 @@ mod files;
 
 mod toolchain;
 
+mod daily;
+
 mod languages;
 
 mod guests;
@@ -30,8 +32,6 @@ mod outside;
 mod cache;
 
 mod notices;
-
-mod daily;
 
 mod cross;
 
@@ -56,7 +56,7 @@ mod api;
 mod checks;
 
 use files::FileError;
-use guests::GuestError;
+use guests::{GuestError, Profile};
 use process::ProcessError;
 use say::say;
 
@@ -76,7 +76,7 @@ const CHORES: &str = "the tasks are
   sim [--seeds N] [--from S] [--seed S] [--tell] [--off KIND] [--only KIND] [--shrink] [--canaries]
                          run simulations, and show those that fail
   bench [NAME...]        run benchmarks
-  costs [--record]       compare instructions and memory with tests/data/costs.txt, or record them
+  costs [--record]       compare instructions, memory and code size with the record, or write it
   plugins [NAME...]      build the named tools in plugins/, or all tools
   web [--quick]          build the browser page in target/web; --quick does not optimize it
   lint                   run the linters and type checkers for tools, scripts and the browser page
@@ -131,9 +131,8 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
     };
     match (&*name, rest) {
         ("run", files) => run::run(files),
-        (run::BACKGROUND_TASK, [apex, notice]) => {
-            run::provide_tools(apex.as_ref(), &notice.to_string_lossy())
-        }
+        (run::BACKGROUND_TASK, [apex]) => run::provide_tools(apex.as_ref(), Profile::Optimized),
+        (run::BACKGROUND_TASK, [apex, _quick]) => run::provide_tools(apex.as_ref(), Profile::Daily),
         ("test", []) => checks::run(false),
         ("test", [flag]) if flag == "--all" => checks::run(true),
         ("test", [flag, parts @ ..]) if flag == "--long" => checks::run_long(parts),
@@ -145,7 +144,7 @@ fn chore(args: &[OsString]) -> Result<(), ChoreError> {
         ("costs", []) => bench::costs(""),
         ("costs", [flag]) if flag == "--record" => bench::costs("--record"),
         ("plugins", []) => Ok(guests::build_all()?),
-        ("plugins", names) => Ok(guests::build_named(names)?),
+        ("plugins", names) => Ok(guests::build_named(Profile::Optimized, names)?),
         ("web", []) => web::build().map(drop),
         ("web", [flag]) if flag == "--quick" => web::build_quick().map(drop),
         ("lint", []) => lint::run(),

@@ -7,7 +7,7 @@ use crate::ChoreError;
 use crate::daily;
 use crate::dist;
 use crate::files;
-use crate::guests;
+use crate::guests::{self, Profile};
 use crate::process::Step;
 use crate::say::say;
 use crate::web;
@@ -42,7 +42,7 @@ pub(crate) fn run(arguments: &[OsString]) -> Result<(), ChoreError> {
         .arg(xtask)
         .arg(BACKGROUND_TASK)
         .arg(&program)
-        .arg(if is_quick { SLOW } else { "" })
+        .words(if is_quick { "--quick" } else { "" })
         .start_in_background(&log())?;
     Err(files
         .iter()
@@ -64,21 +64,21 @@ fn build_quick(has_page: bool) -> Result<PathBuf, ChoreError> {
     daily::build_slow(programs)
 }
 
-/// Builds the bundled tools. The daemon loads each as soon as it is built. A notice that is not
-/// empty is shown once the session exists.
-pub(crate) fn provide_tools(program: &Path, notice: &str) -> Result<(), ChoreError> {
+/// Builds the bundled tools. The daemon loads each as soon as it is built. The slow build
+/// says what it is once the session exists.
+pub(crate) fn provide_tools(program: &Path, profile: Profile) -> Result<(), ChoreError> {
     let notify = |text: &str| {
         say(text);
         apex(program).arg("notify").arg(text).succeeds()
     };
-    let mut owes_notice = !notice.is_empty();
+    let mut owes_notice = matches!(profile, Profile::Daily);
     let mut tools = guests::bundled_names()?;
     tools.sort_by_key(|tool| !FIRST.contains(&tool.as_str()));
     for tool in tools {
         if owes_notice && apex(program).arg("status").succeeds() {
-            owes_notice = !notify(notice);
+            owes_notice = !notify(SLOW);
         }
-        if let Err(error) = guests::build_named(&[tool.clone().into()]) {
+        if let Err(error) = guests::build_named(profile, &[tool.clone().into()]) {
             say(&error.to_string());
             notify(&format!("cannot build {tool}; see {}", log().display()));
         } else if tool != guests::ENGINE && apex(program).arg("status").succeeds() {

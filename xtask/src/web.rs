@@ -14,7 +14,6 @@ const PACKAGE: &str = "apex-ui-web";
 const MODULE: &str = "apex.wasm";
 const COMPRESSED: &str = "apex.wasm.br";
 const QUICK: &str = "web-quick";
-const CLIPPY: &str = "xtask/lint/clippy-selected.sh";
 
 /// Installs the compiler and the npm packages. It may ask a question.
 pub(crate) fn set_up() -> Result<(), ChoreError> {
@@ -36,14 +35,18 @@ pub(crate) fn build() -> Result<PathBuf, ChoreError> {
 
 /// Builds the assets without optimizing the module. Its crate is linted, if clippy is installed.
 pub(crate) fn build_quick() -> Result<PathBuf, ChoreError> {
-    assemble(QUICK, |cargo| Ok(daily::with_clippy(cargo, CLIPPY).run()?))
+    assemble(QUICK, |cargo| Ok(with_clippy(cargo).run()?))
 }
 
 /// Like [`build_quick`], but fails on a warning.
 pub(crate) fn check() -> Result<PathBuf, ChoreError> {
     assemble(QUICK, |cargo| {
-        daily::compile(daily::with_clippy(cargo, CLIPPY))?.deny_warnings()
+        daily::compile(with_clippy(cargo))?.deny_warnings()
     })
+}
+
+fn with_clippy(cargo: Step) -> Step {
+    daily::with_clippy(cargo, files::root().join("xtask/lint/clippy-selected.sh"))
 }
 
 fn assemble(

@@ -103,10 +103,13 @@ fn the_embedded_sources_have_every_file_that_building_the_tools_has_read() {
     succeed(tree.current_dir(sources.join("plugins")));
 }
 
-/// Returns the files of the checkout that cargo has recorded as the inputs of a tool.
+/// Returns the files of the checkout that cargo has recorded as the inputs of a tool's last build.
 fn inputs_of(tool: &str) -> Vec<PathBuf> {
-    let builds = target().join("guests-build").canonicalize().unwrap();
-    let rule = fs::read_to_string(builds.join(format!("wasm32-wasip2/release/{tool}.d"))).unwrap();
+    let builds = target().canonicalize().unwrap();
+    let rules = [("guests-build", "release"), ("guests-daily", "debug")]
+        .map(|(build, profile)| builds.join(format!("{build}/wasm32-wasip2/{profile}/{tool}.d")));
+    let modified = |rule: &&PathBuf| fs::metadata(rule).and_then(|it| it.modified()).ok();
+    let rule = fs::read_to_string(rules.iter().max_by_key(modified).unwrap()).unwrap();
     let (_, inputs) = rule.split_once(": ").unwrap();
     let inputs = inputs.replace("\\ ", "\0");
     let paths = inputs.split_whitespace().map(|it| it.replace('\0', " "));
