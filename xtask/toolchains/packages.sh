@@ -39,7 +39,7 @@ packages() {
   dnf:ssh) echo openssh-clients ;;
   pacman:ssh | pacman:*/sshd) echo openssh ;;
   *:*/sshd) echo openssh-server ;;
-  *:strip) echo binutils ;;
+  *:size | *:strip) echo binutils ;;
   apt-get:tic) echo ncurses-base ncurses-bin ;;
   *:tic) echo ncurses ;;
   apt-get:top) echo procps ;;

@@ -2,6 +2,7 @@
 
 pub mod figures;
 
+mod code;
 mod instructions;
 
 use std::fs;
@@ -71,6 +72,10 @@ fn measure() -> Result<Vec<Figure>, BenchError> {
     for (when, mib) in large::measure(LARGE_LEN)? {
         let what = format!("{} MB {when}", LARGE_LEN / 1_000_000);
         add(&what, Unit::FileMemory, mib);
+    }
+    for program in PROGRAMS.into_iter().chain(["apex-gateway"]) {
+        let mib = code::size(&built(program)?)?;
+        figures.push(Figure::new(&format!("code, {program}"), Unit::Code, mib));
     }
     Ok(figures)
 }

@@ -17,6 +17,8 @@ pub enum Unit {
     Memory,
     /// The same for a large file. The allocator keeps a varying number of 4 MiB pages.
     FileMemory,
+    /// Machine code, in MiB. The time of a build follows it.
+    Code,
 }
 
 impl Unit {
@@ -24,7 +26,7 @@ impl Unit {
         match self {
             Self::Instructions => "1,000 instructions",
             Self::Growth => "growth at 10x the size",
-            Self::Memory | Self::FileMemory => "MiB",
+            Self::Memory | Self::FileMemory | Self::Code => "MiB",
         }
     }
 
@@ -35,6 +37,7 @@ impl Unit {
             Self::Growth => recorded * 1.25,
             Self::Memory => recorded * 1.1 + 5.0,
             Self::FileMemory => recorded + 25.0,
+            Self::Code => recorded * 1.05,
         }
     }
 }

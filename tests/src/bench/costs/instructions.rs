@@ -77,12 +77,15 @@ fn compile_tool(home: &Home) -> Result<(), BenchError> {
     let mut check = home.program(Path::new("valgrind"), &["-q", "--tool=none"]);
     check.env("LD_PRELOAD", home.path().join(PRELOAD));
     check.arg(built("apexd")?).arg("check");
-    run(check.arg(home.plugins().join("tidy.wasm")))
+    run(check.arg(home.plugins().join("tidy.wasm"))).map(drop)
 }
 
-fn run(command: &mut std::process::Command) -> Result<(), BenchError> {
+/// Returns the output of a command that succeeds.
+pub(super) fn run(command: &mut std::process::Command) -> Result<String, BenchError> {
     let why = match command.output() {
-        Ok(output) if output.status.success() => return Ok(()),
+        Ok(output) if output.status.success() => {
+            return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
+        }
         Ok(output) => String::from_utf8_lossy(&output.stderr).into_owned(),
         Err(error) => error.to_string(),
     };
