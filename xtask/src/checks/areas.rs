@@ -42,7 +42,7 @@ pub(super) const ESSENTIALS: Area = Area::integration(
     &[],
 );
 
-/// What the tests of a tool read, without a library and with one.
+/// The inputs of a tool's tests, without a shared library and with one.
 const TOOL: &[Places] = &[CORE, TOOL_HOST, SDK, HARNESS];
 const FORMATTER: &[Places] = &[CORE, TOOL_HOST, SDK, HARNESS, &["plugins/formatting"]];
 const RUNNER: &[Places] = &[CORE, TOOL_HOST, SDK, HARNESS, &["plugins/runners"]];

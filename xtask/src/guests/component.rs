@@ -1,4 +1,4 @@
-//! What building a tool takes in every language: noticing changes, and putting the result in place.
+//! Detects changed sources and installs built components, for tools in every language.
 
 use std::fmt;
 use std::path::{Path, PathBuf};

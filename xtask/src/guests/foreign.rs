@@ -6,7 +6,7 @@ use super::component::{GuestError, builds, fingerprint, land};
 use crate::files::{self, FileError};
 use crate::languages::Makefile;
 
-/// What a tool in another language may be built from, besides its own folder.
+/// The shared sources of the tools in other languages.
 const FOREIGN_SOURCES: &[&str] = &[
     "wit",
     "plugins/todo/component",

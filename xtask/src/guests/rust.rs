@@ -16,7 +16,7 @@ const FORMATTING: &str = "plugins/formatting";
 /// The library of the tools that run tests.
 const RUNNERS: &str = "plugins/runners";
 pub(crate) const LIBRARIES: [&str; 3] = [SDK, FORMATTING, RUNNERS];
-/// What a tool in Rust is built from, besides its own folder.
+/// The shared sources of the tools in Rust.
 const RUST_SOURCES: &[&str] = &[
     "wit",
     SDK,
@@ -32,7 +32,7 @@ const RUST_SOURCES: &[&str] = &[
 pub(crate) enum Profile {
     /// Builds in less than half the time. An optimized component serves instead if it is current.
     Daily,
-    /// What users get.
+    /// The release profile.
     Optimized,
 }
 
