@@ -15,7 +15,7 @@ use crate::process::Step;
 use crate::say::say;
 use crate::toolchain;
 
-const VARIABLE: &str = "APEX_BUILD_CACHE";
+pub(crate) const VARIABLE: &str = "APEX_BUILD_CACHE";
 /// Starts the name of each directory that the cache owns.
 const PREFIX: &str = "products-";
 const LOCKS: [&str; 3] = [

@@ -5,6 +5,7 @@ use std::env;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::path::{Path, PathBuf};
 
+use crate::cache;
 use crate::files::{self, describe};
 use crate::process::{ProcessError, Step};
 
@@ -50,7 +51,7 @@ pub(super) fn machine() -> Result<String, ProcessError> {
     ];
     for (name, value) in env::vars_os().collect::<BTreeMap<_, _>>() {
         let name = name.to_string_lossy();
-        if VARIABLES.iter().any(|prefix| name.starts_with(prefix)) {
+        if is_input(&name) {
             lines.push(format!("{name}={}", value.display()));
         }
     }
@@ -60,4 +61,21 @@ pub(super) fn machine() -> Result<String, ProcessError> {
     // The stamps must not store a variable such as a registry's token.
     let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(lines);
     Ok(format!("machine {hash:x}\n"))
+}
+
+/// The cache changes where build products come from, but not what they are.
+fn is_input(variable: &str) -> bool {
+    variable != cache::VARIABLE && VARIABLES.iter().any(|prefix| variable.starts_with(prefix))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_check_with_the_cache_counts_for_one_without_it() {
+        assert!(!is_input("APEX_BUILD_CACHE"));
+        assert!(is_input("APEX_LONG") && is_input("RUSTFLAGS"));
+        assert!(!is_input("TERM"));
+    }
 }

@@ -28,7 +28,7 @@ const RUST_SOURCES: &[&str] = &[
 ];
 
 /// How much a tool in Rust is optimized.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Profile {
     /// Builds in less than half the time. An optimized component serves instead if it is current.
     Daily,
@@ -95,6 +95,18 @@ fn tools_in(folder: &Path) -> Result<Vec<(String, PathBuf)>, GuestError> {
 }
 
 impl Profile {
+    /// Returns the best profile that can serve for this one without a build.
+    fn first_current(
+        self,
+        is_current: impl Fn(Self) -> Result<bool, FileError>,
+    ) -> Result<Option<Self>, FileError> {
+        Ok(match self {
+            _ if is_current(Self::Optimized)? => Some(Self::Optimized),
+            Self::Daily if is_current(self)? => Some(self),
+            _ => None,
+        })
+    }
+
     /// Returns the directory of the components.
     fn output(self) -> PathBuf {
         match self {
@@ -122,12 +134,9 @@ impl Build {
     /// Runs it if its sources or compiler have changed, and copies its components into place.
     pub(super) fn make(&self, wanted: Profile) -> Result<(), GuestError> {
         let now = fingerprint(&self.folder, RUST_SOURCES)? + &toolchain::describe_rust()?;
-        let profile = if self.is_current(Profile::Optimized, &now)? {
-            Profile::Optimized
-        } else {
-            wanted
-        };
-        if !self.is_current(profile, &now)? {
+        let current = wanted.first_current(|profile| self.is_current(profile, &now))?;
+        let profile = current.unwrap_or(wanted);
+        if current.is_none() {
             say(&format!("building {} for {TARGET}", self.folder.display()));
             profile.command().folder(&self.folder).run_quietly()?;
             // The state from before the build: what was saved while it ran is built next time.
@@ -147,5 +156,22 @@ impl Build {
 
     fn stamp(&self, profile: Profile) -> PathBuf {
         profile.output().join(format!("{}.stamp", self.name))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Profile::{self, Daily, Optimized};
+
+    #[test]
+    fn an_optimized_tool_serves_the_daily_build_but_not_the_reverse() {
+        let choice = |wanted: Profile, built: &[Profile]| {
+            let is_current = |profile| Ok(built.contains(&profile));
+            wanted.first_current(is_current).unwrap()
+        };
+        assert_eq!(choice(Daily, &[Daily, Optimized]), Some(Optimized));
+        assert_eq!(choice(Daily, &[Daily]), Some(Daily));
+        assert_eq!(choice(Daily, &[]), None);
+        assert_eq!(choice(Optimized, &[Daily]), None);
     }
 }
