@@ -96,6 +96,11 @@ impl<'a> Connection<'a> {
 
     /// Sends the queued messages within the rate limit, then runs deferred actions that are due.
     pub(super) async fn send(&mut self, pending: &mut PendingRequests) -> Result<(), End> {
+        // If a command's error arrived before its end, the user's next key would count as typed
+        // ahead of the dialog that the command has failed to open.
+        if pending.steps.has_failure() {
+            pending.send_steps();
+        }
         let messages = std::mem::take(&mut pending.outgoing);
         if !messages.is_empty() {
             let is_proposal = |it: &&ClientMessage| matches!(it, ClientMessage::Propose(_));

@@ -226,6 +226,10 @@ impl PendingRequests {
             self.announce(command);
             action.run();
         }
+        self.send_steps();
+    }
+
+    pub(super) fn send_steps(&mut self) {
         let (channel, me) = (&self.identity.link.channel, self.identity.me);
         let has_deferred = !self.deferred.is_empty();
         self.steps.send(channel, me, &self.undecided, has_deferred);

@@ -30,6 +30,10 @@ impl Steps {
         self.queue.push((caller, step));
     }
 
+    pub(super) fn has_failure(&self) -> bool {
+        self.queue.iter().any(|(_, step)| *step == Step::Fail)
+    }
+
     /// Sends the queued steps, unless the tool has earlier requests that have yet to leave.
     pub(super) fn send<T>(
         &mut self,
