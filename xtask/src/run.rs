@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use crate::ChoreError;
 use crate::daily;
@@ -64,20 +65,18 @@ fn build_quick(has_page: bool) -> Result<PathBuf, ChoreError> {
     daily::build_slow(programs)
 }
 
-/// Builds the bundled tools. The daemon loads each as soon as it is built. The slow build
-/// says what it is once the session exists.
+/// Builds the bundled tools. The daemon loads each as soon as it is built.
 pub(crate) fn provide_tools(program: &Path, profile: Profile) -> Result<(), ChoreError> {
     let notify = |text: &str| {
         say(text);
         apex(program).arg("notify").arg(text).succeeds()
     };
-    let mut owes_notice = matches!(profile, Profile::Daily);
+    if profile == Profile::Daily && await_session(program) {
+        notify(SLOW);
+    }
     let mut tools = guests::bundled_names()?;
     tools.sort_by_key(|tool| !FIRST.contains(&tool.as_str()));
     for tool in tools {
-        if owes_notice && apex(program).arg("status").succeeds() {
-            owes_notice = !notify(SLOW);
-        }
         if let Err(error) = guests::build_named(profile, &[tool.clone().into()]) {
             say(&error.to_string());
             notify(&format!("cannot build {tool}; see {}", log().display()));
@@ -93,6 +92,16 @@ pub(crate) fn provide_tools(program: &Path, profile: Profile) -> Result<(), Chor
         }
     }
     Ok(())
+}
+
+/// Returns whether the UI has opened its session within a few seconds. A command such as
+/// `run --quick ls` opens none.
+#[expect(clippy::disallowed_methods, reason = "nothing signals a new session")]
+fn await_session(program: &Path) -> bool {
+    (0..25).any(|_| {
+        std::thread::sleep(Duration::from_millis(200));
+        apex(program).arg("status").succeeds()
+    })
 }
 
 fn apex(program: &Path) -> Step {
