@@ -418,6 +418,9 @@ impl Client {
         message: ServerMessage,
         out: &mut Vec<ClientMessage>,
     ) -> Vec<ClientEvent> {
+        if self.is_disconnected() {
+            self.node.iter_mut().for_each(|it| it.drafts.mark_offline());
+        }
         match message {
             ServerMessage::Welcome(welcome) => {
                 let progress = self.connection.begin_snapshot(welcome);
@@ -963,7 +966,9 @@ impl Client {
         };
         self.inheritance
             .restore(node, &self.outbox, &mut self.delivery, out);
-        let has_appended = self.delivery.advance(node, &mut self.proposals, out);
+        let has_appended = self
+            .delivery
+            .advance(node, &self.outbox, &mut self.proposals, out);
         node.drafts.trim(&node.state, &node.log);
         self.events
             .extend(self.delivery.take_news(node).map(ClientEvent::Recovered));

@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::event::ClientEvent;
-use super::outbox::own_after;
+use super::outbox::Outbox;
 use super::proposals::Proposals;
 use super::recoveries::Recoveries;
 use super::renames::Renames;
@@ -20,7 +20,7 @@ use crate::model::entry::{AttachmentKind, BufferKind};
 use crate::model::proposal::{Atomicity, Outcome, Refusal};
 use crate::protocol::v2::ClientMessage;
 use crate::replica::draft::history::{Draft, Stage, Target};
-use crate::replica::draft::merge::merge;
+use crate::replica::draft::merge::{Timing, merge};
 use crate::replica::draft::patch::Patch;
 use crate::replica::draft::retrace;
 use crate::replica::draft::stored::Stored;
@@ -75,6 +75,7 @@ impl Delivery {
     pub(super) fn advance(
         &mut self,
         node: &mut Node,
+        outbox: &Outbox,
         proposals: &mut Proposals,
         out: &mut Vec<ClientMessage>,
     ) -> bool {
@@ -87,7 +88,7 @@ impl Delivery {
         }
         let mut has_appended = false;
         for id in Vec::from_iter(node.drafts.projections().map(|(id, _)| id)) {
-            self.follow(node, id);
+            self.follow(node, outbox, id);
             if self.flights.contains_key(&id) || !node.has_draft(id) || awaits_text(node, id) {
                 continue;
             }
@@ -133,11 +134,11 @@ impl Delivery {
         self.barrier = Barrier::Needed;
     }
 
-    fn follow(&mut self, node: &mut Node, id: BufferId) {
+    fn follow(&mut self, node: &mut Node, outbox: &Outbox, id: BufferId) {
         let sent = self
             .flights
             .get(&id)
-            .map_or(Some(Sent::Nothing), |it| it.progress(node, id));
+            .map_or(Some(Sent::Nothing), |it| it.progress(node, outbox, id));
         let Some(conflicts) = sent.and_then(|sent| follow(node, id, sent)) else {
             return;
         };
@@ -312,7 +313,14 @@ impl Delivery {
         patch.repack();
         let known = retrace::changes_since(&patch.base, shown);
         let name = node.state.shown_name(id);
-        let mut merged = merge(&patch, shown.text(), known, name, shown.kind());
+        let mut merged = merge(
+            &patch,
+            shown.text(),
+            known,
+            name,
+            shown.kind(),
+            Timing::Late,
+        );
         projection::renew_groups(node, &mut merged.strokes);
         for stroke in merged.strokes {
             let group = stroke.joining.group;
@@ -349,7 +357,7 @@ impl Delivery {
 
 impl Flight {
     /// Returns where its strokes are, or `None` if only its outcome can tell.
-    fn progress(self, node: &Node, buffer: BufferId) -> Option<Sent> {
+    fn progress(self, node: &Node, outbox: &Outbox, buffer: BufferId) -> Option<Sent> {
         let latest = node.state.buffer(buffer)?.accepted(node.attachment);
         let has_expired = AttachmentId::issuer_of(self.id.raw()) != node.attachment;
         if latest < Some(self.id) && !has_expired {
@@ -359,10 +367,9 @@ impl Flight {
             return Some(Sent::Arrived(self.stroke_count, Stage::Settled));
         }
         // If this client has applied it as the leader, the daemon may yet reject the entries.
-        let mut own = own_after(node, Shard::Buffer(buffer), Seq::default());
-        let is_own = own.any(|record| record.entry.origin.is_some_and(|it| it.id == self.id));
+        let is_unconfirmed = outbox.has_unacked(node, self.id);
         let arrived = Sent::Arrived(self.stroke_count, Stage::Arrived(self.id));
-        (latest == Some(self.id) && !is_own).then_some(arrived)
+        (latest == Some(self.id) && !is_unconfirmed).then_some(arrived)
     }
 }
 

@@ -78,6 +78,8 @@ pub(in crate::replica) struct Draft {
     pub(super) settled_count: usize,
     /// How many of the first steps must settle before an interruption is made good.
     late_count: usize,
+    /// Whether the connection has been down since it last followed its log.
+    pub(in crate::replica) was_offline: bool,
 }
 
 /// The unlogged steps of a draft, separated from the others.
@@ -168,6 +170,7 @@ impl Draft {
             edition,
             settled_count: 0,
             late_count: 0,
+            was_offline: false,
         }
     }
 

@@ -2,15 +2,23 @@
 //!
 //! "Ours" are the hunks of the patch and "theirs" are the changes. Both are splices of the base.
 
+mod clashes;
+mod endings;
+mod side;
+mod words;
+
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use self::clashes::Clashes;
+use self::side::Side;
 use super::patch::Patch;
 use super::stroke::{self, Stroke};
 use crate::canary::{self, InputCanary};
 use crate::model::entry::BufferKind;
+use crate::protocol::v2::change::Joining;
 use crate::sort::Sort;
 use crate::text::conflict::Conflict;
 use crate::text::diff::cautious;
@@ -31,11 +39,22 @@ pub(in crate::replica) struct Merged {
     pub(in crate::replica) conflicts: Vec<Conflict>,
 }
 
+/// When the two sides could see each other's changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::replica) enum Timing {
+    /// At once. Only overlaps conflict, because people who type together see the result.
+    Live,
+    /// Only now. [Clashes](clashes) conflict too.
+    Late,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     Keep,
     /// The new text already is as the hunk wants it.
     Needless,
+    /// It deletes text that is already deleted, together with more.
+    Covered,
     Conflict,
 }
 
@@ -60,11 +79,13 @@ pub(in crate::replica) fn merge(
     known: Option<Vec<Splice>>,
     name: &str,
     kind: BufferKind,
+    timing: Timing,
 ) -> Merged {
     let base = &patch.base;
+    let edited = patch.edited();
     let sides = Sides {
         base,
-        ours: stroke::hunks(&patch.strokes).splices(&patch.edited()),
+        ours: stroke::hunks(&patch.strokes).splices(&edited),
         theirs: match known {
             Some(changes) => changes
                 .into_iter()
@@ -73,8 +94,15 @@ pub(in crate::replica) fn merge(
             None => cautious::splices(base, now),
         },
     };
-    let regions = sides.regions();
+    let clashes = (timing == Timing::Late && kind == BufferKind::File).then(|| Clashes {
+        ours: Side::new(base, &sides.ours, &edited),
+        theirs: Side::new(base, &sides.theirs, now),
+    });
+    let mut regions = sides.regions(&[]);
     let mut verdicts: Vec<Verdict> = regions.iter().flat_map(|it| sides.judge(it)).collect();
+    if let Some(clashes) = &clashes {
+        regions = sides.regions(&sides.refuse(clashes, &mut verdicts));
+    }
     if canary::is_input_on(InputCanary::AllOrNothing) && verdicts.contains(&Verdict::Conflict) {
         verdicts.fill(Verdict::Conflict);
     }
@@ -91,12 +119,22 @@ pub(in crate::replica) fn merge(
     let left_out: Vec<Splice> = left_out.map(|(hunk, _)| hunk.clone()).collect();
     let withdrawn = hunks.clone().carry(&left_out).expect("hunks are disjoint");
     let kept = stroke::composed(&strokes);
-    hunks.stick(|at| sides.ends_line_before_new_ones(at));
-    let incoming = hunks.carry(&sides.theirs).expect("no kept hunk overlaps");
+    hunks.stick(|at| {
+        let order = clashes.as_ref().and_then(|it| it.comes_first(at));
+        order.or_else(|| sides.ends_line_before_new_ones(at).then_some(true))
+    });
+    let mut incoming = hunks.carry(&sides.theirs).expect("no kept hunk overlaps");
     stroke::place(&mut strokes, &hunks);
 
+    let placed = stroke::composed(&strokes);
     let mut merged = now.clone();
-    edit::apply(&mut merged, &stroke::composed(&strokes));
+    edit::apply(&mut merged, &placed);
+    let conversion = endings::conversion(base, now, &placed, &merged);
+    if !conversion.is_empty() {
+        edit::apply(&mut merged, &conversion);
+        incoming = edit::compose(&incoming, &conversion);
+        continue_last(&mut strokes, conversion);
+    }
     let mappings = [Mapping::new(&kept), Mapping::new(&incoming)];
     let map = |q, bias| mappings.iter().fold(q, |q, mapping| mapping.map(q, bias));
     let is_conflict = |it: &&Region| verdicts[it.ours.clone()].contains(&Verdict::Conflict);
@@ -125,6 +163,18 @@ pub(in crate::replica) fn merge(
     }
 }
 
+/// Adds an edit to the undo step of the last stroke.
+fn continue_last(strokes: &mut Vec<Stroke>, splices: Vec<Splice>) {
+    if let Some(last) = strokes.last() {
+        let joining = Joining {
+            is_continued: true,
+            ..last.joining
+        };
+        let steps = edit::steps(splices).into_iter();
+        strokes.extend(steps.map(|step| Stroke::new(step, joining)));
+    }
+}
+
 /// Describes every hunk of a patch that cannot be applied at all.
 pub(in crate::replica) fn reject(patch: &Patch, name: &str) -> Vec<Conflict> {
     let sides = Sides {
@@ -133,15 +183,16 @@ pub(in crate::replica) fn reject(patch: &Patch, name: &str) -> Vec<Conflict> {
         theirs: Vec::new(),
     };
     let conflict = |it: Region| describe(name, &patch.base, it.at, &sides.our_text(&it));
-    let conflicts = sides.regions().into_iter().map(conflict);
+    let conflicts = sides.regions(&[]).into_iter().map(conflict);
     conflicts.filter(|it| it.current != it.yours).collect()
 }
 
 impl Sides<'_> {
-    /// Returns the regions that have a hunk of ours. No two share a line.
-    fn regions(&self) -> Vec<Region> {
+    /// Returns the regions that have a hunk of ours. No two share a line or one of `units`.
+    fn regions(&self, units: &[Span]) -> Vec<Region> {
         let splices = self.ours.iter().chain(&self.theirs);
-        let mut spans: Vec<Span> = splices.map(|it| lines_of(self.base, it.at)).collect();
+        let spans = splices.map(|it| it.at).chain(units.iter().copied());
+        let mut spans: Vec<Span> = spans.map(|at| lines_of(self.base, at)).collect();
         spans.order_by_key(|it| it.q0);
         spans.dedup_by(|next, last| {
             let is_shared = next.q0 <= last.q1;
@@ -182,23 +233,50 @@ impl Sides<'_> {
         let collides = |it: &Splice| {
             edit::overlaps(it.at, hunk.at) || self.removes_line(it, hunk) || strands_cr(it, hunk)
         };
-        let is_conflict = near.iter().any(collides);
         if near.iter().any(|it| self.fulfils(it, hunk)) {
             Verdict::Needless
-        } else if is_conflict {
+        } else if near.iter().any(|it| covers(it, hunk)) {
+            Verdict::Covered
+        } else if near.iter().any(collides) {
             Verdict::Conflict
         } else {
             Verdict::Keep
         }
     }
 
-    /// Returns whether a change has the effect of a hunk, or deletes all that it deletes.
+    /// Makes conflicts of the hunks that clash, and of those that are one unit with a conflict.
+    /// Returns the spans of those units.
+    fn refuse(&self, clashes: &Clashes<'_>, verdicts: &mut [Verdict]) -> Vec<Span> {
+        for index in clashes.find() {
+            let is_conflict = match verdicts[index] {
+                Verdict::Keep => true,
+                Verdict::Covered => clashes.is_partial(self.ours[index].at),
+                Verdict::Needless | Verdict::Conflict => false,
+            };
+            if is_conflict {
+                verdicts[index] = Verdict::Conflict;
+            }
+        }
+        let mut spans = Vec::new();
+        for unit in clashes.units() {
+            if let [first, .., last] = unit
+                && unit
+                    .iter()
+                    .any(|it| verdicts[it.index] == Verdict::Conflict)
+            {
+                verdicts[first.index..=last.index].fill(Verdict::Conflict);
+                spans.push(Span::new(first.at.q0, last.at.q1));
+            }
+        }
+        spans
+    }
+
+    /// Returns whether a change has the effect of a hunk.
     fn fulfils(&self, change: &Splice, hunk: &Splice) -> bool {
         let both = Span::new(change.at.q0.min(hunk.at.q0), change.at.q1.max(hunk.at.q1));
         let after = |splice| excerpt(self.base, both, core::slice::from_ref(splice));
-        let is_covered = change.text.is_empty() && hunk.text.is_empty() && both == change.at;
         let grows_alike = change.count() + hunk.at.len() == hunk.count() + change.at.len();
-        is_covered || grows_alike && after(change) == after(hunk)
+        grows_alike && after(change) == after(hunk)
     }
 
     /// Returns whether a change removes the line to whose start or end a hunk adds. The addition
@@ -272,6 +350,12 @@ fn touching(splices: &[Splice], at: Span) -> Range<usize> {
 /// Returns the lines of a span, without the last newline.
 fn lines_of(text: &Text, at: Span) -> Span {
     Span::new(text.line_start(text.line_of(at.q0)), text.line_end(at.q1))
+}
+
+/// Returns whether both only delete, and a change deletes all that a hunk does.
+fn covers(change: &Splice, hunk: &Splice) -> bool {
+    let is_within = change.at.q0 <= hunk.at.q0 && hunk.at.q1 <= change.at.q1;
+    is_within && change.text.is_empty() && hunk.text.is_empty()
 }
 
 /// Returns whether a hunk removes the LF before which a change has put a CR.

@@ -4,7 +4,7 @@ use alloc::{format, vec};
 
 use super::history::Step;
 use super::locate::locate;
-use super::merge::merge;
+use super::merge::{Timing, merge};
 use super::patch::Patch;
 use super::stroke::Stroke;
 use crate::model::entry::BufferKind;
@@ -34,7 +34,8 @@ fn check(ours: &str, theirs: &str, expected: &str, conflicts: &[(u64, &str, &str
     assert_eq!(patch.base, other.base, "{ours:?}");
     for known in [Some(other.strokes[0].splices.clone()), None] {
         let case = format!("{ours:?} with {theirs:?}, known: {}", known.is_some());
-        let merged = merge(&patch, &other.edited(), known, "/f", BufferKind::File);
+        let now = other.edited();
+        let merged = merge(&patch, &now, known, "/f", BufferKind::File, Timing::Late);
         let result = Patch {
             base: other.edited(),
             strokes: merged.strokes,
@@ -66,7 +67,12 @@ fn edits_that_do_not_overlap_are_merged() {
             "[今|明]日は良い[天気|日]",
             "明日はとても良い日",
         ),
-        ("abc[|-]def", "[|x]abcdef[|y]", "xabc-defy"),
+        ("abc[|-]def ghi", "abcdef [|x]ghi[|y]", "abc-def xghiy"),
+        ("f([1|3],2)\n", "f(1,[2|4])\n", "f(3,4)\n"),
+        ("[|// ]size = 1\n", "size[|s] = 1\n", "// sizes = 1\n"),
+        ("f(x[|, y])\n", "f(x[|s])\n", "f(xs, y)\n"),
+        ("a[|\nnew]\nb\n", "a[|;]\nb\n", "a;\nnew\nb\n"),
+        ("a\n[|new\n]b\n", "a\n[|// ]b\n", "a\nnew\n// b\n"),
         (
             "if a {\nb([|1]);\n}\n",
             "[if a {\nb();\n}\n|if a {\n  b();\n}\n]",
@@ -94,7 +100,8 @@ fn an_edit_that_both_have_made_is_made_once() {
         ("a[\nb|]\nc\n", "a\n[b\n|]c\n", "a\nc\n"),
         ("a[|\nb]\nc\n", "a\n[|b\n]c\n", "a\nb\nc\n"),
         ("[x y z|1 y 2]\n", "[x|1] y [z|2]\n", "1 y 2\n"),
-        ("a\nb[b|]b\nc\n", "a\n[bbb\n|]c\n", "a\nc\n"),
+        ("a\n[b\n|]c\nd\n", "a\n[b\nc\n|]d\n", "a\nd\n"),
+        ("a [b |]c d\n", "a [b c |]d\n", "a d\n"),
     ] {
         check(ours, theirs, expected, &[]);
     }
@@ -127,6 +134,102 @@ fn a_conflict_has_its_line_and_both_texts() {
         "a b new c d e",
         &[(1, "a b new c d e", "a e")],
     );
+}
+
+/// Checks that each of two edits conflicts with the other, and leaves the other's text as it is.
+fn check_clash(one: &str, other: &str) {
+    for (ours, theirs) in [(one, other), (other, one)] {
+        let [patch, other] = [ours, theirs].map(parse);
+        assert_eq!(patch.base, other.base, "{ours:?}");
+        for known in [Some(other.strokes[0].splices.clone()), None] {
+            let case = format!("{ours:?} with {theirs:?}, known: {}", known.is_some());
+            let now = other.edited();
+            let merged = merge(&patch, &now, known, "/f", BufferKind::File, Timing::Late);
+            assert!(merged.strokes.is_empty(), "{case}: {:?}", merged.strokes);
+            assert_eq!(merged.conflicts.len(), 1, "{case}");
+        }
+    }
+}
+
+#[test]
+fn two_changes_of_one_word_or_number_conflict() {
+    for (one, other) in [
+        ("wait = [3|6]0 s\n", "wait = 3[0|5] s\n"),
+        ("wait = [|-]30 s\n", "wait = 30[|0] s\n"),
+        ("wait = [1|2].5 s\n", "wait = 1.[5|7] s\n"),
+        ("wait = [1|2],000 s\n", "wait = 1,[0|5]00 s\n"),
+        ("wait = [3|]0 s\n", "wait = 3[0|] s\n"),
+        ("let [max|min]_len = x\n", "let max_[len|size] = x\n"),
+        (
+            "a { [margin|padding]-top: 0 }",
+            "a { margin-[top|left]: 0 }",
+        ),
+        ("if a [<|>] b\n", "if a <[|=] b\n"),
+        ("say [word|] now\n", "say word[|s] now\n"),
+        ("call f([|x]) now\n", "call f([|1]) now\n"),
+        ("x y [한|영]국어 z\n", "x y 한국[어|말] z\n"),
+    ] {
+        check_clash(one, other);
+    }
+}
+
+#[test]
+fn a_change_of_a_line_that_was_deleted_replaced_or_joined_conflicts() {
+    for (one, other) in [
+        ("a\n[b\n|]c\n", "a\n[|// ]b\nc\n"),
+        ("a[\nb|]\nc\n", "a\nb[|;]\nc\n"),
+        ("a\n[x = 1|return]\nc\n", "a\nx = 1[| + 2]\nc\n"),
+        ("a\n  [pass|break]\n", "a\n  pass[|  # later]\n"),
+        ("one two[\n| ]three four\n", "one two\nthree four[| # x]\n"),
+        ("one two[\n| ]three four\n", "[|// ]one two\nthree four\n"),
+        ("one two[\n| ]three four\n", "one two[|\nnew]\nthree four\n"),
+        ("one two[\n| ]three four\n", "one two\n[|new\n]three four\n"),
+        ("a\n[|f();]\nb\n", "a\n[|(g)]\nb\n"),
+    ] {
+        check_clash(one, other);
+    }
+    let conflict = (2, "c", "bb\nc");
+    check("a\nb[b|]b\nc\n", "a\n[bbb\n|]c\n", "a\nc\n", &[conflict]);
+}
+
+#[test]
+fn a_line_that_is_added_to_an_indented_block_conflicts() {
+    let wrapped = "def f():\n[|  if sure:\n  ]  log(x)\n\n[|  ]  unlock(x)\n\nend()\n";
+    for added in [
+        "def f():\n  log(x)\n\n  unlock(x)[|\n  remove(x)]\n\nend()\n",
+        "def f():\n  log(x)\n\n  unlock(x)\n[|  remove(x)\n]\nend()\n",
+        "def f():\n  log(x)\n\n  [|check(x)\n  ]unlock(x)\n\nend()\n",
+        "def f():\n  log(x)\n[|  check(x)]\n  unlock(x)\n\nend()\n",
+        "def f():[|\n  first()]\n  log(x)\n\n  unlock(x)\n\nend()\n",
+    ] {
+        check_clash(wrapped, added);
+    }
+    check(
+        "def f():\n  log(x)\n\n  unlock(x)\n\n[|more()\n]end()\n",
+        wrapped,
+        "def f():\n  if sure:\n    log(x)\n\n    unlock(x)\n\nmore()\nend()\n",
+        &[],
+    );
+}
+
+#[test]
+fn added_lines_get_the_endings_that_the_file_has_now() {
+    let to_crlf = "a[|\r]\nb[|\r]\n";
+    check("a[|\nnew]\nb\n", to_crlf, "a\r\nnew\r\nb\r\n", &[]);
+    check("a\n[|1\n2\n]b\n", to_crlf, "a\r\n1\r\n2\r\nb\r\n", &[]);
+    let to_lf = "a[\r|]\nb[\r|]\n";
+    check("a[|\r\nnew]\r\nb\r\n", to_lf, "a\nnew\nb\n", &[]);
+    check("a[|\r]\nb\n", "a\nb\n[|c\n]", "a\r\nb\nc\n", &[]);
+}
+
+#[test]
+fn people_who_type_together_may_share_a_word() {
+    let [ours, theirs] = ["[3|6]0", "3[0|5]"].map(parse);
+    let known = Some(theirs.strokes[0].splices.clone());
+    let now = theirs.edited();
+    let merged = merge(&ours, &now, known, "/f", BufferKind::File, Timing::Live);
+    assert!(merged.conflicts.is_empty());
+    assert_eq!(merged.strokes[0].splices, ours.strokes[0].splices);
 }
 
 #[test]

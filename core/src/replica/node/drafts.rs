@@ -94,6 +94,13 @@ impl Drafts {
         }
     }
 
+    /// Notes that the drafts were made without seeing what others did meanwhile.
+    pub(in crate::replica) fn mark_offline(&mut self) {
+        for draft in self.all.values_mut() {
+            draft.was_offline = true;
+        }
+    }
+
     /// Forgets the steps that are synced, and the logged ones of closed buffers.
     pub(in crate::replica) fn trim(&mut self, state: &State, log: &Log) {
         self.all.retain(|id, draft| {

@@ -9,9 +9,10 @@ use alloc::vec::Vec;
 use triomphe::Arc;
 
 use super::{renew_groups, show};
-use crate::ids::{BufferId, Shard};
+use crate::ids::{AttachmentId, BufferId, SERVER, Shard};
+use crate::model::entry::BufferKind;
 use crate::replica::draft::history::{Stage, Step};
-use crate::replica::draft::merge::{Merged, merge};
+use crate::replica::draft::merge::{Merged, Timing, merge};
 use crate::replica::draft::patch::Patch;
 use crate::replica::draft::retrace;
 use crate::replica::draft::stroke::{self, Stroke};
@@ -64,6 +65,7 @@ pub(in crate::replica) fn follow(
     }
     let mut patch = projection.patch.clone();
     let mut changes = known_changes(node, id);
+    let timing = timing(node, id)?;
     let mut has_kept_up = projection.seq.is_some();
     let mut sent_count = 0;
     match sent {
@@ -81,6 +83,10 @@ pub(in crate::replica) fn follow(
             proposed.for_each(|step| step.stage = stage);
         }
     }
+    // Strokes that are under way are carried by their leader, whatever this client does.
+    let has_others = |changes: &[Change]| changes.iter().any(|it| !it.is_own);
+    has_kept_up &=
+        timing == Timing::Live || sent_count > 0 || !changes.as_deref().is_some_and(has_others);
     if sent_count == 0 && node.state.is_transcript(id) {
         // A merge would keep late typing before the output, where the program never gets it.
         has_kept_up = true;
@@ -99,8 +105,21 @@ pub(in crate::replica) fn follow(
     match carried {
         Some((strokes, changes)) => keep_up(node, id, strokes, changes).map(|()| Vec::new()),
         None if sent_count > 0 => None,
-        None => catch_up(node, id, &patch, changes),
+        None => catch_up(node, id, &patch, changes, timing),
     }
+}
+
+/// Returns `Late` for a file if this client was offline, or if the latest change is a reload.
+fn timing(node: &Node, id: BufferId) -> Option<Timing> {
+    let buffer = node.state.buffer(id)?;
+    let latest = buffer.undo_group();
+    let is_reloaded = latest.is_some_and(|group| AttachmentId::issuer_of(group.raw()) == SERVER);
+    let is_late = node.drafts.all.get(&id)?.was_offline || is_reloaded;
+    Some(if is_late && buffer.kind() == BufferKind::File {
+        Timing::Late
+    } else {
+        Timing::Live
+    })
 }
 
 /// Returns the changes since the text under a projection, if they are known.
@@ -237,6 +256,7 @@ fn catch_up(
     id: BufferId,
     patch: &Patch,
     changes: Option<Vec<Change>>,
+    timing: Timing,
 ) -> Option<Vec<Conflict>> {
     let buffer = node.state.buffer(id)?;
     let logged: Text = buffer.text().clone();
@@ -254,7 +274,7 @@ fn catch_up(
         withdrawn,
         incoming,
         conflicts,
-    } = merge(patch, &logged, known, name, buffer.kind());
+    } = merge(patch, &logged, known, name, buffer.kind(), timing);
     renew_groups(node, &mut strokes);
     let mut patch = Patch {
         base: logged,
@@ -303,6 +323,7 @@ fn moves_of_merge(withdrawn: Vec<Splice>, incoming: Vec<Splice>) -> Vec<Move> {
 fn project(node: &mut Node, id: BufferId, strokes: Vec<Stroke>, moves: Vec<Move>) -> Option<()> {
     let revision = node.revision_of_log(id);
     let logged = node.state.buffer(id)?;
+    node.drafts.all.get_mut(&id)?.was_offline = false;
     let trail = node.drafts.trails.get_mut(&id)?;
     trail.extend(moves);
     trail.base = revision;

@@ -49,7 +49,7 @@ fn a_former_leader_retains_its_typing_until_it_is_synced() {
     let second = world.ui();
     assert!(world.is_leading(second));
     assert_eq!(world.client(UI).unsynced_count(), 2, "after the release");
-    world.type_and_run(second, view, "X");
+    world.type_and_run(second, view, " X");
     world.crash(Some(0));
     assert_eq!(world.text(buffer), "ab");
     let count = count_after(&mut world, &[second, TOOL, WATCHER, UI], "cd");

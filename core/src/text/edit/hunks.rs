@@ -119,10 +119,10 @@ impl Hunks {
         self.all.iter().map(splice).collect()
     }
 
-    /// Makes the hunks at some spans stay before text that is inserted there.
-    pub(crate) fn stick(&mut self, is_sticky: impl Fn(Span) -> bool) {
+    /// Decides for the hunks at some spans whether they stay before text that is inserted there.
+    pub(crate) fn stick(&mut self, is_sticky: impl Fn(Span) -> Option<bool>) {
         for hunk in &mut self.all {
-            hunk.is_sticky |= is_sticky(hunk.at);
+            hunk.is_sticky = is_sticky(hunk.at).unwrap_or(hunk.is_sticky);
         }
     }
 

@@ -1,5 +1,6 @@
 //! Compares the merge of offline edits with `git merge-file`.
 
+use std::collections::BTreeSet;
 use std::process::Command;
 
 use super::merging::returns;
@@ -94,4 +95,102 @@ fn wherever_git_merges_cleanly_the_text_is_the_same() {
         }
     }
     assert!(clean_count > SEED_COUNT / 6, "{clean_count}");
+}
+
+const SOURCES: [&str; 4] = [
+    include_str!("../../../../../../tests/data/templates/probe.c"),
+    include_str!("../../../../../../tests/data/templates/probe.go"),
+    include_str!("../../../../../../tests/data/templates/probe.py"),
+    include_str!("../../../../../../tests/data/templates/probe.ts"),
+];
+/// Both sides edit within this many lines, so that they often meet.
+const REACH: usize = 5;
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let parts = text.split(|c: char| !c.is_alphanumeric() && c != '_');
+    parts.filter(|it| !it.is_empty())
+}
+
+/// Returns each word with every later one on its line.
+fn pairs(text: &str) -> BTreeSet<[&str; 2]> {
+    let mut pairs = BTreeSet::new();
+    for line in text.lines() {
+        let words = Vec::from_iter(words(line));
+        for (index, first) in words.iter().enumerate() {
+            pairs.extend(words[index + 1..].iter().map(|second| [*first, *second]));
+        }
+    }
+    pairs
+}
+
+impl Room {
+    /// Makes a few edits as a programmer would, near a line. Each new word contains `author`.
+    fn work_near(&mut self, ui: usize, line: usize, author: &str, random: &mut Dice) -> String {
+        let text = |room: &Self| room.ws(ui).text(room.view).unwrap().1.text().clone();
+        for step in 0..=random.below(3) {
+            let text = text(self);
+            let number = (line + random.below(REACH)) as u64;
+            let [start, end] = [0, 1].map(|it| text.line_start(number + it));
+            let inside = start + random.below(usize::try_from(end - start).unwrap()) as u64;
+            let new = format!("{author}{step}");
+            let (at, typed) = match random.below(8) {
+                0 => (Span::new(start, end), String::new()),
+                1 => (Span::new(start, end), format!("    {new}(0);\n")),
+                2 => (Span::at(start), format!("    {new}(1);\n")),
+                3 => (Span::new(end - 1, end), " ".into()),
+                4 => (Span::at(end - 1), format!(" // {new}")),
+                5 => (Span::at(start), "    ".into()),
+                6 => (Span::new(inside, (end - 1).min(inside + 1)), new),
+                _ => (Span::new(inside, (end - 1).min(inside + 2)), String::new()),
+            };
+            self.select(ui, at);
+            if !typed.is_empty() {
+                self.input(ui, Input::Edit(Edit::Insert(typed)));
+            } else if !at.is_empty() {
+                self.press(ui, "Delete");
+            }
+        }
+        text(self).to_string()
+    }
+}
+
+#[test]
+fn where_git_has_conflicts_no_text_is_invented_or_lost() {
+    let mut conflict_count = 0;
+    for (seed, (away, way)) in (0..SEED_COUNT).zip(returns().cycle()) {
+        let mut random = Dice(seed);
+        let base = SOURCES[random.below(SOURCES.len())].replace('|', "/");
+        let line = random.below(base.lines().count() - 2 * REACH);
+        let mut room = Room::new(&format!("|{base}"), &[0, 0]);
+        room.world.cut(away);
+        let ours = room.work_near(away, line, "Ours", &mut random);
+        let theirs = room.work_near(1 - away, line, "Theirs", &mut random);
+        if ours == base {
+            continue;
+        }
+        room.return_after(away, "", way);
+        let (merged, recovered) = (room.text(), room.recovered().unwrap_or_default());
+        conflict_count += u64::from(merge_file([&ours, &base, &theirs]).is_none());
+        let near = |text: &str| Vec::from_iter(text.lines().skip(line).take(REACH + 4)).join("\n");
+        let [a, b, c] = [&ours, &theirs, &merged].map(|it| near(it));
+        let case = format!("seed {seed}\n{a}\n---\n{b}\n---\n{c}\n---\n{recovered}");
+
+        let written = BTreeSet::from_iter(words(&ours).chain(words(&theirs)));
+        assert_eq!(
+            words(&merged).find(|it| !written.contains(it)),
+            None,
+            "{case}"
+        );
+        // New words of the two sides can meet on a line, but old ones only if a side joined them.
+        let old = BTreeSet::from_iter(words(&base));
+        let together = [&ours, &theirs, &base].map(|it| pairs(it));
+        let is_joined = |pair: &[&str; 2]| {
+            pair.iter().all(|it| old.contains(it)) && together.iter().all(|it| !it.contains(pair))
+        };
+        assert_eq!(pairs(&merged).into_iter().find(is_joined), None, "{case}");
+        let kept = BTreeSet::from_iter(words(&merged).chain(words(&recovered)));
+        let is_lost = |word: &&str| !old.contains(word) && !kept.contains(word);
+        assert_eq!(written.into_iter().find(is_lost), None, "{case}");
+    }
+    assert!(conflict_count > SEED_COUNT / 3, "{conflict_count}");
 }
