@@ -334,7 +334,10 @@ fn a_removed_state_directory_is_rewritten_when_idle_before_a_reply_and_at_a_stop
     ];
     for end in ends {
         scene.home.wait_kept();
-        fs::remove_dir_all(scene.state("")).unwrap();
+        // In one step, because the daemon starts to rewrite it at once.
+        let removed = scene.home.path().join("removed");
+        fs::rename(scene.state(""), &removed).unwrap();
+        fs::remove_dir_all(removed).unwrap();
         end(&mut scene);
         scene.kill();
         scene.start();

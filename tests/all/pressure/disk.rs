@@ -1,6 +1,7 @@
 //! The disk that the daemon keeps sessions on is full.
 
 use std::fs;
+use std::path::Path;
 
 use apex_tests::harness::disk::Disk;
 use apex_tests::harness::history::History;
@@ -190,6 +191,73 @@ fn what_a_full_disk_did_not_take_is_elsewhere_when_the_daemon_is_told_to_end() {
     let _daemon = home.daemon();
     let mut peer = Peer::follow(home);
     peer.wait(|peer| (told_count(peer, text(&dir)) == 1).then_some(()));
+}
+
+#[test]
+#[cfg_attr(target_os = "macos", ignore = "needs tmpfs or prlimit")]
+fn on_a_full_disk_two_uis_take_turns_to_type_and_save() {
+    let narrow = Narrow::new();
+    let Some(disk) = &narrow.disk else {
+        return skip("needs to mount a disk");
+    };
+    let home = &narrow.home;
+    let path = home.file("a.txt", b"");
+    let _daemon = home.daemon();
+    let mut uis = [(); 2].map(|()| {
+        let pty = Pty::apex(home, &[text(&path)]);
+        pty.wait_for(&tag_of(&path));
+        pty
+    });
+    let mut peer = Peer::follow(home);
+    home.wait_kept();
+    disk.fill();
+    let mut typed = "typed without room\n".repeat(500);
+    uis[0].keys(&typed.replace('\n', "\r"));
+    wait_end(&mut peer, &path, &typed);
+    for turn in 1..7 {
+        let pty = &mut uis[turn % 2];
+        let word = format!("turn{turn} ");
+        pty.keys(&format!("{TO_END}{word}{PUT}"));
+        typed += &word;
+        let patience = Patience::new();
+        while fs::read_to_string(&path).unwrap() != typed {
+            patience.check(|| format!("turn {turn} is not saved:\n{}", pty.text()));
+        }
+        uis[1 - turn % 2].wait_for(word.trim_end());
+    }
+}
+
+#[test]
+#[cfg_attr(target_os = "macos", ignore = "needs tmpfs or prlimit")]
+fn on_a_full_disk_a_ui_that_exits_writes_its_unsent_text_to_a_rescue_file() {
+    let narrow = Narrow::new();
+    let Some(disk) = &narrow.disk else {
+        return skip("needs to mount a disk");
+    };
+    let home = &narrow.home;
+    let path = home.file("a.txt", b"");
+    let elsewhere = home.path().join("elsewhere");
+    fs::create_dir(&elsewhere).unwrap();
+    let daemon = home.daemon();
+    let mut pty = Pty::apex_of(home, &[text(&path)], |command| {
+        command.env("APEXD", home.path().join("none"));
+        command.env("TMPDIR", &elsewhere);
+    });
+    pty.wait_for(&tag_of(&path));
+    home.wait_kept();
+    disk.fill();
+    drop(daemon);
+    pty.wait_for("offline, trying again");
+    let typed = "typed without room\n".repeat(500) + "last words";
+    pty.keys(&typed.replace('\n', "\r"));
+    pty.wait_for("last words");
+    pty.keys("\x11");
+    pty.wait_for("Exit again");
+    pty.keys("\x11");
+    pty.end();
+
+    let only = |dir: &Path| fs::read_dir(dir).unwrap().next().unwrap().unwrap().path();
+    assert_eq!(fs::read_to_string(only(&only(&elsewhere))).unwrap(), typed);
 }
 
 #[test]

@@ -530,6 +530,10 @@ impl App {
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
         self.router.sole_copies()
     }
+
+    pub(crate) fn unstored_copies(&self) -> Vec<Buffer> {
+        sync::exit::unstored_copies(&self.ws)
+    }
 }
 
 #[cfg(test)]

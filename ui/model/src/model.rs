@@ -285,12 +285,16 @@ impl Model {
             }
             Exit::Fail(why) => (Some(why.clone()), String::new(), None),
         };
+        let mut sole_copies = self.app.sole_copies();
+        if self.recorder.is_suspended() {
+            sole_copies.extend(self.app.unstored_copies());
+        }
         // An earlier failure has been reported, and there may be room by now.
         self.recorder.resume();
         self.spool();
         self.effects.push_back(Effect::Shutdown(Shutdown {
             flush_until,
-            sole_copies: self.app.sole_copies(),
+            sole_copies,
             next_session: self.app.next_session(),
             problem,
             farewell,

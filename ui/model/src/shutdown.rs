@@ -10,7 +10,7 @@ use apex_core::model::buffer::Buffer;
 pub struct Shutdown {
     /// Until when to wait for the connection to take the last messages, if there are any.
     pub flush_until: Option<Millis>,
-    /// Unsaved buffers that no session holds any more.
+    /// Unsaved buffers that no session holds any more, or whose last edits no spool could keep.
     pub sole_copies: Vec<Buffer>,
     /// The session that the user chose to switch to.
     pub next_session: Option<String>,

@@ -173,6 +173,12 @@ impl Authority {
         out.push(Output::Welcome(to, welcome, snapshot));
     }
 
+    pub(super) fn retry_welcomes(&mut self, out: &mut Vec<Output>) {
+        for connection in self.durability.take_postponed() {
+            self.welcome(connection, out);
+        }
+    }
+
     /// Sends a new snapshot to a connection whose queue has overflowed.
     pub fn resync(&mut self, now: Millis, connection: ConnectionId, out: &mut Vec<Output>) {
         self.settle(now, out);

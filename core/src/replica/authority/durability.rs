@@ -4,7 +4,8 @@
 //!    a crash, a follower may have entries that the journal lost. A snapshot rolls it back, and the
 //!    leader that wrote them sends them again.
 //! 2. An append is acknowledged when it is written and again when it is synced. Its leader keeps
-//!    the entries until then.
+//!    the entries until then. While the journal cannot be written, it is acknowledged as received,
+//!    so that leases can still move.
 //! 3. A client that only made a request or a proposal keeps nothing, so its reply waits for a sync.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -29,6 +30,9 @@ pub(super) struct Durability {
     /// The place of the newest item.
     last: Place,
     progress: Marks,
+    /// While the journal cannot be written: the last place whose appends have been acknowledged as
+    /// received.
+    stalled_at: Option<Place>,
     /// An append moves through these two queues, and is acknowledged as it leaves each.
     unwritten: VecDeque<Append>,
     unsynced: VecDeque<Append>,
@@ -48,6 +52,32 @@ struct Append {
     heads: Vec<(Shard, Seq)>,
 }
 
+/// The acknowledgements that are due, by leader and shard.
+#[derive(Default)]
+struct Acks(SmallMap<AttachmentId, BTreeMap<Shard, AckMark>>);
+
+impl Acks {
+    fn add(&mut self, append: &Append, is_written: bool, is_synced: bool) {
+        let marks = self.0.get_or_default(append.leader);
+        for &(shard, seq) in &append.heads {
+            let new = ack((shard, seq), is_written, is_synced);
+            let mark = marks.entry(shard).or_insert(new);
+            mark.received = mark.received.max(new.received);
+            mark.written = mark.written.max(new.written);
+            mark.synced = mark.synced.max(new.synced);
+        }
+    }
+
+    fn send(self, attachments: &Attachments, out: &mut Vec<Output>) {
+        for (leader, marks) in self.0 {
+            if let Some(connection) = attachments.connection_of(leader) {
+                let acked = ServerMessage::Acked(marks.into_values().collect());
+                out.push(Output::Send(connection, acked));
+            }
+        }
+    }
+}
+
 impl Durability {
     /// Returns the state of a session that has no journal yet, and whose last item was `last`.
     pub(super) fn after(last: Place) -> Self {
@@ -56,6 +86,7 @@ impl Durability {
             items: Vec::new(),
             last,
             progress: Marks::default(),
+            stalled_at: None,
             unwritten: VecDeque::new(),
             unsynced: VecDeque::new(),
             replies: VecDeque::new(),
@@ -134,6 +165,16 @@ impl Durability {
         }
     }
 
+    /// Notes that the journal cannot be written, and tells leaders which appends have arrived.
+    pub(super) fn stall(&mut self, attachments: &Attachments, out: &mut Vec<Output>) {
+        let told = self.stalled_at.replace(self.last).unwrap_or_default();
+        let mut acks = Acks::default();
+        for append in self.unwritten.iter().rev().take_while(|it| it.place > told) {
+            acks.add(append, false, false);
+        }
+        acks.send(attachments, out);
+    }
+
     /// Returns the connections whose welcome or reply waits for the journal.
     pub(super) fn waiting(&self) -> impl Iterator<Item = ConnectionId> {
         let asking = self.replies.iter().filter_map(|(_, reply)| match reply {
@@ -168,31 +209,19 @@ impl Durability {
 
     /// Records the journal's progress, and sends the acknowledgements and replies that are due.
     pub(super) fn advance(&mut self, to: Marks, attachments: &Attachments, out: &mut Vec<Output>) {
+        if to.written > self.progress.written {
+            self.stalled_at = None;
+        }
         self.progress = to;
-        let mut acks: SmallMap<AttachmentId, BTreeMap<Shard, AckMark>> = SmallMap::new();
-        let mut acknowledge = |append: &Append, is_synced: bool| {
-            let marks = acks.get_or_default(append.leader);
-            for &(shard, seq) in &append.heads {
-                let new = ack((shard, seq), true, is_synced);
-                let mark = marks.entry(shard).or_insert(new);
-                mark.received = mark.received.max(new.received);
-                mark.written = mark.written.max(new.written);
-                mark.synced = mark.synced.max(new.synced);
-            }
-        };
+        let mut acks = Acks::default();
         while let Some(append) = self.unwritten.pop_front_if(|next| next.place <= to.written) {
-            acknowledge(&append, false);
+            acks.add(&append, true, false);
             self.unsynced.push_back(append);
         }
         while let Some(append) = self.unsynced.pop_front_if(|next| next.place <= to.synced) {
-            acknowledge(&append, true);
+            acks.add(&append, true, true);
         }
-        for (leader, marks) in acks {
-            if let Some(connection) = attachments.connection_of(leader) {
-                let acked = ServerMessage::Acked(marks.into_values().collect());
-                out.push(Output::Send(connection, acked));
-            }
-        }
+        acks.send(attachments, out);
         while let Some((_, reply)) = self.replies.pop_front_if(|(place, _)| *place <= to.synced) {
             out.push(reply);
         }
@@ -224,10 +253,12 @@ impl Durability {
     }
 
     /// Returns whether another leader has appended after a client's unsynced entries. A snapshot
-    /// would make the client drop those, although a crash could still lose them.
+    /// would make the client drop those, although a crash could still lose them. A stalled journal
+    /// is not worth waiting for, because the client could not save meanwhile.
     pub(super) fn has_overtaken_entries(&self, log: &Log, id: AttachmentId) -> bool {
         let mut shards = shards_in(&self.unwritten, id).chain(shards_in(&self.unsynced, id));
-        shards.any(|shard| log.mark(shard).map(|mark| mark.seq) > log.last_of(shard, id))
+        self.stalled_at.is_none()
+            && shards.any(|shard| log.mark(shard).map(|mark| mark.seq) > log.last_of(shard, id))
     }
 
     pub(super) fn postpone_welcome(&mut self, connection: ConnectionId) {

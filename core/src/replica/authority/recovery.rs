@@ -64,9 +64,7 @@ impl Authority {
     pub fn note_journal_progress(&mut self, marks: Marks, out: &mut Vec<Output>) {
         self.reservations.note_synced(marks.synced);
         self.durability.advance(marks, &self.attachments, out);
-        for connection in self.durability.take_postponed() {
-            self.welcome(connection, out);
-        }
+        self.retry_welcomes(out);
     }
 
     /// Restarts a session from its journal, with a new random `incarnation`. Call

@@ -141,6 +141,8 @@ impl Authority {
     #[doc(hidden)]
     pub fn note_journal_failure(&mut self, error: &ErrorMessage, out: &mut Vec<Output>) {
         self.durability.release_own_outcomes(out);
+        self.durability.stall(&self.attachments, out);
+        self.retry_welcomes(out);
         let meta = self.node.state().meta();
         // `apex win` would take its shell down with it, and its user sees the notice.
         let runs_shell = |id| WIN_INPUT.members(meta).any(|(_, input)| input.owner == id);

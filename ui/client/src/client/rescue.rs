@@ -9,6 +9,7 @@ use apex_sys::errors::in_directory;
 use apex_sys::private;
 
 use crate::keep::state_dir;
+use crate::link::runtime::{RuntimeDir, Surroundings};
 
 /// The most characters of a buffer's name in the name of its file.
 const NAME_COUNT_MAX: usize = 50;
@@ -19,9 +20,16 @@ pub(crate) fn save_buffers(buffers: &[Buffer]) -> Option<io::Result<PathBuf>> {
         return None;
     }
     let name = format!("apex-unsaved-{}", uuid::Uuid::new_v4());
-    let saved = state_dir("rescued").and_then(|dir| write_buffers(dir.join(&name), buffers));
-    // Whatever damaged the session may also have made the state directory unusable.
-    Some(saved.or_else(|_| write_buffers(std::env::temp_dir().join(&name), buffers)))
+    let write = |parent: PathBuf| write_buffers(parent.join(&name), buffers);
+    let runtime = || RuntimeDir::find(&Surroundings::of_process()).map_err(io::Error::other);
+    // The state directory may be full or damaged, and the temporary one may be on the same disk.
+    let saved = state_dir("rescued").and_then(write);
+    let saved = saved.or_else(|_| write(std::env::temp_dir()));
+    Some(saved.or_else(|error| {
+        runtime()
+            .and_then(|it| write(it.path().into()))
+            .or(Err(error))
+    }))
 }
 
 /// Copies a damaged spool file to the quarantine beside its directory, where the daemon finds the
@@ -42,11 +50,12 @@ fn write_buffers(dir: PathBuf, buffers: &[Buffer]) -> io::Result<PathBuf> {
         let base = buffer.name().rsplit('/').next().unwrap_or_default();
         let base = base.chars().filter(|c| !c.is_control());
         let base: String = base.take(NAME_COUNT_MAX).collect();
-        write(
-            &dir,
-            &format!("{index}-{base}"),
-            buffer.text().byte_pieces(),
-        )?;
+        let name = format!("{index}-{base}");
+        if let Err(error) = write(&dir, &name, buffer.text().byte_pieces()) {
+            // A part of the text could be mistaken for all of it.
+            std::fs::remove_dir_all(&dir).ok();
+            return Err(error);
+        }
     }
     Ok(dir)
 }

@@ -254,10 +254,12 @@ impl Worker {
     /// Runs a step. If it fails, nothing is written until a fresh checkpoint starts a new segment.
     fn attempt(&mut self, step: impl FnOnce(&mut Self) -> Result<(), DiskJournalError>) {
         let Err(error) = step(self) else { return };
-        let marks = self
+        let mut marks = self
             .segment
             .take()
             .map_or(self.last_report.marks, Writer::fail);
+        // A sync that was not reported may have been of files that are removed.
+        marks.synced = self.last_report.marks.synced;
         let message: Arc<str> = describe(&error).into();
         for reader in self.readers.drain(..) {
             drop(reader.send(Err(Arc::clone(&message))));

@@ -3,6 +3,7 @@
 use apex_core::exec::{Engine, Kind};
 use apex_core::ids::BufferId;
 use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
 use apex_core::text::name::list;
@@ -182,6 +183,25 @@ pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, gate: &Gate) -> b
         || client.is_recovering()
         || client.unsynced_count() > 0
         || is_saving(engine)
+}
+
+/// Returns the buffers with edits that the daemon has not stored, and the text that has not reached
+/// a buffer, as buffers of its own. Private text is left out.
+pub(crate) fn unstored_copies(ws: &Workspace) -> Vec<Buffer> {
+    if !ws.session.is_attached() {
+        return Vec::new();
+    }
+    let ids = ws.state().buffers().map(|(id, _)| id);
+    let owed = ids.filter(|id| ws.session.client.owes(*id));
+    let shown = owed.filter_map(|id| ws.node().shown(id));
+    let mut copies: Vec<Buffer> = shown.filter(|it| !it.is_private()).cloned().collect();
+    for (id, text) in pending::texts(ws) {
+        let name = format!("{}.typed", ws.state().shown_name(id));
+        let mut copy = Buffer::new(BufferKind::Scratch, name);
+        let loaded = copy.apply(&BufferOp::Load { text }, None, &ApplyLimits::default());
+        copies.extend(loaded.map(|_| copy));
+    }
+    copies
 }
 
 fn is_saving(engine: &Engine) -> bool {
