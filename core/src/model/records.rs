@@ -49,6 +49,9 @@ registry! {
     #[doc(hidden)]
     UNSAVED_BEFORE_WAIT: Family<BufferId, Version> = "unsaved-before-wait.*",
         Session, Tool, Permanent;
+    /// Internal: the name of a temporary file that `apex --wait` has opened, by its real path.
+    #[doc(hidden)]
+    TEMPORARY_FILE: Family<PathDigest, str> = "temporary-file.*", Session, Tool, Permanent;
     /// The last command that was given to `Build`, by project root.
     LAST_BUILD: Family<PathDigest, str> = "build.last.*", Session, Daemon, Permanent;
     /// The tool that takes a window's commands, and the port on which it receives them.

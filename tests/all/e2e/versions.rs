@@ -229,6 +229,56 @@ fn some_files_get_no_versions() {
 }
 
 #[test]
+fn a_temporary_file_that_a_program_waits_for_gets_no_versions() {
+    let (home, _daemon, mut history) = start(b"");
+    let secret = home.file("secrets.yaml", b"password");
+    let mut ui = Pty::apex_of(&home, &["--wait", text(&secret)], |command| {
+        command.env("TMPDIR", home.path());
+    });
+    ui.wait_for("password");
+    ui.keys("#\x13\x11");
+    assert_eq!(ui.end().0, 0);
+    assert_eq!(fs::read(&secret).unwrap(), b"#password");
+    assert_eq!(store(&mut history, &secret), Err(ErrorCode::Denied));
+    fs::remove_file(&secret).unwrap();
+    let listed = home.run(&["history", "list", text(&secret)]);
+    assert!(
+        listed.stderr.contains("temporary file"),
+        "{}",
+        listed.text()
+    );
+}
+
+#[test]
+fn the_first_version_of_a_file_with_secrets_is_announced() {
+    let (home, _daemon, mut history) = start(b"");
+    let mut peer = Peer::follow(&home);
+    let key = "-----BEGIN OPENSSH PRIVATE KEY-----";
+    for (name, contents) in [(".env.example", ""), (".env", "A=1"), ("deploy", key)] {
+        home.file(name, contents.as_bytes());
+        open(&home, name);
+        for _ in 0..2 {
+            exec(&home, name, &["Edit $a/x/", "Put"]);
+            assert!(!history.list(name).is_empty());
+        }
+    }
+    let notices = peer.wait(|peer| {
+        let all = peer
+            .state()
+            .meta()
+            .notices
+            .values()
+            .map(|it| it.text.clone());
+        let told = Vec::from_iter(all.filter(|it| it.contains("history.exclude")));
+        told.iter().any(|it| it.contains("deploy")).then_some(told)
+    });
+    assert!(
+        notices.len() == 2 && notices[0].contains("keeps .env,"),
+        "{notices:?}"
+    );
+}
+
+#[test]
 fn nothing_from_the_time_when_history_was_off_appears_after_a_kill() {
     let (home, daemon, mut history) = start(b"one");
     home.ok(&["set", "history", "off"]);

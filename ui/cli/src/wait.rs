@@ -1,6 +1,7 @@
 //! `apex --wait FILE`: for programs that want a file edited, as `$EDITOR` is called.
 
 mod refresh;
+mod temporary;
 
 use std::io::{self, IsTerminal as _};
 
@@ -36,6 +37,7 @@ pub(super) async fn run(
         return Err(CliError::Usage("--wait needs at least one file".into()));
     }
     let mut asker = Asker::connect(context, Missing::Start).await?;
+    Box::pin(temporary::mark(context, &request.places)).await?;
     for place in &mut request.places {
         Box::pin(refresh::run(&mut asker, context, place)).await?;
     }

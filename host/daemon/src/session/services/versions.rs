@@ -1,6 +1,7 @@
 //! The history service: decides who may use the file history, and passes on its answers.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use apex_core::model::role::Role;
 use apex_core::protocol::v2::extension::comparison::{Content, Show};
@@ -8,12 +9,13 @@ use apex_core::protocol::v2::extension::payload;
 use apex_core::protocol::v2::extension::versions::{Contents, VersionRequest};
 use apex_core::protocol::v2::wording::Warning;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+use apex_core::text::name;
 
 use super::journal::Journal;
 use crate::channels::reply::{Peer, Reply, Response};
 use crate::mailbox::Mailbox;
 use crate::session::comparisons;
-use crate::session::context::Context;
+use crate::session::context::{Context, Level};
 use crate::storage::history::{History, Report};
 use crate::tasks;
 
@@ -113,6 +115,9 @@ impl Versions {
                 });
             }
             Event::Report(Report::Erased) => drop(journal.rewrite()),
+            Event::Report(Report::Secrets(paths)) => {
+                ctx.notify(Level::Info, secrets_notice(&paths));
+            }
             Event::Report(Report::Problems(problems)) => {
                 let warnings = Vec::from_iter(problems.iter().map(|it| Warning::History.text(it)));
                 for warning in &warnings {
@@ -141,4 +146,15 @@ fn compare(ctx: &mut Context, reply: Reply, version: Response, mut show: Show) {
             ctx.answer(&reply, Err(error));
         }
     }
+}
+
+/// Says that files which seem to hold secrets are in the history, and how to undo that.
+fn secrets_notice(paths: &[PathBuf]) -> String {
+    let names = paths.iter().filter_map(|path| path.file_name());
+    let names: BTreeSet<_> = names.map(|name| name.to_string_lossy()).collect();
+    format!(
+        "the history now keeps {}, unencrypted; to exclude such a file, add its name to the \
+         setting history.exclude and run `apex history forget FILE`",
+        name::list(&Vec::from_iter(names))
+    )
 }

@@ -98,6 +98,11 @@ impl Database {
         Ok(self.files("path = ?", [name_of(path)])?.pop())
     }
 
+    pub(super) fn has_versions(&self, path: &Path) -> Result<bool> {
+        let filter = "path = ? AND EXISTS (SELECT 1 FROM versions WHERE file = files.id)";
+        Ok(!self.files(filter, [name_of(path)])?.is_empty())
+    }
+
     /// Returns the files at or under a path, sorted.
     pub(super) fn files_under(&self, path: &Path) -> Result<Vec<FileRow>> {
         self.files_under_where(path, "1")

@@ -5,9 +5,11 @@ use std::path::Path;
 
 use apex_config::history::{self, DAYS, EXCLUDE, FILE_SIZE, SIZE, SWITCH};
 use apex_config::settings::{SETTINGS, truth};
+use apex_core::model::records::{PathDigest, TEMPORARY_FILE};
 use apex_core::model::state::State;
 use apex_core::protocol::v2::extension::versions::CONTENTS_LEN_MAX;
 use apex_core::replica::private::{PATTERNS_DEFAULT, PATTERNS_SETTING};
+use apex_core::text::wildcard;
 use apex_sys::project;
 
 use crate::storage::files::{name_of, paths};
@@ -17,6 +19,22 @@ pub(super) const PRIVATE: &str = "it is private";
 pub(super) const TOO_LARGE: &str = "it is larger than history.file-size";
 /// Files that programs create for one call of an editor.
 const TEMPORARY_PATTERNS: &str = "*/crontab.??????/crontab:*/git-blob-??????/*:*/git-difftool.*/*";
+/// The names of files that usually hold passwords or keys.
+const SECRET_PATTERNS: &str = ".env .env.* *.env .envrc .netrc .pgpass .npmrc .pypirc \
+    .git-credentials credentials credentials.* secrets.* *.tfvars *.pem *.key *.p12 *.pfx *.ppk \
+    id_rsa id_dsa id_ecdsa id_ed25519 id_*_sk";
+const EXAMPLE_PATTERNS: &str = "*.example *.sample *.template *.dist";
+/// How far into a file the header of a private key is looked for.
+const HEADER_LEN: usize = 64;
+
+/// Returns whether a file's name or its first line suggests that it holds secrets.
+pub(super) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let is_in = |all: &str| all.split(' ').any(|it| wildcard::matches(it, &name));
+    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEADER_LEN)]);
+    is_in(SECRET_PATTERNS) && !is_in(EXAMPLE_PATTERNS)
+        || head.starts_with("-----BEGIN ") && head.contains(" PRIVATE KEY")
+}
 
 /// The session's settings that concern history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -37,6 +55,7 @@ impl Policy {
 
     pub(super) fn reads(key: &str) -> bool {
         [SWITCH, DAYS, SIZE, FILE_SIZE, EXCLUDE, PATTERNS_SETTING].contains(&key)
+            || TEMPORARY_FILE.parameter(key).is_some()
     }
 
     pub(super) fn set(&mut self, key: &str, value: Option<&str>) {
@@ -82,7 +101,13 @@ impl Policy {
             Some(PRIVATE)
         } else if self.0.get(EXCLUDE).is_some_and(|it| matches(it)) {
             Some("it matches history.exclude")
-        } else if matches(TEMPORARY_PATTERNS) || path.parent().is_some_and(is_temporary) {
+        } else if matches(TEMPORARY_PATTERNS)
+            || TEMPORARY_FILE
+                .at(PathDigest::of(&name))
+                .get(&self.0)
+                .is_some()
+            || path.parent().is_some_and(is_temporary)
+        {
             Some("it is a temporary file")
         } else if project::is_vcs_metadata(path) {
             Some("it is version control metadata")

@@ -10,7 +10,7 @@ use rusqlite::Connection;
 
 use super::database::Database;
 use super::error::{Result, StoreError};
-use super::policy::Policy;
+use super::policy::{Policy, looks_secret};
 use super::retention;
 use super::version::{Update, now_ms};
 use crate::mailbox::Mailbox;
@@ -31,6 +31,8 @@ pub(crate) enum Report {
     Problems(Vec<String>),
     /// Versions were erased whose text may still be in the journal.
     Erased,
+    /// These files seem to hold secrets, and have got their first version.
+    Secrets(Vec<PathBuf>),
 }
 
 #[derive(Debug)]
@@ -123,10 +125,17 @@ impl Store {
     pub(super) fn write(&mut self, change: impl Fn(&Database) -> Result) -> Reply<()> {
         let result = self.attempt(|this, db| {
             db.sql.execute_batch("BEGIN")?;
-            let mut erased = 0;
+            let (mut erased, mut secrets) = (0, Vec::new());
             for update in &this.pending {
                 match update {
-                    Update::Add(version) => db.add(version)?,
+                    Update::Add(new) => {
+                        let is_new_secret =
+                            looks_secret(&new.path, &new.bytes) && !db.has_versions(&new.path)?;
+                        db.add(new)?;
+                        if is_new_secret && db.has_versions(&new.path)? {
+                            secrets.push(new.path.clone());
+                        }
+                    }
                     Update::Move(from, to) => db.rename(from, to)?,
                     Update::Hide(path) => db.hide(path)?,
                     Update::Erase(path) => erased += retention::erase(db, path)?,
@@ -136,6 +145,9 @@ impl Store {
             retention::shrink(db, &this.policy)?;
             db.set_place(this.place)?;
             db.sql.execute_batch("COMMIT")?;
+            if !secrets.is_empty() {
+                this.reports.post(Report::Secrets(secrets));
+            }
             if erased > 0 {
                 // `secure_delete` misses copies of rows that were moved between pages earlier.
                 if let Err(error) = db.sql.execute_batch("VACUUM") {
