@@ -195,6 +195,14 @@ pub fn find(
     offered.chain(bundled).find(|(_, it)| is_wanted(it))
 }
 
+/// Returns the line that runs if a tool declines a script's command line, if a tool offers it.
+#[must_use]
+pub fn fallback(meta: &Meta, line: &str) -> Option<String> {
+    let word = line.split_whitespace().next()?;
+    let (_, name, _) = offered(meta).find(|it| it.2.fallback_for.as_deref() == Some(word))?;
+    Some(line.replacen(word, &name, 1))
+}
+
 /// Returns the tool, name and declaration of each command that its tool offers.
 pub fn offered(meta: &Meta) -> impl Iterator<Item = (&str, String, Declaration)> {
     TOOL_COMMANDS.members(meta).flat_map(move |(tool, record)| {

@@ -62,7 +62,8 @@ impl Run {
         }
         if command(path, &settings).is_none() {
             return Err(Error::failed(format!(
-                "unknown formatter {}; use one of {}",
+                "cannot run {}, which formats this file; pipe the file through it, or set the \
+                 language's formatter to one of {}",
                 settings.formatter,
                 names().join(", ")
             )));

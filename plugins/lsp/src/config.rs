@@ -136,9 +136,11 @@ impl Definition {
         // The user has asked for this server itself, and so for all that it does.
         let is_wanted = !config.languages.is_empty() || !config.files.is_empty();
         let is_told = |layer: &Value| layer.get("yields-to").is_some();
-        if (is_wanted || config.format_on_put) && !self.overrides.iter().any(is_told) {
-            config.yields_to.clear();
-        }
+        config.keeps_formatting = if self.overrides.iter().any(is_told) {
+            config.yields_to.is_empty()
+        } else {
+            is_wanted || config.format_on_put
+        };
         let known_command = known.map(|known| words(&known["command"]));
         let known_program = known_command.as_deref().map(server::program);
         let sections = settings::Sections {

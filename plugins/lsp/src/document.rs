@@ -31,6 +31,8 @@ pub struct SourceFile {
     /// The language's property `servers`.
     pub servers: String,
     pub formatter: String,
+    /// Whether the user or the project has chosen the formatter.
+    pub is_formatter_own: bool,
 }
 
 impl SourceFile {
@@ -46,6 +48,7 @@ impl SourceFile {
             base_language: value("language.base").unwrap_or_default(),
             servers: value("language.servers").unwrap_or_default(),
             formatter: value("language.formatter").unwrap_or_default(),
+            is_formatter_own: settings.contains_key("project.formatter"),
             path,
         })
     }

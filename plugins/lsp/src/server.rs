@@ -192,19 +192,15 @@ impl Server {
         (!is_formatting || !self.yields_formatting(file)).then(|| options.clone())
     }
 
-    /// Returns whether the language's formatter is to be used instead: one that the user has
-    /// chosen, or the usual one if it is installed.
     fn yields_formatting(&self, file: &SourceFile) -> bool {
         // It knows only the scripts in such a file.
         if file.language == "vue" && self.config.program() == TYPESCRIPT {
             return true;
         }
-        let (usual, chosen) = (&self.config.yields_to, &file.formatter);
-        if usual.is_empty() || chosen.is_empty() || chosen == self.config.program() {
-            return false;
-        }
-        let is_installed = || programs::is_installed(std::slice::from_ref(usual), &self.root);
-        chosen != usual || is_installed().unwrap_or(true)
+        let is_installed = |usual: &String| {
+            programs::is_installed(std::slice::from_ref(usual), &self.root).unwrap_or(true)
+        };
+        self.config.yields_formatting(file, is_installed)
     }
 
     /// Returns whether the server is running and supports a method that needs no document.

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use apex_tests::harness::home::text;
+use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Home, Pty};
 
@@ -109,4 +109,60 @@ fn the_list_installs_grants_updates_disables_and_removes() {
         ui.wait_for(shown);
     }
     assert!(home.tool("hello").is_none());
+}
+
+/// Installs and grants a version of the tool `hello`.
+fn install_script(home: &Home, body: &str) {
+    let script = format!("// apex-tool\n// summary = ''\nimport apex from 'apex';\n{body}");
+    let path = home.file("hello.js", script.as_bytes());
+    home.ok(&["tool", "install", text(&path)]);
+    home.ok(&["tool", "grant", "hello"]);
+}
+
+#[test]
+fn an_update_that_cannot_start_stays_undone_after_a_restart() {
+    let home = user();
+    home.ok(&["open", "hello.js"]);
+    let works = |version: &str| {
+        let window = home.window_id("hello.js");
+        let patience = Patience::new();
+        while !home
+            .run(&["window", "-w", &window, "exec", "Hello"])
+            .text()
+            .contains(version)
+        {
+            patience.check(|| home.ok(&["tool", "log", "hello"]));
+        }
+    };
+    install_script(
+        &home,
+        "apex.command('Hello', '', (call) => call.print('first'));",
+    );
+    works("first");
+    install_script(&home, "null.x;");
+    home.wait_tool("hello", |tool| {
+        note(tool).contains("this version was restored")
+    });
+    home.ok(&["daemon", "restart"]);
+    works("first");
+}
+
+#[test]
+fn a_tool_cannot_run_beside_a_built_in_command_of_the_same_name() {
+    let home = user();
+    home.ok(&["open", "hello.js"]);
+    let body =
+        "for (const it of ['ID', 'Hello']) apex.command(it, '', () => console.log('ran', it));";
+    install_script(&home, body);
+    home.wait_tool("hello", |tool| state(tool) == "running");
+    let window = home.window_id("hello.js");
+    for command in ["ID", "Hello"] {
+        home.ok(&["window", "-w", &window, "exec", command]);
+    }
+    let log = home.ok(&["tool", "log", "hello"]);
+    assert!(
+        log.contains("ran Hello") && !log.contains("ran ID"),
+        "{log}"
+    );
+    assert!(log.contains("ignored command ID"), "{log}");
 }

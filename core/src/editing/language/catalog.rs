@@ -100,6 +100,16 @@ impl<'a> Languages<'a> {
         value.filter(|value| !value.is_empty())
     }
 
+    /// Internal: returns whether a language's property comes from the settings.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_set(&self, language: &str, property: Property) -> bool {
+        let mut lineage = self.lineage(language);
+        let source = lineage.find(|name| self.own(name, property).is_some());
+        self.setting(Some(source.unwrap_or(language)), property.key())
+            .is_some()
+    }
+
     /// Returns whether a language's property is `on`.
     #[must_use]
     pub fn has(&self, language: &str, property: Property) -> bool {

@@ -2,6 +2,8 @@
 //!
 //! Installing grants nothing. Permissions are granted as for any other tool.
 
+pub(crate) mod previous;
+
 use std::fs;
 use std::io;
 use std::os::unix::fs::symlink;
@@ -181,8 +183,19 @@ impl Installed {
         Ok((pin, package))
     }
 
-    /// Writes a component and its separate manifest. An old manifest would hide an embedded one.
+    /// Installs a component with its separate manifest, and keeps the version that it replaces.
     pub(crate) fn store(
+        &mut self,
+        pin: Pin,
+        bytes: &[u8],
+        manifest: Option<&str>,
+    ) -> Result<(), InstallError> {
+        self.keep_previous(&pin)?;
+        self.replace(pin, bytes, manifest)
+    }
+
+    /// An old manifest is removed, because it would hide an embedded one.
+    fn replace(
         &mut self,
         pin: Pin,
         bytes: &[u8],
@@ -251,6 +264,7 @@ impl Installed {
         if self.lock.tools.iter().any(|tool| tool.name == name) {
             self.check_replaceable(&self.path_of(&name))?;
             remove_files(&self.path_of(&name))?;
+            self.drop_previous(&name)?;
         }
         for end in extensions(component) {
             let path = link.with_extension(end);
@@ -284,6 +298,7 @@ impl Installed {
         remove_files(&component)?;
         let pin = self.lock.tools.remove(index);
         self.write_lock()?;
+        self.drop_previous(name)?;
         Ok((pin, component))
     }
 
@@ -377,7 +392,9 @@ mod tests {
             let names = fs::read_dir(&dir)
                 .unwrap()
                 .map(|it| it.unwrap().file_name());
-            let mut names: Vec<_> = names.filter(|name| name != LOCK).collect();
+            let mut names: Vec<_> = names
+                .filter(|name| name != LOCK && name != previous::DIRECTORY)
+                .collect();
             names.sort();
             names
         };

@@ -103,12 +103,17 @@ impl Effect {
 pub(super) struct CommandResult {
     pub(super) error: Option<String>,
     pub(super) warning: Option<String>,
+    /// Whether the error says that the tool cannot do this here, although another may.
+    pub(super) is_unsupported: bool,
 }
 
 impl CommandResult {
     pub(super) const fn new(error: Option<String>) -> Self {
-        let warning = None;
-        Self { error, warning }
+        Self {
+            error,
+            warning: None,
+            is_unsupported: false,
+        }
     }
 }
 

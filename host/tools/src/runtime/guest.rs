@@ -28,7 +28,7 @@ use super::calls::Calls;
 use super::children::Children;
 use super::consoles::ConsoleCalls;
 use super::decorator::Decorator;
-use super::effects::{Action, Effect};
+use super::effects::{Action, CommandResult, Effect};
 use super::engine::Meter;
 use super::exports::Callback;
 use super::input::Input;
@@ -285,8 +285,9 @@ impl Guest {
         Err(code.error(message))
     }
 
-    /// Tells a command's UI that it has finished. Returns its error, unless the UI deals with that.
-    pub(super) fn end_command(&mut self, call: u64, error: Option<Error>) -> Option<String> {
+    /// Tells a command's UI that it has finished. The result lacks an error that the UI deals with.
+    pub(super) fn end_command(&mut self, call: u64, error: Option<Error>) -> CommandResult {
+        let is_unsupported = error.as_ref().is_some_and(|it| it.is(Code::Unsupported));
         let error = error.and_then(|error| {
             // It may quote a program, such as a hook of git.
             let message = Overwriter::default().apply(&Stripper::default().strip(&error.message));
@@ -304,7 +305,10 @@ impl Guest {
         self.calls.end(call);
         self.input.readers.remove(&call);
         self.askpass.end_command(call);
-        error
+        CommandResult {
+            is_unsupported,
+            ..CommandResult::new(error)
+        }
     }
 
     /// Attributes the next effects of this call to a command.

@@ -260,7 +260,7 @@ impl Supervisor {
                             self.catalog.rolled_back(failed, why);
                         }
                     }
-                    RunnerEvent::TrialEnded => self.runner.drop_expired_fallbacks(),
+                    RunnerEvent::TrialEnded => self.runner.end_trials(),
                     RunnerEvent::Previewed(session, it) => self.runner.note_preview(session, &it),
                 },
                 Some(event) = inputs.files.recv() => blocking(|| self.file_event(event)),

@@ -51,6 +51,9 @@ pub struct ServerConfig {
     pub format_on_put: bool,
     pub actions_on_put: Vec<String>,
     pub yields_to: String,
+    /// Whether the user wants it to format, whatever formatter a project has.
+    #[serde(skip)]
+    pub(super) keeps_formatting: bool,
     pub tentative: bool,
     pub timeout_seconds: u32,
     pub install: String,
@@ -78,6 +81,7 @@ impl Default for ServerConfig {
             format_on_put: false,
             actions_on_put: Vec::new(),
             yields_to: String::new(),
+            keeps_formatting: false,
             tentative: false,
             timeout_seconds: 20,
             install: String::new(),
@@ -87,6 +91,20 @@ impl Default for ServerConfig {
 }
 
 impl ServerConfig {
+    /// Returns whether a file's formatter is to be used instead of the server: one that the user
+    /// or the project has chosen, or the server's usual one if it is installed.
+    pub fn yields_formatting(
+        &self,
+        file: &SourceFile,
+        is_installed: impl Fn(&String) -> bool,
+    ) -> bool {
+        let formatter = &file.formatter;
+        !self.keeps_formatting
+            && !formatter.is_empty()
+            && formatter != self.program()
+            && (file.is_formatter_own || *formatter == self.yields_to && is_installed(formatter))
+    }
+
     pub fn is_original(&self) -> bool {
         ORIGINALS.iter().any(|(name, _)| *name == self.name)
     }

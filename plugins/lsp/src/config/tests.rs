@@ -23,6 +23,27 @@ fn the_manifest_permits_every_built_in_command() {
 }
 
 #[test]
+fn every_server_leaves_formatting_to_the_projects_own_formatter_unless_told_otherwise() {
+    let file = |formatter: &str| SourceFile {
+        formatter: formatter.into(),
+        is_formatter_own: true,
+        ..SourceFile::default()
+    };
+    for server in parse("", "").unwrap() {
+        assert!(
+            server.yields_formatting(&file("own"), |_| false),
+            "{}",
+            server.name
+        );
+        assert!(!server.yields_formatting(&file(server.program()), |_| true));
+    }
+    for told in ["yields-to = ''", "format-on-put = true"] {
+        let server = server("vtsls", &format!("[server.vtsls]\n{told}"), "");
+        assert!(!server.yields_formatting(&file("prettier"), |_| true));
+    }
+}
+
+#[test]
 fn the_project_overrides_the_user_who_overrides_the_built_in_keys() {
     let user = "[server.gopls]\r\nenabled = false\r\n\
                 [server.rust-analyzer.settings]\r\ncheck.command = 'clippy'\r\ncargo.all = 1\r\n";

@@ -40,8 +40,12 @@ pub async fn run(context: &Context, all_servers: &[Rc<Server>]) -> Result {
     }
     if found.is_empty() && context.call.is_interactive() {
         context.servers[0].check_ready()?;
+        let has_reported = |it: &Rc<Server>| it.diagnostics.borrow().is_current(&context.document);
         let message = match context.servers.iter().find_map(|it| work_of(it)) {
             Some(work) => format!("no diagnostics yet: {work}"),
+            None if !context.servers.iter().any(has_reported) => {
+                "no diagnostics yet: the server has not reported on this file".into()
+            }
             None => "no diagnostics".into(),
         };
         return report(&context.call, &message);

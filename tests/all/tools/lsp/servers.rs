@@ -167,6 +167,21 @@ fn python_servers_use_the_virtual_environment_and_doctor_starts_them_only_with_t
 }
 
 #[test]
+fn a_script_formats_with_the_projects_own_formatter_in_place_of_a_server() {
+    let files = [("a.py", SOURCE), ("pyproject.toml", "[tool.black]\n")];
+    let home = start(&table("pyright", "utf-8"), &files);
+    install(&home, ".venv/bin/black", "echo '# by black'; cat");
+    home.add_tool("fmt");
+    let window = Window::open(&home, "a.py");
+    window.run("Format");
+    assert_eq!(
+        home.ok(&["cat", path(&home, "a.py").to_str().unwrap()]),
+        format!("# by black\n{SOURCE}")
+    );
+    assert!(!received(&home).contains("textDocument/formatting"));
+}
+
+#[test]
 fn a_new_server_leaves_formatting_to_the_usual_formatter_if_that_is_installed() {
     let config = table("ruff", "utf-8") + "[server.pyright]\nenabled = false\n";
     let home = start(&config, &[("a.py", SOURCE)]);

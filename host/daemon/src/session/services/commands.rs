@@ -105,7 +105,7 @@ impl Commands {
             CommandRequest::Run(submission) => router.enqueue(ctx, reply, submission, true),
             CommandRequest::Finished(id, report) => router.finish(ctx, from, id, report),
             CommandRequest::ToolServes(command) => ctx.authority.serve(from, command),
-            report => router.tools.report(ctx, &reply, report),
+            report => router.on_tool_report(ctx, &reply, report),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_config::commands;
 use apex_core::ids::{ExecId, ViewId};
 use apex_core::model::buffer::{Buffer, errors_name};
 use apex_core::model::entry::{AttachmentKind, Exec};
@@ -26,6 +27,8 @@ struct Running {
     errors_window: String,
     /// The output so far, if a script ran the command.
     script_output: Option<String>,
+    /// Whether the daemon gives a script's command to another tool if this one declines it.
+    has_fallback: bool,
     /// The UI whose keys wait for the command.
     caller: Option<Caller>,
 }
@@ -44,6 +47,7 @@ impl RunningCommands {
         let command = Running {
             errors_window: errors_window(exec, state),
             script_output: is_script.then(String::new),
+            has_fallback: is_script && commands::fallback(state.meta(), &exec.text).is_some(),
             caller: origin.map(|origin| (exec.asked_by, origin.request)),
         };
         self.0.insert(exec.id.raw(), command);
@@ -78,6 +82,13 @@ impl RunningCommands {
         let Some(command) = self.0.remove(&call) else {
             return;
         };
+        if command.has_fallback && result.is_unsupported {
+            let mut report = Report::default();
+            report.error = result
+                .error
+                .map(|it| ErrorMessage::new(ErrorCode::NotFound, it));
+            return pending.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
+        }
         let show = |error: String| pending.show_error(command.errors_window, &error);
         let error = result.error.map(show);
         if let Some(output) = command.script_output {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use apex_core::exec::is_reserved;
 use apex_core::ids::{ExecId, NoticeId, ProposalId, RequestId, RuleId, Shard};
 use apex_core::limits::MESSAGE_LEN_MAX;
 use apex_core::model::entry::MetaOp;
@@ -257,7 +258,10 @@ impl PendingRequests {
         for Command { name, summary } in commands {
             let is_word = (1..=COMMAND_LEN_MAX).contains(&name.len())
                 && !name.contains(|c: char| c.is_whitespace() || c.is_control());
-            if is_word && !languages.is_empty() {
+            if is_reserved(name) {
+                let line = format!("ignored command {name}: apex has one of that name; rename it");
+                self.identity.log.push_host(&line);
+            } else if is_word && !languages.is_empty() {
                 words.push(name.as_str());
             } else if is_word {
                 let (record, tool) = (records::COMMAND.at(name), &self.identity.tool);

@@ -7,6 +7,7 @@ use std::cell::LazyCell;
 use std::path::Path;
 
 use apex_core::editing::{BufferSettings, claims};
+use apex_core::exec;
 use apex_core::ids::Shard;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, Exec};
@@ -149,7 +150,7 @@ impl<'a> Sleeper<'a> {
         let word = exec.text.split_whitespace().next()?;
         let is_own = match claims::command_tool(state, word, exec.view) {
             Some(owner) => owner == &*self.config.tool.name,
-            None => self.triggers.commands.contains_key(word),
+            None => self.triggers.commands.contains_key(word) && exec::find(word).is_none(),
         };
         is_own.then_some(exec)
     }

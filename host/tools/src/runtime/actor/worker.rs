@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use apex_core::editing::claims;
+use apex_core::exec;
 use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::model::records::TOOL_TERMINALS;
@@ -679,7 +680,10 @@ impl<'w, 'a> Worker<'w, 'a> {
     async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {
         let word = exec.text.split_whitespace().next().unwrap_or_default();
         let owner = claims::command_tool(&self.feed.state, word, exec.view);
-        let is_own = owner.is_none_or(|owner| owner == &*self.config.tool.name);
+        let is_own = match owner.filter(|_| !exec::is_reserved(word)) {
+            Some(owner) => owner == &*self.config.tool.name,
+            None => exec::find(word).is_none(),
+        };
         if is_own && self.command_names.iter().any(|name| name == word) {
             self.run_command(word, exec).await?;
         } else if is_own && owner.is_some() {
@@ -723,7 +727,7 @@ impl<'w, 'a> Worker<'w, 'a> {
         if !matches!(answer, Ok(false)) {
             self.serving.end(call);
             guest.requests.output_lens.remove(&call);
-            let result = CommandResult::new(guest.end_command(call, answer.err()));
+            let result = guest.end_command(call, answer.err());
             self.running.finish(call, result, self.pending);
             self.flush_overlays();
         } else if guest.interface == interface::FIRST {

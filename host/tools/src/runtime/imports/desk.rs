@@ -107,8 +107,8 @@ impl wit::desk::Host for Guest {
     fn done(&mut self, call: u64, outcome: Result) {
         let is_running = self.requests.output_lens.remove(&call).is_some();
         let result = CommandResult {
-            error: self.end_command(call, outcome.err()),
             warning: self.warning.take_if(|_| is_running),
+            ..self.end_command(call, outcome.err())
         };
         self.queue_cancellation(Effect::Finish(call, result));
     }

@@ -1,5 +1,7 @@
 //! The `project` interface: buffer settings, configuration files and trust.
 
+mod formatter;
+
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -77,6 +79,12 @@ impl Host for Guest {
         let effective = BufferSettings::new(&self.state, buffer);
         if let Some(name) = effective.language() {
             settings.extend(language_settings(effective.languages(), name));
+            if self.check_any(Cap::Run).is_ok()
+                && let Some(own) = own_formatter(effective.languages(), name, &settings)
+            {
+                settings.insert("language.formatter".into(), own.into());
+                settings.insert("project.formatter".into(), own.into());
+            }
             let other = claims::highlighter(self.state.meta(), name);
             let other = other.filter(|tool| **tool != *self.identity.tool);
             settings.extend(other.map(|tool| ("coloured-by".into(), tool.into())));
@@ -137,6 +145,31 @@ impl Host for Guest {
         self.check_request()?;
         self.check_trust(&directory, &directory, &program).map(drop)
     }
+}
+
+/// Returns the formatter that the settings choose for a file, or else the one that its project
+/// uses. The language's default is neither.
+fn own_formatter<'a>(
+    languages: &Languages<'a>,
+    name: &str,
+    settings: &BTreeMap<String, String>,
+) -> Option<&'a str> {
+    let chosen = languages.property(name, Property::Formatter);
+    if languages.is_set(name, Property::Formatter) {
+        return chosen;
+    }
+    let file = path_of(records::PROJECT_FILE.get(settings)?);
+    let tops = [
+        records::PROJECT_GIT.get(settings),
+        records::PROJECT_ROOT.get(settings),
+    ];
+    let top = tops
+        .into_iter()
+        .flatten()
+        .min_by_key(|it| it.len())
+        .map(path_of);
+    let lineage: Vec<&str> = languages.lineage(name).collect();
+    formatter::of_project(&file, top.as_deref().or(file.parent())?, &lineage)
 }
 
 fn may_run_git(guest: &Guest) -> bool {

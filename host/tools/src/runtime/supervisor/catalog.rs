@@ -10,6 +10,7 @@ use super::compiler::{Compiled, Compiler, Job};
 use super::runner::{Plan, Version};
 use crate::log::ToolLog;
 use crate::packages::filters::{Scripts, is_filter};
+use crate::packages::install::previous;
 use crate::packages::owner::Owner;
 use crate::packages::package::Package;
 use crate::packages::receipts::Stamp;
@@ -36,6 +37,8 @@ pub(super) struct Slot {
     pub(super) status: GrantStatus,
     /// Counts changes of the file, to recognize an outdated compilation.
     pub(super) generation: u64,
+    /// The hash of the version that was restored after an update, and why the update failed.
+    pub(super) restored: Option<(String, String)>,
 }
 
 pub(super) enum FileState {
@@ -113,6 +116,8 @@ impl Slot {
         self.status.is_granted().then(|| Version {
             path: self.path.clone(),
             package: Arc::clone(package),
+            previous: previous::sha256_before(&self.path, &package.sha256)
+                .filter(|_| self.status != GrantStatus::GrantedDev),
             tool: Tool {
                 name: Arc::clone(&self.name),
                 code: code.clone(),
@@ -184,6 +189,7 @@ impl Catalog {
             },
             status: GrantStatus::Unknown,
             generation: 0,
+            restored: None,
         });
         slot.rank = rank;
         match contents {
@@ -282,6 +288,7 @@ impl Catalog {
 
     pub(super) fn rolled_back(&mut self, failed: Version, why: String) {
         if let Some(slot) = self.slots.get_mut(&failed.path) {
+            slot.restored = failed.previous.map(|sha256| (sha256, why.clone()));
             slot.file = FileState::RolledBack {
                 package: failed.package,
                 code: failed.tool.code,

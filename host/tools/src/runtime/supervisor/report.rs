@@ -283,6 +283,12 @@ impl<'a> Report<'a> {
                  `apex tool reload {}` tries the new one again",
                 self.slot.name
             ),
+            FileState::Ready(package, _)
+                if let Some((sha256, why)) = &self.slot.restored
+                    && *sha256 == package.sha256 =>
+            {
+                format!("an update failed at startup ({why}), so this version was restored")
+            }
             FileState::Ready(..) if self.slot.status == GrantStatus::GrantedDev => {
                 format!(
                     "granted for development: any component at {}",

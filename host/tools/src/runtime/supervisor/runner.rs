@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::mirror::Mirror;
 use crate::limits;
+use crate::packages::install::previous::{self, Trial};
 use crate::packages::package::Package;
 use crate::permissions::grants::GrantStatus;
 use crate::runtime::actor::{self, Config, Registry, Tool};
@@ -32,6 +33,8 @@ pub(super) struct Version {
     pub(super) path: PathBuf,
     pub(super) package: Arc<Package>,
     pub(super) tool: Tool,
+    /// The hash of the installed version that it has replaced, until it has passed a trial.
+    pub(super) previous: Option<String>,
 }
 
 /// What to stop and run after the catalog has changed. Tools that it does not mention continue, so
@@ -75,6 +78,7 @@ type Task = JoinHandle<Option<Vec<u8>>>;
 pub(super) struct ActorHandle {
     pub(super) backlog: Arc<Backlog>,
     pub(super) status: Arc<Status>,
+    trial_end: Option<Instant>,
     stop: watch::Sender<bool>,
     task: Task,
 }
@@ -123,6 +127,10 @@ impl Spawner {
         mirror.subscribe(&backlog);
         let (stop, stop_receiver) = watch::channel(false);
         let version = &tool.version;
+        let trial_end = match &tool.fallback {
+            Some((_, end)) => Some(*end),
+            None => version.previous.is_some().then(|| self.begin_trial()),
+        };
         let config = Config {
             tool: version.tool.clone(),
             session,
@@ -134,7 +142,7 @@ impl Spawner {
             report_language: self.language_reporter(session),
             restart_wait_ms: self.restart_wait_ms,
             trust: Some(self.trust.clone()),
-            trial_end: tool.fallback.as_ref().map(|(_, end)| *end),
+            trial_end,
             stop: stop_receiver,
         };
         let starts = Arc::clone(&self.starts);
@@ -159,10 +167,40 @@ impl Spawner {
             ActorHandle {
                 backlog,
                 status,
+                trial_end,
                 stop,
                 task,
             },
         );
+    }
+
+    /// Returns when a trial that begins now ends.
+    fn begin_trial(&self) -> Instant {
+        let end = Instant::now() + Duration::from_millis(limits::TRIAL_MS);
+        let events = self.events.clone();
+        self.workers.spawn(async move {
+            // The extra second lets a failure just before the deadline be reported first.
+            sleep_until(end + Duration::from_secs(1)).await;
+            // The supervisor may have stopped.
+            drop(events.send(RunnerEvent::TrialEnded));
+        });
+        end
+    }
+
+    /// Keeps or undoes an update on disk. That may have to wait for a download.
+    fn conclude(&self, version: &Version, trial: Trial) {
+        let Version {
+            path,
+            package,
+            tool,
+            ..
+        } = version.clone();
+        self.workers.spawn_blocking(move || {
+            if let Err(error) = previous::conclude(&path, &package.sha256, trial) {
+                tool.log
+                    .push_host(&format!("cannot finish the update: {error}"));
+            }
+        });
     }
 
     fn language_reporter(&self, session: SessionId) -> Box<dyn Fn(String) + Send + Sync> {
@@ -269,17 +307,7 @@ impl Runner {
             manifest.id, manifest.version
         );
         version.tool.log.push_host(&line);
-        let trial_end = Instant::now() + Duration::from_millis(limits::TRIAL_MS);
-        if fallback.is_some() {
-            let events = self.spawner.events.clone();
-            self.spawner.workers.spawn(async move {
-                // The extra second lets a failure just before the deadline be reported first.
-                sleep_until(trial_end + Duration::from_secs(1)).await;
-                // The supervisor may have stopped.
-                drop(events.send(RunnerEvent::TrialEnded));
-            });
-        }
-        let fallback = fallback.map(|version| (version, trial_end));
+        let fallback = fallback.map(|version| (version, self.spawner.begin_trial()));
         let mut tool = Running {
             version,
             actors: BTreeMap::new(),
@@ -314,13 +342,16 @@ impl Runner {
     pub(super) fn actor_stopped(&mut self, session: SessionId) -> Vec<(Version, String)> {
         let (mut failed, mut fallbacks) = (Vec::new(), Vec::new());
         for tool in self.tools.values_mut() {
-            if let Some(why) = tool.failure()
-                && let Some((fallback, _)) = tool.fallback.take()
-            {
-                let log = &fallback.tool.log;
-                log.push_host("rolled back to the previous version");
-                failed.push((tool.version.clone(), why));
-                fallbacks.push(fallback);
+            let can_go_back = tool.fallback.is_some() || tool.version.previous.is_some();
+            let Some(why) = tool.failure().filter(|_| can_go_back) else {
+                continue;
+            };
+            let log = &tool.version.tool.log;
+            log.push_host("rolled back to the previous version");
+            failed.push((tool.version.clone(), why));
+            fallbacks.extend(tool.fallback.take().map(|(version, _)| version));
+            if tool.version.previous.take().is_some() {
+                self.spawner.conclude(&tool.version, Trial::Failed);
             }
         }
         for fallback in fallbacks {
@@ -335,9 +366,18 @@ impl Runner {
         failed
     }
 
-    pub(super) fn drop_expired_fallbacks(&mut self) {
+    /// Forgets the previous versions of the tools that have passed their trial.
+    pub(super) fn end_trials(&mut self) {
+        let now = Instant::now();
+        let has_passed = |actor: &ActorHandle| {
+            actor.trial_end.is_some_and(|end| end <= now)
+                && actor.status.phase().0 <= Phase::Running
+        };
         for tool in self.tools.values_mut() {
-            tool.fallback.take_if(|(_, end)| *end <= Instant::now());
+            tool.fallback.take_if(|(_, end)| *end <= now);
+            if tool.actors.values().any(has_passed) && tool.version.previous.take().is_some() {
+                self.spawner.conclude(&tool.version, Trial::Passed);
+            }
         }
     }
 

@@ -15,6 +15,7 @@ use apex_core::model::proposal::Change;
 use apex_core::model::role::Role;
 use apex_core::protocol::event::{Event, Topic};
 use apex_core::protocol::features::Feature;
+use apex_core::protocol::request::CommandRequest;
 use apex_core::protocol::v2::extension::cause::{Cause, Subject};
 use apex_core::protocol::v2::extension::exec::{Mode, Report, Submission};
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, adapter};
@@ -111,6 +112,45 @@ impl Router {
             wants_report,
             deadline,
         });
+    }
+
+    pub(super) fn on_tool_report(
+        &mut self,
+        ctx: &mut Context,
+        tool: &Reply,
+        request: CommandRequest,
+    ) {
+        let Some(call) = self.tools.hand_over(ctx, tool.attachment, &request) else {
+            return self.tools.report(ctx, tool, request);
+        };
+        let (script, cause) = (call.script.clone(), ctx.cause_of(&call.script));
+        let started = match self.tools.provider(ctx, &call.submission) {
+            Some(tool) => self.call_tool(ctx, Call { tool, ..call }, cause),
+            None => Err(ErrorMessage::new(
+                ErrorCode::BadOp,
+                call.declined.unwrap_or_default(),
+            )),
+        };
+        if let Err(error) = started {
+            ctx.answer(&script, Err(error));
+        }
+    }
+
+    fn call_tool(
+        &mut self,
+        ctx: &mut Context,
+        call: Call,
+        cause: Option<Cause>,
+    ) -> Result<(), ErrorMessage> {
+        let id = log(
+            ctx.authority.node_mut(),
+            call.script.attachment,
+            &call.submission,
+        )?;
+        ctx.authority.note_command(id, cause);
+        self.tools.calls.insert(id, call);
+        ctx.settle();
+        Ok(())
     }
 
     pub(super) fn next_deadline(&self, now: Millis) -> Option<Millis> {
@@ -270,11 +310,13 @@ impl Router {
             && command.wants_report
             && let Some(tool) = self.tools.provider(ctx, &submission)
         {
-            let id = log(ctx.authority.node_mut(), script.attachment, &submission)?;
-            ctx.authority.note_command(id, command.cause);
-            self.tools.calls.insert(id, Call { script, tool, mode });
-            ctx.settle();
-            return Ok(None);
+            let call = Call {
+                script,
+                tool,
+                submission,
+                declined: None,
+            };
+            return self.call_tool(ctx, call, command.cause).map(|()| None);
         }
         // An empty command only waits for a UI's decision on the focus, so it is not an event.
         let is_empty = submission.text.is_empty();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use apex_config::commands;
 use apex_core::editing::claims;
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, ViewId};
 use apex_core::protocol::event::Event;
@@ -16,7 +17,9 @@ use crate::session::context::Context;
 pub(super) struct Call {
     pub(super) script: Reply,
     pub(super) tool: AttachmentId,
-    pub(super) mode: Mode,
+    pub(super) submission: Submission,
+    /// Why the tool before this one has declined the command.
+    pub(super) declined: Option<String>,
 }
 
 #[derive(Debug, Default)]
@@ -34,6 +37,30 @@ impl ToolCalls {
         ctx.authority.attachment_of(*self.hosted.get(name)?)
     }
 
+    /// Takes a call that its tool has declined, and changes it into that of its fallback.
+    pub(super) fn hand_over(
+        &mut self,
+        ctx: &Context,
+        tool: AttachmentId,
+        request: &CommandRequest,
+    ) -> Option<Call> {
+        let CommandRequest::ToolFinished(id, report) = request else {
+            return None;
+        };
+        let error = report
+            .error
+            .as_ref()
+            .filter(|it| it.code == ErrorCode::NotFound)?;
+        let call = self
+            .calls
+            .get(id)
+            .filter(|it| it.tool == tool && it.declined.is_none())?;
+        let text = commands::fallback(ctx.state().meta(), &call.submission.text)?;
+        let mut call = self.calls.remove(id)?;
+        (call.submission.text, call.declined) = (text, Some(error.message.clone()));
+        Some(call)
+    }
+
     /// Ends the calls that a tool has reported on.
     pub(super) fn report(&mut self, ctx: &mut Context, tool: &Reply, request: CommandRequest) {
         let (from, mut report) = (tool.attachment, Report::default());
@@ -42,7 +69,7 @@ impl ToolCalls {
                 self.end(ctx, &report, |other, call| call.tool == from && other == id);
             }
             CommandRequest::ToolDetached(id) => self.end(ctx, &report, |other, call| {
-                call.tool == from && other == id && call.mode != Mode::Wait
+                call.tool == from && other == id && call.submission.mode != Mode::Wait
             }),
             CommandRequest::ToolInterrupted(last) => {
                 report.error = Some(interrupted());
@@ -54,7 +81,11 @@ impl ToolCalls {
 
     fn end(&mut self, ctx: &mut Context, report: &Report, is_over: impl Fn(ExecId, &Call) -> bool) {
         for (_, call) in self.calls.extract_if(.., |id, call| is_over(*id, call)) {
-            let answer = adapter::encode(Event::CommandFinished(report.clone()));
+            let mut report = report.clone();
+            if let Some((error, declined)) = report.error.as_mut().zip(call.declined) {
+                error.message = format!("{}; {declined}", error.message);
+            }
+            let answer = adapter::encode(Event::CommandFinished(report));
             ctx.answer_when_durable(&call.script, answer);
         }
     }
