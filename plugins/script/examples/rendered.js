@@ -1,11 +1,12 @@
 // apex-tool
 // id = "org.apex.rendered"
-// version = "0.1.0"
+// version = "0.2.0"
 // summary = "Shows Markdown rendered in place, and edits its tables with Tab."
 // want = [
 //   { cap = "shard.follow", scope = "buffer:*.md", reason = "to render Markdown" },
 //   { cap = "shard.propose", scope = "buffer:*.md", reason = "to align tables" },
 //   { cap = "keys.bind", scope = "buffer:*.md", reason = "for Tab in tables" },
+//   { cap = "service.call", scope = "syntax.nodes", reason = "to find code and HTML" },
 // ]
 // commands = { TableNext = { hidden = true }, TablePrevious = { hidden = true } }
 
@@ -13,12 +14,14 @@
 // The tool does not start on demand, or a Tab typed right after opening a file would indent.
 import apex from "apex";
 
-/** @import { Buffer, Call, Decoration, Line, Snapshot } from "apex" */
+/** @import { Buffer, Call, Decoration, Line, Range, Snapshot } from "apex" */
 /**
  * @typedef {{ from: number, to: number } & Omit<Decoration, "start" | "end">} Mark
  *   A decoration between two indices of a line.
  * @typedef {{ text: string, from: number, to: number, pipe: number }} Cell
  *   Its text without padding, that text's indices in the line, and that of the pipe before it.
+ * @typedef {"text" | "fence" | "code" | "source"} Role
+ *   How a line is shown. Indented code, HTML and front matter stay as source.
  * @typedef {{ lines: Line[], rows: string[][], row: number, column: number }} Table
  *   Its lines as they are, its cells as they should be, and the cursor's cell.
  */
@@ -33,6 +36,8 @@ const ROW_COUNT_MAX = 1000;
 /** A wider table would wrap, so it is shown with less padding and without its right border. */
 const TABLE_WIDTH_MAX = 80;
 const BORDER = "ui.gutter";
+/** The kinds of node that are not Markdown. */
+const KINDS = ["code_block", "html_block", "metadata"];
 
 const FENCE = /^(\ufeff?[ \t>]*(?:[-*+] +|\d+[.)] +)?)(`{3,}(?!.*`)|~{3,})(.*)/m;
 const ROW = /^\ufeff?[ \t>]*(?=\|)/;
@@ -67,14 +72,16 @@ apex.command("Rendered", "switches between rendered Markdown and its source", ()
 });
 apex.command("TableNext", "goes to the next cell", (call) => step(call, 1));
 apex.command("TablePrevious", "goes to the previous cell", (call) => step(call, -1));
-apex.command("TableAlign", "aligns the table's columns", (call) => write(call, needTable(call)));
-apex.command("TableRow", "adds a row below the cursor", (call) => {
-  const table = needTable(call);
+apex.command("TableAlign", "aligns the table's columns", async (call) => {
+  return write(call, await needTable(call));
+});
+apex.command("TableRow", "adds a row below the cursor", async (call) => {
+  const table = await needTable(call);
   const row = Math.max(table.row, 1) + 1;
   return write(call, { ...table, rows: table.rows.toSpliced(row, 0, []), row, column: 0 });
 });
-apex.command("TableColumn", "adds a column after the cursor", (call) => {
-  const table = needTable(call);
+apex.command("TableColumn", "adds a column after the cursor", async (call) => {
+  const table = await needTable(call);
   const column = table.column + 1;
   const rows = table.rows.map((cells) => cells.toSpliced(column, 0, ""));
   return write(call, { ...table, rows, column });
@@ -102,12 +109,61 @@ function changed(buffer, from) {
   timer = setTimeout(draw, PAUSE);
 }
 
-function draw() {
+async function draw() {
   if (!isOn) return;
   for (const [buffer, parts] of apex.visibleText(MARGIN)) {
     const near = parts.filter(({ start }) => start < FILE_LENGTH_MAX);
-    buffer.decorate("rendered", near.flatMap((part) => render(part, fenceAt(buffer, part.start))));
+    const { version } = buffer;
+    const roles = await Promise.all(near.map((part) => rolesOf(buffer, part)));
+    // After an edit, this runs again.
+    if (!isOn || !apex.buffers().includes(buffer) || buffer.version !== version) return;
+    buffer.decorate("rendered", near.flatMap((part, index) => render(part, roles[index])));
   }
+}
+
+/**
+ * Returns the role of each line of a part.
+ * @param {Buffer} buffer
+ * @param {Snapshot} part
+ * @returns {Promise<Role[]>}
+ */
+async function rolesOf(buffer, part) {
+  const request = { kinds: KINDS, start: part.start, end: part.end, version: buffer.version };
+  /** @type {{ nodes: Array<Range & { kind: string }> } | undefined} */
+  const answer = await apex.ask("syntax.nodes", request, { buffer }).catch(() => undefined);
+  if (!answer) return guessRoles(buffer, part);
+  let next = 0;
+  const lines = part.text.split("\n").map((text) => {
+    const { start, end } = part.range(next, next + text.length);
+    // A block includes the margin and the marks of quotation of the line after it.
+    const words = start + text.search(/[^ \t>]|$/);
+    next += text.length + 1;
+    return { text, start, block: answer.nodes.find((it) => it.start <= end && words < it.end) };
+  });
+  return lines.map(({ text, start, block }, index) => {
+    if (!block) return "text";
+    if (block.kind !== "fenced_code_block") return "source";
+    const isLast = block.end <= part.end && lines[index + 1]?.block !== block;
+    return (block.start >= start || isLast) && FENCE.test(text) ? "fence" : "code";
+  });
+}
+
+/**
+ * Does the same without the tool `syntax`.
+ * @param {Buffer} buffer
+ * @param {Snapshot} part
+ * @returns {Role[]}
+ */
+function guessRoles(buffer, part) {
+  if (!apex.buffers().includes(buffer)) return [];
+  let fence = fenceAt(buffer, Math.min(part.start, buffer.length));
+  return part.text.split("\n").map((line) => {
+    const before = fence;
+    fence = fenceAfter(line.slice(0, LINE_LENGTH_MAX), fence);
+    if (before !== fence) return "fence";
+    if (fence) return "code";
+    return /^(?: {0,3}>)*(?: {4}|\t)\s*(?![\s|]|[-*+] |\d+[.)] )/.test(line) ? "source" : "text";
+  });
 }
 
 /**
@@ -142,10 +198,10 @@ function fenceAfter(line, open) {
 
 /**
  * @param {Snapshot} part
- * @param {string} fence
+ * @param {Role[]} roles
  * @returns {Decoration[]}
  */
-function render(part, fence) {
+function render(part, roles) {
   const raw = part.text.split("\n");
   const lines = raw.map((line) => (line.length > LINE_LENGTH_MAX ? "" : line.replace(/\r$/, "")));
   /** @type {Mark[][]} */
@@ -153,10 +209,10 @@ function render(part, fence) {
   while (marks.length < lines.length) {
     const first = marks.length;
     const line = lines[first];
-    const before = fence;
-    fence = fenceAfter(line, fence);
-    if (before || fence) {
-      marks.push(renderCode(line, before !== fence));
+    if (roles[first] === "source") {
+      marks.push([]);
+    } else if (roles[first] !== "text") {
+      marks.push(renderCode(line, roles[first] === "fence"));
     } else if (ROW.test(line) && (isRule(lines[first + 1]) || (first === 0 && part.start > 0))) {
       let end = first;
       while (ROW.test(lines[end] ?? "")) end++;
@@ -201,11 +257,9 @@ function renderCode(line, isFence) {
  */
 function renderLine(line) {
   if (/^ {0,3}([-*_])(?: *\1){2,} *$/.test(line)) return [conceal(0, line.length, "─".repeat(40))];
-  const [start = "", quotes = "", blanks = "", marker = ""] =
-    /^((?: {0,3}>)*)(\s*)(#{1,6} |[-*+] (?:\[[ xX]\] )?|\d+[.)] )?/.exec(line) ?? [];
+  const [start = "", quotes = "", marker = ""] =
+    /^((?: {0,3}>)*)\s*(#{1,6} |[-*+] (?:\[[ xX]\] )?|\d+[.)] )?/.exec(line) ?? [];
   const marks = quotes ? [conceal(0, quotes.length, quotes.replaceAll(">", "│").slice(0, 80))] : [];
-  const isCode = / {4}|\t/.test(blanks) && !/^[^#]/.test(marker);
-  if (isCode) return marks;
   const from = start.length - marker.length;
   if (marker.startsWith("#")) {
     const style = "markup.heading";
@@ -352,13 +406,15 @@ function padding(count, rule = "") {
 /**
  * Returns the table at the cursor, unless there are several cursors or selected lines.
  * @param {Call} call
- * @returns {Table | undefined}
+ * @returns {Promise<Table | undefined>}
  */
-function tableAt(call) {
+async function tableAt(call) {
   const { buffer, selection } = call;
   const own = buffer.lineAt(selection.start);
   if (!ROW.test(own.text) || selection.end > own.end || call.selections().length > 1) return;
-  if (own.start > FILE_LENGTH_MAX || fenceAt(buffer, own.start)) return;
+  const { version } = buffer;
+  if (own.start > FILE_LENGTH_MAX || (await rolesOf(buffer, own))[0] !== "text") return;
+  if (buffer.version !== version) apex.fail("the text has just changed; try again");
   const run = [...rowsBeyond(buffer, own, -1).reverse(), own, ...rowsBeyond(buffer, own, 1)];
   const header = run.findIndex((_, index) => isRule(run[index + 1]?.text));
   if (header < 0 || run.indexOf(own) < header) return;
@@ -369,8 +425,8 @@ function tableAt(call) {
 }
 
 /** @param {Call} call */
-function needTable(call) {
-  return tableAt(call) ?? apex.fail("put one cursor in a table whose rows start with |");
+async function needTable(call) {
+  return (await tableAt(call)) ?? apex.fail("put one cursor in a table whose rows start with |");
 }
 
 /**
@@ -396,8 +452,8 @@ function rowsBeyond(buffer, from, direction) {
  * @param {Call} call
  * @param {1 | -1} direction
  */
-function step(call, direction) {
-  const table = tableAt(call);
+async function step(call, direction) {
+  const table = await tableAt(call);
   if (!table) return call.passKey();
   const { rows } = table;
   const count = (/** @type {number} */ row) => Math.max(rows[0].length, rows[row].length);

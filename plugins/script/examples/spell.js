@@ -1,10 +1,11 @@
 // apex-tool
 // id = "org.apex.spell"
-// version = "0.1.0"
+// version = "0.2.0"
 // summary = "Underlines misspelled words and suggests fixes, with aspell or hunspell."
 // want = [
 //   { cap = "shard.follow", scope = "buffer:*", reason = "to find the words" },
 //   { cap = "shard.propose", scope = "buffer:*", reason = "to replace a word" },
+//   { cap = "service.call", scope = "syntax.nodes", reason = "to skip code" },
 //   { cap = "notify", reason = "to say when no spell checker is installed" },
 //   { cap = "process.run", directory = "/", scope = "aspell list --encoding=utf-8 -d *" },
 //   { cap = "process.run", directory = "/", scope = "aspell -a --encoding=utf-8 -d *" },
@@ -36,6 +37,9 @@ const CHECKERS = [
 const PROSE = /\.(?:md|markdown|txt|rst|adoc)$|\/(?:README|COMMIT_EDITMSG)$/i;
 /** Code spans, URLs and paths are matched first, so that the words in them are skipped. */
 const TOKEN = /`[^`\n]*`|(?<!\S)\S*[/\\@]\S*|([\p{L}\d](?:(?:['’.]|_*)[\p{L}\p{M}\d])*)/gu;
+/** The kinds of node that are not checked in prose, and the only ones that are checked in code. */
+const CODE_KINDS = ["code_block", "metadata", "script_element", "style_element"];
+const PROSE_KINDS = ["comment", "string", "scalar", "heredoc", "jsx_text"];
 /** Identifiers, abbreviations, and scripts that do not separate their words. */
 const NOT_A_WORD = /[\d_.\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Thai}]|.\p{Lu}|^.$/u;
 /** In a buffer longer than this, only the visible text and a margin are checked. */
@@ -110,7 +114,8 @@ function checkSoon(buffer) {
 /** @param {Buffer} buffer */
 async function check(buffer) {
   const ranges = isLong(buffer) ? buffer.visible() : [{ start: 0, end: buffer.length }];
-  const words = isOn(buffer) ? ranges.flatMap((range) => wordsNear(buffer, range, MARGIN)) : [];
+  const near = isOn(buffer) ? ranges.map((range) => wordsNear(buffer, range, MARGIN)) : [];
+  const words = (await Promise.all(near.map((words) => withoutCode(buffer, words)))).flat();
   const distinct = [...new Set(words.map((word) => plain(word.text)))];
   const listed = words.length > 0 ? await runChecker("list", distinct.join("\n")) : "";
   if (!apex.buffers().includes(buffer)) return;
@@ -123,6 +128,27 @@ async function check(buffer) {
     "spelling",
     marks.map((word) => ({ ...word, kind: "hint", text: `unknown word "${word.text}"` })),
   );
+}
+
+/**
+ * Leaves out the words that are code, if the language has a grammar.
+ * @param {Buffer} buffer
+ * @param {Match[]} words
+ */
+async function withoutCode(buffer, words) {
+  if (words.length === 0) return words;
+  const isProse = PROSE.test(buffer.name) || buffer.settings()["language.prose"] === "on";
+  const kinds = isProse ? CODE_KINDS : PROSE_KINDS;
+  const request = { kinds, start: words[0].start, end: words.at(-1)?.end, version: buffer.version };
+  /** @type {{ nodes: Range[] } | undefined} */
+  const answer = await apex.ask("syntax.nodes", request, { buffer }).catch(() => undefined);
+  if (!answer) return words;
+  let index = 0;
+  return words.filter(({ start }) => {
+    while (answer.nodes[index]?.end <= start) index++;
+    const isInside = answer.nodes[index]?.start <= start;
+    return isInside !== isProse;
+  });
 }
 
 /**

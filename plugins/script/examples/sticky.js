@@ -1,14 +1,18 @@
 // apex-tool
 // id = "org.apex.sticky"
-// version = "0.1.0"
+// version = "0.2.0"
 // summary = "Keeps the headers of the enclosing blocks at the top of the window."
-// want = [{ cap = "shard.follow", scope = "buffer:*", reason = "to find the blocks" }]
+// want = [
+//   { cap = "shard.follow", scope = "buffer:*", reason = "to find the blocks" },
+//   { cap = "service.call", scope = "syntax.nodes", reason = "to skip strings and comments" },
+// ]
 
-// A block is a line together with the deeper lines after it, so this needs no grammar. The tool
-// only reports the blocks: each UI decides which headers to pin as it scrolls.
+// A block is a line together with the deeper lines after it. If the language has a grammar, lines
+// in strings and comments do not count. The tool only reports the blocks: each UI decides which
+// headers to pin as it scrolls.
 import apex from "apex";
 
-/** @import { Buffer, Decoration, Snapshot } from "apex" */
+/** @import { Buffer, Decoration, Range, Snapshot } from "apex" */
 /** @typedef {{ start: number, depth: number }} Header */
 
 /** The characters on each side of a window whose blocks are reported too, ready for scrolling. */
@@ -20,7 +24,16 @@ const STEP_COUNT_MAX = 50;
 const PAUSE = 200;
 /** Comments, labels, brackets and the rest of a long signature neither start nor end a block. */
 const NEUTRAL = /#|\/[/*]|\*[ /]|--|[)\]{]|\}(?! *\w)|where\b|(?:public|private|protected):/;
+/** The strings that are skipped without the tool `syntax`. */
+const LONG_STRING = /("""|''')[^]*?\1/g;
+/** The kinds of node whose lines can have any indentation. Of a labelled one, only the first. */
+const KINDS = ["string", "comment", "heredoc", "text_block", "code_block", "labeled_statement"];
 
+/**
+ * The spans in which no line is a header, in order, and the version that has them.
+ * @type {Map<Buffer, { version: number, spans: Range[] }>}
+ */
+const skipped = new Map();
 /**
  * The results of those searches, by step and depth, so that scrolling does not repeat them.
  * @type {Map<Buffer, Header[][][]>}
@@ -40,23 +53,76 @@ apex.on("open", (buffer) => changed(buffer, 0));
 apex.on("edit", (buffer, changes) => {
   changed(buffer, changes.reduce((first, { start }) => Math.min(first, start), Infinity));
 });
-apex.on("close", (buffer) => steps.delete(buffer));
+apex.on("close", (buffer) => {
+  steps.delete(buffer);
+  skipped.delete(buffer);
+});
 
 /**
  * @param {Buffer} buffer
  * @param {number} from
  */
 function changed(buffer, from) {
-  steps.get(buffer)?.splice(Math.max(Math.floor(from / STEP) - 1, 0));
+  forget(buffer, from);
   clearTimeout(timer);
   timer = setTimeout(draw, PAUSE);
 }
 
-function draw() {
+/**
+ * @param {Buffer} buffer
+ * @param {number} from
+ */
+function forget(buffer, from) {
+  steps.get(buffer)?.splice(Math.max(Math.floor(from / STEP) - 1, 0));
+}
+
+async function draw() {
   if (!isOn) return;
+  await Promise.all(Array.from(apex.visibleText(0), ([buffer]) => readSyntax(buffer)));
   for (const [buffer, parts] of apex.visibleText(MARGIN)) {
+    // After an edit, this runs again.
+    if (!isOn || skipped.get(buffer)?.version !== buffer.version) continue;
     buffer.decorate("sticky", parts.flatMap((part) => blocks(buffer, part)));
   }
+}
+
+/** @param {Buffer} buffer */
+async function readSyntax(buffer) {
+  const { version } = buffer;
+  const old = skipped.get(buffer);
+  if (old?.version === version) return;
+  const request = { kinds: KINDS, multiline: true, version };
+  const answer = await apex.ask("syntax.nodes", request, { buffer }).catch(() => undefined);
+  if (!apex.buffers().includes(buffer) || buffer.version !== version) return;
+  const guessed = { start: 0, end: Math.min(buffer.length, STEP * STEP_COUNT_MAX) };
+  /** @type {Array<Range & { kind?: string }>} */
+  const nodes = answer?.nodes ?? buffer.matches(LONG_STRING, guessed);
+  /** @type {Range[]} */
+  const spans = [];
+  for (const { kind, start, end } of nodes) {
+    if (start < (spans.at(-1)?.end ?? 0)) continue;
+    const isLabel = kind === "labeled_statement";
+    spans.push(isLabel ? { start, end: start + 1 } : { start: start + 1, end });
+  }
+  const changed = spans.findIndex(({ end }, index) => end !== old?.spans[index]?.end);
+  const first = changed < 0 ? old?.spans[spans.length] : spans[changed];
+  if (first) forget(buffer, first.start);
+  skipped.set(buffer, { version, spans });
+}
+
+/**
+ * @param {Buffer} buffer
+ * @param {number} position
+ */
+function isSkipped(buffer, position) {
+  const spans = skipped.get(buffer)?.spans ?? [];
+  let [low, high] = [0, spans.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (spans[middle].end <= position) low = middle + 1;
+    else high = middle;
+  }
+  return low < spans.length && spans[low].start <= position;
 }
 
 /**
@@ -65,7 +131,7 @@ function draw() {
  * @param {Snapshot} part
  */
 function blocks(buffer, part) {
-  const lines = headers(part, 200);
+  const lines = headers(buffer, part, 200);
   const open = enclosing(buffer, part.start, lines[0]?.depth ?? 0);
   /** @type {Decoration[]} */
   const items = [];
@@ -115,20 +181,22 @@ function headersInStep(buffer, step, deepest) {
   const end = start + STEP;
   // A step's ends are in the middle of lines, so this reads a little further.
   const wider = { start: Math.max(start - 1, 0), end: Math.min(end + 250, buffer.length) };
-  return headers(buffer.snapshot(wider), deepest).filter((it) => {
+  return headers(buffer, buffer.snapshot(wider), deepest).filter((it) => {
     return start <= it.start && it.start < end;
   });
 }
 
 /**
  * Returns the lines that could start a block, and have at most `deepest` blanks before them.
+ * @param {Buffer} buffer
  * @param {Snapshot} part
  * @param {number} deepest
  * @returns {Header[]}
  */
-function headers(part, deepest) {
+function headers(buffer, part, deepest) {
   const pattern = new RegExp(`^[ \\t]{0,${deepest}}(?![ \\t]|$|${NEUTRAL.source})`, "gm");
-  return Array.from(part.text.matchAll(pattern), (match) => {
+  const lines = Array.from(part.text.matchAll(pattern), (match) => {
     return { start: part.position(match.index), depth: match[0].length };
   });
+  return lines.filter(({ start, depth }) => !isSkipped(buffer, start + depth));
 }

@@ -111,3 +111,29 @@ fn the_drawing_tools_of_the_catalogue_pass_their_tests() {
         ]);
     }
 }
+
+#[test]
+fn the_drawing_tools_tell_code_from_text_by_the_syntax_tree() {
+    let home = Home::new();
+    for tool in ["syntax", "sticky", "rendered"] {
+        home.add_tool(tool);
+    }
+    let body = "    work();\n".repeat(100);
+    let script =
+        format!("function outer() {{\n    const q = `\nSELECT\n`;\n{body}    last();\n}}\n");
+    home.file("a.js", script.as_bytes());
+    home.file(
+        "b.md",
+        b"top\n\n<pre>\n- html\n</pre>\n\n```\n- code\n```\n\n- item\n",
+    );
+    let mut ui = Pty::apex(&home, &[]);
+    home.wait_tool("syntax", |tool| super::state(tool) == "running");
+    ui.keys(&format!("\x1bxNew a.js\r{TO_END}"));
+    ui.wait_for("last();");
+    ui.wait_for("function outer");
+    ui.keys("\x1bxNew b.md\r");
+    ui.wait_for("• item");
+    ui.wait_for("- html");
+    ui.wait_for("- code");
+    ui.wait_gone("```");
+}

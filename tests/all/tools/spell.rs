@@ -67,6 +67,26 @@ fn a_word_at_the_end_of_a_long_file_is_learned_for_good() {
 }
 
 #[test]
+fn with_the_syntax_tree_code_is_not_checked() {
+    let home = Home::new();
+    home.add_program("aspell", ASPELL);
+    home.add_tool("syntax");
+    home.add_tool("spell");
+    home.file("a.md", b"```\nfencedx\n```\n\nprosex\n");
+    home.file("b.rs", b"fn namex() {}\n// commentx\n");
+    let mut ui = Pty::apex(&home, &[]);
+    home.wait_tool("syntax", |tool| super::state(tool) == "running");
+    for (keys, word, code) in [
+        ("\x1bxNew a.md\r", "prosex", "fencedx"),
+        ("\x1bxNew b.rs\r\x1bxSpell\r", "commentx", "namex"),
+    ] {
+        ui.keys(keys);
+        ui.wait_for(&format!("unknown word \"{word}\""));
+        assert!(!ui.text().contains(&format!("unknown word \"{code}\"")));
+    }
+}
+
+#[test]
 fn the_example_is_off_until_installed_and_says_what_it_lacks() {
     let home = Home::new();
     let _daemon = home.daemon_of(|command| {

@@ -1,26 +1,75 @@
-//! The service `syntax.node`, which `docs/syntax.md` describes.
+//! The services `syntax.node` and `syntax.nodes`, which `docs/syntax.md` describes.
 
 use std::ops::Range;
 
 use apex_sdk::{Error, ErrorKind, Result};
 use serde_json::{Value, json};
+use tree_sitter::Node;
 
 use crate::document::Parsed;
 use crate::embedded::{self, Injection};
 
 const PARENT_COUNT_MAX: usize = 64;
+const NODE_COUNT_MAX: usize = 10_000;
 
-/// Answers a request about a version of a buffer.
-pub fn node(parsed: Parsed, version: u64, request: &str) -> Result<String> {
+fn invalid(message: &str) -> Error {
+    Error::new(ErrorKind::OutOfRange, message)
+}
+
+/// Decodes a request about a version of a buffer.
+fn decode(request: &str, version: u64) -> Result<Value> {
     let request: Value = serde_json::from_str(request).unwrap_or_default();
-    let invalid = |message: &str| Error::new(ErrorKind::OutOfRange, message);
-    let position = request["position"].as_u64();
-    let position =
-        position.ok_or_else(|| invalid(r#"the request must be like {"position": 7}"#))?;
     if !request["version"].is_null() && request["version"] != version {
         let message = format!("the buffer is at version {version}");
         return Err(Error::new(ErrorKind::Stale, message));
     }
+    Ok(request)
+}
+
+/// Answers with the nodes of some kinds that overlap a span, in the order of their starts.
+pub fn nodes(parsed: Parsed, version: u64, request: &str) -> Result<String> {
+    let request = decode(request, version)?;
+    let words = request["kinds"].as_array();
+    let words =
+        words.ok_or_else(|| invalid(r#"the request must be like {"kinds": ["string"]}"#))?;
+    let words: Vec<&str> = words.iter().filter_map(Value::as_str).collect();
+    let len = parsed.text.len_chars();
+    let byte = |key: &str, default: usize| {
+        let position = request[key]
+            .as_u64()
+            .map_or(default, |it| it.min(len as u64) as usize);
+        parsed.text.char_to_byte(position)
+    };
+    let (start, end) = (byte("start", 0), byte("end", len));
+    let needs_lines = request["multiline"] == true;
+    let is_wanted = |node: &Node| {
+        let has_lines = node.start_position().row < node.end_position().row;
+        node.start_byte() <= end && start < node.end_byte() && (has_lines || !needs_lines)
+    };
+    let root = parsed.tree.root_node();
+    let (mut pending, mut cursor, mut found) = (vec![root], root.walk(), Vec::new());
+    while let Some(node) = pending.pop() {
+        if words.iter().any(|word| node.kind().contains(word)) {
+            if found.len() == NODE_COUNT_MAX {
+                let message = format!("more than {NODE_COUNT_MAX} nodes match; ask for less");
+                return Err(Error::new(ErrorKind::Limit, message));
+            }
+            let at = parsed.chars(node.byte_range());
+            found.push(json!({"kind": node.kind(), "start": at.start, "end": at.end}));
+        }
+        let first_child = pending.len();
+        pending.extend(node.named_children(&mut cursor).filter(is_wanted));
+        pending[first_child..].reverse();
+    }
+    Ok(json!({"version": version, "nodes": found}).to_string())
+}
+
+/// Answers with the node at a position, and its parents.
+pub fn node(parsed: Parsed, version: u64, request: &str) -> Result<String> {
+    let request = decode(request, version)?;
+    let position = request["position"].as_u64();
+    let position =
+        position.ok_or_else(|| invalid(r#"the request must be like {"position": 7}"#))?;
     if position > parsed.text.len_chars() as u64 {
         return Err(invalid("the position is past the end of the text"));
     }

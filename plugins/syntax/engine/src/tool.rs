@@ -90,6 +90,7 @@ impl<G: Grammars> Tool for Syntax<G> {
     fn start(&mut self) -> Result {
         G::register();
         services::provide("node")?;
+        services::provide("nodes")?;
         highlighting::provide_highlighting()?;
         overlays::declare_commands(&["Structure".into()])
     }
@@ -129,7 +130,12 @@ impl<G: Grammars> Tool for Syntax<G> {
         let (document, _) = self.buffers.parse(&buffer, SERVICE_WAIT)?;
         let unfinished = || Error::new(ErrorKind::Retry, "the file is still being parsed");
         let parsed = document.parsed().ok_or_else(unfinished)?;
-        service::node(parsed, buffer.version, &call.request)
+        let answer = if call.name == "nodes" {
+            service::nodes
+        } else {
+            service::node
+        };
+        answer(parsed, buffer.version, &call.request)
     }
 
     fn highlight(&mut self, language: &str, text: &str, within: Span) -> Vec<StyledSpan> {

@@ -42,6 +42,30 @@ fn the_node_and_language_are_found_inside_embedded_code() {
 }
 
 #[test]
+fn nodes_are_listed_by_kind_within_a_span() {
+    let document = parse("python", "# é\na = 'b'\nc = \"\"\"\nd\n\"\"\"\n");
+    let ask = |request: Value| service::nodes(document.parsed().unwrap(), 3, &request.to_string());
+    let starts = |request: Value| {
+        let answer: Value = serde_json::from_str(&ask(request).unwrap()).unwrap();
+        let nodes = answer["nodes"].as_array().unwrap().iter();
+        Vec::from_iter(nodes.map(|it| it["start"].as_u64().unwrap()))
+    };
+    assert_eq!(starts(json!({"kinds": ["comment", "assign"]})), [0, 4, 12]);
+    assert_eq!(starts(json!({"kinds": ["assign"], "end": 11})), [4]);
+    assert_eq!(
+        starts(json!({"kinds": ["assign"], "start": 20, "end": 99})),
+        [12]
+    );
+    assert_eq!(
+        starts(json!({"kinds": ["assign"], "multiline": true})),
+        [12]
+    );
+    assert_eq!(ask(json!({})).unwrap_err().kind(), ErrorKind::OutOfRange);
+    let stale = ask(json!({"kinds": [], "version": 2}));
+    assert_eq!(stale.unwrap_err().kind(), ErrorKind::Stale);
+}
+
+#[test]
 fn a_text_outside_buffers_is_coloured_in_its_context() {
     let runs = highlight::runs_of_text("py", "'''\nif\n'''\nif a: b", &(4..13)).unwrap();
     let runs = Vec::from_iter(runs.into_iter().map(|run| (run.at, run.style)));
