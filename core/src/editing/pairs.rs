@@ -62,7 +62,8 @@ impl<'a> AutoPairs<'a> {
             return self.surrounds(at.span()).then(|| {
                 let start = out.replace(Span::at(at.span().q0), self.typed).q1;
                 let end = out.replace(Span::at(at.span().q1), close).q0;
-                at.with_span(Span::new(start, end)).with_goal(None)
+                let inside = at.with_span(Span::new(start, end)).with_goal(None);
+                inside.with_closers(at.closers.saturating_add(1))
             });
         }
         if self.quotation_end.take().is_some_and(|end| at.head <= end) {
@@ -81,7 +82,16 @@ impl<'a> AutoPairs<'a> {
     /// typing it on the blank line above pulls it back, so that no block is closed twice.
     pub(super) fn type_over(&mut self, out: &mut Builder, at: Selection) -> Option<Selection> {
         let (text, q) = (&self.cx.text, at.head);
-        let closers = at.closers.checked_sub(1).filter(|_| at.is_empty())?;
+        let closers = at.closers.checked_sub(1)?;
+        if !at.is_empty() {
+            // Another quote surrounds the selection again, as for a docstring.
+            let is_bracket = is_closer(self.typed) && !QUOTES.contains(&self.typed);
+            let Span { q0, q1 } = at.span();
+            return (is_bracket && text.char_at(q1) == Some(self.typed)).then(|| {
+                out.replace(Span::new(q0, q1), "");
+                Selection::cursor(out.replace(Span::at(q1 + 1), "").q1).with_closers(closers)
+            });
+        }
         if !is_closer(self.typed) || self.is_escaped_quote(q) {
             return None;
         }

@@ -1,6 +1,8 @@
 //! The marks that start a line of a comment, a list or a quotation. A new line repeats them, and
 //! joining lines removes them.
 
+pub(super) mod nesting;
+
 use alloc::format;
 use alloc::string::String;
 use core::cell::OnceCell;
@@ -234,11 +236,16 @@ fn comment_mark<'t>(syntax: Syntax<'_>, text: &'t str) -> Option<(Kind, &'t str)
     }
 }
 
-fn of_prose(head: &str) -> Option<Prefix> {
-    let rest = head.trim_start_matches(|c| is_blank(c) || c == '>');
-    let margin = &head[..head.len() - rest.len()];
+/// Splits a line into its margin with any marks of quotation, what may be a bullet, and the rest.
+fn split_item(line: &str) -> (&str, &str, &str) {
+    let rest = line.trim_start_matches(|c| is_blank(c) || c == '>');
     let (bullet, after) = rest.split_at(rest.find(is_blank).unwrap_or(0));
-    let is_ruler = rest.split_whitespace().all(|it| it == bullet) && !after.trim().is_empty();
+    (&line[..line.len() - rest.len()], bullet, after)
+}
+
+fn of_prose(head: &str) -> Option<Prefix> {
+    let (margin, bullet, after) = split_item(head);
+    let is_ruler = after.split_whitespace().all(|it| it == bullet) && !after.trim().is_empty();
     let Some(next) = next_bullet(bullet).filter(|_| !is_ruler) else {
         return margin.contains('>').then(|| Prefix {
             kind: Kind::Quotation,

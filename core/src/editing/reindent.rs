@@ -8,6 +8,7 @@ mod statements;
 
 mod offside;
 
+mod entries;
 mod margins;
 
 pub(super) mod existing;

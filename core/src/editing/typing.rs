@@ -12,6 +12,7 @@ use super::motion::{self, Target};
 use super::pairs::{self, AutoPairs};
 use super::plan::{Builder, Plan};
 use super::prefix::Prefixes;
+use super::prefix::nesting::Direction;
 use super::reindent::Indenter;
 use super::selection::Selection;
 use crate::text::edit::{self, Composition};
@@ -147,11 +148,15 @@ pub fn open_above(cx: &Context<'_>) -> Plan {
     })
 }
 
-/// Indents at each cursor, or indents the lines if anything is selected.
+/// Indents at each cursor, or indents the lines if anything is selected. At the start of an item
+/// of a list, it nests the item.
 #[must_use]
 pub fn tab(cx: &Context<'_>) -> Plan {
     if cx.selections.iter().any(|selection| !selection.is_empty()) {
         return lines::indent(cx);
+    }
+    if let Some(plan) = nest(cx, Direction::In) {
+        return plan;
     }
     let Some(width) = soft_tab_width(cx) else {
         return Plan::at_each(&cx.selections, |out, cursor| out.insert(cursor, "\t"));
@@ -160,6 +165,25 @@ pub fn tab(cx: &Context<'_>) -> Plan {
     Plan::at_each(&cx.selections, |out, cursor| {
         let spaces = ruler.column_of(cursor.head) % width..width;
         out.insert(cursor, spaces.map(|_| ' ').collect::<EcoString>())
+    })
+}
+
+/// Internal: removes a level of indentation, or of nesting at the start of an item of a list.
+#[doc(hidden)]
+#[must_use]
+pub fn back_tab(cx: &Context<'_>) -> Plan {
+    nest(cx, Direction::Out).unwrap_or_else(|| lines::outdent(cx))
+}
+
+/// Returns `None` unless every cursor is at the start of an item that can move.
+fn nest(cx: &Context<'_>, direction: Direction) -> Option<Plan> {
+    let prefixes = Prefixes::for_typing(cx)?;
+    let can_move = |cursor: &Selection| prefixes.nested(*cursor, direction).is_some();
+    cx.selections.iter().all(can_move).then(|| {
+        Plan::at_each(&cx.selections, |out, cursor| {
+            let moved = prefixes.nest(out, cursor, direction);
+            moved.unwrap_or_else(|| out.insert(cursor, ""))
+        })
     })
 }
 

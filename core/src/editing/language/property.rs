@@ -68,7 +68,7 @@ properties! {
     Heredocs = "heredocs",
     /// The brackets and quotes that are closed automatically. The default is all.
     AutoClose = "auto-close",
-    /// `braces` if statements are as in C, or `offside` if they are as in Python.
+    /// `braces` if statements are as in C, `offside` as in Python, or `entries` as in YAML.
     Statements = "statements",
     /// Words that start a block when they start a line.
     OpensWith = "opens-with",

@@ -84,8 +84,8 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("yaml", "yaml yml cff", "#").with(&[
         (Files, ".clang-format .clang-tidy .clangd"), (Aliases, "yml"),
-        (OpensAfter, ": | > |- >-"), (IndentUnit, "2"), (Formatter, "prettier"),
-        (Servers, "yaml-language-server"),
+        (Statements, "entries"), (OpensAfter, ": | > |- >- |+ >+"), (IndentUnit, "2"),
+        (Formatter, "prettier"), (Servers, "yaml-language-server"),
     ]),
     Language::new("markdown", "md markdown mdx mkd mdown", "<!--").closed_by("-->").with(&[
         (Aliases, "md"), (Fences, "on"), (Prose, "on"), (Formatter, "prettier"),

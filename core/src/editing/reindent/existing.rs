@@ -62,7 +62,7 @@ impl<'a> Reindenter<'a> {
         }
         match statements.rules.style {
             Style::Offside => self.in_own_block(line),
-            Style::Plain | Style::Braces => None,
+            Style::Plain | Style::Braces | Style::Entries => None,
         }
     }
 

@@ -4,6 +4,7 @@
 //! further up does not spread.
 
 use super::docstrings::Docstring;
+use super::entries;
 use super::offside::Blocks;
 use super::rules::{Lead, Margin, Rules, Style, first_word, lists};
 use super::statements::Statements;
@@ -81,6 +82,10 @@ impl<'a> Margins<'a> {
                 _ => self.after(end?),
             },
             Lead::Case => self.of_case(at).or_else(|| self.after(end?)),
+            Lead::Item => {
+                let usual = self.after(end?)?;
+                Some(entries::list_around(code, end?, &usual).map_or(usual, |it| self.of(it)))
+            }
             Lead::End => Some(self.shallower(self.after(end?)?)),
             Lead::Clause(heads) => self.blocks()?.of_clause(at, heads),
             Lead::Definition => (self
@@ -131,8 +136,15 @@ impl<'a> Margins<'a> {
             return Some(self.deeper_if(true, head));
         }
         let first = statements.statement(end)?;
-        if statements.rules.opens(text) {
-            return Some(self.deeper_if(true, first));
+        let is_entry = statements.rules.style == Style::Entries;
+        let dashes = if is_entry {
+            entries::key_offset(text)
+        } else {
+            0
+        };
+        let is_opener = statements.rules.opens(text);
+        if is_opener || dashes > 0 {
+            return Some([self.deeper_if(is_opener, first), b" ".repeat(dashes)].concat());
         }
         let is_exit = statements.rules.style == Style::Offside
             && enclosing.is_none()

@@ -33,6 +33,8 @@ pub(super) enum Lead {
     /// A clause, with the keywords of the statements that it can belong to.
     Clause(&'static str),
     Definition,
+    /// The dash of an item in a sequence.
+    Item,
     /// A line that is special in a docstring, and plain elsewhere.
     Markup(Markup),
 }
@@ -45,6 +47,8 @@ pub(super) enum Style {
     Braces,
     /// Statements as in Python.
     Offside,
+    /// Mappings and sequences as in YAML.
+    Entries,
 }
 
 #[derive(Clone, Copy)]
@@ -75,6 +79,7 @@ impl<'a> Rules<'a> {
             style: match syntax.get(Property::Statements) {
                 "braces" => Style::Braces,
                 "offside" => Style::Offside,
+                "entries" => Style::Entries,
                 _ => Style::Plain,
             },
             has_directives: syntax.has(Property::Directives),
@@ -112,7 +117,8 @@ impl<'a> Rules<'a> {
             Style::Offside => (clause_heads(word, &line[word.len()..]).map(Lead::Clause))
                 .or_else(|| Markup::of(line).map(Lead::Markup))
                 .unwrap_or(Lead::Plain),
-            Style::Plain | Style::Braces => Lead::Plain,
+            Style::Entries if starts(&["- "]) => Lead::Item,
+            Style::Plain | Style::Braces | Style::Entries => Lead::Plain,
         }
     }
 

@@ -69,7 +69,7 @@ impl Statements<'_> {
             Style::Braces if TRAILING.iter().any(|it| text.ends_with(it.as_bytes())) => true,
             Style::Braces if self.own_line(end) == Some(b"where") => true,
             Style::Braces | Style::Offside => text.ends_with(b"\\"),
-            Style::Plain => false,
+            Style::Plain | Style::Entries => false,
         }
     }
 

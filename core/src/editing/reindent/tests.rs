@@ -195,6 +195,19 @@ def f(a, b):
 }
 
 #[test]
+fn the_keys_of_an_item_in_yaml_line_up_after_its_dash() {
+    retype("f.yaml", "steps:¶  - run: |¶      make¶      - not an item");
+    retype(
+        "f.yaml",
+        "steps:¶  - with:¶      a:¶        - b¶        - c",
+    );
+    retype(
+        "f.yaml",
+        "- name: a¶  uses: b¶- name: c¶- d¶- {e: 1}¶- \"f: g\"¶- h",
+    );
+}
+
+#[test]
 fn words_and_tags_make_blocks() {
     retype(
         "f.lua",

@@ -34,6 +34,26 @@ fn a_new_line_continues_a_comment() {
 }
 
 #[test]
+fn tab_at_the_start_of_an_item_nests_it() {
+    check(
+        "f.md",
+        &[
+            ["- a|", "\n<tab>b", "- a\n  - b|"],
+            ["9. a|", "\n<tab>b\n<back-tab>c", "9. a\n   1. b\n10. c|"],
+            [
+                "1. a\n   * b\n     - c\n2. |d",
+                "<tab>",
+                "1. a\n   * b\n     - c\n   * |d",
+            ],
+            ["- a\n  - b\n    - |c", "<back-tab>", "- a\n  - b\n  - |c"],
+            ["> - a\n> - [ ] |", "<tab>", "> - a\n>   - [ ] |"],
+            ["- a\r\n\r\n|- b", "<tab>", "- a\r\n\r\n  |- b"],
+            ["- a\n- b|", "<tab>", "- a\n- b |"],
+        ],
+    );
+}
+
+#[test]
 fn a_new_line_continues_a_list() {
     check(
         "f.md",
