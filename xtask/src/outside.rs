@@ -74,6 +74,7 @@ pub(crate) const NEEDS: &[Need] = &[
             "e2e::programs::a_pager_",
             "e2e::programs::an_editor_edits_",
             "e2e::programs::what_fills_the_screen_",
+            "e2e::vim::like_vim::",
             "e2e::win::fish_",
         ],
         programs: "fish less setpriv top vim",

@@ -34,7 +34,7 @@ pub(super) fn is_needed(env: &Env<'_>, view: ViewId) -> bool {
 pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then) -> Result {
     if let Some(question) = cx.runtime.question.take()
         && question.is_approved
-        && question.candidate == candidate
+        && candidate.repeats(&question.candidate)
     {
         // The question takes the place of these commands' own warning.
         if matches!(cx.task().title.as_str(), "Del" | "Delete" | "Get") {
@@ -55,9 +55,12 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
     if risks.contains(&Risk::Permits) {
         dangers.push("change what tools may do");
     }
+    let starts_program = risks.contains(&Risk::Program);
     let decide = move |cx: &mut Context<'_>, is_untrusted: bool| {
         if is_untrusted {
             dangers.push("start a program in an untrusted project");
+        } else if starts_program && candidate.is_word {
+            dangers.push("start a program");
         }
         if dangers.is_empty() {
             return then(cx);
@@ -69,7 +72,6 @@ pub(super) fn check(cx: &mut Context<'_>, candidate: Candidate, then: impl Then)
         };
         Err(ask(cx, question, &dangers.join(" and ")))
     };
-    let starts_program = risks.contains(&Risk::Program);
     if !starts_program || !cx.env.has_extensions {
         return decide(cx, starts_program);
     }

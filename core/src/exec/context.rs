@@ -187,6 +187,8 @@ pub(crate) struct Runtime {
     pub(super) walks: SmallMap<BufferId, Walk>,
     pub(crate) memory: Memory,
     pub(crate) output: Output,
+    /// The programs of vim's `:!`, which its next command on files waits for.
+    pub(crate) programs: Vec<ProcessId>,
     /// The clipboard when there is no UI.
     pub(crate) snarf: String,
     /// The id of the next task, if the driver watches it.

@@ -135,6 +135,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
         } => cx.spawn(view, |cx| {
             cx.task().directory = directory;
             cx.expect_output(cx.env.state().is_private_view(view));
+            shell::note_programs(cx);
             cx.with_lead(Vec::new(), move |cx| {
                 edit::shell_command(cx, view, &text, None)
             })
@@ -147,6 +148,12 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
             cx.task().directory = directory;
             edit::read_lines(cx, view, source)
         }),
+        Invocation::AwaitPrograms => cx.spawn(ViewId::Top, shell::await_programs),
+        Invocation::SaveAs {
+            view,
+            path,
+            is_forced,
+        } => cx.spawn(view, |cx| files::save_as(cx, view, path, is_forced)),
         Invocation::Reload { view } => cx.spawn(view, |cx| files::get(cx, view, true)),
         Invocation::SudoSave(save) => cx.spawn(ViewId::Top, |cx| files::sudo::write(cx, save)),
         Invocation::Forget(path) => cx.spawn(ViewId::Top, |cx| versions::forget(cx, path)),
@@ -221,7 +228,8 @@ pub(super) fn follow_moves(cx: &mut Context<'_>) {
 fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) -> Result {
     let text = cx.env.buffer(view)?.1.text();
     let mut at = swept(at.clamped(text.len()), cx.env.dot(view));
-    if at.is_empty() {
+    let is_unselected = at.is_empty();
+    if is_unselected {
         at = run_at(text, at.q0, |c| is_word(c) || ".-+/@<>|!".contains(c));
     }
     let mut line = Line {
@@ -234,6 +242,7 @@ fn execute(cx: &mut Context<'_>, view: ViewId, at: Span, chord: Option<String>) 
         line.unchecked = Some(Candidate {
             view,
             line: whole.trim_end().into(),
+            is_word: is_unselected,
             invocation: Invocation::Execute { view, at, argument },
         });
     }

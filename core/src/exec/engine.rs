@@ -64,11 +64,12 @@ impl Engine {
         view: ViewId,
         directory: String,
         command: &str,
+        input: Option<Span>,
     ) -> Vec<Effect> {
         self.enter(env, |cx| {
             cx.spawn(view, |cx| {
                 cx.task().directory = directory;
-                next_error::collect(cx, view, command)
+                next_error::collect(cx, view, command, input)
             });
         })
     }

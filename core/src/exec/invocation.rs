@@ -110,6 +110,16 @@ pub enum Invocation {
         directory: String,
         source: String,
     },
+    /// Internal: wait until the programs that `Shell` has started have exited.
+    #[doc(hidden)]
+    AwaitPrograms,
+    /// Internal: give a window's buffer another absolute name, if it can be saved under that.
+    #[doc(hidden)]
+    SaveAs {
+        view: ViewId,
+        path: String,
+        is_forced: bool,
+    },
     /// Internal: take back a UI's unsaved edits in these bodies.
     #[doc(hidden)]
     Discard { views: Vec<ViewId>, own: OwnEdits },

@@ -7,13 +7,22 @@ use super::invocation::Invocation;
 use crate::ids::{BufferId, Version, ViewId};
 
 /// A command from a file's body.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub(super) struct Candidate {
     pub(super) view: ViewId,
     /// The command line, with the argument of a chord.
     pub(super) line: String,
+    /// Whether it is merely the word at the cursor, and was not selected.
+    pub(super) is_word: bool,
     /// Starts it again.
     pub(super) invocation: Invocation,
+}
+
+impl Candidate {
+    /// Returns whether this is the command that was asked about, started again.
+    pub(super) fn repeats(&self, asked: &Self) -> bool {
+        (self.view, &self.line, &self.invocation) == (asked.view, &asked.line, &asked.invocation)
+    }
 }
 
 /// The latest question.

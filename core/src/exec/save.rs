@@ -13,8 +13,8 @@ pub(crate) struct Save {
     pub(super) name: String,
     /// The file to write instead of the buffer's own.
     pub(super) path: Option<String>,
-    /// Whether the buffer had no name, and takes that of the file.
-    pub(super) is_naming: bool,
+    /// The buffer's name before the save, if it takes that of the file.
+    pub(super) former_name: Option<String>,
     pub(super) is_forced: bool,
     pub(super) cause: SaveCause,
     /// Whether it has had to wait for a connection.
@@ -36,7 +36,7 @@ impl Save {
             buffer,
             name: found.map_or("", Buffer::name).into(),
             path: None,
-            is_naming: false,
+            former_name: None,
             is_forced: false,
             cause,
             is_deferred: false,

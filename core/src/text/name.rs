@@ -82,8 +82,10 @@ pub fn last_word(command: &str) -> (usize, String) {
     }
 }
 
-/// Returns the value of a leading quoted word and the text after it.
-pub(crate) fn split_quoted(text: &str) -> Option<(String, &str)> {
+/// Internal: returns the value of a leading quoted word and the text after it.
+#[doc(hidden)]
+#[must_use]
+pub fn split_quoted(text: &str) -> Option<(String, &str)> {
     let word = starts_quoted(text).then(|| Word::read(text, |c| c.is_ascii_whitespace()))?;
     word.is_closed.then_some((word.value, word.rest))
 }

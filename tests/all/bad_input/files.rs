@@ -50,6 +50,9 @@ fn a_file_with_any_bytes_is_shown_edited_and_put_back_byte_for_byte() {
         .collect();
     let path = home.file("binary", &bytes);
     let (mut pty, mut peer) = open(&home, &path);
+    pty.keys("stray");
+    pty.wait_for("Edit a binary file?");
+    pty.keys("\x1bY");
     type_at_end(&mut pty, &mut peer, &path, "end");
     pty.keys(PUT);
     peer.wait_buffer(&path, |b| {

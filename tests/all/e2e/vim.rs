@@ -1,5 +1,7 @@
 //! Vim keys in a real terminal: its bytes for Esc, its programs, and git's use of an editor.
 
+mod like_vim;
+
 use std::fs;
 
 use apex_tests::harness::home::{program, text};

@@ -62,7 +62,24 @@ pub(super) fn put_window(
     }
     let mut save = Save::new(cx.env.state(), id, SaveCause::Put);
     save.path = (!name.is_empty()).then(|| resolve(cx.env.state(), &cx.env.directory(body), name));
-    save.is_naming = buffer.kind() == BufferKind::File && buffer.name().is_empty();
+    save.former_name =
+        (buffer.kind() == BufferKind::File && buffer.name().is_empty()).then(String::new);
+    save.is_forced = is_forced;
+    write_with_lease(cx, Some(body), save)
+}
+
+/// Writes a window to another file, whose name it takes if that succeeds.
+pub(crate) fn save_as(cx: &mut Context<'_>, view: ViewId, path: String, is_forced: bool) -> Result {
+    exit::guard(cx);
+    cx.task().kind = Kind::Save;
+    let body = disk::file_body(&cx.env, view)?;
+    let (id, buffer) = cx.env.buffer(body)?;
+    if buffer.kind() != BufferKind::File {
+        return Err(Error::alert("this is not a file; :w NAME writes it to one"));
+    }
+    let mut save = Save::new(cx.env.state(), id, SaveCause::Put);
+    save.former_name = Some(save.name.clone());
+    save.path = Some(path);
     save.is_forced = is_forced;
     write_with_lease(cx, Some(body), save)
 }
@@ -176,8 +193,7 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
         cause,
         ..
     } = save;
-    if save.is_naming
-        && cx.env.name(buffer).is_empty()
+    if save.former_name.as_deref() == Some(cx.env.name(buffer))
         && let Some(path) = save.path.take()
     {
         rename(cx, buffer, &path)?;
@@ -230,13 +246,16 @@ pub(crate) fn write(cx: &mut Context<'_>, mut save: Save) -> Result {
             Err(error) => error,
         };
         // A later save must not go to a file that was refused.
-        if save.is_naming && cx.env.name(buffer) == save.name && cx.env.leads(buffer) {
-            rename(cx, buffer, "")?;
+        if let Some(former) = &save.former_name
+            && cx.env.name(buffer) == save.name
+            && cx.env.leads(buffer)
+        {
+            rename(cx, buffer, former)?;
         }
         report_beside(cx, buffer);
         if error.code == ErrorCode::ChangedOnDisk {
             error.advise_overwrite();
-            if is_own && !save.is_naming {
+            if is_own && save.former_name.is_none() {
                 cx.attempt(|cx| disk::show_conflict(cx, buffer, cause));
             }
         }

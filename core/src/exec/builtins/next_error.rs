@@ -21,6 +21,7 @@ use crate::ids::ViewId;
 use crate::model::buffer::Buffer;
 use crate::model::decoration::Diagnostic;
 use crate::model::entry::BufferKind;
+use crate::protocol::v2::Answer;
 use crate::protocol::v2::extension::{Request, payload};
 use crate::replica::anchor::{Anchor, Gravity, Revision};
 use crate::sam::address::user as address;
@@ -34,6 +35,12 @@ const ONLY_DIAGNOSTICS: &str = "diagnostics";
 const RESTART: &str = "restart";
 /// The argument that keeps to the current list, and does nothing at its end.
 const SAME_LIST: &str = "list";
+/// The argument that fails at the end of a list, however often it is repeated.
+const NO_WRAP: &str = "nowrap";
+/// The argument that returns to the selected location.
+const CURRENT: &str = "current";
+/// The argument that starts this window's list, and does nothing if it has no location.
+const THIS_WINDOW: &str = "here";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
@@ -41,15 +48,31 @@ enum Source {
     List(ViewId),
     /// A list, from its first or last line.
     WholeList(ViewId),
+    /// A list, from the start of its selection.
+    Selected(ViewId),
     Diagnostics,
+    /// Ends the walk without an error.
+    Nothing,
+}
+
+/// What a step does at the end of the current list.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum AtEnd {
+    /// It fails, and the next step tries the other sources.
+    FailOnce,
+    Fail,
+    Succeed,
 }
 
 /// One step, which tries each source until one has a location.
 struct Step {
     view: ViewId,
     is_forward: bool,
-    /// Whether reaching the end of the list is a success.
-    may_end: bool,
+    /// How many locations it has yet to go.
+    count: usize,
+    /// The last location that it has passed, with its line. It stops there if the list ends.
+    passed: Option<(u64, Found)>,
+    at_end: AtEnd,
     sources: VecDeque<Source>,
     /// The first file that was skipped because it does not exist.
     missing: Option<String>,
@@ -63,11 +86,23 @@ pub(crate) fn previous(cx: &mut Context<'_>, call: &Call) -> Result {
     start(cx, call, false)
 }
 
-/// Runs a program that lists files or locations, and hands its output to the UI.
-pub(crate) fn collect(cx: &mut Context<'_>, view: ViewId, command: &str) -> Result {
+/// Runs a program for a command of vim keys, and hands its output to the UI. A program that is
+/// given a part of the view's text must succeed.
+pub(crate) fn collect(
+    cx: &mut Context<'_>,
+    view: ViewId,
+    command: &str,
+    input: Option<Span>,
+) -> Result {
     let variables = shell::variables(&cx.env, view, false);
-    shell::capture(cx, command, None, variables, |cx, reply| {
-        reply.answer?;
+    let input = input
+        .map(|at| shell::input(&cx.env, view, at))
+        .transpose()?;
+    let must_succeed = input.is_some();
+    shell::capture(cx, command, input, variables, move |cx, reply| {
+        if matches!(reply.answer?, Answer::Exited(1..)) && must_succeed {
+            return Err(Error::alert("the lines were not written; see +Errors"));
+        }
         cx.emit(Effect::Captured(reply.text));
         Ok(())
     })
@@ -86,10 +121,15 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
         .into_iter()
         .chain(output.fresh(&cx.env).into_iter().filter(is_here))
         .chain(current);
-    let sources = match call.argument.as_str() {
+    let mode = call.argument.trim_end_matches(|c: char| c.is_ascii_digit());
+    let count = call.argument[mode.len()..].parse().unwrap_or(1).max(1);
+    let mode = mode.trim_end();
+    let sources = match mode {
         ONLY_DIAGNOSTICS => [Source::Diagnostics].into(),
         RESTART => lists.map(Source::WholeList).collect(),
         SAME_LIST => current.into_iter().map(Source::List).collect(),
+        CURRENT => lists.map(Source::Selected).collect(),
+        THIS_WINDOW => [Source::WholeList(view), Source::Nothing].into(),
         _ => lists
             .map(Source::List)
             .chain([Source::Diagnostics])
@@ -100,7 +140,13 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     Step {
         view,
         is_forward,
-        may_end: call.argument == SAME_LIST,
+        count,
+        passed: None,
+        at_end: match mode {
+            SAME_LIST => AtEnd::Succeed,
+            NO_WRAP => AtEnd::Fail,
+            _ => AtEnd::FailOnce,
+        },
         sources,
         missing: None,
     }
@@ -116,8 +162,13 @@ impl Step {
             }));
         };
         self.sources.retain(|other| *other != source);
-        let (Source::List(list) | Source::WholeList(list)) = source else {
-            return self.try_diagnostics(cx);
+        let list = match source {
+            Source::List(list) | Source::WholeList(list) | Source::Selected(list) => list,
+            Source::Diagnostics => return self.try_diagnostics(cx),
+            Source::Nothing => {
+                cx.runtime.output.choose(&cx.env, None);
+                return Ok(());
+            }
         };
         let Ok((_, buffer)) = cx.env.buffer(list) else {
             return self.try_next_source(cx);
@@ -129,6 +180,8 @@ impl Step {
         let is_unvisited = dot.is_empty() && (dot.q0 == text.len() || screen.is_some());
         let lines = if is_unvisited || source == Source::WholeList(list) {
             first..end
+        } else if source == Source::Selected(list) {
+            line..end
         } else if self.is_forward {
             line + u64::from(!dot.is_empty())..end
         } else {
@@ -139,13 +192,16 @@ impl Step {
 
     fn try_lines(mut self, cx: &mut Context<'_>, list: ViewId, mut lines: Range<u64>) -> Result {
         if lines.is_empty() {
+            if let Some((start, found)) = self.passed.take() {
+                return self.visit(cx, list, start, found);
+            }
             if let Some(current) = &mut cx.runtime.output.list
                 && current.view == list
-                && (!current.is_exhausted || self.may_end)
+                && (!current.is_exhausted || self.at_end != AtEnd::FailOnce)
                 && !cx.env.dot(list).is_empty()
             {
                 current.is_exhausted = true;
-                if self.may_end {
+                if self.at_end == AtEnd::Succeed {
                     return Ok(());
                 }
                 return Err(Error::hint(self.noted("no more locations in this list")));
@@ -153,6 +209,7 @@ impl Step {
             return self.try_next_source(cx);
         }
         let is_forward = self.is_forward;
+        let all = lines.clone();
         let commands = cx.runtime.output.commands(&cx.env, list);
         let read = move |buffer: &Buffer| {
             let batch = read_batch(buffer.text(), &mut lines, is_forward);
@@ -176,6 +233,17 @@ impl Step {
                     .take_while(|(q, _)| Some(**q) != start);
                 self.missing = self.missing.or(skipped.find_map(|(_, path)| path));
                 match found.zip(start) {
+                    Some((found, start)) if self.count > 1 => {
+                        let line = cx.env.buffer(list)?.1.text().line_of(start);
+                        self.count -= 1;
+                        self.passed = Some((start, found));
+                        let rest = if is_forward {
+                            line + 1..all.end
+                        } else {
+                            all.start..line
+                        };
+                        self.try_lines(cx, list, rest)
+                    }
                     Some((found, start)) => self.visit(cx, list, start, found),
                     None => self.try_lines(cx, list, rest),
                 }
@@ -246,9 +314,11 @@ impl Step {
             let here = (cx.env.buffer(self.view)?.1.name(), cx.env.dot(self.view).q0);
             let order = |found: &&Diagnostic| (found.name.as_str(), found.at.q0).cmp(&here);
             let found = if self.is_forward {
-                all.iter().find(|it| order(it).is_gt()).or(all.first())
+                let later = all.iter().filter(|it| order(it).is_gt());
+                later.take(self.count).last().or(all.first())
             } else {
-                all.iter().rfind(|it| order(it).is_lt()).or(all.last())
+                let earlier = all.iter().rev().filter(|it| order(it).is_lt());
+                earlier.take(self.count).last().or(all.last())
             };
             let Some(found) = found else {
                 return self.try_next_source(cx);

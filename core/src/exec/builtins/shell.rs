@@ -70,17 +70,9 @@ pub(super) fn run_on_selection(
     command: String,
     environment: Variables,
 ) -> Result {
-    if let Ok(body) = cx.env.body(view) {
-        cx.env.require_text(body)?;
-    }
-    let input = cx.env.body(view).ok().and_then(|body| {
-        let (buffer, text) = cx.env.buffer(body).ok()?;
-        Some(PipeInput {
-            buffer,
-            version: text.version(),
-            at: cx.env.dot(body),
-        })
-    });
+    let body = cx.env.body(view).ok();
+    let input = body.map(|body| input(&cx.env, body, cx.env.dot(body)));
+    let input = input.transpose()?;
     let pipe = Pipe {
         directory: cx.task().directory.clone(),
         command,
@@ -89,6 +81,40 @@ pub(super) fn run_on_selection(
         output: PipeOutput::Errors,
     };
     cx.request(|request| ClientMessage::Pipe { request, pipe })
+}
+
+/// Returns a part of a view's text as the input of a command.
+pub(super) fn input(env: &Env<'_>, view: ViewId, at: Span) -> Result<PipeInput> {
+    env.require_text(view)?;
+    let (buffer, text) = env.buffer(view)?;
+    Ok(PipeInput {
+        buffer,
+        version: text.version(),
+        at,
+    })
+}
+
+/// Notes the programs that the task starts, for [`await_programs`].
+pub(crate) fn note_programs(cx: &mut Context<'_>) {
+    // The next command can wait for a program only once it has started.
+    cx.task().moves_focus = true;
+    cx.join(|cx| {
+        let started = cx.task().report.processes.clone();
+        cx.runtime.programs.extend(started);
+        Ok(())
+    });
+}
+
+/// Waits until the noted programs have exited. If that is cancelled, nothing waits for them again.
+pub(crate) fn await_programs(cx: &mut Context<'_>) -> Result {
+    let programs = core::mem::take(&mut cx.runtime.programs);
+    cx.task().title = "waiting for :!".into();
+    cx.task().moves_focus = true;
+    let have_exited = move |env: &Env<'_>| {
+        let running = &env.state().meta().processes;
+        env.is_offline() || !programs.iter().any(|id| running.contains_key(id))
+    };
+    cx.until(None, have_exited, |_| Ok(()))
 }
 
 /// Runs a command and continues with its output and exit status.

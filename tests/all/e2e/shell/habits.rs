@@ -25,7 +25,7 @@ fn plus_goes_to_a_position_without_selecting_text() {
 }
 
 #[test]
-fn a_word_of_a_file_starts_a_program_unasked_only_in_a_trusted_project() {
+fn only_selected_text_of_a_file_in_a_trusted_project_starts_a_program_unasked() {
     const F5: &str = "\x1b[15~";
     let home = Home::new();
     write(&home, "p/Makefile", "");
@@ -36,6 +36,9 @@ fn a_word_of_a_file_starts_a_program_unasked_only_in_a_trusted_project() {
     ui.wait_for("uname  can start a program in an untrusted project");
     home.ok(&["trust", "p"]);
     ui.keys(F5);
+    ui.wait_gone("untrusted project");
+    ui.wait_for("uname  can start a program");
+    ui.keys(&["\x1b[1;2F", F5].concat());
     ui.wait_for("Linux");
 }
 

@@ -2,6 +2,7 @@
 //!
 //! Every change ends in [`Workspace::apply`], which drafts it if another attachment leads.
 
+pub(super) mod binary;
 pub(super) mod clipboard;
 pub(super) mod complete;
 pub(super) mod find;

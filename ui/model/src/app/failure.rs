@@ -1,6 +1,7 @@
 //! The ways in which an action, a command or a step of a macro can fail.
 
 use apex_core::editing::PlanError;
+use apex_core::ids::BufferId;
 use apex_core::replica::node::NodeError;
 
 pub(crate) type Result<T = (), E = Failure> = std::result::Result<T, E>;
@@ -18,6 +19,9 @@ pub(crate) enum Failure {
     /// The lead has been requested. A key is pressed again when it has arrived.
     #[error("another UI was using the layout; try again")]
     NeedsLead,
+    /// The user is asked whether to edit it.
+    #[error("this is a binary file; it was not changed")]
+    Binary(BufferId),
 }
 
 pub(crate) fn fail<T>(error: impl std::fmt::Display) -> Result<T> {

@@ -1,6 +1,7 @@
 //! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
 pub(super) mod assist;
+pub(super) mod binary;
 mod choice;
 pub(super) mod dialog;
 pub(super) mod fuzzy;

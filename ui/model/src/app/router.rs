@@ -241,6 +241,8 @@ impl Router {
         let to = self.keyboard(ws, input);
         if let (Input::Key(key), Keyboard::Vim(_) | Keyboard::Literal) = (input, to) {
             self.vim.on_key(*key, !self.bindings.is_in_sequence());
+        } else if matches!(input, Input::Key(_) | Input::Mouse(_)) {
+            self.vim.on_other_input();
         }
         let press = self.bindings.press(ws, input, to, is_mapped);
         let Press::Single(bound) = press else {

@@ -138,6 +138,7 @@ pub(super) const fn view_of(invocation: &Invocation) -> Option<ViewId> {
         | Invocation::Shell { view, .. }
         | Invocation::ReadLines { view, .. }
         | Invocation::Reload { view }
+        | Invocation::SaveAs { view, .. }
         | Invocation::ProjectShell { view, .. }
         | Invocation::Tool { view, .. } => Some(*view),
         _ => None,

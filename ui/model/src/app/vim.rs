@@ -2,6 +2,7 @@
 //! command has its turn in the queue of pending input like any edit.
 
 mod archive;
+mod buffers;
 mod changes;
 mod delimiters;
 pub(super) mod ex;
@@ -22,6 +23,7 @@ mod targets;
 mod undo;
 mod window;
 
+use apex_core::editing::Selection;
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::region::{Reach, Region};
@@ -45,6 +47,7 @@ use super::input::queue::Step;
 use super::overlay::prompt::History;
 use super::sync::awaited;
 use super::terminal::win;
+use super::windows;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
@@ -67,6 +70,8 @@ pub(super) struct Vim {
     bookmark: Bookmark,
     pub(super) archive: Archive,
     pub(super) recorder: Recorder,
+    /// Whether the keys before the last one were `gr`, which Neovim spells `grr`.
+    follows_references: bool,
     /// Where Ctrl-O has left Insert mode for one command.
     pause: Option<Pause>,
     /// Whether steps that were played have moved the cursor without scrolling to it.
@@ -131,6 +136,32 @@ impl Vim {
 
     pub(super) const fn is_inserting(&self) -> bool {
         self.state.is_insert()
+    }
+
+    fn follow_files(&mut self, ws: &Workspace) {
+        let memory = &mut self.memory;
+        memory.buffers.update(ws, &mut memory.arguments.paths);
+    }
+
+    /// Notes that the files on the command line are open. None of them is the alternate file yet.
+    pub(crate) fn on_started(&mut self, ws: &Workspace) {
+        self.follow_files(ws);
+        self.memory.buffers.forget_alternates();
+    }
+
+    /// Returns whether the steps that are playing come from a register.
+    pub(super) const fn is_in_macro(&self) -> bool {
+        self.memory.is_in_macro
+    }
+
+    /// Returns the command that breaks the line, if a step may have made it too wide.
+    pub(super) fn wrapping_after(&self, ws: &Workspace, step: &Step) -> Option<Command> {
+        let width = self.memory.text_width.filter(|_| self.is_inserting())?;
+        let is_typed = matches!(step, Step::Input(Input::Edit(Edit::Type(text))) if text != " ");
+        let cx = ws.editing(ws.focused_body()?)?;
+        let is_wide = |cursor: &Selection| lines::column(&cx, cursor.head) > width;
+        (is_typed && cx.selections().iter().any(is_wide))
+            .then(|| Act::InInsert(Typing::Wrap).into())
     }
 
     pub(super) const fn is_replacing(&self) -> bool {
@@ -231,6 +262,10 @@ impl Vim {
 /// Reading keys.
 impl Vim {
     pub(super) fn feed(&mut self, word: Word) -> Parsed {
+        let follows_references = std::mem::take(&mut self.follows_references);
+        if follows_references && matches!(word, Word::Complete(Operator::Overwrite, _)) {
+            return Parsed::Incomplete;
+        }
         let situation = Situation {
             is_visual: self.state.visual().is_some(),
             is_recording: self.recorder.register().is_some(),
@@ -260,10 +295,19 @@ impl Vim {
 
     /// Notes a key before the keymap has it. `is_first` is whether it starts a sequence.
     pub(super) fn on_key(&mut self, key: Key, is_first: bool) {
+        let last = self.typed.iter().map(|key| key.text());
+        self.follows_references = self.is_idle() && last.eq([Some('g'), Some('r')]);
         if is_first && self.grammar.is_empty() {
             self.typed.clear();
         }
         self.typed.push(key);
+    }
+
+    /// Notes a key or a click that is not for vim keys.
+    pub(super) fn on_other_input(&mut self) {
+        if self.is_idle() {
+            self.typed.clear();
+        }
     }
 
     /// Returns what an ordinary input means if it is the argument of a command, or typing in
@@ -331,22 +375,7 @@ impl Vim {
             (_, Code::Char('a')) => |c| !c.is_whitespace(),
             _ => return None,
         };
-        let cx = scene.cx().ok()?;
-        let q = scene.cursor().ok()?;
-        let is_inside = cx.text().char_at(q).is_some_and(belongs);
-        let before = cx
-            .text()
-            .chars_before(q)
-            .take_while(|c| is_inside && belongs(*c));
-        let rest = cx
-            .text()
-            .chars_from(q - before.count() as u64)
-            .take_while(|c| *c != '\n');
-        Some(
-            rest.skip_while(|c| !belongs(*c))
-                .take_while(|c| belongs(*c))
-                .collect(),
-        )
+        scene.run_at_cursor(belongs).ok()
     }
 
     /// Keeps a command line for `@:` and `":`.
@@ -361,6 +390,7 @@ impl Vim {
     pub(super) fn set_arguments(&mut self, opening: &Opening) {
         self.memory.arguments.paths = opening.files.iter().map(|it| it.path.clone()).collect();
         self.memory.arguments.is_private = opening.is_private;
+        self.memory.buffers.add(&self.memory.arguments.paths);
     }
 
     /// Notes where the next [`Move::ByTool`] goes.
@@ -400,6 +430,7 @@ impl Vim {
             .chain(self.memory.changes.buffers());
         let changed = ws.node().changed_buffers(&mut self.bookmark, known);
         self.memory.marks.update(ws, &changed);
+        self.follow_files(ws);
         for id in changed
             .into_iter()
             .filter(|id| ws.state().buffer(*id).is_none())
@@ -447,6 +478,10 @@ impl Vim {
     pub(super) fn after_playing(&mut self, ws: &mut Workspace) -> Option<u64> {
         self.memory.marked = None;
         self.memory.tour = None;
+        self.memory.names = None;
+        self.memory.is_in_macro = false;
+        self.follow_files(ws);
+        self.memory.buffers.is_opening = false;
         if let Some((view, cursor)) = self.memory.before_read.take() {
             ws.set_dot(view, Span::at(cursor.get(ws.node())));
         }
@@ -574,10 +609,14 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
         Verb::Select(object) => moves::select(scene, object, count)?,
         Verb::Act(Act::InInsert(typing)) => return insert::run(scene, typing, command),
         Verb::Act(Act::NextMarkedLine) => return ex::next_marked_line(scene),
-        Verb::Capture(ref line) => return Ok(Next::Capture(line.clone())),
+        Verb::Capture(ref line, input) => return Ok(Next::Capture(line.clone(), input)),
         Verb::Act(Act::AtLocation) => return Ok(ex::at_location(scene)),
         Verb::Act(Act::ListMatches) => return ex::list_matches(scene),
-        Verb::Act(Act::TakeArguments { is_adding }) => return ex::take_arguments(scene, is_adding),
+        Verb::Act(Act::TakeNames) => ex::take_names(scene),
+        Verb::Act(Act::Focus(window)) => match scene.ws.state().window(window) {
+            Some(_) => windows::show(scene.ws, window),
+            None => return miss("that window has been closed"),
+        },
         Verb::Act(Act::RestoreLine) => match scene.memory.changes.take_line(scene.ws, scene.view) {
             Some(plan) => scene.edit(plan)?,
             None => return miss("there is no changed line to restore"),
@@ -653,7 +692,7 @@ fn repeat(scene: &mut Scene<'_>, command: &Command) -> Result<Next> {
     Ok(Next::Play(steps))
 }
 
-fn play(scene: &Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> Result<Next> {
+fn play(scene: &mut Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> Result<Next> {
     let name = match name {
         '@' => recorder
             .last_played
@@ -662,6 +701,7 @@ fn play(scene: &Scene<'_>, recorder: &mut Recorder, name: char, count: u64) -> R
     };
     let clip = scene.register(name)?;
     recorder.last_played = Some(name);
+    scene.memory.is_in_macro = true;
     let steps = match name {
         LAST_LINE => [Command::from(Verb::Ex(clip.text().into())).into()].into(),
         _ => recorder.steps(name, clip.text()),

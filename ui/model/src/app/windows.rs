@@ -126,6 +126,18 @@ pub(super) fn focus_next(ws: &mut Workspace) {
     }
 }
 
+/// Focuses the visible window that had the focus before the current one.
+pub(super) fn focus_previous(ws: &mut Workspace) -> Result {
+    let previous = ws.recent.find(|window| {
+        ws.focused_window() != Some(window) && ws.geometry.visible_windows().any(|it| it == window)
+    });
+    match previous {
+        Some(window) => ws.set_focus(ViewId::Body(window)),
+        None => return miss("no other pane has been used"),
+    }
+    Ok(())
+}
+
 /// Goes to the next or previous open file.
 pub(super) fn step(ws: &mut Workspace, is_forward: bool) -> Result {
     match (ws.has_panes(), is_forward) {

@@ -26,6 +26,7 @@ use apex_core::replica::windows::{self, tags};
 use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
+use super::editor::binary::Permits;
 use super::events::{Effect, Exit};
 use super::failure::{Failure, Result, fail, miss};
 use super::input::task::Task;
@@ -75,6 +76,7 @@ pub(super) struct Workspace {
     pub(super) comparisons: Comparisons,
     pub(super) activities: Activities,
     pub(super) causes: Causes,
+    pub(super) binaries: Permits,
     pub(super) home: Option<Home>,
     pub(super) peers: Peers,
     pub(super) now: Millis,
@@ -130,6 +132,7 @@ impl Workspace {
             comparisons: Comparisons::default(),
             activities: Activities::default(),
             causes: Causes::default(),
+            binaries: Permits::default(),
             home: None,
             peers: Peers::default(),
             now: Millis::new(0),
@@ -529,7 +532,12 @@ impl Workspace {
         {
             return miss("the transcript is read-only; write in the field below it");
         }
-        Ok(())
+        match self.state().buffer_of(view).zip(self.buffer(view)) {
+            Some((id, buffer)) if self.binaries.protects(id, buffer) && !self.session.is_acme() => {
+                Err(Failure::Binary(id))
+            }
+            _ => Ok(()),
+        }
     }
 
     pub(super) fn require_focus(&self) -> Result<ViewId> {
@@ -724,6 +732,9 @@ impl Workspace {
 
     /// Turns a failure into a message, which stays until the user enters something more.
     fn show(&mut self, failure: Failure) {
+        if let Failure::Binary(id) = failure {
+            self.binaries.refused = Some(id);
+        }
         if failure != Failure::Evident {
             self.info(failure.to_string());
             self.message.is_alarm = matches!(failure, Failure::Error(_));

@@ -36,6 +36,15 @@ struct Lookup {
 }
 
 impl Completer {
+    /// Returns whether the next keys must wait for a name in the prompt.
+    pub(crate) fn is_awaited(&self) -> bool {
+        self.lookup.as_ref().is_some_and(|it| it.cursor.is_none())
+    }
+
+    pub(crate) fn cancel(&mut self) {
+        self.lookup = None;
+    }
+
     pub(crate) fn complete_at_cursor(&mut self, ws: &mut Workspace) -> Result {
         let view = ws.require_focus()?;
         ws.require_connection()?;
@@ -105,10 +114,10 @@ impl Part for Completer {
                 self.list_in(ws, ws.directory(ws.command_view()), rest, cursor);
             }
             (Ok(_), _) => return self.lookup.take()?.finish(ws),
-            (Err(error), _) => ws.error(&format!(
-                "cannot complete {}: {}",
-                lookup.typed, error.message
-            )),
+            (Err(error), _) => {
+                let typed = self.lookup.take()?.typed;
+                ws.error(&format!("cannot complete {typed}: {}", error.message));
+            }
         }
         None
     }

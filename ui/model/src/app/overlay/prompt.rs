@@ -1,5 +1,7 @@
 //! The command prompt in the top row, with completion and history.
 
+use std::collections::VecDeque;
+
 use apex_core::text::name;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -8,6 +10,7 @@ use super::{Context, Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
 use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
+use crate::input::key::Code;
 use crate::input::{Action, Edit, Erase, Input, Motion};
 use crate::view::Entry;
 use crate::view::grid::Grid;
@@ -41,6 +44,16 @@ pub(crate) struct Prompt {
     newer: Vec<String>,
     /// Whether it is the command line of vim keys, which shows a colon.
     is_vim: bool,
+    cycle: Option<Cycle>,
+}
+
+/// The completions that Tab steps through in vim's command line.
+#[derive(Debug)]
+struct Cycle {
+    /// The offset of the completed word.
+    start: usize,
+    /// The first is in the line. The word that was typed is one of them.
+    words: VecDeque<String>,
 }
 
 impl Prompt {
@@ -87,7 +100,47 @@ impl Prompt {
         }
     }
 
+    /// Returns whether Tab or Shift-Tab has put another completion into the line.
+    fn step_cycle(&mut self, is_forward: bool) -> bool {
+        let Some(Cycle { start, words }) = &mut self.cycle else {
+            return false;
+        };
+        if is_forward {
+            words.rotate_left(1);
+        } else {
+            words.rotate_right(1);
+        }
+        let entry = &mut self.entry;
+        entry.text.replace_range(*start..entry.at, &words[0]);
+        entry.at = *start + words[0].len();
+        true
+    }
+
+    fn begin_cycle(&mut self, start: usize, candidates: &[String]) {
+        let text = &self.entry.text;
+        let is_shell = text[..start].contains('!');
+        let word = |name: &String| {
+            let mut word = argument(name);
+            // A shell command expands these even within quotes.
+            for special in ['%', '#', '!'].into_iter().filter(|_| is_shell) {
+                word = word.replace(special, &format!("\\{special}"));
+            }
+            word
+        };
+        let typed = text[start..self.entry.at].to_owned();
+        let words = [typed].into_iter().chain(candidates.iter().map(word));
+        let words = words.collect();
+        self.cycle = Some(Cycle { start, words });
+        self.step_cycle(true);
+        // The next Tab goes on within a directory that is the only match.
+        self.cycle.take_if(|_| candidates.len() == 1);
+    }
+
     pub(crate) fn edit(&mut self, input: &Input, clipboard: &str) -> Response {
+        if *input == Input::Edit(Edit::Tab) && self.step_cycle(true) {
+            return Response::Keep(None);
+        }
+        self.cycle = None;
         self.entry.hint.clear();
         let is_erased =
             self.entry.text.is_empty() && *input == Input::Edit(Edit::Erase(Erase::Char));
@@ -133,7 +186,11 @@ impl Overlay for Prompt {
         self.is_vim
     }
 
-    fn handle(&mut self, cx: &mut Context<'_>, _raw: &Input, bound: Option<&Input>) -> Response {
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        if self.is_vim && matches!(raw, Input::Key(key) if key.code == Code::Tab && key.shift) {
+            self.step_cycle(false);
+            return Response::Keep(None);
+        }
         match line::admit(cx.ws, bound) {
             Some(input) => self.edit(input, cx.clipboard.text()),
             None => Response::Keep(None),
@@ -155,14 +212,19 @@ impl Overlay for Prompt {
         candidates: &[String],
         width: u16,
     ) -> Option<Box<dyn Overlay>> {
-        let entry = &mut self.entry;
-        let (start, word) = name::last_word(&entry.text[..entry.at]);
+        let (start, word) = name::last_word(&self.entry.text[..self.entry.at]);
         if word != typed {
             return None;
         }
         let names: Vec<&str> = candidates.iter().map(String::as_str).collect();
         let common = common_prefix(&names);
-        if common.len() > typed.len() || names.len() == 1 {
+        if self.is_vim && !names.is_empty() {
+            self.begin_cycle(start, candidates);
+            if names.len() == 1 {
+                return None;
+            }
+        } else if common.len() > typed.len() || names.len() == 1 {
+            let entry = &mut self.entry;
             let completed = argument(common);
             entry.text.replace_range(start..entry.at, &completed);
             entry.at = start + completed.len();
@@ -174,10 +236,11 @@ impl Overlay for Prompt {
             .map(|name| name.strip_prefix(parent).unwrap_or(name).to_owned())
             .collect();
         let hint = format!("   {}", items.join(" "));
-        if entry.text.width() + hint.width() >= usize::from(width) && !items.is_empty() {
+        let is_too_wide = self.entry.text.width() + hint.width() >= usize::from(width);
+        if is_too_wide && !items.is_empty() && !self.is_vim {
             return Some(Box::new(Popup { items }));
         }
-        entry.hint = hint;
+        self.entry.hint = hint;
         None
     }
 }

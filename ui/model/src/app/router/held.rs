@@ -17,7 +17,7 @@ use crate::app::terminal::win;
 use crate::app::vim::ex;
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
-use crate::input::vim::command::{self, Verb};
+use crate::input::vim::command::{self, Act, Verb};
 use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Edit, Input, Motion};
 
@@ -46,6 +46,7 @@ impl Router {
             || pending::may_move_focus(ws)
             || pending::saves_from_elsewhere(ws)
             || self.awaits_result(ws)
+            || self.completer.is_awaited()
             || self.awaits_end && placeholders::is_reading(ws)
             || self.next_is_early(ws);
         let running = self.running.wait(&self.commands.engine);
@@ -112,8 +113,9 @@ impl Router {
 
     /// Queues an input again if it needs the end of a file that is being read, and returns true.
     pub(super) fn await_end(&mut self, ws: &Workspace, input: &Input) -> bool {
-        self.awaits_end =
-            needs_end(input) && !self.overlays.has_keyboard() && placeholders::is_reading(ws);
+        self.awaits_end = !self.overlays.has_keyboard()
+            && placeholders::is_reading(ws)
+            && (needs_end(input) || needs_line(input) && is_in_last_line(ws));
         if self.awaits_end {
             self.gate.queue.cause(vec![input.clone()]);
         }
@@ -160,6 +162,7 @@ impl Router {
         self.rows.moved = None;
         ws.causes.keyboard.note_input(ws.now, false);
         self.clipboard.cancel();
+        self.completer.cancel();
         self.resume_paste(ws);
         self.stop_playing(ws);
         pending::cancel_focus_moves(ws);
@@ -347,6 +350,24 @@ fn needs_end(input: &Input) -> bool {
         },
         _ => false,
     }
+}
+
+/// Returns whether an input can depend on where the cursor's line ends.
+const fn needs_line(input: &Input) -> bool {
+    match input {
+        Input::Edit(Edit::Move(Motion::LineEnd) | Edit::Extend(Motion::LineEnd)) => true,
+        Input::Vim(VimInput(Token::Command(command))) => matches!(
+            command.verb,
+            Verb::Move(_) | Verb::Select(_) | Verb::Operate(..) | Verb::Act(Act::Insert(_))
+        ),
+        _ => false,
+    }
+}
+
+fn is_in_last_line(ws: &Workspace) -> bool {
+    let shown = ws.focus.and_then(|view| ws.text(view));
+    shown
+        .is_some_and(|(_, buffer, view)| buffer.text().line_end(view.dot.q1) == buffer.text().len())
 }
 
 fn searches(action: Action) -> bool {

@@ -81,6 +81,7 @@ impl Router {
 
     pub(crate) fn on_disconnected(&mut self, ws: &mut Workspace) {
         self.interrupt_calls(ws, None);
+        self.completer.cancel();
         self.overlays.secret.withdraw(|_, _| true);
         self.call_engine(ws, Engine::disconnected);
         for save in pending::take_saves(ws) {

@@ -5,6 +5,7 @@ use apex_core::ids::Millis;
 
 use super::Router;
 use crate::app::commands::running::Goal;
+use crate::app::overlay::binary;
 use crate::app::part::Part;
 use crate::app::windows::{home, panes, placement};
 use crate::app::workspace::Workspace;
@@ -103,8 +104,12 @@ impl Router {
         self.call_engine(ws, Engine::poll);
         self.run_pending(ws);
         ws.refresh();
+        let was_starting = !self.startup.is_finished();
         self.startup
             .try_finish(ws, &mut self.gate, &self.bindings.keymap);
+        if was_starting && self.startup.is_finished() {
+            self.vim.on_started(ws);
+        }
     }
 
     fn place_windows(&mut self, ws: &mut Workspace) {
@@ -115,6 +120,9 @@ impl Router {
             if let Some(question) = self.earlier_edits.next_question(ws) {
                 self.overlays.push(question);
             }
+        }
+        if let Some(id) = ws.binaries.refused.take() {
+            self.overlays.push(binary::Question(id));
         }
         self.update_theme(ws);
         // Windows do not move under a pressed button.

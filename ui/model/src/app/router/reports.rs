@@ -10,6 +10,7 @@ use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
 use crate::app::commands::running::Interest;
+use crate::app::editor::binary;
 use crate::app::events::Opening;
 use crate::app::input::gate::Wait;
 use crate::app::screen::render::Layers;
@@ -98,6 +99,7 @@ impl Router {
             .chain(hung.as_deref())
             .chain(presence::summary(ws, ws.message.text.is_empty()).as_deref())
             .chain(is_read_only.then_some("read-only"))
+            .chain(file.is_some_and(binary::is_binary).then_some("binary"))
         {
             line.status.text = format!("{} [{state}]", line.status.text)
                 .trim_start()

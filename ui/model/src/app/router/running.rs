@@ -93,6 +93,8 @@ impl Router {
         match (row.command.1, cause) {
             (Goal::Argument, _) => self.startup.on_opened(ws, focused, cause),
             _ if focused.is_some() || row.interest != Interest::Awaited => {}
+            // A macro is meant to end with its list, so the keys after it are not for a location.
+            (Goal::Location, _) if row.is_played && self.vim.is_in_macro() => {}
             (goal, Some(cause)) => self.miss_goal(ws, goal, cause),
             (goal @ Goal::Window(Target::Program), None) => {
                 self.miss_goal(ws, goal, "no terminal was opened");

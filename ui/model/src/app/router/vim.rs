@@ -288,11 +288,11 @@ impl Router {
             }
             Next::Nothing => {}
             Next::Play(steps) => self.play(ws, steps)?,
-            Next::Capture(line) => {
+            Next::Capture(line, input) => {
                 let directory = ws.start_directory();
                 self.watch(ws, Goal::Unknown);
                 self.call_engine(ws, |engine, env| {
-                    engine.capture(env, view, directory, &line)
+                    engine.capture(env, view, directory, &line, input)
                 });
             }
             Next::Prompt(text) => self.overlays.push(Prompt::for_vim(&self.ex_history, &text)),
@@ -309,6 +309,9 @@ impl Router {
     pub(super) fn note_for_vim(&mut self, ws: &mut Workspace, step: &Step) {
         let (vim, parts) = self.vim_parts(ws);
         vim.on_step(parts, step);
+        if let Some(wrap) = self.vim.wrapping_after(ws, step) {
+            self.gate.queue.cause(vec![Token::Command(wrap).into()]);
+        }
     }
 
     /// Notes what a key did in the completion menu or a snippet.
@@ -331,6 +334,7 @@ impl Router {
             editor: &mut self.editor,
             search: &mut self.overlays.search,
             clipboard: &mut self.clipboard,
+            keymap: &self.bindings.keymap,
             tools: &self.bindings.tools,
             is_playing: self.macros.is_playing(),
             is_at_location: self.commands.engine.is_at_location(),

@@ -42,6 +42,7 @@ impl Router {
             (_, Code::Right) if shift => Some(Edit::Move(Motion::WordRight)),
             (_, Code::Enter) if ctrl => Some(Edit::Newline),
             (_, Code::Up | Code::Down | Code::PageUp | Code::PageDown) if shift || ctrl => None,
+            (_, Code::Tab) if shift && !ctrl && !self.overlays.search.is_open() => return None,
             (_, Code::Home | Code::End | Code::Tab | Code::Delete) if shift || ctrl => None,
             (_, Code::F(2..)) => None,
             _ => return None,

@@ -179,14 +179,16 @@ fn a_tools_command_asks_only_while_there_is_unsaved_text() {
 #[test]
 fn the_daemon_says_whether_the_project_is_trusted_and_keys_wait_for_that() {
     let refusal = Err(extension::unsupported());
-    for (word, answer, count) in [
-        ("make", Ok(Answer::Done), 1),
-        ("make", refusal, 0),
-        ("app->config", Ok(Answer::Done), 0),
+    for (source, answer, count) in [
+        ("«make»", Ok(Answer::Done), 1),
+        ("«make»", refusal, 0),
+        ("«app->config»", Ok(Answer::Done), 0),
+        ("date", Ok(Answer::Done), 0),
     ] {
-        let (mut world, view) = editing(word);
+        let (mut world, view) = editing(source);
+        let word = source.trim_matches(['«', '»']);
         world.uis[0].app.router.commands.has_workers = true;
-        world.act(0, "key F5\ntype x");
+        world.act(0, "key F5\nkey Home\ntype x");
         assert_eq!(world.text_in(view), word);
         let wanted = extension::Request::RequireTrust("/t/".into());
         let sent = world.uis[0].requests.iter().find(|(_, it)| *it == wanted);
@@ -196,4 +198,14 @@ fn the_daemon_says_whether_the_project_is_trusted_and_keys_wait_for_that() {
         assert_eq!(world.text_in(view), format!("x{word}"));
         assert!(!world.asks(), "the key has closed the question");
     }
+}
+
+#[test]
+fn a_binary_file_is_marked_and_asks_before_its_first_edit() {
+    let (mut world, view) = editing("PNG\0");
+    world.act(0, "key Ctrl-S\ntype xy\nkey Delete");
+    assert_eq!(world.text_in(view), "PNG\0");
+    assert!(world.status(0).contains("[binary]"));
+    world.act(0, "key Alt-Shift-Y\ntype x\nkey Ctrl-S\ntype y");
+    assert_eq!(world.text_in(view), "xyPNG\0");
 }

@@ -170,6 +170,20 @@ fn a_macro_waits_for_the_end_of_a_file_that_is_being_read() {
 }
 
 #[test]
+fn end_waits_for_the_rest_of_a_line_that_is_being_read() {
+    for (setting, keys) in [("standard", "<End>x"), ("vim", "Ax")] {
+        let mut world = World::new(80, 24);
+        world.set("keys", setting);
+        world.disk.insert("/t/g".into(), "one long line".into());
+        world.is_slow = true;
+        world.input(0, Input::command("New g"));
+        world.vim(0, keys);
+        world.read_on();
+        assert_eq!(world.text_of("/t/g").unwrap(), "one long linex");
+    }
+}
+
+#[test]
 fn a_displaced_ui_plays_a_macro_as_one_undo() {
     let (mut world, _) = recorded("|a\nb\n", "x End y Right");
     world.join(80, 24, Takeover::Steal);

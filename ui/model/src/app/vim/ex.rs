@@ -3,24 +3,32 @@
 mod arguments;
 mod blanks;
 mod call;
+mod expand;
 mod files;
+mod form;
 mod global;
 mod line;
 mod lines;
 mod locations;
 mod options;
+mod shell;
 mod sort;
 mod substitute;
+mod windows;
 
 use apex_config::presets::{VIM_COMMANDS, VIM_PRINT_ADVICE};
 use apex_core::editing::vi::lines::{last, number};
+use apex_core::exec::{self, Invocation};
 use apex_core::replica::feed::NOT_ARRIVED;
 
-pub(super) use self::arguments::take as take_arguments;
-use self::call::{Call, apex, play};
+use self::call::{Call, apex, ex, play};
+use self::form::{
+    BANG, COMMAND, COUNT, DISK, FILE, FILES, Form, LINES, NOTHING, PIPE, REST, START, TEXT,
+};
 pub(super) use self::global::next as next_marked_line;
 use self::line::{Line, is_among};
 pub(super) use self::locations::{at_location, list_matches};
+pub(super) use self::shell::take_names;
 use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
 use super::window;
@@ -30,7 +38,7 @@ use crate::app::input::intent::built_in;
 use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
-use crate::input::vim::command::Way;
+use crate::input::vim::command::Way::{self, Back, Forward};
 
 type Function = fn(&mut Scene<'_>, &mut Call<'_>) -> Result<Next>;
 
@@ -48,120 +56,181 @@ enum Work {
 
 use Work::{Action, Advice, Command, Edit, Other};
 
+const EDITING: Form = LINES | TEXT;
+const WRITING: Form = LINES | BANG | FILE | DISK;
+const OPENING: Form = BANG | FILE | START | DISK;
+/// A count would be the size of the pane, which apex chooses itself.
+const SPLITTING: Form = OPENING | COUNT;
+const EACH: Form = LINES | BANG | COMMAND;
+
 /// Each name has a `[` after its shortest form.
 #[rustfmt::skip]
-const TABLE: &[(&str, Work)] = &[
-    ("s[ubstitute] &", Edit(substitute::run)),
-    ("g[lobal]", Edit(|scene, call| for_lines(scene, call, call.is_forced))),
-    ("v[global]", Edit(|scene, call| for_lines(scene, call, true))),
-    ("norm[al]", Other(global::normal)),
-    ("d[elete]", Edit(lines::delete)),
-    ("p[rint]", Other(|scene, call| lines::stay(scene, call.ends().1))),
-    ("y[ank]", Other(lines::yank)),
-    ("pu[t]", Edit(lines::put)),
-    ("m[ove]", Edit(lines::relocate)),
-    ("co[py] t", Edit(lines::copy)),
-    ("j[oin]", Edit(lines::join)),
-    (">", Edit(|scene, call| lines::shift(scene, call, Way::Forward))),
-    ("<", Edit(|scene, call| lines::shift(scene, call, Way::Back))),
-    ("sor[t]", Edit(sort::run)),
-    ("le[ft]", Edit(blanks::left)),
-    ("ce[nter]", Edit(|scene, call| blanks::align(scene, call, 2))),
-    ("ri[ght]", Edit(|scene, call| blanks::align(scene, call, 1))),
-    ("ret[ab]", Edit(blanks::retab)),
-    ("ma[rk] k", Other(lines::mark)),
-    ("delm[arks]", Other(lines::unmark)),
-    ("!", Other(files::bang)),
-    ("r[ead]", Edit(files::read)),
-    ("w[rite] W", Other(files::write)),
-    ("up[date]", Other(files::update)),
-    ("wa[ll]", Command("Putall")),
-    ("wq Wq", Other(files::write_and_quit)),
-    ("x[it] exi[t]", Other(files::exit)),
-    ("wqa[ll] xa[ll]", Other(|_, _| play([apex("Putall"), apex("Exit")]))),
-    ("q[uit] Q", Other(files::quit)),
-    ("qa[ll] quita[ll]", Other(files::quit_all)),
-    ("sus[pend] st[op]", Action("suspend")),
-    ("cq[uit]", Other(files::abort)),
-    ("e[dit] tabe[dit] tabnew", Other(files::edit)),
-    ("ene[w] new vne[w]", Command("New")),
-    ("sp[lit]", Other(|scene, call| files::split(scene, call, "split-down"))),
-    ("vs[plit]", Other(|scene, call| files::split(scene, call, "split-right"))),
-    ("clo[se]", Action("close-pane")),
-    ("on[ly]", Action("close-other-panes")),
-    ("b[uffer]", Other(files::switch)),
-    ("bn[ext] tabn[ext]", Action("next-window")),
-    ("bp[revious] bN[ext] tabp[revious]", Action("previous-window")),
-    ("bd[elete] bw[ipeout] tabc[lose]", Other(files::close)),
-    ("ar[gs]", Other(|scene, call| arguments::set(scene, call, false))),
-    ("arga[dd]", Other(|scene, call| arguments::set(scene, call, true))),
-    ("n[ext]", Other(|scene, call| arguments::step(scene, call, Way::Forward))),
-    ("prev[ious] N[ext]", Other(|scene, call| arguments::step(scene, call, Way::Back))),
-    ("wn[ext]", Other(|_, _| play([files::ex("write|next")]))),
-    ("fir[st] rew[ind]", Other(|scene, _| arguments::visit(scene, 0))),
-    ("la[st]", Other(|scene, _| arguments::visit(scene, usize::MAX))),
-    ("argdo", Other(arguments::in_each)),
-    ("bufd[o]", Other(arguments::in_open_files)),
-    ("gr[ep]", Other(locations::grep)),
-    ("vim[grep]", Other(locations::vimgrep)),
-    ("cdo", Other(|scene, call| locations::at_each(scene, call, false))),
-    ("cfd[o]", Other(|scene, call| locations::at_each(scene, call, true))),
-    ("cfir[st] cr[ewind]", Command("NextError restart")),
-    ("cla[st]", Command("PrevError restart")),
-    ("ls buffers", Command("Windows")),
-    ("noh[lsearch]", Other(|scene, _| { scene.search.clear_highlights(); Ok(Next::Nothing) })),
-    ("u[ndo]", Other(|_, call| without_argument(call, "Undo"))),
-    ("red[o]", Other(|_, call| without_argument(call, "Redo"))),
-    ("ea[rlier]", Other(|scene, call| travel(scene, Way::Back, call.argument))),
-    ("lat[er]", Other(|scene, call| travel(scene, Way::Forward, call.argument))),
-    ("se[t] setl[ocal]", Other(options::set)),
-    ("reg[isters] di[splay]", Other(options::list_registers)),
-    ("marks", Other(options::list_marks)),
-    ("h[elp]", Command("Help")),
-    ("ter[minal]", Command("Term")),
-    ("colo[rscheme]", Command("Theme")),
-    ("cn[ext]", Command("NextError")),
-    ("cp[revious] cN[ext]", Command("PrevError")),
-    ("cope[n] ccl[ose]", Action("toggle-panel")),
-    ("map nm[ap] nn[oremap] no[remap] vm[ap] vn[oremap] xn[oremap] im[ap] ino[remap]",
+const TABLE: &[(&str, Form, Work)] = &[
+    ("s[ubstitute] &", EDITING, Edit(substitute::run)),
+    ("g[lobal]", LINES | BANG | REST, Edit(|scene, call| for_lines(scene, call, call.is_forced))),
+    ("v[global]", LINES | REST, Edit(|scene, call| for_lines(scene, call, true))),
+    ("norm[al]", LINES | BANG | REST, Other(global::normal)),
+    ("d[elete]", EDITING, Edit(lines::delete)),
+    ("p[rint]", LINES, Other(|scene, call| lines::stay(scene, call.ends().1))),
+    ("y[ank]", EDITING, Other(lines::yank)),
+    ("pu[t]", EDITING | BANG, Edit(lines::put)),
+    ("m[ove]", EDITING, Edit(lines::relocate)),
+    ("co[py] t", EDITING, Edit(lines::copy)),
+    ("j[oin]", EDITING | BANG, Edit(lines::join)),
+    (">", EDITING, Edit(|scene, call| lines::shift(scene, call, Forward))),
+    ("<", EDITING, Edit(|scene, call| lines::shift(scene, call, Back))),
+    ("sor[t]", EDITING | BANG, Edit(sort::run)),
+    ("le[ft]", EDITING, Edit(blanks::left)),
+    ("ce[nter]", EDITING, Edit(|scene, call| blanks::align(scene, call, 2))),
+    ("ri[ght]", EDITING, Edit(|scene, call| blanks::align(scene, call, 1))),
+    ("ret[ab]", EDITING | BANG, Edit(blanks::retab)),
+    ("ma[rk] k", EDITING, Other(lines::mark)),
+    ("delm[arks]", BANG | TEXT, Other(lines::unmark)),
+    ("!", LINES | REST | DISK, Other(shell::bang)),
+    ("r[ead]", LINES | FILE | PIPE | DISK, Edit(shell::read)),
+    ("ter[minal]", REST | DISK, Other(shell::terminal)),
+    ("w[rite] W", WRITING | PIPE, Other(files::write)),
+    ("up[date]", WRITING, Other(files::update)),
+    ("sav[eas]", BANG | FILE | DISK, Other(files::save_as)),
+    ("wa[ll]", BANG | DISK, Command("Putall")),
+    ("wq Wq", WRITING, Other(files::write_and_quit)),
+    ("x[it] exi[t]", WRITING, Other(files::exit)),
+    ("wqa[ll] xa[ll]", BANG | DISK, Other(|_, _| play([apex("Putall"), apex("Exit")]))),
+    ("wn[ext]", COUNT | BANG | FILE | DISK, Other(files::write_and_go_on)),
+    ("q[uit] Q", BANG, Other(files::quit)),
+    ("qa[ll] quita[ll]", BANG, Other(files::quit_all)),
+    ("sus[pend] st[op]", BANG, Action("suspend")),
+    ("cq[uit]", BANG, Other(files::abort)),
+    ("bd[elete] bw[ipeout]", EDITING | BANG, Other(files::close)),
+    ("tabc[lose]", BANG, Other(files::close_tab)),
+    ("e[dit]", OPENING, Other(windows::edit)),
+    ("fin[d]", BANG | TEXT | DISK, Other(windows::find)),
+    ("tabe[dit] tabnew", OPENING, Other(windows::edit_in_tab)),
+    ("ene[w]", BANG, Command("New")),
+    ("sp[lit]", SPLITTING, Other(|scene, call| windows::split(scene, call, false))),
+    ("new", SPLITTING, Other(|scene, call| windows::split(scene, call, true))),
+    ("vs[plit]", SPLITTING, Other(|scene, call| windows::split_beside(scene, call, false))),
+    ("vne[w]", SPLITTING, Other(|scene, call| windows::split_beside(scene, call, true))),
+    ("clo[se]", BANG, Action("close-pane")),
+    ("on[ly]", BANG, Action("close-other-panes")),
+    ("b[uffer]", COUNT | BANG | TEXT, Other(windows::switch)),
+    ("bn[ext]", COUNT | BANG, Other(|scene, call| windows::step(scene, call, Forward))),
+    ("bp[revious] bN[ext]", COUNT | BANG, Other(|scene, call| windows::step(scene, call, Back))),
+    ("bf[irst] br[ewind]", BANG, Other(|scene, _| windows::go_to_end(scene, Back))),
+    ("bl[ast]", BANG, Other(|scene, _| windows::go_to_end(scene, Forward))),
+    ("tabn[ext]", NOTHING, Other(|_, call| windows::step_tabs(call, Forward))),
+    ("tabp[revious]", COUNT, Other(|_, call| windows::step_tabs(call, Back))),
+    ("ls buffers files", NOTHING, Other(windows::list)),
+    ("difft[his]", NOTHING, Other(windows::compare_this)),
+    ("diffs[plit]", FILE | DISK, Other(windows::compare_with)),
+    ("diffo[ff]", BANG, Other(windows::stop_comparing)),
+    ("ar[gs]", BANG | FILES | DISK, Other(arguments::set)),
+    ("arga[dd]", BANG | FILES, Other(arguments::add)),
+    ("n[ext]", COUNT | BANG | FILES, Other(|scene, call| arguments::step(scene, call, Forward))),
+    ("prev[ious] N[ext]", COUNT | BANG, Other(|scene, call| arguments::step(scene, call, Back))),
+    ("fir[st] rew[ind]", BANG, Other(|scene, _| arguments::visit(scene, 0))),
+    ("la[st]", BANG, Other(|scene, _| arguments::visit(scene, usize::MAX))),
+    ("argdo", EACH, Other(arguments::in_each)),
+    ("bufd[o]", EACH, Other(arguments::in_open_files)),
+    ("wind[o]", LINES | COMMAND, Other(arguments::in_panes)),
+    ("gr[ep]", BANG | TEXT | DISK, Other(locations::grep)),
+    ("vim[grep]", BANG | TEXT | DISK, Other(locations::vimgrep)),
+    ("mak[e]", BANG | TEXT | DISK, Other(locations::make)),
+    ("cdo", EACH, Other(|scene, call| locations::at_each(scene, call, false))),
+    ("cfd[o]", EACH, Other(|scene, call| locations::at_each(scene, call, true))),
+    ("cn[ext]", COUNT | BANG, Other(|_, call| locations::step(call, "NextError nowrap"))),
+    ("cp[revious] cN[ext]", COUNT | BANG,
+        Other(|_, call| locations::step(call, "PrevError nowrap"))),
+    ("cc", COUNT | BANG, Other(|_, call| locations::go_to(call, "NextError current"))),
+    ("cfir[st] cr[ewind]", COUNT | BANG,
+        Other(|_, call| locations::go_to(call, "NextError restart"))),
+    ("cla[st]", COUNT | BANG, Other(|_, call| locations::go_to(call, "PrevError restart"))),
+    ("cope[n]", COUNT, Other(windows::open_panel)),
+    ("ccl[ose]", NOTHING, Other(windows::close_panel)),
+    ("noh[lsearch]", NOTHING,
+        Other(|scene, _| { scene.search.clear_highlights(); Ok(Next::Nothing) })),
+    ("u[ndo]", TEXT, Other(|_, call| without_argument(call, "Undo"))),
+    ("red[o]", TEXT, Other(|_, call| without_argument(call, "Redo"))),
+    ("ea[rlier]", TEXT, Other(|scene, call| travel(scene, Back, call.argument))),
+    ("lat[er]", TEXT, Other(|scene, call| travel(scene, Forward, call.argument))),
+    ("se[t] setl[ocal]", TEXT, Other(options::set)),
+    ("reg[isters] di[splay]", TEXT, Other(options::list_registers)),
+    ("marks", TEXT, Other(options::list_marks)),
+    ("h[elp]", TEXT, Command("Help")),
+    ("colo[rscheme]", TEXT, Command("Theme")),
+    ("map nm[ap] nn[oremap] no[remap] vm[ap] vn[oremap] xn[oremap] im[ap] ino[remap]", REST,
         Advice("mappings go in keys.toml; see Help vim")),
-    ("let cal[l] exe[cute] so[urce] au[tocmd] lua", Advice("Vim script and Lua are not supported")),
-    ("sav[eas]", Advice("write the copy with :w FILE, and open it with :e FILE")),
-    ("sy[ntax] filet[ype]", Advice("the language is detected; change it with :set ft=NAME")),
-    ("tab", Advice("there are no tab pages; open a file with :e FILE")),
-    ("cd lcd", Advice("the directory cannot be changed; start apex in the other one")),
+    ("let cal[l] exe[cute] so[urce] au[tocmd] lua", REST,
+        Advice("Vim script and Lua are not supported")),
+    ("sy[ntax] filet[ype]", REST, Advice("the language is detected; change it with :set ft=NAME")),
+    ("tab", REST, Advice("there are no tab pages; open a file with :e FILE")),
+    ("cd lcd", REST, Advice("the directory cannot be changed; start apex in the other one")),
 ];
 
-fn find(line: &Line<'_>) -> Option<Work> {
+/// A line whose command is in the table.
+struct Known<'a> {
+    form: Form,
+    work: Work,
+    is_forced: bool,
+    argument: &'a str,
+    /// The line after a `|`.
+    following: Option<&'a str>,
+}
+
+fn find<'a>(line: &Line<'a>) -> Option<Known<'a>> {
     // A name such as `close-pane` is not `close`.
     let goes_on = |c: char| c == '_' || c == '-' && line.name.len() > 2;
-    let of_tools = VIM_COMMANDS.iter().map(|it| (it.0, Command(it.1)));
+    let of_tools = VIM_COMMANDS.iter().map(|it| (it.0, TEXT, Command(it.1)));
     let mut rows = TABLE.iter().copied().chain(of_tools);
-    let (_, work) = rows.find(|(names, _)| is_among(line.name, names))?;
-    (!line.rest.starts_with(goes_on) || line.name == "s").then_some(work)
+    let (_, form, work) = if line.name.is_empty() && line.rest.starts_with('|') {
+        (
+            "",
+            LINES,
+            Other(|scene, call| lines::stay(scene, call.ends().1)),
+        )
+    } else {
+        rows.find(|(names, ..)| is_among(line.name, names))?
+    };
+    if line.rest.starts_with(goes_on) && line.name != "s" {
+        return None;
+    }
+    let has_own_bang = is_among(line.name, "! s[ubstitute] r[ead]");
+    let forced = line.rest.strip_prefix('!').filter(|_| !has_own_bang);
+    let rest = forced.unwrap_or(line.rest).trim_start();
+    let (argument, following) = split_at_bar(line.name, form, rest);
+    Some(Known {
+        form,
+        work,
+        is_forced: forced.is_some(),
+        argument,
+        following,
+    })
 }
 
 /// Returns whether a line can change the text by itself, and so must wait for its turn.
 pub(crate) fn edits(text: &str) -> bool {
-    Line::parse(text).is_ok_and(|line| matches!(find(&line), Some(Edit(_))))
+    Line::parse(text).is_ok_and(|line| find(&line).is_some_and(|it| matches!(it.work, Edit(_))))
 }
 
 /// Returns whether a line names or changes lines of the text.
 pub(crate) fn needs_text(text: &str) -> bool {
-    edits(text) || Line::parse(text).is_ok_and(|line| !line.range.is_empty())
+    let has_lines = |line: Line<'_>| {
+        !line.range.is_empty() && find(&line).is_none_or(|it| it.form & LINES != 0)
+    };
+    edits(text) || Line::parse(text).is_ok_and(has_lines)
 }
 
 /// Returns the register that a line reads.
 pub(super) fn source(text: &str) -> Option<char> {
     let line = Line::parse(text).ok()?;
-    let (argument, _) = split_at_bar(line.name, line.rest.trim_start_matches(['!', ' ']));
+    let argument = find(&line)?.argument;
     matches!(line.name, "pu" | "put").then(|| argument.chars().next().unwrap_or(UNNAMED))
 }
 
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
     let search = scene.search.last();
-    let result = run_line(scene, &line, text);
+    let result = check(scene, text).and_then(|()| run_line(scene, &line, text));
     if line.modifiers.keeps_pattern && !scene.search.is_open() {
         scene.search.return_to(search);
     }
@@ -170,10 +239,52 @@ pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     }
     match result {
         Err(Failure::Miss(_) | Failure::Evident) if line.modifiers.may_miss => {
-            let (_, following) = split_at_bar(line.name, line.rest.trim_start());
-            Ok(Next::Play(Vec::from_iter(following.map(files::ex))))
+            let following = find(&line).and_then(|it| it.following);
+            Ok(Next::Play(Vec::from_iter(following.map(ex))))
+        }
+        // As in vim, an error ends `:global`.
+        Err(failure @ (Failure::Miss(_) | Failure::Error(_))) => {
+            scene.memory.marked = None;
+            Err(failure)
         }
         result => result,
+    }
+}
+
+/// Refuses a line before any of it runs, if one of its commands is not supported as it is written.
+fn check(scene: &mut Scene<'_>, whole: &str) -> Result {
+    let mut text = whole;
+    loop {
+        let line = Line::parse(text)?;
+        let Some(known) = find(&line) else {
+            let word = line.command.split_whitespace().next().unwrap_or_default();
+            let is_known = scene.keymap.action(word).is_some()
+                || exec::find(word).is_some()
+                || exec::is_tool_command(scene.ws.state(), word);
+            // Only the engine knows of every tool's commands, which are mostly capitalized.
+            if is_known || text == whole || !word.starts_with(char::is_lowercase) {
+                return Ok(());
+            }
+            return Err(
+                format!("{word} is not a command of apex; to run a program, use :!").into(),
+            );
+        };
+        if let Advice(advice) = known.work {
+            return Err(format!(":{}: {advice}", line.name).into());
+        }
+        form::check(known.form, &line, known.is_forced, known.argument)?;
+        if is_among(line.name, "se[t] setl[ocal]") {
+            options::check(known.argument)?;
+        }
+        let inner = if is_among(line.name, "g[lobal] v[global]") {
+            global::read(known.argument).map(|(_, command)| command)
+        } else {
+            (known.form & COMMAND != 0).then_some(known.argument)
+        };
+        match inner.or(known.following) {
+            Some(next) => text = next,
+            None => return Ok(()),
+        }
     }
 }
 
@@ -181,17 +292,72 @@ fn run_line(scene: &mut Scene<'_>, line: &Line<'_>, text: &str) -> Result<Next> 
     if placeholders::awaited_in(scene.ws, scene.view).is_some() && needs_text(text) {
         return Err(NOT_ARRIVED.into());
     }
-    let mut range = call::resolve(scene, &line.range)?;
-    let cx = scene.cx()?;
-    let work = find(line);
-    let current = number(cx.text(), cx.selections().primary().head) + 1;
-    let end = last(cx.text()) + 1;
-    let (first, last) = range.unwrap_or((current, current));
     if line.command.is_empty() {
-        return range.map_or(Ok(Next::Nothing), |_| {
+        let range = call::resolve(scene, &line.range)?;
+        return range.map_or(Ok(Next::Nothing), |(_, last)| {
             lines::go(scene, last.saturating_sub(1))
         });
     }
+    let Some(known) = find(line) else {
+        let call = with_lines(scene, line, LINES)?;
+        call.range
+            .map(|_| shell::select(scene, &call))
+            .transpose()?;
+        return play([named(line.command)]);
+    };
+    if known.form & DISK != 0 && std::mem::take(&mut scene.memory.has_programs) {
+        return play([Step::Run(Invocation::AwaitPrograms), ex(text)]);
+    }
+    if known.following.is_some() && !scene.is_playing {
+        // The steps that are played together are undone together.
+        return play([ex(text)]);
+    }
+    let mut call = Call {
+        count: form::check(known.form, line, known.is_forced, known.argument)?,
+        is_forced: known.is_forced,
+        argument: known.argument,
+        ..with_lines(scene, line, known.form)?
+    };
+    if let Some([capture, take]) = read_files(scene, &mut call, known.form)? {
+        return play([capture, take, ex(text)]);
+    }
+    let next = match known.work {
+        Edit(function) | Other(function) => function(scene, &mut call)?,
+        Command(name) => Next::Play(vec![named(&format!("{name} {}", call.argument))]),
+        Action(name) => Next::Play(vec![Step::Input(Input::action(name))]),
+        Advice(advice) => return Err(advice.into()),
+    };
+    Ok(match (next, known.following.map(ex)) {
+        (Next::Play(mut steps), following) => {
+            steps.extend(line.modifiers.may_miss.then_some(Step::Barrier));
+            steps.extend(following);
+            Next::Play(steps)
+        }
+        (_, Some(following)) => Next::Play(vec![following]),
+        (next, None) => next,
+    })
+}
+
+/// Returns a call without an argument, on the lines that a line's range names.
+fn with_lines(scene: &mut Scene<'_>, line: &Line<'_>, form: Form) -> Result<Call<'static>> {
+    let addresses = if form & LINES == 0 {
+        &[]
+    } else {
+        &line.range[..]
+    };
+    let mut range = call::resolve(scene, addresses)?;
+    if let Some((first, last)) = range.filter(|(first, last)| first > last) {
+        if !line.modifiers.is_silent || scene.memory.marked.is_some() {
+            return miss(format!(
+                "the range {first},{last} is backwards; swap its ends"
+            ));
+        }
+        range = Some((last, first));
+    }
+    let cx = scene.cx()?;
+    let current = number(cx.text(), cx.selections().primary().head) + 1;
+    let end = last(cx.text()) + 1;
+    let (first, last) = range.unwrap_or((current, current));
     if last > end {
         return miss(format!(
             "the range is outside the text, which has {end} lines"
@@ -206,41 +372,57 @@ fn run_line(scene: &mut Scene<'_>, line: &Line<'_>, text: &str) -> Result<Next> 
         last = window::fold_end(scene.ws, scene.view, &cx, last);
         range = range.map(|_| (first + 1, last + 1));
     }
-    let rest = line
-        .rest
-        .strip_prefix('!')
-        .filter(|_| !matches!(line.name, "!" | "s"));
-    let (argument, following) = split_at_bar(line.name, rest.unwrap_or(line.rest).trim_start());
-    if following.is_some() && !scene.is_playing {
-        // The steps that are played together are undone together.
-        return play([files::ex(text)]);
-    }
-    let mut call = Call {
+    Ok(Call {
         range,
-        address_count: line.range.len(),
+        address_count: addresses.len(),
         lines: vec![first..=last],
-        is_forced: rest.is_some(),
-        argument,
-    };
-    let next = match work {
-        Some(Edit(function) | Other(function)) => function(scene, &mut call)?,
-        Some(Command(name)) => Next::Play(vec![named(&format!("{name} {argument}"))]),
-        Some(Action(name)) => Next::Play(vec![Step::Input(Input::action(name))]),
-        Some(Advice(advice)) => return Err(format!(":{}: {advice}", line.name).into()),
-        None => {
-            range.map(|_| files::select(scene, &call)).transpose()?;
-            return play([named(line.command)]);
-        }
-    };
-    Ok(match (next, following.map(files::ex)) {
-        (Next::Play(mut steps), following) => {
-            steps.extend(line.modifiers.may_miss.then_some(Step::Barrier));
-            steps.extend(following);
-            Next::Play(steps)
-        }
-        (_, Some(following)) => Next::Play(vec![following]),
-        (next, None) => next,
+        count: None,
+        is_forced: false,
+        is_vertical: line.modifiers.is_vertical,
+        argument: "",
+        files: Vec::new(),
+        start: None,
     })
+}
+
+/// Gives a call the files that its argument names. Returns the steps that must come first if the
+/// shell has to expand them.
+fn read_files(scene: &mut Scene<'_>, call: &mut Call<'_>, form: Form) -> Result<Option<[Step; 2]>> {
+    let mut text = call.argument;
+    if form & (FILE | FILES) == 0 || form & PIPE != 0 && text.starts_with('!') {
+        return Ok(None);
+    }
+    if form & WRITING == WRITING {
+        text = text.strip_prefix(">>").map_or(text, str::trim_start);
+    }
+    if let Some(rest) = text.strip_prefix('+').filter(|it| !it.starts_with('+'))
+        && form & START != 0
+    {
+        let (command, rest) = split(rest, ' ', false);
+        let is_search = command.starts_with('/');
+        let prefix = if is_search { "0;" } else { "" };
+        let command = if command.is_empty() { "$" } else { &command };
+        call.start = Some(ex(&format!("{prefix}{command}")));
+        text = rest.unwrap_or_default().trim_start();
+    }
+    if text.starts_with(['+', '>', '!']) {
+        return Err(
+            format!("{text}: this option is not supported; a name can start with ./").into(),
+        );
+    }
+    let is_list = form & FILES != 0;
+    let names = expand::names(scene, text, is_list)?;
+    let names = match scene.memory.names.take() {
+        _ if !names.need_shell => names.literal,
+        None => return Ok(Some(shell::expansion(&names, is_list))),
+        Some(found) if found.is_empty() => return miss(format!("no file matches {text}")),
+        Some(found) if found.len() > 1 && !is_list => {
+            return miss(format!("{} files match {text}; name one", found.len()));
+        }
+        Some(found) => found,
+    };
+    call.files = names.iter().map(|it| expand::absolute(scene, it)).collect();
+    Ok(None)
 }
 
 fn named(line: &str) -> Step {
@@ -248,21 +430,23 @@ fn named(line: &str) -> Step {
 }
 
 /// Splits an argument from the command that follows a `|`, unless the `|` is part of it.
-fn split_at_bar<'a>(name: &str, argument: &'a str) -> (&'a str, Option<&'a str>) {
-    let takes_all = is_among(
-        name,
-        "g[lobal] v[global] norm[al] ! argdo bufd[o] cdo cfd[o] gr[ep]",
-    );
-    let is_substitute = is_among(name, "s[ubstitute]");
-    if takes_all || argument.starts_with('!') && !is_substitute {
+fn split_at_bar<'a>(name: &str, form: Form, argument: &'a str) -> (&'a str, Option<&'a str>) {
+    if form & (REST | COMMAND) != 0 || form & PIPE != 0 && argument.starts_with('!') {
         return (argument, None);
     }
-    let start = if is_substitute {
+    let start = if is_among(name, "s[ubstitute]") {
         substitute::delimited_len(argument)
+    } else if is_among(name, "vim[grep]") {
+        argument.len() - locations::read_pattern(argument).2.len()
     } else {
         0
     };
-    let following = split(&argument[start..], '|', false).1;
+    let following = if is_among(name, "gr[ep] mak[e]") {
+        let bar = line::unquoted_bars(argument).find(|(_, is_escaped)| !is_escaped);
+        bar.map(|(offset, _)| &argument[offset + 1..])
+    } else {
+        split(&argument[start..], '|', false).1
+    };
     let end = following.map_or(argument.len(), |rest| argument.len() - rest.len() - 1);
     (
         &argument[..start + argument[start..end].trim_end().len()],
@@ -273,8 +457,8 @@ fn split_at_bar<'a>(name: &str, argument: &'a str) -> (&'a str, Option<&'a str>)
 /// Runs `:earlier` or `:later`.
 pub(super) fn travel(scene: &Scene<'_>, way: Way, distance: &str) -> Result<Next> {
     let line = match way {
-        Way::Back => format!("History earlier {distance}"),
-        Way::Forward => format!("History later {distance}"),
+        Back => format!("History earlier {distance}"),
+        Forward => format!("History later {distance}"),
     };
     play([Step::Run(built_in(scene.view, &line))])
 }
@@ -307,8 +491,8 @@ fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> R
             call.argument = line.rest.trim_start();
             substitute::run(scene, call)
         }
-        _ if matches!(find(&line), Some(Edit(_) | Other(_))) => {
-            global::begin(scene, &selected, files::ex(text))
+        _ if find(&line).is_some_and(|it| matches!(it.work, Edit(_) | Other(_))) => {
+            global::begin(scene, &selected, ex(text))
         }
         _ => Err(format!("{}: :global runs only vim's editing commands", line.command).into()),
     }

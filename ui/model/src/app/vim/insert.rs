@@ -129,6 +129,8 @@ pub(super) fn run(scene: &mut Scene<'_>, typing: Typing, command: &Command) -> R
                 .ok_or(Failure::Evident);
         }
         Typing::CompleteLine => return rest_of_line(&scene.cx()?).map(inserting),
+        // It follows from the typing, also when that is repeated.
+        Typing::Wrap => return wrap(scene).map(|()| Next::Nothing),
         Typing::Outdent => outdent(scene)?,
         Typing::EraseWord | Typing::EraseLine => erase(scene, typing)?,
         Typing::Overwrite => overwrite(scene, command.character.ok_or(Failure::Evident)?)?,
@@ -171,6 +173,34 @@ fn rest_of_line(cx: &Context<'_>) -> Result<String> {
             (!rest.is_empty()).then(|| rest.to_owned())
         });
     found.map_or_else(|| miss("no other line starts like this one"), Ok)
+}
+
+/// Breaks each line that is too wide at the last blanks that leave a part which fits, or else at
+/// the first ones.
+fn wrap(scene: &mut Scene<'_>) -> Result {
+    let width = scene.memory.text_width.unwrap_or(u64::MAX);
+    let cx = scene.cx()?;
+    let text = cx.text();
+    let is_blank = |q| matches!(text.char_at(q), Some(' ' | '\t'));
+    let wide = cx.selections().iter();
+    let wide = wide.filter(|cursor| lines::column(&cx, cursor.head) > width);
+    let gaps = wide.filter_map(|cursor| {
+        let line = lines::number(text, cursor.head);
+        // The blanks after the mark of a comment or a list are not a place to break.
+        let mut words = lines::indent_end(text, line)..cursor.head;
+        let first = words.find(|q| text.char_at(*q).is_some_and(char::is_alphabetic))?;
+        let mut starts = (first + 1..cursor.head).filter(|q| is_blank(*q) && !is_blank(q - 1));
+        let limit = lines::at_column(&cx, line, width);
+        let fitting = starts.clone().take_while(|q| *q <= limit).last();
+        let start = fitting.or_else(|| starts.next())?;
+        let end = (start..cursor.head).find(|q| !is_blank(*q))?;
+        Some(Selection::new(start, end))
+    });
+    let Some(gaps) = Selections::new(gaps, 0) else {
+        return Ok(());
+    };
+    let plan = typing::newline(&cx.clone().with_selections(gaps));
+    scene.edit(Plan::following(plan.splices, cx.selections()))
 }
 
 /// Removes one level of indentation, or all of it together with a `0` or `^` that was just typed.

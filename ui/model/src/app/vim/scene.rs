@@ -8,9 +8,12 @@ use apex_core::editing::vi::lines;
 use apex_core::editing::vi::motion::Motion;
 use apex_core::editing::vi::region::Reach;
 use apex_core::editing::{Context, Plan, Selection, Selections};
-use apex_core::ids::{BufferId, GroupId, ViewId};
+use apex_core::ids::{BufferId, GroupId, ViewId, WindowId};
+use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::Anchor;
+use apex_core::text::Span;
 
+use super::buffers::Buffers;
 use super::changes::Changes;
 use super::marked::{Line, MarkedLines};
 use super::marks::{self, Marks};
@@ -19,12 +22,13 @@ use super::registers::{self, Cause, Registers, UNNAMED};
 use super::undo::EmptySteps;
 use crate::app::editor::Editor;
 use crate::app::editor::clipboard::Clipboard;
-use crate::app::editor::search::{LastSearch, Search};
+use crate::app::editor::search::{LastSearch, Pattern, Search};
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::queue::Step;
 use crate::app::windows::geometry::catalog::is_help;
 use crate::app::workspace::Workspace;
+use crate::input::keymap::Keymap;
 use crate::input::vim::command::Command;
 
 const CLIPBOARD_SETTING: &str = "vim.clipboard";
@@ -36,6 +40,7 @@ pub(crate) struct Parts<'a> {
     pub(crate) editor: &'a mut Editor,
     pub(crate) search: &'a mut Search,
     pub(crate) clipboard: &'a mut Clipboard,
+    pub(crate) keymap: &'a Keymap,
     pub(crate) tools: &'a ToolKeymaps,
     /// Whether a macro is playing, so that nobody reads reports.
     pub(crate) is_playing: bool,
@@ -50,7 +55,23 @@ pub(super) struct Memory {
     pub(super) marks: Marks,
     pub(super) changes: Changes,
     pub(super) arguments: Arguments,
+    pub(super) buffers: Buffers,
+    /// The windows that `:tabedit` has left, to which `:quit` returns.
+    pub(super) tabs: Vec<WindowId>,
+    /// The file that `:diffthis` has named first.
+    pub(super) compared: Option<String>,
     pub(super) tour: Option<Tour>,
+    pub(super) listing: Option<Listing>,
+    /// The files that the shell has found for the next command line.
+    pub(super) names: Option<Vec<String>>,
+    /// The last shell command, which a `!` in the next one stands for.
+    pub(super) last_shell: Option<String>,
+    /// Whether a program of `:!` may still be running.
+    pub(super) has_programs: bool,
+    /// The width at which typing breaks lines.
+    pub(super) text_width: Option<u64>,
+    /// Whether the steps that are playing come from a register.
+    pub(super) is_in_macro: bool,
     /// The output of the last [`Next::Capture`].
     pub(super) captured: String,
     pub(super) last_find: Option<(Motion, char)>,
@@ -81,6 +102,8 @@ pub(super) struct LastVisual {
     pub(super) shape: Shape,
     /// The direction of the selection, and its goal column.
     pub(super) model: Selection,
+    /// The columns of its ends, which a block keeps when text is inserted in it.
+    pub(super) columns: [u64; 2],
 }
 
 /// The arguments of the last `:substitute`.
@@ -113,6 +136,26 @@ pub(super) struct Tour {
     pub(super) step: Step,
     /// The files so far, if the step is played once in each.
     pub(super) files: Option<BTreeSet<BufferId>>,
+    /// Whether the step has been started at this location.
+    pub(super) has_played: bool,
+    /// Where the step has last left the cursor.
+    pub(super) cursor: Option<(ViewId, Span)>,
+}
+
+/// How the output of the running program becomes a list of locations.
+#[derive(Debug)]
+pub(super) struct Listing {
+    pub(super) source: ListSource,
+    /// Whether the cursor goes to the first one.
+    pub(super) jumps: bool,
+}
+
+#[derive(Debug)]
+pub(super) enum ListSource {
+    Grep,
+    Make,
+    /// `:vimgrep`, with the most matches that it lists for each line.
+    Pattern(Rc<Pattern>, usize),
 }
 
 /// The work that a command leaves to the router.
@@ -122,8 +165,8 @@ pub(crate) enum Next {
     Play(Vec<Step>),
     /// Opens the command line with this text.
     Prompt(String),
-    /// Runs this shell command, and keeps its output.
-    Capture(String),
+    /// Runs this shell command, perhaps on a part of the text, and keeps its output.
+    Capture(String, Option<Span>),
 }
 
 #[derive(Debug)]
@@ -132,6 +175,7 @@ pub(super) struct Scene<'a> {
     pub(super) editor: &'a mut Editor,
     pub(super) search: &'a mut Search,
     pub(super) clipboard: &'a mut Clipboard,
+    pub(super) keymap: &'a Keymap,
     pub(super) tools: &'a ToolKeymaps,
     pub(super) is_playing: bool,
     pub(super) view: ViewId,
@@ -184,6 +228,7 @@ impl<'a> Scene<'a> {
             editor,
             search,
             clipboard,
+            keymap,
             tools,
             is_playing,
             ..
@@ -193,6 +238,7 @@ impl<'a> Scene<'a> {
             editor,
             search,
             clipboard,
+            keymap,
             tools,
             is_playing,
             view,
@@ -208,6 +254,24 @@ impl<'a> Scene<'a> {
     /// Returns the position of the primary cursor.
     pub(super) fn cursor(&self) -> Result<u64> {
         Ok(self.cx()?.selections().primary().head)
+    }
+
+    /// Returns the buffer in the body of the command's window.
+    pub(super) fn body(&self) -> Option<(BufferId, &Buffer)> {
+        let (id, buffer, _) = self.ws.text(ViewId::Body(self.view.window()?))?;
+        Some((id, buffer))
+    }
+
+    /// Returns the run of some characters at the cursor, or the next one in its line.
+    pub(super) fn run_at_cursor(&self, belongs: fn(char) -> bool) -> Result<String> {
+        let cx = self.cx()?;
+        let q = self.cursor()?;
+        let is_inside = cx.text().char_at(q).is_some_and(belongs);
+        let before = cx.text().chars_before(q);
+        let start = q - before.take_while(|c| is_inside && belongs(*c)).count() as u64;
+        let rest = cx.text().chars_from(start).take_while(|c| *c != '\n');
+        let run = rest.skip_while(|c| !belongs(*c));
+        Ok(run.take_while(|c| belongs(*c)).collect())
     }
 
     /// Moves the cursors, or in Visual mode the ends of the selections.
@@ -233,18 +297,21 @@ impl<'a> Scene<'a> {
         let ends = cx.selections();
         let primary = cx.selections().primary();
         let heads = ends.transform(|it| Selection::cursor(lines::on_character(&cx, it.head)));
-        self.remember_selection(shape, primary);
+        let span = primary.span();
+        let columns = [span.q0, span.q1].map(|q| lines::column(&cx, q));
+        self.remember_selection(shape, primary, columns);
         *self.state = State::Normal;
         self.go(heads);
         Ok(())
     }
 
     /// Makes the text between the characters at `ends` the last selection.
-    fn remember_selection(&mut self, shape: Shape, ends: Selection) {
+    fn remember_selection(&mut self, shape: Shape, ends: Selection, columns: [u64; 2]) {
         self.memory.last_visual = Some(LastVisual {
             view: self.view,
             shape,
             model: ends,
+            columns,
         });
         self.mark(marks::SELECTED, [ends.span().q0, ends.span().q1]);
     }

@@ -38,9 +38,15 @@ pub(super) fn reselect(scene: &mut Scene<'_>) -> Result {
     let last =
         last.ok_or_else(|| Failure::Miss("nothing has been selected in this window".into()))?;
     let [start, end] = marks::SELECTED.map(|name| scene.marked(name));
-    let start = start?;
-    let end = end?;
+    let mut ends = [start?, end?];
     scene.leave_visual()?;
+    if last.shape == Shape::Block {
+        let cx = scene.cx()?;
+        for (q, column) in ends.iter_mut().zip(last.columns) {
+            *q = lines::at_column(&cx, lines::number(cx.text(), *q), column);
+        }
+    }
+    let [start, end] = ends;
     let span = Span::new(start.min(end), start.max(end));
     scene.select(
         last.shape,

@@ -4,6 +4,8 @@ use apex_core::editing::clip::Shape;
 use apex_core::editing::vi::motion::{self, Motion};
 use apex_core::editing::vi::object::Object;
 use apex_core::editing::vi::operator::{Case, Side};
+use apex_core::ids::WindowId;
+use apex_core::text::Span;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Command {
@@ -26,7 +28,7 @@ pub(crate) enum Verb {
     /// A line for the command line, without its colon.
     Ex(String),
     /// A shell command whose output the next step uses.
-    Capture(String),
+    Capture(String, Option<Span>),
 }
 
 /// A motion of core, or one that depends on the UI's state.
@@ -186,10 +188,10 @@ pub(crate) enum Act {
     AtLocation,
     /// Goes on with `:grep`.
     ListMatches,
-    /// Goes on with `:args` or `:argadd`.
-    TakeArguments {
-        is_adding: bool,
-    },
+    /// Keeps the names that the shell has expanded for the next command line.
+    TakeNames,
+    /// Goes to a window, for `:windo` or after a tab page.
+    Focus(WindowId),
     /// Goes to a line for `:normal`, or to the last if there are fewer.
     StartOfLine(u64),
     InInsert(Typing),
@@ -225,6 +227,8 @@ pub(crate) enum Typing {
     /// Inserts the character of the next or the previous line.
     Copy(Way),
     BreakUndo,
+    /// Breaks the line if it has become wider than `textwidth`.
+    Wrap,
     Overwrite,
     /// Brings back the last overwritten character.
     Restore,
@@ -238,7 +242,7 @@ impl Command {
                 !matches!(typing, Typing::End | Typing::Pause | Typing::Resume(_))
             }
             Verb::Act(Act::Insert(_) | Act::RestoreLine) | Verb::Ex(_) => true,
-            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) | Verb::Capture(_) => false,
+            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) | Verb::Capture(..) => false,
         }
     }
 
@@ -305,7 +309,7 @@ impl Verb {
                     | Act::SetMark
                     | Act::InInsert(Typing::Register | Typing::Literal)
             ),
-            Self::Select(_) | Self::Ex(_) | Self::Capture(_) => false,
+            Self::Select(_) | Self::Ex(_) | Self::Capture(..) => false,
         }
     }
 }

@@ -103,6 +103,7 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         action(NVP, "<C-w>k <C-w><C-k> <C-w><Up>", "go up", "focus-up"),
         action(NVP, "<C-w>l <C-w><C-l> <C-w><Right>", "go right", "focus-right"),
         action(NVP, "<C-w>w <C-w><C-w>", "go to the next pane", "next-pane"),
+        action(NVP, "<C-w>p <C-w><C-p>", "return to the last used pane", "previous-pane"),
         action(NVP, "<C-w>c", "close the pane", "close-pane"),
         keys(NP, "<C-w>q <C-w><C-q>", "close the pane, or quit", ":q<CR>"),
         action(NVP, "<C-w>o <C-w><C-o>", "keep only this pane", "close-other-panes"),

@@ -103,7 +103,15 @@ fn a_mistake_is_named_and_changes_nothing() {
         ("1,2m1", "cannot move lines into themselves"),
         ("d x y", "unexpected text"),
         ("g/a/2g/c/d", "takes no range"),
-        ("g/a/rm x", "runs only vim's editing commands"),
+        ("g/a/rm x", "rm is not a command"),
+        ("g/a/Put", "runs only vim's editing commands"),
+        ("2,1d", "is backwards"),
+        ("d|set foo", "foo is not a supported option"),
+        ("d!", "takes no !"),
+        ("2wa", "takes no range"),
+        ("!cc -o %:e %", "%:e stands for nothing"),
+        ("!cp % #", "there is none"),
+        ("!echo a!", "the last command"),
         ("1w", "name a new file"),
         ("set foo", "foo is not a supported option"),
         ("nnoremap a b", "keys.toml"),
@@ -270,16 +278,47 @@ fn a_whole_name_wins_among_open_files_and_the_others_can_be_closed() {
 fn shell_commands_get_the_files_name_as_one_word() {
     let (mut world, view) = with_file("/t/a $(b)'s.txt", "|b\nc\nd\n");
     world.vim(0, r#":!wc % "%" '%:t' \%<CR>"#);
-    let (path, name) = (r"'/t/a $(b)'\''s.txt'", r"'a $(b)'\''s.txt'");
+    let name = r"'a $(b)'\''s.txt'";
     assert_eq!(
         world.ran,
         [(
             "/t/".into(),
-            format!("wc {path} \"\"{path}\"\" ''{name}'' %")
+            format!("wc {name} \"\"{name}\"\" ''{name}'' %")
         )]
     );
     world.vim(0, "!jupper<CR>");
     assert_eq!(world.shown(0, view), "|B\nC\nd\n");
+}
+
+#[test]
+fn the_modifiers_of_a_name_mean_what_they_mean_in_vim() {
+    for (written, expected) in [
+        ("%<", "a.tar"),
+        ("%:r:r.o", "a.o"),
+        ("%:e %:e:e", "gz tar.gz"),
+        ("%:p:h %:h:h", "/t/d ."),
+        ("%:t:r:e", "tar"),
+        ("%:t:h", "a.tar.gz:h"),
+        ("<cword>", "word"),
+    ] {
+        let (mut world, _) = with_file("/t/d/a.tar.gz", "|word\n");
+        world.vim(0, &format!(":!echo {}<CR>", written.replace('<', "<lt>")));
+        let lines = Vec::from_iter(world.ran.iter().map(|(_, line)| line.as_str()));
+        assert_eq!(lines, [format!("echo {expected}")], "{written}");
+    }
+}
+
+#[test]
+fn marks_and_typing_follow_vim_after_copies_blocks_and_long_lines() {
+    check(&[
+        ("|a\nbc\nd\n", ":1,2t$<CR>gg`]", "a\nbc\nd\na\n|bc\n"),
+        ("|ab\ncd\n", "<C-v>jIx<Esc>gvd", "|ab\ncd\n"),
+        (
+            "|\n",
+            ":set tw=7<CR>ione two three<Esc>",
+            "one two\nthre|e\n",
+        ),
+    ]);
 }
 
 #[test]

@@ -1,69 +1,41 @@
 //! The argument list, and the commands that run another in many files.
 
-use apex_core::exec::{Invocation, path};
-use apex_core::ids::ViewId;
-use apex_core::model::entry::BufferKind;
-use apex_core::text::name;
+use apex_core::exec::Invocation;
 
-use super::call::{Call, play};
+use super::call::{Call, ex, play};
 use super::line::{Line, is_among};
-use super::{files, substitute};
+use super::{substitute, windows};
 use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene};
-use crate::input::Input;
-use crate::input::vim::command::{Act, Command, Way};
+use crate::input::vim::command::Way;
 
 const EMPTY: &str = "the argument list is empty; fill it with :args FILES";
 
-/// Shows the list, or has the shell expand the names for it.
-pub(super) fn set(scene: &mut Scene<'_>, call: &Call<'_>, is_adding: bool) -> Result<Next> {
-    let names = match call.argument {
-        "" if is_adding => "%",
-        "" => return show(scene),
-        names => names,
-    };
-    if names.contains(['*', '?', '[', '`', '$', '\\']) {
-        let take = Command::from(Act::TakeArguments { is_adding });
-        return play([
-            files::capture(scene, &format!("ls -dp -- {names} 2>/dev/null || true"))?,
-            take.into(),
-        ]);
-    }
-    let paths = name::split(names)
-        .map(|it| files::file(scene, &it))
-        .collect::<Result<_>>()?;
-    replace(scene, paths, is_adding)
-}
-
-/// Takes the files that the shell has listed.
-pub(crate) fn take(scene: &mut Scene<'_>, is_adding: bool) -> Result<Next> {
-    let listing = std::mem::take(&mut scene.memory.captured);
-    let directory = scene.ws.start_directory();
-    let names = listing.lines().filter(|it| !it.ends_with('/'));
-    replace(
-        scene,
-        names.map(|it| path::join(&directory, it)).collect(),
-        is_adding,
-    )
-}
-
-fn replace(scene: &mut Scene<'_>, paths: Vec<String>, is_adding: bool) -> Result<Next> {
-    if paths.is_empty() {
-        return miss("no file has such a name");
-    }
-    let list = &mut scene.memory.arguments.paths;
-    if is_adding {
-        list.retain(|it| !paths.contains(it));
-        list.extend(paths);
+/// Shows the list, or replaces it.
+pub(super) fn set(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    if call.files.is_empty() {
         return show(scene);
     }
-    *list = paths;
+    scene.memory.buffers.add(&call.files);
+    scene.memory.arguments.paths = std::mem::take(&mut call.files);
     visit(scene, 0)
 }
 
+/// Adds files after the current argument.
+pub(super) fn add(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    if call.files.is_empty() {
+        return play([ex("argadd %")]);
+    }
+    scene.memory.buffers.add(&call.files);
+    let list = &mut scene.memory.arguments;
+    let at = list.paths.len().min(list.index + 1);
+    list.paths.splice(at..at, call.files.drain(..));
+    show(scene)
+}
+
 fn show(scene: &mut Scene<'_>) -> Result<Next> {
-    let current = current(scene);
+    let current = scene.memory.arguments.index;
     let paths = scene
         .memory
         .arguments
@@ -87,32 +59,24 @@ fn show(scene: &mut Scene<'_>) -> Result<Next> {
     Ok(Next::Nothing)
 }
 
-/// Returns the index of the focused file, or else of the argument that was visited last.
-fn current(scene: &Scene<'_>) -> usize {
+/// Goes to a later or an earlier argument.
+pub(super) fn step(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Result<Next> {
+    if !call.files.is_empty() {
+        return set(scene, call);
+    }
     let list = &scene.memory.arguments;
-    let name = scene.ws.buffer(scene.view).map_or("", |it| it.name());
-    let mut indices = [list.index].into_iter().chain(0..list.paths.len());
-    indices
-        .find(|it| list.paths.get(*it).is_some_and(|it| it == name))
-        .unwrap_or(list.index)
-}
-
-/// Goes to the next or the previous argument. Without several, any open file counts.
-pub(super) fn step(scene: &mut Scene<'_>, call: &Call<'_>, way: Way) -> Result<Next> {
-    let count = scene.memory.arguments.paths.len();
-    match (way, current(scene)) {
-        (Way::Forward, _) if !call.argument.is_empty() => set(scene, call, false),
-        (Way::Forward, _) if count < 2 => play([Step::Input(Input::action("next-window"))]),
-        (Way::Back, _) if count < 2 => play([Step::Input(Input::action("previous-window"))]),
-        (Way::Forward, index) if index + 1 >= count => miss("this is the last file of :args"),
-        (Way::Back, 0) => miss("this is the first file of :args"),
-        (Way::Forward, index) => visit(scene, index + 1),
-        (Way::Back, index) => visit(scene, index - 1),
+    let distance = isize::try_from(way.signed(call.count.unwrap_or(1))).unwrap_or(isize::MAX);
+    match list.index.checked_add_signed(distance) {
+        _ if list.paths.len() < 2 => miss(":args has no other file; :bn goes to the next open one"),
+        Some(index) if index < list.paths.len() => visit(scene, index),
+        Some(_) => miss("there is no file so far on in :args"),
+        None => miss("there is no file so far back in :args"),
     }
 }
 
 /// Goes to an argument, or to the last if there are fewer.
 pub(super) fn visit(scene: &mut Scene<'_>, index: usize) -> Result<Next> {
+    scene.memory.buffers.is_opening = true;
     let list = &mut scene.memory.arguments;
     list.index = index.min(list.paths.len().checked_sub(1).ok_or(EMPTY)?);
     play([open(&list.paths[list.index], list.is_private)])
@@ -128,28 +92,23 @@ fn open(path: &str, is_private: bool) -> Step {
 }
 
 pub(super) fn in_each(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let list = &scene.memory.arguments;
-    if list.paths.is_empty() {
+    let list = &mut scene.memory.arguments;
+    let Some(last) = list.paths.len().checked_sub(1) else {
         return miss(EMPTY);
-    }
-    in_files(call, list.paths.iter().map(|it| open(it, list.is_private)))
+    };
+    let next = in_files(call, list.paths.iter().map(|it| open(it, list.is_private)))?;
+    list.index = last;
+    Ok(next)
 }
 
 /// Runs a command in the open files of this UI's project.
 pub(super) fn in_open_files(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let ws = &*scene.ws;
-    let mut paths = Vec::new();
-    for (window, _) in ws.state().windows() {
-        if let Some(file) = ws.buffer(ViewId::Body(window))
-            && file.kind() == BufferKind::File
-            && file.name().starts_with('/')
-            && !ws.is_elsewhere(window)
-            && !paths.contains(&file.name())
-        {
-            paths.push(file.name());
-        }
-    }
-    in_files(call, paths.into_iter().map(|it| open(it, false)))
+    let paths = windows::listed(scene);
+    in_files(call, paths.iter().map(|it| open(it, false)))
+}
+
+pub(super) fn in_panes(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    in_files(call, windows::each_pane(scene).into_iter())
 }
 
 /// A failure ends only that file's steps.
@@ -171,5 +130,5 @@ pub(super) fn repeated(call: &Call<'_>) -> Result<Step> {
     if is_among(line.name, "s[ubstitute]") && substitute::asks(line.rest) {
         return Err("the flag c works in one file at a time; remove it".into());
     }
-    Ok(files::ex(call.argument))
+    Ok(ex(call.argument))
 }

@@ -20,7 +20,10 @@ pub(super) fn left(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 
 /// Indents each line by the width that it leaves free, divided by `divisor`.
 pub(super) fn align(scene: &mut Scene<'_>, call: &Call<'_>, divisor: u64) -> Result<Next> {
-    let width = columns(call)?.unwrap_or(WIDTH_DEFAULT);
+    let width = columns(call)?
+        .filter(|it| *it > 0)
+        .or(scene.memory.text_width);
+    let width = width.unwrap_or(WIDTH_DEFAULT);
     set_margins(scene, call, |used| {
         (used > 0).then(|| width.saturating_sub(used) / divisor)
     })

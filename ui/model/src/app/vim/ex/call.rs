@@ -6,6 +6,7 @@ use apex_core::editing::Context;
 use apex_core::editing::vi::lines;
 use apex_core::editing::vi::operator::Regions;
 use apex_core::editing::vi::region::Region;
+use apex_core::exec::Invocation;
 use apex_core::text::Span;
 
 use super::line::{self, Address, Base};
@@ -14,7 +15,7 @@ use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene, context};
 use crate::app::vim::window;
 use crate::input::Input;
-use crate::input::vim::command::Way;
+use crate::input::vim::command::{Command, Verb, Way};
 
 #[derive(Debug)]
 pub(super) struct Call<'a> {
@@ -24,8 +25,15 @@ pub(super) struct Call<'a> {
     pub(super) address_count: usize,
     /// The lines to act on, from 0 and in order. The default is the cursor's.
     pub(super) lines: Vec<RangeInclusive<u64>>,
+    /// The number of a command that takes one in place of a range.
+    pub(super) count: Option<u64>,
     pub(super) is_forced: bool,
+    pub(super) is_vertical: bool,
     pub(super) argument: &'a str,
+    /// The absolute paths that the argument names.
+    pub(super) files: Vec<String>,
+    /// The `+COMMAND` to run in the file that is opened.
+    pub(super) start: Option<Step>,
 }
 
 impl Call<'_> {
@@ -82,12 +90,12 @@ impl Call<'_> {
     }
 }
 
-/// Returns the numbers, from 1, of the last two addresses in order. They may be past the end.
+/// Returns the numbers, from 1, of the last two addresses. They may be past the end.
 pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option<(u64, u64)>> {
     let cx = context(scene.ws, scene.view, scene.state)?;
     let text = cx.text();
     let mut current = lines::number(text, cx.selections().primary().head) + 1;
-    let mut found = None;
+    let mut found: Option<(u64, u64)> = None;
     for address in range {
         let mut base = match &address.base {
             Base::Current => current,
@@ -97,8 +105,12 @@ pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option
             Base::Search(way, query) => {
                 let pattern = scene.search.use_query(scene.ws, query, None)?;
                 let line = lines::content(text, current.saturating_sub(1));
-                let found =
-                    pattern.beside(text, Span::new(line.q0, line.q1 + 1), *way == Way::Forward);
+                let found = match (current, way) {
+                    (0, Way::Forward) => pattern.find(text, Span::new(0, text.len())),
+                    _ => {
+                        pattern.beside(text, Span::new(line.q0, line.q1 + 1), *way == Way::Forward)
+                    }
+                };
                 let found = found
                     .ok_or_else(|| Failure::Miss(format!("no match for {}", pattern.query)))?;
                 lines::number(text, found.q0) + 1
@@ -114,7 +126,7 @@ pub(super) fn resolve(scene: &mut Scene<'_>, range: &[Address]) -> Result<Option
         current = if address.is_origin { number } else { current };
         found = Some((found.map_or(number, |(_, previous)| previous), number));
     }
-    Ok(found.map(|(a, b): (u64, u64)| (a.min(b), a.max(b))))
+    Ok(found)
 }
 
 /// Returns the work of playing inputs.
@@ -129,4 +141,19 @@ pub(super) fn play<const N: usize>(steps: [Step; N]) -> Result<Next> {
 /// Returns the step that runs an apex command.
 pub(super) fn apex(line: impl Into<String>) -> Step {
     Step::Input(Input::command(line.into().trim().to_owned()))
+}
+
+/// Returns the step that runs a command line of vim keys.
+pub(super) fn ex(line: &str) -> Step {
+    Command::from(Verb::Ex(line.into())).into()
+}
+
+/// Shows a listing in the output panel.
+pub(super) fn print(scene: &mut Scene<'_>, text: String, if_empty: &str) -> Result<Next> {
+    if text.is_empty() {
+        scene.ws.info(if_empty);
+        return Ok(Next::Nothing);
+    }
+    let directory = scene.ws.directory(scene.view);
+    play([Step::Run(Invocation::Print { directory, text })])
 }

@@ -19,6 +19,14 @@ use crate::input::vim::word::{Token, Word};
 /// The most lines that steps are played on.
 const LINE_COUNT_MAX: usize = 100_000;
 
+/// Returns the pattern and the command in the argument of `:global`.
+pub(super) fn read(argument: &str) -> Option<(String, &str)> {
+    let mut chars = argument.chars();
+    let delimiter = chars.next().filter(char::is_ascii_punctuation)?;
+    let (query, command) = split(chars.as_str(), delimiter, true);
+    Some((query, command.unwrap_or_default()))
+}
+
 /// Returns the lines that `:global` selects, and its command. Within another `:global`, it tests
 /// only the current line.
 pub(super) fn select<'a>(
@@ -26,13 +34,8 @@ pub(super) fn select<'a>(
     call: &mut Call<'a>,
     is_inverted: bool,
 ) -> Result<(Vec<RangeInclusive<u64>>, &'a str)> {
-    let mut chars = call.argument.chars();
-    let delimiter = chars.next().filter(char::is_ascii_punctuation);
-    let (query, command) = split(
-        chars.as_str(),
-        delimiter.ok_or("write a pattern and a command, as in g/old/d")?,
-        true,
-    );
+    let (query, command) =
+        read(call.argument).ok_or("write a pattern and a command, as in g/old/d")?;
     let pattern = scene.search.use_query(scene.ws, &query, None)?;
     let cx = scene.cx()?;
     call.or_whole(&cx);
@@ -58,7 +61,7 @@ pub(super) fn select<'a>(
     }
     match selected.is_empty() && !is_nested {
         true => miss(format!("no line is selected by {}", pattern.query)),
-        false => Ok((selected, command.unwrap_or_default())),
+        false => Ok((selected, command)),
     }
 }
 
@@ -89,7 +92,7 @@ pub(super) fn begin(
     next(scene)
 }
 
-/// Goes to the next marked line, and plays the step there. A failure ends only that line's.
+/// Goes to the next marked line, and plays the step there. Keys that fail end only that line's.
 pub(crate) fn next(scene: &mut Scene<'_>) -> Result<Next> {
     let Some(mut marked) = scene
         .memory

@@ -16,11 +16,13 @@ pub(super) struct Line<'a> {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Modifiers {
     pub(super) is_silent: bool,
     /// Whether finding nothing to act on is a success.
     pub(super) may_miss: bool,
     pub(super) keeps_pattern: bool,
+    pub(super) is_vertical: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -45,10 +47,14 @@ impl<'a> Line<'a> {
         let mut modifiers = Modifiers::default();
         let mut line = Self::unmodified(text)?;
         while line.range.is_empty()
-            && is_among(line.name, "sil[ent] keepp[atterns] keepj[umps] noa[utocmd]")
+            && is_among(
+                line.name,
+                "sil[ent] keepp[atterns] keepj[umps] noa[utocmd] vert[ical]",
+            )
         {
             modifiers.is_silent |= line.name.starts_with("sil");
-            modifiers.may_miss |= line.rest.starts_with('!');
+            modifiers.may_miss |= line.name.starts_with("sil") && line.rest.starts_with('!');
+            modifiers.is_vertical |= line.name.starts_with("vert");
             modifiers.keeps_pattern |= line.name.starts_with("keepp");
             line = Self::unmodified(line.rest.strip_prefix('!').unwrap_or(line.rest))?;
         }
@@ -162,4 +168,16 @@ pub(super) fn number(text: &str) -> (Option<u64>, &str) {
         (!digits.is_empty()).then(|| digits.parse().unwrap_or(u64::MAX)),
         rest,
     )
+}
+
+/// Returns the offset of each `|` outside the shell's quotes, and whether a backslash precedes it.
+pub(super) fn unquoted_bars(text: &str) -> impl Iterator<Item = (usize, bool)> {
+    let mut quote = None;
+    text.char_indices().filter_map(move |(offset, c)| {
+        let is_escaped = text[..offset].ends_with('\\');
+        if matches!(c, '"' | '\'') && quote.map_or(!is_escaped, |open| open == c) {
+            quote = quote.xor(Some(c));
+        }
+        (c == '|' && quote.is_none()).then_some((offset, is_escaped))
+    })
 }

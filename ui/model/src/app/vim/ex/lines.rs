@@ -88,7 +88,11 @@ pub(super) fn yank(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 }
 
 pub(super) fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let clip = scene.register(call.argument.chars().next().unwrap_or(UNNAMED))?;
+    let mut argument = call.argument.chars();
+    let clip = scene.register(argument.next().unwrap_or(UNNAMED))?;
+    if !argument.as_str().is_empty() {
+        return Err(format!("unexpected text: {}", argument.as_str().trim()).into());
+    }
     let ending = if clip.shape() == Shape::Lines {
         ""
     } else {
@@ -137,7 +141,12 @@ pub(super) fn copy(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let after = destination(scene, call.argument)?;
     let cx = scene.cx()?;
     let text = operator::copy(&cx, &call.regions(&cx)).text().to_owned();
-    insert(scene, after, text)
+    let next = insert(scene, after, text)?;
+    let (first, last) = call.ends();
+    let cx = scene.cx()?;
+    let ends = [after, after + last - first].map(|line| lines::content(cx.text(), line).q0);
+    scene.mark(marks::CHANGED, ends);
+    Ok(next)
 }
 
 pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
@@ -206,7 +215,9 @@ pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
 
 pub(super) fn shift(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Result<Next> {
     let cx = scene.cx()?;
-    let rest = call.argument.trim_start_matches(['<', '>']);
+    let rest = call
+        .argument
+        .trim_start_matches(if way == Way::Forward { '>' } else { '<' });
     let levels = 1 + (call.argument.len() - rest.len()) as u64;
     call.take_count(&cx, rest)?;
     let plan = single(operator::shift(&cx, &call.regions(&cx), way.signed(levels)));

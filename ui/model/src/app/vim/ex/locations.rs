@@ -1,109 +1,249 @@
-//! `:grep`, and the commands that run another at each location of the latest list.
+//! `:grep`, `:vimgrep` and `:make`, and the commands that go to the locations of the latest list.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
 
+use apex_core::editing::vi::lines;
 use apex_core::exec::{Invocation, path};
 use apex_core::ids::ViewId;
 use apex_core::replica::private::is_private_name;
 use apex_core::replica::rewriting::set_scratch_text;
 use apex_core::replica::windows::{Placement, scratch_window};
-use apex_core::text::name;
+use apex_core::text::{Span, Text, name};
 
 use super::call::{Call, apex, play};
-use super::{arguments, files};
+use super::{arguments, expand, line, shell};
+use crate::app::editor::search::Pattern;
 use crate::app::editor::search::vim::split;
 use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Step;
-use crate::app::vim::scene::{Next, Scene, Tour};
+use crate::app::vim::scene::{ListSource, Listing, Next, Scene, Tour};
+use crate::app::windows;
+use crate::app::workspace::Workspace;
 use crate::input::vim::command::{Act, Command};
 
-const WINDOW: &str = "+Matches";
 const GREP: &str = "grep -rnHI --exclude-dir=.git";
 /// This leaves out the files that git ignores.
 const GIT_GREP: &str = "git -c core.quotePath=false grep --untracked --no-color --no-full-name -nI";
 const FIRST: &str = "NextError restart";
+/// The characters of a matching line that are listed.
+const LISTED_COUNT_MAX: u64 = 500;
 
 pub(super) fn grep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let words = call.argument;
+    let words = shell_words(scene, call)?;
     let is_one_phrase =
         words.starts_with('"') && words[1..].find('"') == words.len().checked_sub(2);
-    let line = match name::split(words)
-        .filter(|it| !matches!(it.as_str(), "-i" | "-w" | "-E" | "-F"))
-        .count()
-    {
+    let is_option = |word: &String| matches!(word.as_str(), "-i" | "-w" | "-E" | "-F");
+    let count = name::split(&words).filter(|it| !is_option(it)).count();
+    let line = match count {
         0 => return Err("name a pattern, as in :grep -w word src".into()),
         2.. if !is_one_phrase => format!("{GREP} {words}"),
         _ => format!(
             "if git rev-parse 2>/dev/null; then {GIT_GREP} {words}; else {GREP} {words}; fi"
         ),
     };
-    search(scene, &line)
-}
-
-/// Runs grep, for a pattern that means the same there.
-pub(super) fn vimgrep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let (pattern, names) = match call.argument.strip_prefix('/') {
-        Some(rest) => {
-            let (pattern, rest) = split(rest, '/', true);
-            (pattern, rest.map(|it| it.trim_start_matches(['g', 'j'])))
-        }
-        None => split(call.argument, ' ', true),
+    // Several names keep their order, as in vim. The files of a directory have none.
+    let order = if count > 2 && !is_one_phrase {
+        "cat"
+    } else {
+        "sort -s -t: -k1,1"
     };
-    let pattern = Some(pattern.as_str())
-        .filter(|it| !it.is_empty())
-        .or(scene.search.query());
-    let (pattern, names) = pattern
-        .zip(names)
-        .ok_or("name a pattern and files, as in :vim /word/ *.c")?;
-    let mut escapes = pattern
-        .split('\\')
-        .skip(1)
-        .filter_map(|it| it.chars().next());
-    if let Some(c) = escapes.find(|c| !"<>()|+?.*[]^$/sSwW".contains(*c)) {
-        return Err(format!(r"\{c} is not supported in :vimgrep; use :grep -E").into());
-    }
-    let pattern = pattern.replace(r"\/", "/").replace('%', r"\%");
-    search(
-        scene,
-        &format!("grep -nHI -d skip -e {} {names}", name::quote(&pattern)),
-    )
+    let script = format!("{line} | {order}");
+    list(scene, &script, ListSource::Grep, !call.is_forced)
 }
 
-fn search(scene: &Scene<'_>, line: &str) -> Result<Next> {
-    // This orders the files, and hides the exit status of a search without matches.
-    let line = format!("{line} | sort -s -t: -k1,1");
+pub(super) fn make(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let program = scene.ws.session.setting("build.command");
+    let program = program.unwrap_or("make").to_owned();
+    let program = expand::shell_line(scene, &program, false)?;
+    let words = shell_words(scene, call)?;
+    let line = match program.contains("$*") {
+        true => program.replace("$*", &words),
+        false => format!("{program} {words}"),
+    };
+    scene.ws.info(format!("running {}", line.trim_end()));
+    let script = format!("exec 2>&1; {line}");
+    list(scene, &script, ListSource::Make, !call.is_forced)
+}
+
+/// A `\|` outside quotes is a pipe, because a `|` there would end the command.
+fn shell_words(scene: &mut Scene<'_>, call: &Call<'_>) -> Result<String> {
+    let mut words = call.argument.to_owned();
+    let pipes = line::unquoted_bars(call.argument).filter(|(_, is_escaped)| *is_escaped);
+    for (offset, _) in pipes.collect::<Vec<_>>().into_iter().rev() {
+        words.remove(offset - 1);
+    }
+    expand::shell_line(scene, &words, false)
+}
+
+/// Returns the pattern of `:vimgrep`, its flags and the rest.
+pub(super) fn read_pattern(argument: &str) -> (String, &str, &str) {
+    let mut chars = argument.chars();
+    let Some(delimiter) = chars
+        .next()
+        .filter(|c| c.is_ascii_punctuation() && *c != '_')
+    else {
+        let (pattern, rest) = split(argument, ' ', true);
+        return (pattern, "", rest.unwrap_or_default());
+    };
+    let (pattern, rest) = split(chars.as_str(), delimiter, true);
+    let rest = rest.unwrap_or_default();
+    let (flags, rest) = rest.split_at(rest.find(|c| !"gjf".contains(c)).unwrap_or(rest.len()));
+    (pattern, flags, rest.trim_start())
+}
+
+/// Has the shell name the files, and grep find the lines that may match.
+pub(super) fn vimgrep(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let (query, flags, names) = read_pattern(call.argument);
+    let words = expand::names(scene, names.trim_start(), true)?
+        .words
+        .join(" ");
+    if words.is_empty() || flags.contains('f') {
+        return Err("name a pattern, g or j, and files, as in :vim /word/g *.c".into());
+    }
+    let last = scene.search.last();
+    let pattern = scene.search.use_query(scene.ws, &query, None)?;
+    scene.search.return_to(last);
+    let mut escapes = pattern.query.split('\\').skip(1);
+    if escapes.clone().any(|it| it.starts_with(['n', '_'])) {
+        return Err(":vimgrep cannot match across lines; use :bufdo with a search".into());
+    }
+    let is_common = escapes.all(|it| it.starts_with(|c| "<>()|+?.*[]^$sSwW".contains(c)));
+    // To grep, the CR of a line ending comes before `$`.
+    let sieve = Some(&pattern.query).filter(|query| is_common && !query.contains('$'));
+    let sieve = name::quote(sieve.map_or("", String::as_str));
+    let script = format!(
+        "for f in {words}; do [ -f \"$f\" ] && {}; done; echo; \
+         grep --null -snHIi -d skip -e {sieve} -- {words}",
+        shell::PRINT_NAME
+    );
+    let count_max = if flags.contains('g') { usize::MAX } else { 1 };
+    let source = ListSource::Pattern(pattern, count_max);
+    list(scene, &script, source, !flags.contains('j'))
+}
+
+fn list(scene: &mut Scene<'_>, script: &str, source: ListSource, jumps: bool) -> Result<Next> {
+    scene.memory.listing = Some(Listing { source, jumps });
     play([
-        files::capture(scene, &line)?,
+        shell::capture(script, None),
         Command::from(Act::ListMatches).into(),
     ])
 }
 
-/// Shows the output of grep, apart from private files, and goes to its first match.
+/// Shows the output of the program as a list, and goes to its first location.
 pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
+    let Some(Listing { source, jumps }) = scene.memory.listing.take() else {
+        return Ok(Next::Nothing);
+    };
     let ws = &mut *scene.ws;
     ws.require_lead()?;
-    let directory = ws.start_directory();
     let output = std::mem::take(&mut scene.memory.captured);
-    // A colon follows the name in a match, and a dash in a line of context.
-    let is_public = |line: &&str| {
-        let mut ends = line
-            .match_indices([':', '-'])
-            .map(|it| it.0)
-            .filter(|it| line[it + 1..].starts_with(|c: char| c.is_ascii_digit()));
-        !ends.any(|end| is_private_name(ws.state(), &path::join(&directory, &line[..end])))
+    let is_make = matches!(source, ListSource::Make);
+    let (name, text) = match source {
+        ListSource::Grep => ("+Matches", with_columns(ws, &output)),
+        ListSource::Pattern(pattern, most) => ("+Matches", matches(ws, &output, &pattern, most)),
+        ListSource::Make => ("+Make", output),
     };
-    let text: String = output.split_inclusive('\n').filter(is_public).collect();
-    let name = path::join(&directory, WINDOW);
+    let name = path::join(&ws.start_directory(), name);
     // Without matches, the window must not keep those of an earlier search for `:cdo`.
     let (buffer, window) = scratch_window(ws.node_mut(), &name, Placement::LastColumn)?;
     set_scratch_text(ws.node_mut(), buffer, &text)?;
-    if text.is_empty() {
+    let view = ViewId::Body(window);
+    if text.is_empty() && !is_make {
         return miss("grep found no match");
     }
-    play([Step::Run(Invocation::Command {
-        view: ViewId::Body(window),
-        text: FIRST.into(),
-    })])
+    ws.clear_message();
+    if is_make {
+        windows::uncover(ws, window);
+    }
+    if !jumps {
+        // As in vim, `:cnext` goes on after the first one.
+        let first = text.lines().next().filter(|_| !is_make).unwrap_or_default();
+        ws.set_dot(view, Span::new(0, first.chars().count() as u64));
+        return Ok(Next::Nothing);
+    }
+    let text = if is_make { "NextError here" } else { FIRST }.into();
+    play([Step::Run(Invocation::Command { view, text })])
+}
+
+fn is_private(ws: &Workspace, name: &str) -> bool {
+    is_private_name(ws.state(), &path::join(&ws.start_directory(), name))
+}
+
+/// Returns the output of grep without private files, and with the column of each line's text.
+fn with_columns(ws: &Workspace, output: &str) -> String {
+    let mut text = String::new();
+    for line in output.split_inclusive('\n') {
+        // A colon follows the name in a match, and a dash in a line of context.
+        let ends = line.match_indices([':', '-']).map(|(end, _)| end);
+        let mut ends = ends.filter(|end| line[end + 1..].starts_with(|c: char| c.is_ascii_digit()));
+        if ends.clone().any(|end| is_private(ws, &line[..end])) {
+            continue;
+        }
+        let content = ends.find_map(|end| {
+            let (_, rest) = line::number(line[end..].strip_prefix(':')?);
+            rest.strip_prefix(':')
+        });
+        text += &line[..line.len() - content.map_or(0, str::len)];
+        if let Some(content) = content {
+            let column = 1 + content.len() - content.trim_start_matches([' ', '\t']).len();
+            write!(text, "{column}:{content}").ok();
+        }
+    }
+    text
+}
+
+/// Lists the matches of a pattern in the lines that grep has found, or in a file's unsaved text.
+fn matches(ws: &Workspace, output: &str, pattern: &Pattern, count_max: usize) -> String {
+    let (names, found) = output.split_once('\n').unwrap_or_default();
+    let mut saved: BTreeMap<&str, Vec<(u64, &str)>> = BTreeMap::new();
+    for (name, rest) in found.lines().filter_map(|line| line.split_once('\0')) {
+        let (number, rest) = line::number(rest);
+        let lines = saved.entry(name).or_default();
+        lines.extend(number.zip(rest.strip_prefix(':')));
+    }
+    let mut listed = String::new();
+    for name in names
+        .split_terminator('\0')
+        .filter(|it| !is_private(ws, it))
+    {
+        let mut add = |first_line: u64, text: &Text| {
+            let all = pattern.starting_in(text, Span::new(0, text.len()), usize::MAX);
+            for same in all.chunk_by(|a, b| text.line_of(a.q0) == text.line_of(b.q0)) {
+                let number = first_line + text.line_of(same[0].q0);
+                let line = lines::around(text, same[0].q0);
+                let content = text.slice(line.clamped(line.q0 + LISTED_COUNT_MAX));
+                for at in same.iter().take(count_max) {
+                    let column = 1 + at.q0.saturating_sub(line.q0);
+                    writeln!(listed, "{name}:{number}:{column}:{content}").ok();
+                }
+            }
+        };
+        let id = ws
+            .state()
+            .buffer_named(&path::join(&ws.start_directory(), name));
+        let lines = saved.remove(name).unwrap_or_default();
+        match id
+            .and_then(|id| ws.node().shown(id))
+            .filter(|it| it.is_unsaved())
+        {
+            Some(buffer) => add(1, buffer.text()),
+            None => lines
+                .iter()
+                .for_each(|(number, line)| add(*number, &(*line).into())),
+        }
+    }
+    listed
+}
+
+/// Runs `NextError` or `PrevError` with the call's count.
+pub(super) fn step(call: &Call<'_>, command: &str) -> Result<Next> {
+    play([apex(format!("{command} {}", call.count.unwrap_or(1)))])
+}
+
+/// Goes to the location with the call's count as its number, or else runs a command.
+pub(super) fn go_to(call: &Call<'_>, otherwise: &str) -> Result<Next> {
+    step(call, call.count.map_or(otherwise, |_| FIRST))
 }
 
 pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool) -> Result<Next> {
@@ -113,6 +253,8 @@ pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool)
     scene.memory.tour = Some(Tour {
         step: arguments::repeated(call)?,
         files: is_per_file.then(BTreeSet::new),
+        has_played: false,
+        cursor: None,
     });
     play([apex(FIRST), Command::from(Act::AtLocation).into()])
 }
@@ -123,12 +265,14 @@ pub(crate) fn at_location(scene: &mut Scene<'_>) -> Next {
     let Some((tour, buffer)) = scene.memory.tour.as_mut().zip(buffer) else {
         return Next::Nothing;
     };
-    let is_due = tour.files.as_mut().is_none_or(|it| it.insert(buffer));
-    let mut steps = Vec::from_iter(is_due.then(|| tour.step.clone()));
-    steps.extend([
-        Step::Barrier,
-        apex("NextError list"),
-        Command::from(Act::AtLocation).into(),
-    ]);
-    Next::Play(steps)
+    let again = Command::from(Act::AtLocation).into();
+    if std::mem::take(&mut tour.has_played) {
+        tour.cursor = Some((scene.view, scene.ws.dot(scene.view)));
+    } else if tour.files.as_mut().is_none_or(|it| it.insert(buffer)) {
+        tour.has_played = true;
+        return Next::Play(vec![tour.step.clone(), Step::Barrier, again]);
+    } else if let Some((view, dot)) = tour.cursor.filter(|it| it.0 == scene.view) {
+        scene.ws.set_dot(view, dot);
+    }
+    Next::Play(vec![apex("NextError list"), again])
 }

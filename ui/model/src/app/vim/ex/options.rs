@@ -6,17 +6,14 @@ use apex_config::settings::SETTINGS;
 use apex_core::editing::BufferSettings;
 use apex_core::editing::indent::{self, Indent};
 use apex_core::editing::vi::lines;
-use apex_core::exec::Invocation;
 use apex_core::model::records::{ENCODING, EOL};
 use apex_core::model::switch::truth;
 use apex_core::sort::Sort;
 use apex_core::text::name::one_line;
 
-use super::call::{Call, apex, play};
-use super::files::ex;
+use super::call::{Call, apex, ex, play, print};
 use crate::app::commands::settings;
 use crate::app::failure::{Failure, Result};
-use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene};
 
 /// vim's switches: their names, apex's setting, the values that count as on, and the one for off.
@@ -63,14 +60,15 @@ const ALWAYS: &str = "incsearch is hidden hid paste nopaste nocompatible nocp ru
 const LISTED_COUNT_MAX: usize = 200;
 
 pub(super) fn set(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let mut words: Vec<_> = call.argument.split_whitespace().collect();
+    let mut words = words(call.argument);
+    check(call.argument)?;
     // A width would switch to spaces again.
     words.order_by_key(|it| matches!(*it, "noexpandtab" | "noet"));
     match words[..] {
         [] => play([apex("Settings")]),
         [word] if lists(ALWAYS, word) => Ok(Next::Nothing),
         [word] => match word.split_once('=') {
-            Some((name, value)) => assign(scene, name, value),
+            Some((name, value)) => assign(scene, name, &value.replace(r"\ ", " ")),
             None => switch(scene, word),
         },
         // Each word must see the result of the one before.
@@ -78,6 +76,32 @@ pub(super) fn set(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
             words.iter().map(|it| ex(&format!("set {it}"))).collect(),
         )),
     }
+}
+
+/// Splits an argument at the blanks that no backslash precedes.
+fn words(argument: &str) -> Vec<&str> {
+    let mut is_escaped = false;
+    let words = argument
+        .split(move |c: char| !std::mem::replace(&mut is_escaped, c == '\\') && c.is_whitespace());
+    words.filter(|word| !word.is_empty()).collect()
+}
+
+/// Fails if an argument of `:set` names an option that apex lacks.
+pub(super) fn check(argument: &str) -> Result {
+    let others = "fileformat ff clipboard cb clipboard+ clipboard^";
+    for word in words(argument).into_iter().filter(|it| !lists(ALWAYS, it)) {
+        let name = word.split(['=', '!', '?']).next().unwrap_or(word);
+        let switch = name.strip_prefix("no").or(name.strip_prefix("inv"));
+        let switch = switch.unwrap_or(name);
+        let is_known = SWITCHES.iter().any(|row| lists(row.0, switch))
+            || lists(EXPAND_TAB, switch)
+            || COMMANDS.iter().any(|row| lists(row.0, name))
+            || lists(others, name);
+        if !is_known {
+            setting_for(name)?;
+        }
+    }
+    Ok(())
 }
 
 fn lists(names: &str, name: &str) -> bool {
@@ -110,6 +134,9 @@ fn assign(scene: &mut Scene<'_>, name: &str, value: &str) -> Result<Next> {
         }
         ("colorcolumn" | "cc", _) => settings::set(scene.ws, "rulers", &value.replace(',', " "))?,
         _ => settings::set(scene.ws, setting_for(name)?, value)?,
+    }
+    if lists("textwidth tw", name) {
+        scene.memory.text_width = value.parse().ok().filter(|width| *width > 0);
     }
     Ok(Next::Nothing)
 }
@@ -172,24 +199,32 @@ fn describe(scene: &Scene<'_>, own: &BufferSettings<'_>, name: &str) -> Result<S
     })
 }
 
-pub(super) fn list_registers(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
+pub(super) fn list_registers(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     if scene.memory.registers.has_private {
         return Err("the registers are not listed, because they may hold private text".into());
     }
     let mut text = String::new();
-    for (name, clip) in scene.memory.registers.iter() {
+    for (name, clip) in scene
+        .memory
+        .registers
+        .iter()
+        .filter(|it| is_named(call, it.0))
+    {
         let start: String = clip.text().chars().take(LISTED_COUNT_MAX).collect();
         writeln!(text, "\"{name}  {}", one_line(&start)).ok();
     }
     print(scene, text, "the registers are empty")
 }
 
-pub(super) fn list_marks(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
+pub(super) fn list_marks(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let cx = scene.cx()?;
     let marks = &scene.memory.marks;
     let mut text = String::new();
     let own = scene.ws.text(scene.view).map_or("", |(_, it, _)| it.name());
-    for name in marks.names(scene.ws, scene.view) {
+    for name in marks
+        .names(scene.ws, scene.view)
+        .filter(|it| is_named(call, *it))
+    {
         let place = match marks.elsewhere(scene.ws, scene.view, name) {
             Some((path, q)) => format!("{path}:#{q}"),
             None => match marks.get(scene.ws, scene.view, name) {
@@ -202,11 +237,6 @@ pub(super) fn list_marks(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next
     print(scene, text, "no mark is set")
 }
 
-fn print(scene: &mut Scene<'_>, text: String, if_empty: &str) -> Result<Next> {
-    if text.is_empty() {
-        scene.ws.info(if_empty);
-        return Ok(Next::Nothing);
-    }
-    let directory = scene.ws.directory(scene.view);
-    play([Step::Run(Invocation::Print { directory, text })])
+fn is_named(call: &Call<'_>, name: char) -> bool {
+    call.argument.is_empty() || call.argument.contains(name)
 }

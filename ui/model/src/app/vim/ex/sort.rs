@@ -27,7 +27,8 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         pattern = Some(scene.search.use_query(scene.ws, &query, None)?);
         scene.search.return_to(last);
     }
-    if flags.contains(|c| !"binorux ".contains(c)) {
+    let radix_count = NUMBERS.iter().filter(|it| flags.contains(it.0)).count();
+    if flags.contains(|c| !"binorux ".contains(c)) || radix_count > 1 {
         return Err(format!("sort {flags}: use a /pattern/, or b, i, n, o, r, u or x").into());
     }
     let cx = scene.cx()?;

@@ -54,21 +54,25 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     if let Some(unknown) = flags.chars().find(|c| !"&gciIen".contains(*c)) {
         return Err(format!("{unknown} is not a supported flag; use g, c, i, I, e, n or &").into());
     }
-    flags.extend(last.filter(|_| flags.contains('&')).map(|last| last.flags));
+    if let Some(last) = last.filter(|_| flags.contains('&')) {
+        flags.insert_str(0, &last.flags);
+    }
+    // As in vim, a flag that is given twice is off, and the last of `i` and `I` counts.
+    let is_on = |flag: char| flags.matches(flag).count() % 2 == 1;
     call.take_count(&scene.cx()?, count)?;
-    let case = [('I', Case::Match), ('i', Case::Ignore)]
-        .into_iter()
-        .find(|it| flags.contains(it.0));
-    let pattern = scene
-        .search
-        .use_query(scene.ws, &query, case.map(|it| it.1))?;
+    let case = flags.chars().rev().find_map(|flag| match flag {
+        'I' => Some(Case::Match),
+        'i' => Some(Case::Ignore),
+        _ => None,
+    });
+    let pattern = scene.search.use_query(scene.ws, &query, case)?;
     pattern.check_template(&template)?;
     let cx = scene.cx()?;
     let mut found = matches(&pattern, cx.text(), call)?;
     if let Some(buffer) = scene.ws.buffer(scene.view) {
         pattern.spare_labels(buffer, &mut found, &template);
     }
-    if !flags.contains('g') {
+    if !is_on('g') {
         found.dedup_by_key(|it| cx.text().line_of(it.q0));
     }
     scene.memory.substitution = Some(Substitution {
@@ -77,10 +81,10 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         flags: flags.clone(),
     });
     match found.len() {
-        0 if flags.contains('e') => {}
+        0 if is_on('e') || scene.memory.marked.is_some() => {}
         0 => return miss(format!("no match for {}", pattern.query)),
         count if flags.contains('n') => scene.ws.info(format!("{count} matches")),
-        _ if flags.contains('c') => {
+        _ if is_on('c') => {
             scene.check_writable()?;
             scene.search.confirm_each(scene.ws, found, template)?;
         }
