@@ -6,12 +6,13 @@ use std::fs;
 use std::path::Path;
 use std::process::Stdio;
 
-use apex_tests::harness::{Home, Pty};
+use apex_tests::harness::{Home, Pty, of_run};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
-use rand::seq::IndexedRandom as _;
+use rand::seq::{IndexedRandom as _, IteratorRandom as _};
 
-const SEED_COUNT: u64 = 24;
+/// For a short run and for a long one.
+const SEED_COUNTS: (u64, u64) = (24, 200);
 const COMMAND_COUNT: usize = 14;
 
 const FILES: [(&str, &str); 4] = [
@@ -34,9 +35,12 @@ const COMMANDS: &str = r"
     bufdo 1s/^/b/;; argdo $s/^/a/
     r FILE;; r #;; 0r !echo NAME;; $r !echo NAME;; w NEW;; 1,2w NEW;; w! %:r.out;; w! >>log
     2w! >>log;; w !cat >>log;; 1w !cat >>log;; saveas NEW;; !echo NAME >>log;; !cp % NEW
-    !echo NAME NAME >>log;; !echo \% \# >>log;; vimgrep /old/ *.c sub/*;; vimgrep /old/g %
-    vimgrep /e/j ##;; grep old *.c *.gz;; make;; cn;; 2cn;; cp;; cc;; cc 2;; cfirst;; clast
-    cc|normal i^;; cdo normal i^;; cdo s/$/c/;; cfdo 1s/^/f/";
+    !echo NAME NAME >>log;; !echo \% \# >>log;; LIST;; LIST;; LIST;; LIST;; LIST;; LIST";
+/// `LIST` stands for one of each of these, after a save. Nothing is edited in between, because a
+/// location follows its text in apex, and keeps its column in vim.
+const LISTS: &str = "vimgrep /old/ *.c sub/*;; vimgrep /old/g %;; vimgrep /e/j ##;; \
+    grep old *.c *.gz;; make";
+const JUMPS: &str = "cn;; 2cn;; cp;; cc;; cc 2;; cfirst;; clast;; cdo s/$/c/;; cfdo 1s/^/f/";
 const NAMES: &str = "% %< %:r %:r:r %:e %:e:e %:t %:h %:t:r %:p:t %:p:h:t %:.:r # #< #:t #1 #2:r";
 
 /// Panes follow rules of their own, so random commands cannot have them.
@@ -99,6 +103,11 @@ fn commands(seed: u64) -> Vec<String> {
     let (all, names) = (Vec::from_iter(all), Vec::from_iter(NAMES.split(' ')));
     let command = |index| {
         let mut line = all.choose(&mut random).unwrap().trim().to_owned();
+        if line == "LIST" {
+            let [list, jump] =
+                [LISTS, JUMPS].map(|it| it.split(";; ").choose(&mut random).unwrap());
+            line = format!("wa\n{list}\n{jump}\nnormal i^");
+        }
         while line.contains("NAME") {
             line = line.replacen("NAME", names.choose(&mut random).unwrap(), 1);
         }
@@ -115,17 +124,11 @@ fn in_vim(commands: &[String]) -> Result<Files, usize> {
     let home = project();
     let mut script = String::from("set hidden nomore startofline splitbelow splitright\n");
     for (index, command) in commands.iter().enumerate() {
-        let command = command.replace('\'', "''");
-        // Without a list, vim does nothing and apex says so.
-        let needs_list = command.starts_with("cdo") || command.starts_with("cfdo");
-        let check = if needs_list {
-            "let n = getqflist()[0]"
-        } else {
-            ""
-        };
-        let code = index + 1;
-        script +=
-            &format!("try\n{check}\nsilent execute '{command}'\ncatch\ncquit {code}\nendtry\n");
+        script += "try\n";
+        for line in command.lines() {
+            script += &format!("silent execute '{}'\n", line.replace('\'', "''"));
+        }
+        script += &format!("catch\ncquit {}\nendtry\n", index + 1);
     }
     let path = home.path().join("script.vim");
     fs::write(&path, script + "wall\nqall!\n").unwrap();
@@ -147,7 +150,7 @@ fn start(home: &Home) -> Pty {
 #[test]
 fn commands_that_vim_accepts_leave_the_same_files() {
     let with_panes = WITH_PANES.map(|line| Vec::from_iter(line.split(";; ").map(String::from)));
-    for mut commands in (0..SEED_COUNT).map(commands).chain(with_panes) {
+    for mut commands in (0..of_run(SEED_COUNTS)).map(commands).chain(with_panes) {
         let expected = loop {
             match in_vim(&commands) {
                 Ok(files) => break files,
@@ -158,8 +161,8 @@ fn commands_that_vim_accepts_leave_the_same_files() {
         let home = project();
         let mut pty = start(&home);
         println!("{commands:?}");
-        for command in &commands {
-            pty.keys(&format!(":{command}\r"));
+        for line in commands.iter().flat_map(|command| command.lines()) {
+            pty.keys(&format!(":{line}\r"));
         }
         // This waits for the last program.
         pty.keys(":wqa\r");

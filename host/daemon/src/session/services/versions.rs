@@ -153,8 +153,8 @@ fn secrets_notice(paths: &[PathBuf]) -> String {
     let names = paths.iter().filter_map(|path| path.file_name());
     let names: BTreeSet<_> = names.map(|name| name.to_string_lossy()).collect();
     format!(
-        "the history now keeps {}, unencrypted; to exclude such a file, add its name to the \
-         setting history.exclude and run `apex history forget FILE`",
+        "the history keeps {}, unencrypted; to stop that, set history.exclude and run \
+         `apex history forget FILE`",
         name::list(&Vec::from_iter(names))
     )
 }

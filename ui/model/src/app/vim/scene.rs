@@ -62,6 +62,8 @@ pub(super) struct Memory {
     pub(super) compared: Option<String>,
     pub(super) tour: Option<Tour>,
     pub(super) listing: Option<Listing>,
+    /// The latest list of locations, until a command has gone to one of them.
+    pub(super) unvisited: Option<ViewId>,
     /// The files that the shell has found for the next command line.
     pub(super) names: Option<Vec<String>>,
     /// The last shell command, which a `!` in the next one stands for.

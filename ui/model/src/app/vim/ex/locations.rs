@@ -156,6 +156,7 @@ pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
     if is_make {
         windows::uncover(ws, window);
     }
+    scene.memory.unvisited = (!jumps).then_some(view);
     if !jumps {
         // As in vim, `:cnext` goes on after the first one.
         let first = text.lines().next().filter(|_| !is_make).unwrap_or_default();
@@ -236,14 +237,26 @@ fn matches(ws: &Workspace, output: &str, pattern: &Pattern, count_max: usize) ->
     listed
 }
 
-/// Runs `NextError` or `PrevError` with the call's count.
-pub(super) fn step(call: &Call<'_>, command: &str) -> Result<Next> {
-    play([apex(format!("{command} {}", call.count.unwrap_or(1)))])
+/// Returns the step that runs `NextError` or `PrevError` on the latest list.
+fn walk(scene: &mut Scene<'_>, text: String) -> Step {
+    let list = scene.memory.unvisited.take();
+    match list.filter(|view| scene.ws.buffer(*view).is_some()) {
+        Some(view) => Step::Run(Invocation::Command { view, text }),
+        None => apex(text),
+    }
+}
+
+/// Runs such a command with the call's count.
+pub(super) fn step(scene: &mut Scene<'_>, call: &Call<'_>, command: &str) -> Result<Next> {
+    play([walk(
+        scene,
+        format!("{command} {}", call.count.unwrap_or(1)),
+    )])
 }
 
 /// Goes to the location with the call's count as its number, or else runs a command.
-pub(super) fn go_to(call: &Call<'_>, otherwise: &str) -> Result<Next> {
-    step(call, call.count.map_or(otherwise, |_| FIRST))
+pub(super) fn go_to(scene: &mut Scene<'_>, call: &Call<'_>, otherwise: &str) -> Result<Next> {
+    step(scene, call, call.count.map_or(otherwise, |_| FIRST))
 }
 
 pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool) -> Result<Next> {
@@ -256,7 +269,10 @@ pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool)
         has_played: false,
         cursor: None,
     });
-    play([apex(FIRST), Command::from(Act::AtLocation).into()])
+    play([
+        walk(scene, FIRST.into()),
+        Command::from(Act::AtLocation).into(),
+    ])
 }
 
 /// Plays the step at this location, and goes on to the next. A failure ends only this one's.
