@@ -34,17 +34,19 @@ const COMMANDS: &str = r"
     bp;; 2bn;; bf;; bl;; n;; 2n;; prev;; first;; last;; wn;; args *.c sub/*.h;; argadd FILE
     bufdo 1s/^/b/;; argdo $s/^/a/
     r FILE;; r #;; 0r !echo NAME;; $r !echo NAME;; w NEW;; 1,2w NEW;; w! %:r.out;; w! >>log
-    2w! >>log;; w !cat >>log;; 1w !cat >>log;; saveas NEW;; !echo NAME >>log;; !cp % NEW
+    2w! >>log;; w !cat >>log;; 1w !cat >>log;; w! %<.bak;; !echo NAME >>log;; !cp % NEW
     !echo NAME NAME >>log;; !echo \% \# >>log;; LIST;; LIST;; LIST;; LIST;; LIST;; LIST";
 /// `LIST` stands for one of each of these, after a save. Nothing is edited in between, because a
 /// location follows its text in apex, and keeps its column in vim.
 const LISTS: &str = "vimgrep /old/ *.c sub/*;; vimgrep /old/g %;; vimgrep /e/j ##;; \
-    grep old *.c *.gz;; make";
+    grep old *.gz a.c;; make";
 const JUMPS: &str = "cn;; 2cn;; cp;; cc;; cc 2;; cfirst;; clast;; cdo s/$/c/;; cfdo 1s/^/f/";
 const NAMES: &str = "% %< %:r %:r:r %:e %:e:e %:t %:h %:t:r %:p:t %:p:h:t %:.:r # #< #:t #1 #2:r";
 
-/// Panes follow rules of their own, so random commands cannot have them.
-const WITH_PANES: [&str; 2] = [
+/// Random commands cannot have these. Panes follow rules of their own, and after `:saveas`, vim's
+/// next list leads to the new file in place of the old one.
+const FIXED: [&str; 3] = [
+    "1d;; saveas x.c;; argdo $s/^/a/;; bufdo 1s/^/b/;; b1;; r #",
     "vs Makefile;; windo $s/$/w/;; normal i^;; q;; normal i^",
     "sp sub/c.h;; vert sp b.tar.gz;; only;; windo 1d;; r #",
 ];
@@ -122,7 +124,8 @@ fn commands(seed: u64) -> Vec<String> {
 /// Returns the files that vim leaves, or the index of the first command that it refuses.
 fn in_vim(commands: &[String]) -> Result<Files, usize> {
     let home = project();
-    let mut script = String::from("set hidden nomore startofline splitbelow splitright\n");
+    let mut script =
+        String::from("set hidden nojoinspaces nomore startofline splitbelow splitright\n");
     for (index, command) in commands.iter().enumerate() {
         script += "try\n";
         for line in command.lines() {
@@ -149,8 +152,11 @@ fn start(home: &Home) -> Pty {
 
 #[test]
 fn commands_that_vim_accepts_leave_the_same_files() {
-    let with_panes = WITH_PANES.map(|line| Vec::from_iter(line.split(";; ").map(String::from)));
-    for mut commands in (0..of_run(SEED_COUNTS)).map(commands).chain(with_panes) {
+    let fixed = FIXED.map(|line| Vec::from_iter(line.split(";; ").map(String::from)));
+    for mut commands in fixed
+        .into_iter()
+        .chain((0..of_run(SEED_COUNTS)).map(commands))
+    {
         let expected = loop {
             match in_vim(&commands) {
                 Ok(files) => break files,

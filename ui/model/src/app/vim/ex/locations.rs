@@ -147,6 +147,8 @@ pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
     let name = path::join(&ws.start_directory(), name);
     // Without matches, the window must not keep those of an earlier search for `:cdo`.
     let (buffer, window) = scratch_window(ws.node_mut(), &name, Placement::LastColumn)?;
+    // The same text is a new list too, whose line numbers refer to the files as they are now.
+    set_scratch_text(ws.node_mut(), buffer, "")?;
     set_scratch_text(ws.node_mut(), buffer, &text)?;
     let view = ViewId::Body(window);
     if text.is_empty() && !is_make {
