@@ -21,7 +21,7 @@ const FILES: [(&str, &str); 4] = [
     ("sub/c.h", "10\n9 old\n\told\n8\n"),
     (
         "Makefile",
-        "all:\n\t@echo b.tar.gz:2:5: bad\n\t@echo a.c:3:7: worse\n",
+        "all:\n\t@echo b.tar.gz:1:2: bad\n\t@echo a.c:1:3: worse\n",
     ),
 ];
 

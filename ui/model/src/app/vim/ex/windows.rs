@@ -31,6 +31,10 @@ pub(super) fn edit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         None if is_unsaved => return Err(files::UNSAVED.into()),
         None => apex("Get"),
     };
+    if !scene.memory.buffers.is_opening {
+        // Later keys wait for the reload only while a step is left.
+        call.start.get_or_insert_with(|| ex(""));
+    }
     Ok(Next::Play(
         [step].into_iter().chain(call.start.take()).collect(),
     ))
