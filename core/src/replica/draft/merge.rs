@@ -2,6 +2,7 @@
 //!
 //! "Ours" are the hunks of the patch and "theirs" are the changes. Both are splices of the base.
 
+pub(super) mod blocks;
 mod clashes;
 mod endings;
 mod side;

@@ -164,6 +164,12 @@ fn two_changes_of_one_word_or_number_conflict() {
             "a { [margin|padding]-top: 0 }",
             "a { margin-[top|left]: 0 }",
         ),
+        (
+            "due on [01|02]/15/2024 now\n",
+            "due on 01/[15|31]/2024 now\n",
+        ),
+        ("wait = [３|６]０ s\n", "wait = ３[０|５] s\n"),
+        ("so [we|I]'ll go\n", "so we'[ll|re] go\n"),
         ("if a [<|>] b\n", "if a <[|=] b\n"),
         ("say [word|] now\n", "say word[|s] now\n"),
         ("call f([|x]) now\n", "call f([|1]) now\n"),

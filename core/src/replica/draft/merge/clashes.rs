@@ -36,16 +36,13 @@ impl Clashes<'_> {
             });
             if shares_removed_line
                 || self.near(ours).any(|theirs| !self.fit(ours, theirs))
-                || indented_neighbour(&self.ours, ours, &self.theirs).is_some()
+                || indenting_change(&self.ours, ours, &self.theirs).is_some()
             {
                 found.push(ours.index);
             }
         }
         for theirs in &self.theirs.changes {
-            if let Some(line) = indented_neighbour(&self.theirs, theirs, &self.ours) {
-                let indenting = &self.ours.changes[self.ours.altering(line)];
-                found.extend(indenting.first().map(|ours| ours.index));
-            }
+            found.extend(indenting_change(&self.theirs, theirs, &self.ours));
         }
         found
     }
@@ -122,8 +119,12 @@ fn follows(left_side: &Side<'_>, left: &Change, right_side: &Side<'_>, right: &C
     !words::are_joined(last, first) && (has_break || !needs_break)
 }
 
-/// Returns a line of the block that a change adds lines to, if the other side has indented it.
-fn indented_neighbour(adder: &Side<'_>, change: &Change, other: &Side<'_>) -> Option<u64> {
+/// Returns the index of the other side's splice that indents the block to which a change adds.
+pub(super) fn indenting_change(
+    adder: &Side<'_>,
+    change: &Change,
+    other: &Side<'_>,
+) -> Option<usize> {
     let width = adder.added_indentation(change)?;
     let base = adder.base;
     let is_neighbour = |line: u64| {
@@ -142,6 +143,6 @@ fn indented_neighbour(adder: &Side<'_>, change: &Change, other: &Side<'_>) -> Op
     let below = (last..base.line_count()).take(count).find_map(is_neighbour);
     let below = below.filter(|(_, own, _)| *own == width);
     let mut neighbours = above.into_iter().chain(below);
-    let found = neighbours.find(|(line, own, new)| own != new && other.indents(*line));
-    found.map(|(line, ..)| line)
+    let (line, ..) = neighbours.find(|(line, own, new)| own != new && other.indents(*line))?;
+    Some(other.changes[other.altering(line)].first()?.index)
 }

@@ -1,5 +1,5 @@
-//! The words that a merge keeps whole. They include numbers such as `-1.5`, names with hyphens,
-//! and operators such as `<=`.
+//! The words that a merge keeps whole. They include numbers such as `-1.5`, dates, words with
+//! hyphens or apostrophes, and operators such as `<=`.
 
 use crate::editing::word::is_word;
 use crate::text::Text;
@@ -11,7 +11,7 @@ const SEARCH_COUNT_MAX: u64 = 1024;
 /// Returns whether a character is a word together with its neighbours. Chinese and Japanese have
 /// no spaces, so each of their characters is a word of its own.
 fn is_letter(c: char) -> bool {
-    is_word(c) && (c < '\u{2E80}' || ('가'..='힣').contains(&c))
+    is_word(c) && (c < '\u{2E80}' || ('０'..='ｚ').contains(&c) || ('가'..='힣').contains(&c))
 }
 
 /// Returns whether two characters are in one word, whatever surrounds them.
@@ -36,8 +36,8 @@ fn is_link(text: &Text, q: u64) -> bool {
     };
     let digits = text.chars_from(q + 1).take_while(char::is_ascii_digit);
     match text.char_at(q) {
-        Some('-') => is_letter(before) && text.char_at(q + 1).is_some_and(is_letter),
-        Some('.' | ':') => before.is_ascii_digit() && digits.take(1).count() == 1,
+        Some('-' | '\'' | '’') => is_letter(before) && text.char_at(q + 1).is_some_and(is_letter),
+        Some('.' | ':' | '/') => before.is_ascii_digit() && digits.take(1).count() == 1,
         Some(',') => before.is_ascii_digit() && digits.take(4).count() == 3,
         _ => false,
     }

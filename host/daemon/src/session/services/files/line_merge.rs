@@ -1,11 +1,12 @@
 //! Merges two versions of a text by whole lines.
 //!
 //! Changes to the same or adjacent lines conflict. So do lines that are added to a block which the
-//! other side has indented, even if blank lines come between.
+//! other side has indented, even if other lines come between.
 
 use std::collections::VecDeque;
 use std::ops::Range;
 
+use apex_core::replica::draft::clashing_blocks;
 use apex_core::text::diff::{ChangedLines, changed_lines};
 
 #[derive(Debug, Default)]
@@ -29,55 +30,17 @@ impl Merged {
 }
 
 /// One version's changes to the base, which are passed in order.
-struct Side<'a> {
-    text: &'a str,
+struct Side {
     ahead: VecDeque<ChangedLines>,
     last: ChangedLines,
 }
 
-impl<'a> Side<'a> {
-    fn new(base: &str, text: &'a str) -> Self {
+impl Side {
+    fn new(changes: Vec<ChangedLines>) -> Self {
         Self {
-            text,
-            ahead: changed_lines(base, text).into(),
+            ahead: changes.into(),
             last: ChangedLines::default(),
         }
-    }
-
-    /// Extends each insertion over the blank lines that part it from a line of its block which
-    /// `other` has indented, so that the two changes touch.
-    fn reach_indented_lines(&mut self, base: &str, other: &Self) {
-        let mut floor = 0;
-        for index in 0..self.ahead.len() {
-            let ceiling = self.ahead.get(index + 1).map(|next| next.old.start);
-            let ChangedLines { old, new } = &mut self.ahead[index];
-            let added = self.text[new.clone()].lines().find(|line| !is_blank(line));
-            if let Some(width) = added.filter(|_| old.start == old.end).map(indentation) {
-                let above = base[floor..old.start].split_inclusive('\n').rev();
-                let (gap, line) = pass_blank_lines(above);
-                let end = old.start - gap;
-                if indentation(line) <= width && other.indents(line, end - line.len()) {
-                    old.start -= gap;
-                    new.start -= gap;
-                }
-                let below = base[old.end..ceiling.unwrap_or(base.len())].split_inclusive('\n');
-                let (gap, line) = pass_blank_lines(below);
-                if indentation(line) == width && other.indents(line, old.end + gap) {
-                    old.end += gap;
-                    new.end += gap;
-                }
-            }
-            floor = old.end;
-        }
-    }
-
-    /// Returns whether the line at an offset of the base has another indentation in this version.
-    fn indents(&self, line: &str, offset: usize) -> bool {
-        let index = self.ahead.partition_point(|it| it.old.end <= offset);
-        let change = self.ahead.get(index).filter(|it| it.old.start <= offset);
-        let mut lines = change.map_or("", |it| &self.text[it.new.clone()]).lines();
-        !is_blank(line)
-            && lines.any(|it| it.trim() == line.trim() && indentation(it) != indentation(line))
     }
 
     fn next_start(&self) -> Option<usize> {
@@ -100,31 +63,13 @@ impl<'a> Side<'a> {
     }
 }
 
-fn is_blank(line: &str) -> bool {
-    line.trim().is_empty()
-}
-
-fn indentation(line: &str) -> usize {
-    line.len() - line.trim_start().len()
-}
-
-/// Returns the length of the first blank lines, and the line after them, or an empty one.
-fn pass_blank_lines<'a>(lines: impl Iterator<Item = &'a str>) -> (usize, &'a str) {
-    let mut length = 0;
-    for line in lines {
-        if !is_blank(line) {
-            return (length, line);
-        }
-        length += line.len();
-    }
-    (length, "")
-}
-
 pub(super) fn three_way(base: &str, ours: &str, theirs: &str) -> Merged {
-    let mut our_side = Side::new(base, ours);
-    let mut their_side = Side::new(base, theirs);
-    our_side.reach_indented_lines(base, &their_side);
-    their_side.reach_indented_lines(base, &our_side);
+    let our_changes = changed_lines(base, ours);
+    let their_changes = changed_lines(base, theirs);
+    let blocks = clashing_blocks(base, [(ours, &our_changes), (theirs, &their_changes)]);
+    let mut blocks = VecDeque::from(blocks);
+    let mut our_side = Side::new(our_changes);
+    let mut their_side = Side::new(their_changes);
     let mut merged = Merged::default();
     let mut region = 0..0;
     while let Some(start) = our_side
@@ -137,7 +82,11 @@ pub(super) fn three_way(base: &str, ours: &str, theirs: &str) -> Merged {
         let our_start = our_side.map(start);
         let their_start = their_side.map(start);
         region = start..start;
-        while our_side.join(&mut region) || their_side.join(&mut region) {}
+        while our_side.join(&mut region) || their_side.join(&mut region) {
+            while let Some(block) = blocks.pop_front_if(|block| block.start <= region.end) {
+                region.end = region.end.max(block.end);
+            }
+        }
         let base = &base[region.clone()];
         let ours = &ours[our_start..our_side.map(region.end)];
         let theirs = &theirs[their_start..their_side.map(region.end)];
@@ -193,6 +142,15 @@ mod tests {
         let outside = base.replace("a()\n\n", "a()\n\nb = 1\n");
         let merged = three_way(base, &indented, &outside);
         assert_eq!(merged.text, indented.replace("a()\n\n", "a()\n\nb = 1\n"));
+    }
+
+    #[test]
+    fn line_added_below_a_string_in_a_block_that_the_other_side_indented_conflicts() {
+        let base = "def é():\n  a('''\n      text''')\nend()\n";
+        let indented = base.replace("  a(", "  with lock:\n    a(");
+        let added = base.replace("end", "  b()\nend");
+        assert_eq!(three_way(base, &indented, &added).conflicts, [10]);
+        assert_eq!(three_way(base, &added, &indented).conflicts, [10]);
     }
 
     #[test]

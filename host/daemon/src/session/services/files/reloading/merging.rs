@@ -20,12 +20,17 @@ pub(super) fn merge(buffer: &Buffer, base: Option<Text>, disk: &Text) -> (String
     });
     // A conflict marker must not come before the byte order mark.
     let content = |text: &Text| text.chars_from(text.content_start()).collect::<String>();
-    let (ours, theirs) = (content(buffer.text()), content(disk));
+    let mut ours = content(buffer.text());
+    let mut theirs = content(disk);
     let Merged {
         text: mut merged,
         conflicts,
     } = match &base {
-        Some(base) => three_way(&content(base), &ours, &theirs),
+        Some(base) => {
+            let mut base = content(base);
+            share_new_ending([&mut base, &mut ours, &mut theirs]);
+            three_way(&base, &ours, &theirs)
+        }
         None => two_way(&ours, &theirs),
     };
     // Conflict markers end in LF.
@@ -39,4 +44,40 @@ pub(super) fn merge(buffer: &Buffer, base: Option<Text>, disk: &Text) -> (String
         merged.insert(0, BOM);
     }
     (merged, conflicts.len())
+}
+
+/// If a side has converted all line endings, converts the base, which comes first, and the other
+/// side too. Otherwise every line would conflict.
+fn share_new_ending(texts: [&mut String; 3]) {
+    let endings = texts.each_ref().map(|text| {
+        let is_uniform =
+            |ending: &LineEnding| text.contains('\n') && ending.convert(text) == **text;
+        [LineEnding::Crlf, LineEnding::Lf]
+            .into_iter()
+            .find(is_uniform)
+    });
+    if let [Some(base), Some(ours), Some(theirs)] = endings {
+        let ending = if ours == base { theirs } else { ours };
+        for text in texts {
+            *text = ending.convert(text).into_owned();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn added_lines_get_the_ending_to_which_the_other_side_has_converted() {
+        for (texts, expected) in [
+            (["a\n", "a\nb\n", "a\r\n"], "a\r\nb\r\n"),
+            (["a\r\n", "a\n", "a\r\nb\r\n"], "a\nb\n"),
+            (["a\n", "a\n", "a\r\nb\n"], "a\r\nb\n"),
+        ] {
+            let mut texts = texts.map(String::from);
+            share_new_ending(texts.each_mut());
+            assert_eq!(three_way(&texts[0], &texts[1], &texts[2]).text, expected);
+        }
+    }
 }
