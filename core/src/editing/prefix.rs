@@ -236,7 +236,7 @@ fn comment_mark<'t>(syntax: Syntax<'_>, text: &'t str) -> Option<(Kind, &'t str)
     }
 }
 
-/// Splits a line into its margin with any marks of quotation, what may be a bullet, and the rest.
+/// Splits a line into its margin with any marks of quotation, a possible bullet, and the rest.
 fn split_item(line: &str) -> (&str, &str, &str) {
     let rest = line.trim_start_matches(|c| is_blank(c) || c == '>');
     let (bullet, after) = rest.split_at(rest.find(is_blank).unwrap_or(0));

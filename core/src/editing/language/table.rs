@@ -84,7 +84,7 @@ pub(super) const LANGUAGES: &[Language] = &[
     ]),
     Language::new("yaml", "yaml yml cff", "#").with(&[
         (Files, ".clang-format .clang-tidy .clangd"), (Aliases, "yml"),
-        (Statements, "entries"), (OpensAfter, ": | > |- >- |+ >+"), (IndentUnit, "2"),
+        (Statements, "entries"), (OpensAfter, ":"), (IndentUnit, "2"),
         (Formatter, "prettier"), (Servers, "yaml-language-server"),
     ]),
     Language::new("markdown", "md markdown mdx mkd mdown", "<!--").closed_by("-->").with(&[

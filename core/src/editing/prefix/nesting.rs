@@ -11,6 +11,8 @@ use crate::text::{self, Span};
 
 /// How many lines above an item are searched for its siblings and its parent.
 const LINE_COUNT_MAX: usize = 256;
+/// The indentation from which Markdown takes a line for code.
+const CODE_INDENT: usize = 4;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::editing) enum Direction {
@@ -85,7 +87,10 @@ impl Prefixes<'_> {
             });
             match (sibling.filter(|it| it.margin.len() == depth), last_child) {
                 (Some(_), Some(child)) => child.successor()?,
-                (sibling, _) => own.first_in(sibling.as_ref().unwrap_or(&own)),
+                (Some(sibling), None) => own.first_in(&sibling),
+                (None, _) if depth == 0 && own.width < CODE_INDENT => own.first_in(&own),
+                // With no item to go into, it would stop being an item.
+                (None, _) => format!("{}{}", own.margin, own.bullet),
             }
         };
         let old = text::count(&own.margin) + text::count(&own.bullet);
@@ -105,8 +110,10 @@ impl Prefixes<'_> {
     /// Returns the items above a line, nearest first, as far as the start of its list.
     fn items_above(&self, line: Span) -> impl Iterator<Item = Item> {
         let text = &self.cx.text;
-        let previous =
-            |it: &Span| Some(self.reader.line_content(text.align(it.q0.checked_sub(1)?)));
+        let previous = |line: &Span| {
+            (line.q0 > text.content_start())
+                .then(|| self.reader.line_content(text.align(line.q0 - 1)))
+        };
         let lines = core::iter::successors(Some(line), previous)
             .skip(1)
             .take(LINE_COUNT_MAX);

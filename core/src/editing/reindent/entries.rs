@@ -18,6 +18,15 @@ pub(super) fn key_offset(line: &[u8]) -> usize {
     }
 }
 
+/// Returns whether the value of a line's key or item starts on the next line. Only an anchor, a
+/// tag or the header of a block scalar may come before that.
+pub(super) fn awaits_value(line: &[u8]) -> bool {
+    let is_content = |word: &&[u8]| word.first().is_some_and(|first| !b"&!|>".contains(first));
+    let mut words = line.split(u8::is_ascii_whitespace).filter(is_content);
+    words.clone().all(|word| word == b"-") && line.starts_with(b"-")
+        || words.next_back().is_some_and(|word| word.ends_with(b":"))
+}
+
 /// Returns the first line of the item whose keys have this margin, searching up from `end`.
 pub(super) fn list_around(code: &Code, mut end: usize, margin: &[u8]) -> Option<usize> {
     loop {

@@ -142,7 +142,7 @@ impl<'a> Margins<'a> {
         } else {
             0
         };
-        let is_opener = statements.rules.opens(text);
+        let is_opener = statements.rules.opens(text) || is_entry && entries::awaits_value(text);
         if is_opener || dashes > 0 {
             return Some([self.deeper_if(is_opener, first), b" ".repeat(dashes)].concat());
         }

@@ -208,6 +208,22 @@ fn the_keys_of_an_item_in_yaml_line_up_after_its_dash() {
 }
 
 #[test]
+fn a_value_in_yaml_is_indented_only_if_it_has_not_begun() {
+    for text in [
+        "base: &base¶  a: 1",
+        "a: !Sub |2¶  text",
+        "a: >- # why¶  text",
+        "- |¶  text",
+        "-¶  a: 1",
+        "- &first¶  a: 1",
+        "a: &one 1¶b: *one¶c: 2",
+        "author: Me <me@example.org>¶b: cat -¶c: 1",
+    ] {
+        retype("f.yaml", text);
+    }
+}
+
+#[test]
 fn words_and_tags_make_blocks() {
     retype(
         "f.lua",

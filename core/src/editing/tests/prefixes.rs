@@ -48,6 +48,9 @@ fn tab_at_the_start_of_an_item_nests_it() {
             ["- a\n  - b\n    - |c", "<back-tab>", "- a\n  - b\n  - |c"],
             ["> - a\n> - [ ] |", "<tab>", "> - a\n>   - [ ] |"],
             ["- a\r\n\r\n|- b", "<tab>", "- a\r\n\r\n  |- b"],
+            ["- a\n- |b", "<tab><tab><tab>", "- a\n  - |b"],
+            ["10. |a", "<tab>", "10. |a"],
+            ["- a\nlazy\n- |b", "<tab>", "- a\nlazy\n  - |b"],
             ["- a\n- b|", "<tab>", "- a\n- b |"],
         ],
     );
