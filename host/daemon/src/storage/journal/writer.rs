@@ -473,7 +473,10 @@ fn describe(error: &DiskJournalError) -> String {
 
 #[cfg(test)]
 mod tests {
+    use apex_core::journal::Reserved;
+
     use super::*;
+    use crate::storage::disk::testing::TempDir;
 
     #[test]
     fn a_failure_during_a_checkpoint_is_reported_again_after_it() {
@@ -484,5 +487,28 @@ mod tests {
         assert!(writer.take_progress().unwrap().error.is_some());
         worker.handle(Message::CheckpointDone(1, Ok(10))).unwrap();
         assert!(writer.take_progress().unwrap().error.is_some());
+    }
+
+    #[test]
+    fn a_sync_of_removed_files_is_not_reported_as_durable() {
+        let temp = TempDir::new();
+        let dir = temp.path().join("journal");
+        let session = SessionId(uuid::Uuid::nil());
+        let (mut worker, _inbox, mut writer) =
+            Worker::new(&dir, session, 2, Mailbox::new(|()| true));
+        let directory = Directory::open(&dir).unwrap();
+        let start = Place::default();
+        let mut segment = Writer::begin(directory, session, (1, start), Marks::default()).unwrap();
+        segment.note_checkpoint(1);
+        segment.sync().unwrap();
+        segment.put(start.next(), &Item::Reserved(Reserved::default()));
+        worker.segment = Some(segment);
+        std::fs::remove_dir_all(&dir).unwrap();
+
+        worker.attempt(Worker::flush);
+        let progress = writer.take_progress().unwrap();
+        // This error comes only after a sync that has succeeded.
+        assert!(progress.error.unwrap().contains("removed or truncated"));
+        assert_eq!(progress.marks.synced, start);
     }
 }
