@@ -20,20 +20,28 @@ pub(super) const TOO_LARGE: &str = "it is larger than history.file-size";
 /// Files that programs create for one call of an editor.
 const TEMPORARY_PATTERNS: &str = "*/crontab.??????/crontab:*/git-blob-??????/*:*/git-difftool.*/*";
 /// The names of files that usually hold passwords or keys.
-const SECRET_PATTERNS: &str = ".env .env.* *.env .envrc .netrc .pgpass .npmrc .pypirc \
-    .git-credentials credentials credentials.* secrets.* *.tfvars *.pem *.key *.p12 *.pfx *.ppk \
-    id_rsa id_dsa id_ecdsa id_ed25519 id_*_sk";
+const SECRET_PATTERNS: &str = ".env .env.* .env-* .env_* *.env .envrc .dev.vars .netrc .authinfo \
+    .pgpass .my.cnf .npmrc .pypirc .htpasswd .vault?pass* .git-credentials credentials \
+    credentials.* secret.* secrets.* *.decrypted* *kubeconfig *.tfvars *.tfstate *.pem *.key \
+    *.p12 *.pfx *.ppk id_rsa id_dsa id_ecdsa id_ed25519 id_*_sk";
 const EXAMPLE_PATTERNS: &str = "*.example *.sample *.template *.dist";
-/// How far into a file the header of a private key is looked for.
-const HEADER_LEN: usize = 64;
+/// The text before a private key in PEM, PGP, age and a kubeconfig.
+const KEY_MARKS: [&str; 4] = [
+    " PRIVATE KEY-----",
+    " PRIVATE KEY BLOCK-----",
+    "AGE-SECRET-KEY-1",
+    "client-key-data:",
+];
+/// How far into a file those are looked for. Certificates often come first.
+const HEAD_LEN: usize = 8192;
 
-/// Returns whether a file's name or its first line suggests that it holds secrets.
+/// Returns whether a file's name or its start suggests that it holds secrets.
 pub(super) fn looks_secret(path: &Path, bytes: &[u8]) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let is_in = |all: &str| all.split(' ').any(|it| wildcard::matches(it, &name));
-    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEADER_LEN)]);
+    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEAD_LEN)]);
     is_in(SECRET_PATTERNS) && !is_in(EXAMPLE_PATTERNS)
-        || head.starts_with("-----BEGIN ") && head.contains(" PRIVATE KEY")
+        || KEY_MARKS.iter().any(|mark| head.contains(mark))
 }
 
 /// The session's settings that concern history.
@@ -120,6 +128,40 @@ impl Policy {
         match self.0.get(key) {
             Some(value) => parse(value),
             None => parse(SETTINGS.iter().find(|it| it.key == key)?.default),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_is_recognized_by_its_name_or_by_a_key_within_other_text() {
+        for (name, text, is_secret) in [
+            (".env-production", "", true),
+            (".decrypted~values.yaml", "", true),
+            (
+                "account.json",
+                "{\"key\": \"-----BEGIN PRIVATE KEY-----",
+                true,
+            ),
+            (
+                "deploy",
+                "\u{feff}\r\n-----BEGIN RSA PRIVATE KEY-----",
+                true,
+            ),
+            ("me.asc", "-----BEGIN PGP PRIVATE KEY BLOCK-----", true),
+            ("keys.txt", "# created: today\nAGE-SECRET-KEY-1", true),
+            ("config", "users:\n- user:\n    client-key-data: x", true),
+            ("id_rsa.pub", "-----BEGIN PUBLIC KEY-----", false),
+            (".env.example", "", false),
+        ] {
+            assert_eq!(
+                looks_secret(name.as_ref(), text.as_bytes()),
+                is_secret,
+                "{name}"
+            );
         }
     }
 }

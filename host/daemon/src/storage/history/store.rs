@@ -125,7 +125,8 @@ impl Store {
     pub(super) fn write(&mut self, change: impl Fn(&Database) -> Result) -> Reply<()> {
         let result = self.attempt(|this, db| {
             db.sql.execute_batch("BEGIN")?;
-            let (mut erased, mut secrets) = (0, Vec::new());
+            let mut erased = 0;
+            let mut secrets = Vec::new();
             for update in &this.pending {
                 match update {
                     Update::Add(new) => {
