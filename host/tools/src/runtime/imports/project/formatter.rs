@@ -1,8 +1,10 @@
 //! Recognizes the formatter that a project uses, from its configuration files.
 
+mod evidence;
+
 use std::path::Path;
 
-use apex_daemon::project::read_config;
+use self::evidence::Evidence::{self, Enabled, Exists, Member, Words};
 
 /// A sign that a project formats some languages with a program.
 struct Sign {
@@ -10,32 +12,33 @@ struct Sign {
     languages: &'static str,
     /// The names of files, of which one must exist.
     files: &'static str,
-    /// Words that the file must have outside comments. Any file has the empty word. After a `!`
-    /// comes text that it must lack, whatever the whitespace.
-    words: &'static str,
+    evidence: Evidence,
 }
 
 const fn sign(
     formatter: &'static str,
     languages: &'static str,
     files: &'static str,
-    words: &'static str,
+    evidence: Evidence,
 ) -> Sign {
     Sign {
         formatter,
         languages,
         files,
-        words,
+        evidence,
     }
 }
 
 const SCRIPTS: &str = "javascript typescript tsx json";
 const BIOME: &str = "javascript typescript tsx json css";
-const PRETTIER: &str = "javascript typescript tsx json css scss html yaml markdown";
+const PRETTIER: &str = "javascript typescript tsx json css scss html yaml markdown graphql";
 const PRETTIER_FILES: &str = "\
     .prettierrc .prettierrc.json .prettierrc.json5 .prettierrc.yaml .prettierrc.yml \
     .prettierrc.toml .prettierrc.js .prettierrc.cjs .prettierrc.mjs .prettierrc.ts \
-    prettier.config.js prettier.config.cjs prettier.config.mjs prettier.config.ts";
+    prettier.config.js prettier.config.cjs prettier.config.mjs prettier.config.ts \
+    .prettierrc.cts .prettierrc.mts prettier.config.cts prettier.config.mts";
+const BIOME_FILES: &str = "biome.json biome.jsonc .biome.json .biome.jsonc";
+const DPRINT_FILES: &str = "dprint.json dprint.jsonc .dprint.json .dprint.jsonc";
 const HOOKS: &str = ".pre-commit-config.yaml";
 const GRADLE: &str = "build.gradle build.gradle.kts";
 
@@ -43,46 +46,59 @@ const GRADLE: &str = "build.gradle build.gradle.kts";
 /// its language run it themselves, as they do rustfmt and clang-format.
 #[rustfmt::skip]
 const SIGNS: &[Sign] = &[
-    sign("prettier", "svelte", "package.json", "\"prettier-plugin-svelte\""),
-    sign("prettier", "astro", "package.json", "\"prettier-plugin-astro\""),
-    sign("prettier", "php", "package.json", "\"@prettier/plugin-php\""),
-    sign("prettier", "xml", "package.json", "\"@prettier/plugin-xml\""),
-    sign("prettier", PRETTIER, PRETTIER_FILES, ""),
-    sign("oxfmt", BIOME, ".oxfmtrc.json .oxfmtrc.jsonc", ""),
-    sign("dprint", SCRIPTS, "dprint.json dprint.jsonc .dprint.json .dprint.jsonc", ""),
-    sign("biome", BIOME, "biome.json biome.jsonc", r#"!"formatter":{"enabled":false"#),
-    sign("prettier", PRETTIER, "package.json", "\"prettier\""),
-    sign("prettier", PRETTIER, HOOKS, "id: prettier"),
-    sign("deno", SCRIPTS, "deno.json deno.jsonc", "\"fmt\""),
-    sign("yamlfmt", "yaml", ".yamlfmt .yamlfmt.yaml .yamlfmt.yml", ""),
-    sign("ruff", "python", HOOKS, "id: ruff-format"),
-    sign("black", "python", HOOKS, "id: black"),
-    sign("ruff", "python", "pyproject.toml", "[tool.ruff.format]"),
-    sign("ruff", "python", "ruff.toml .ruff.toml", "[format]"),
-    sign("black", "python", "pyproject.toml", "[tool.black]"),
-    sign("yapf", "python", "pyproject.toml", "[tool.yapf]"),
-    sign("yapf", "python", ".style.yapf", ""),
-    sign("ruff", "python", "pyproject.toml", "[tool.ruff]"),
-    sign("ruff", "python", "ruff.toml .ruff.toml", ""),
-    sign("taplo", "toml", "taplo.toml .taplo.toml", ""),
-    sign("tombi", "toml", "tombi.toml .tombi.toml", ""),
-    sign("stylua", "lua", "stylua.toml .stylua.toml", ""),
-    sign("google-java-format", "java", GRADLE, "googleJavaFormat"),
-    sign("google-java-format", "java", "pom.xml", "googleJavaFormat"),
-    sign("google-java-format", "java", "pom.xml", "fmt-maven-plugin"),
-    sign("spotless", "java", "pom.xml", "spotless-maven-plugin"),
-    sign("ktfmt", "kotlin", GRADLE, "ktfmt"),
-    sign("ktlint", "kotlin", GRADLE, "ktlint"),
-    sign("spotless", "java kotlin", GRADLE, "spotless"),
-    sign("fourmolu", "haskell", "fourmolu.yaml", ""),
-    sign("swiftformat", "swift", ".swiftformat", ""),
-    sign("csharpier", "csharp", ".csharpierrc .csharpierrc.json .csharpierrc.yaml", ""),
-    sign("pint", "php", "pint.json", ""),
-    sign("php-cs-fixer", "php", ".php-cs-fixer.php .php-cs-fixer.dist.php", ""),
-    sign("alejandra", "nix", "flake.nix", "alejandra"),
-    sign("gersemi", "cmake", ".gersemirc", ""),
-    sign("cmake-format", "cmake", ".cmake-format .cmake-format.py .cmake-format.yaml", ""),
-    sign("zprint", "clojure", ".zprint.edn .zprintrc", ""),
+    sign("prettier", "svelte", "package.json", Words("prettier-plugin-svelte")),
+    sign("prettier", "astro", "package.json", Words("prettier-plugin-astro")),
+    sign("prettier", "php", "package.json", Words("@prettier/plugin-php")),
+    sign("prettier", "xml", "package.json", Words("@prettier/plugin-xml")),
+    sign("prettier", PRETTIER, PRETTIER_FILES, Exists),
+    sign("oxfmt", BIOME, ".oxfmtrc.json .oxfmtrc.jsonc", Exists),
+    sign("dprint", SCRIPTS, DPRINT_FILES, Exists),
+    sign("dprint", "markdown", DPRINT_FILES, Words("/markdown-")),
+    sign("dprint", "toml", DPRINT_FILES, Words("/toml-")),
+    sign("biome", "javascript typescript tsx", BIOME_FILES, Enabled("javascript")),
+    sign("biome", "json", BIOME_FILES, Enabled("json")),
+    sign("biome", "css", BIOME_FILES, Enabled("css")),
+    sign("prettier", PRETTIER, "package.json", Member("/prettier")),
+    sign("prettier", PRETTIER, HOOKS, Words("id: prettier")),
+    sign("deno", SCRIPTS, "deno.json deno.jsonc", Words("fmt:")),
+    sign("yamlfmt", "yaml", ".yamlfmt .yamlfmt.yaml .yamlfmt.yml", Exists),
+    sign("ruff", "python", HOOKS, Words("id: ruff-format")),
+    sign("black", "python", HOOKS, Words("id: black")),
+    sign("black", "python", HOOKS, Words("id: black-jupyter")),
+    sign("ruff", "python", "pyproject.toml", Words("[tool.ruff.format]")),
+    sign("ruff", "python", "ruff.toml .ruff.toml", Words("[format]")),
+    sign("black", "python", "pyproject.toml", Words("[tool.black]")),
+    sign("yapf", "python", "pyproject.toml", Words("[tool.yapf]")),
+    sign("yapf", "python", ".style.yapf", Exists),
+    sign("yapf", "python", "setup.cfg", Words("[yapf]")),
+    sign("taplo", "toml", "taplo.toml .taplo.toml", Exists),
+    sign("tombi", "toml", "tombi.toml .tombi.toml", Exists),
+    sign("stylua", "lua", "stylua.toml .stylua.toml", Exists),
+    sign("google-java-format", "java", GRADLE, Words("googleJavaFormat")),
+    sign("google-java-format", "java", "pom.xml", Words("googleJavaFormat")),
+    sign("google-java-format", "java", "pom.xml", Words("fmt-maven-plugin")),
+    sign("spotless", "java", "pom.xml", Words("spotless-maven-plugin")),
+    sign("ktfmt", "kotlin", GRADLE, Words("ktfmt")),
+    sign("ktlint", "kotlin", GRADLE, Words("ktlint")),
+    sign("spotless", "java kotlin", GRADLE, Words("spotless")),
+    sign("fourmolu", "haskell", "fourmolu.yaml", Exists),
+    sign("swiftformat", "swift", ".swiftformat", Exists),
+    sign("csharpier", "csharp", ".csharpierrc .csharpierrc.json .csharpierrc.yaml", Exists),
+    sign("pint", "php", "pint.json", Exists),
+    sign("php-cs-fixer", "php", ".php-cs-fixer.php .php-cs-fixer.dist.php", Exists),
+    sign("alejandra", "nix", "flake.nix", Words("alejandra")),
+    sign("gersemi", "cmake", ".gersemirc", Exists),
+    sign("cmake-format", "cmake", ".cmake-format .cmake-format.py .cmake-format.yaml", Exists),
+    sign("zprint", "clojure", ".zprint.edn .zprintrc", Exists),
+];
+
+/// These count only if no directory has one of the [`SIGNS`], because the program may be there as
+/// a library or a linter.
+#[rustfmt::skip]
+const HINTS: &[Sign] = &[
+    sign("prettier", PRETTIER, "package.json package.yaml", Words("prettier:")),
+    sign("ruff", "python", "pyproject.toml", Words("[tool.ruff")),
+    sign("ruff", "python", "ruff.toml .ruff.toml", Exists),
 ];
 
 /// The languages that do not share the formatters of the language that they are like.
@@ -94,37 +110,21 @@ pub(super) fn of_project(file: &Path, top: &Path, lineage: &[&str]) -> Option<&'
     let apart = lineage.iter().position(|it| APART.contains(it));
     let lineage = apart.map_or(lineage, |index| &lineage[..=index]);
     let applies = |sign: &&Sign| sign.languages.split(' ').any(|it| lineage.contains(&it));
-    let directories = file.ancestors().skip(1);
-    let mut directories = directories.take_while(|it| it.starts_with(top));
-    let found = directories.find_map(|it| SIGNS.iter().filter(applies).find(|sign| sign.holds(it)));
-    found.map(|sign| sign.formatter)
+    let nearest = |signs: &'static [Sign]| {
+        let mut directories = file
+            .ancestors()
+            .skip(1)
+            .take_while(|dir| dir.starts_with(top));
+        directories.find_map(|dir| signs.iter().filter(applies).find(|sign| sign.holds(dir)))
+    };
+    Some(nearest(SIGNS).or_else(|| nearest(HINTS))?.formatter)
 }
 
 impl Sign {
     fn holds(&self, directory: &Path) -> bool {
-        let mut paths = self.files.split(' ').map(|name| directory.join(name));
-        paths.any(|path| match self.words {
-            "" => path.is_file(),
-            words => read_config(&path).is_ok_and(|it| it.is_some_and(|it| mentions(&it, words))),
-        })
+        let mut names = self.files.split(' ');
+        names.any(|name| self.evidence.is_in(&directory.join(name)))
     }
-}
-
-fn mentions(text: &str, words: &str) -> bool {
-    if let Some(unwanted) = words.strip_prefix('!') {
-        return !String::from_iter(text.split_whitespace()).contains(unwanted);
-    }
-    let continues = |c: char| c.is_alphanumeric() || c == '-';
-    let is_code = |line: &&str| {
-        !["#", "//"]
-            .iter()
-            .any(|it| line.trim_start().starts_with(it))
-    };
-    let mut ends = text
-        .lines()
-        .filter(is_code)
-        .filter_map(|it| it.split_once(words));
-    ends.any(|(_, rest)| !rest.starts_with(continues))
 }
 
 #[cfg(test)]
@@ -150,7 +150,11 @@ mod tests {
 
     #[test]
     fn every_language_of_the_table_exists() {
-        for name in SIGNS.iter().flat_map(|sign| sign.languages.split(' ')) {
+        for name in SIGNS
+            .iter()
+            .chain(HINTS)
+            .flat_map(|sign| sign.languages.split(' '))
+        {
             assert_eq!(language::named(name).map(|it| it.name), Some(name));
         }
     }
@@ -190,5 +194,60 @@ mod tests {
         assert_eq!(found("svelte html", &plain), None);
         let plugin = package(r#"{"devDependencies": {"prettier-plugin-svelte": "3"}}"#);
         assert_eq!(found("svelte html", &plugin), Some("prettier"));
+    }
+
+    #[test]
+    fn a_dependency_or_a_linter_yields_to_a_formatter_that_is_configured_further_up() {
+        let biome = ("project/biome.json", "{}");
+        let package = |text| [biome, ("project/src/package.json", text)];
+        let library = package(r#"{"dependencies": {"prettier": "3"}}"#);
+        assert_eq!(found("typescript", &library), Some("biome"));
+        let configured = package(r#"{"prettier": "@team/style"}"#);
+        assert_eq!(found("typescript", &configured), Some("prettier"));
+        let black = ("project/pyproject.toml", "[tool.black]");
+        assert_eq!(
+            found("python", &[black, ("project/src/ruff.toml", "")]),
+            Some("black")
+        );
+    }
+
+    #[test]
+    fn a_configuration_means_the_same_however_it_is_written() {
+        let no_css = r#"{"css": {"formatter": {"enabled": false}}}"#;
+        let linter = "\u{feff}{\"$schema\": \"https://a/*\\\"\", /* b */ \"formatter\": {\r\n\
+                      \"lineWidth\": 80, \"enabled\": false, // c\r\n},}";
+        for (language, name, text, expected) in [
+            ("typescript", "biome.json", no_css, Some("biome")),
+            ("css", "biome.json", no_css, None),
+            ("typescript", "biome.jsonc", linter, None),
+            ("typescript", "biome.json", "{ /* unfinished", Some("biome")),
+            ("typescript", "prettier.config.mts", "", Some("prettier")),
+            ("css", "package.json", r#"{"keywords": ["prettier"]}"#, None),
+            (
+                "css",
+                "package.json",
+                r#"{"a": {"eslint-config-prettier": "9"}}"#,
+                None,
+            ),
+            (
+                "css",
+                "package.json",
+                r##"{"a": "b #1", "c": {"prettier" : "3"}}"##,
+                Some("prettier"),
+            ),
+            (
+                "markdown",
+                "dprint.json",
+                "[\"https://a/markdown-1.wasm\"]",
+                Some("dprint"),
+            ),
+            ("python", HOOKS, "-   id:  'ruff-format'\r\n", Some("ruff")),
+            ("python", HOOKS, "- id: black-jupyter", Some("black")),
+            ("python", "pyproject.toml", "[ tool.black ]", Some("black")),
+            ("python", "pyproject.toml", "[tool.ruff.lint]", Some("ruff")),
+        ] {
+            let files = [(&*format!("project/{name}"), text)];
+            assert_eq!(found(language, &files), expected, "{name}: {text}");
+        }
     }
 }
