@@ -8,6 +8,7 @@ use std::sync::LazyLock;
 
 use apex_core::model::meta::Meta;
 use apex_core::model::records::TOOL_COMMANDS;
+use apex_core::protocol::v2::ErrorCode;
 use toml::{Table, Value};
 
 /// The bundled tools whose names and commands users could give to their own in earlier releases.
@@ -195,7 +196,13 @@ pub fn find(
     offered.chain(bundled).find(|(_, it)| is_wanted(it))
 }
 
-/// Returns the line that runs if a tool declines a script's command line, if a tool offers it.
+/// Internal: the code with which the tool host asks the daemon for a command's [`fallback`].
+/// Scripts never see it.
+#[doc(hidden)]
+pub const DECLINED: ErrorCode = ErrorCode::NotFound;
+
+/// Internal: returns the line that runs if a tool declines a script's, if another tool offers it.
+#[doc(hidden)]
 #[must_use]
 pub fn fallback(meta: &Meta, line: &str) -> Option<String> {
     let word = line.split_whitespace().next()?;

@@ -119,21 +119,22 @@ fn install_script(home: &Home, body: &str) {
     home.ok(&["tool", "grant", "hello"]);
 }
 
+/// Runs `Hello` until it prints a word.
+#[track_caller]
+fn wait_greeting(home: &Home, word: &str) {
+    let window = home.window_id("hello.js");
+    let greet = || home.run(&["window", "-w", &window, "exec", "Hello"]).text();
+    let patience = Patience::new();
+    while !greet().contains(word) {
+        patience.check(|| home.ok(&["tool", "log", "hello"]));
+    }
+}
+
 #[test]
 fn an_update_that_cannot_start_stays_undone_after_a_restart() {
     let home = user();
     home.ok(&["open", "hello.js"]);
-    let works = |version: &str| {
-        let window = home.window_id("hello.js");
-        let patience = Patience::new();
-        while !home
-            .run(&["window", "-w", &window, "exec", "Hello"])
-            .text()
-            .contains(version)
-        {
-            patience.check(|| home.ok(&["tool", "log", "hello"]));
-        }
-    };
+    let works = |version| wait_greeting(&home, version);
     install_script(
         &home,
         "apex.command('Hello', '', (call) => call.print('first'));",
@@ -145,6 +146,33 @@ fn an_update_that_cannot_start_stays_undone_after_a_restart() {
     });
     home.ok(&["daemon", "restart"]);
     works("first");
+
+    // This one does not even load.
+    let path = home.file("hello.js", b"// apex-tool\n// summary = ''\nlet (");
+    home.ok(&["tool", "install", text(&path)]);
+    home.wait_tool("hello", |tool| {
+        note(tool).contains("this version was restored")
+    });
+    home.ok(&["daemon", "restart"]);
+    works("first");
+}
+
+#[test]
+fn a_command_returns_to_its_tool_when_the_tool_that_took_it_is_removed() {
+    let home = user();
+    home.ok(&["open", "hello.js"]);
+    install_script(
+        &home,
+        "apex.command('Hello', '', (call) => call.print('first'));",
+    );
+    wait_greeting(&home, "first");
+    let script = fs::read_to_string(home.files().join("hello.js")).unwrap();
+    let rival = home.file("rival.js", script.replace("first", "second").as_bytes());
+    home.ok(&["tool", "install", text(&rival)]);
+    home.ok(&["tool", "grant", "rival"]);
+    wait_greeting(&home, "second");
+    home.ok(&["tool", "remove", "rival"]);
+    wait_greeting(&home, "first");
 }
 
 #[test]
@@ -165,4 +193,25 @@ fn a_tool_cannot_run_beside_a_built_in_command_of_the_same_name() {
         "{log}"
     );
     assert!(log.contains("ignored command ID"), "{log}");
+}
+
+#[test]
+fn a_script_gets_an_ordinary_failure_if_a_command_and_its_fallback_both_decline() {
+    let home = user();
+    let script = "// apex-tool\n// summary = ''\n\
+        // commands = { Two = { fallback-for = 'One' }, Three = { fallback-for = 'Two' } }\n\
+        import apex from 'apex';\n\
+        for (const name of ['One', 'Two', 'Three']) apex.command(name, '', () => {\n\
+          throw { code: 7, retry: false, message: `not ${name}` };\n\
+        });";
+    let path = home.file("hello.js", script.as_bytes());
+    home.ok(&["open", "hello.js"]);
+    home.ok(&["tool", "install", text(&path)]);
+    home.ok(&["tool", "grant", "hello"]);
+    home.wait_tool("hello", |tool| state(tool) == "running");
+    let window = home.window_id("hello.js");
+    let run = |command| home.run(&["window", "-w", &window, "exec", command]);
+    let both = run("One");
+    assert_eq!(both.stderr, "apex: hello: not Two; hello: not One\n");
+    assert_eq!(both.code, run("Three").code);
 }

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use apex_config::commands;
+use apex_core::editing::claims;
+use apex_core::exec;
 use apex_core::ids::{ExecId, ViewId};
 use apex_core::model::buffer::{Buffer, errors_name};
 use apex_core::model::entry::{AttachmentKind, Exec};
@@ -82,25 +84,43 @@ impl RunningCommands {
         let Some(command) = self.0.remove(&call) else {
             return;
         };
-        if command.has_fallback && result.is_unsupported {
-            let mut report = Report::default();
-            report.error = result
-                .error
-                .map(|it| ErrorMessage::new(ErrorCode::NotFound, it));
-            return pending.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
-        }
-        let show = |error: String| pending.show_error(command.errors_window, &error);
-        let error = result.error.map(show);
+        let error = result.error.map(|error| {
+            if command.has_fallback && result.is_unsupported {
+                ErrorMessage::new(commands::DECLINED, pending.error_line(&error))
+            } else {
+                let line = pending.show_error(command.errors_window, &error);
+                ErrorMessage::new(ErrorCode::BadOp, line)
+            }
+        });
         if let Some(output) = command.script_output {
             let warning = result
                 .warning
                 .map(|it| format!("{}: {it}", pending.identity.tool));
             let mut report = Report::default();
             (report.output, report.warnings) = (output, Vec::from_iter(warning));
-            report.error = error.map(|message| ErrorMessage::new(ErrorCode::BadOp, message));
+            report.error = error;
             pending.notify_script(CommandRequest::ToolFinished(ExecId::new(call), report));
         }
     }
+}
+
+/// Returns whether a command is for `tool`, and so for no other tool and not for apex itself.
+/// `is_declared` says that the tool has such a command, which the session may not have recorded.
+pub(super) fn is_for(tool: &str, is_declared: bool, exec: &Exec, state: &State) -> bool {
+    let word = exec.text.split_whitespace().next().unwrap_or_default();
+    match claims::command_tool(state, word, exec.view) {
+        Some(owner) => owner == tool && !exec::is_reserved(word),
+        None => is_declared && exec::find(word).is_none(),
+    }
+}
+
+/// Returns the report for a command whose name another tool has. That tool may have taken it only
+/// after the daemon chose this one, whose script would wait for ever. Otherwise it is ignored.
+pub(super) fn disown(exec: &Exec) -> CommandRequest {
+    let message = "interrupted: another tool took over the command; check whether it took effect";
+    let mut report = Report::default();
+    report.error = Some(ErrorMessage::new(ErrorCode::Retry, message));
+    CommandRequest::ToolFinished(exec.id, report)
 }
 
 /// Returns the name of a command's +Errors window. A tag uses the directory of its window's body.

@@ -125,8 +125,8 @@ impl PendingRequests {
         self.send_removals();
     }
 
-    /// Keeps a command with the user's tool, whichever started first, and gives it back to the
-    /// bundled one when that tool stops. `key` is a setting that has changed.
+    /// Keeps a command with the user's tool, whichever started first, and gives it back to a
+    /// tool that has lost it when its holder stops. `key` is a setting that has changed.
     fn settle_commands(&mut self, key: &str, meta: &Meta) {
         let names: Vec<String> = if let Some(name) = records::COMMAND.parameter(key) {
             Vec::from_iter(self.offers.contains_key(name).then(|| name.into()))
@@ -142,7 +142,8 @@ impl PendingRequests {
         let me = Arc::clone(&self.identity.tool);
         for name in names {
             let setting = records::COMMAND.at(&name).set((&me, &self.offers[&name]));
-            let wants_back = is_bundled(meta, &me) || self.settings.contains(&setting.key);
+            // A tool that has stopped has removed all of its settings.
+            let wants_back = is_bundled(meta, &me) || !self.settings.is_empty();
             match holder(meta, &name) {
                 None if wants_back => self.set(setting),
                 None => {}
@@ -179,10 +180,15 @@ impl PendingRequests {
 
     /// Appends a tool's error to a window as one line, and returns that line.
     pub(super) fn show_error(&mut self, window: String, message: &str) -> String {
-        let message = visible(message, MESSAGE_LEN_MAX / 2);
-        let line = format!("{}: {message}", self.identity.tool);
+        let line = self.error_line(message);
         self.append(window, format!("{line}\n"));
         line
+    }
+
+    /// Returns a tool's message in a form that is safe to print, after the tool's name.
+    pub(super) fn error_line(&self, message: &str) -> String {
+        let message = visible(message, MESSAGE_LEN_MAX / 2);
+        format!("{}: {message}", self.identity.tool)
     }
 
     /// Queues an action until the proposals made so far are decided.

@@ -6,8 +6,7 @@
 use std::cell::LazyCell;
 use std::path::Path;
 
-use apex_core::editing::{BufferSettings, claims};
-use apex_core::exec;
+use apex_core::editing::BufferSettings;
 use apex_core::ids::Shard;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::{BufferKind, Exec};
@@ -17,6 +16,7 @@ use apex_core::model::state::State;
 use apex_core::text::wildcard;
 use apex_daemon::channels::tool_channel::Port;
 
+use super::commands::is_for;
 use super::config::{Config, End};
 use super::connection::Connection;
 use super::feed::{Feed, Step};
@@ -148,11 +148,8 @@ impl<'a> Sleeper<'a> {
     fn command<'e>(self, event: &'e ToolEvent, state: &State) -> Option<&'e Exec> {
         let (exec, _) = event.exec().filter(|(_, is_lookup)| !is_lookup)?;
         let word = exec.text.split_whitespace().next()?;
-        let is_own = match claims::command_tool(state, word, exec.view) {
-            Some(owner) => owner == &*self.config.tool.name,
-            None => self.triggers.commands.contains_key(word) && exec::find(word).is_none(),
-        };
-        is_own.then_some(exec)
+        let is_declared = self.triggers.commands.contains_key(word);
+        is_for(&self.config.tool.name, is_declared, exec, state).then_some(exec)
     }
 
     fn is_woken_by(self, event: &ToolEvent, state: &State) -> bool {

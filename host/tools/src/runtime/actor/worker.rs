@@ -4,8 +4,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use apex_core::editing::claims;
-use apex_core::exec;
 use apex_core::ids::{AttachmentId, BufferId, ExecId, RequestId, Shard};
 use apex_core::model::entry::Exec;
 use apex_core::model::records::TOOL_TERMINALS;
@@ -21,7 +19,7 @@ use apex_daemon::channels::tool_port::ToolPort;
 use apex_daemon::tasks;
 use tokio::time::{Instant, sleep_until};
 
-use super::commands::{RunningCommands, errors_window};
+use super::commands::{RunningCommands, disown, errors_window, is_for};
 use super::config::{Config, End};
 use super::connection::Connection;
 use super::consoles;
@@ -679,16 +677,15 @@ impl<'w, 'a> Worker<'w, 'a> {
 
     async fn dispatch_command(&mut self, exec: &Exec) -> Result<(), End> {
         let word = exec.text.split_whitespace().next().unwrap_or_default();
-        let owner = claims::command_tool(&self.feed.state, word, exec.view);
-        let is_own = match owner.filter(|_| !exec::is_reserved(word)) {
-            Some(owner) => owner == &*self.config.tool.name,
-            None => exec::find(word).is_none(),
-        };
-        if is_own && self.command_names.iter().any(|name| name == word) {
+        let is_declared = self.command_names.iter().any(|name| name == word);
+        let is_own = is_for(&self.config.tool.name, is_declared, exec, &self.feed.state);
+        if is_own && is_declared {
             self.run_command(word, exec).await?;
-        } else if is_own && owner.is_some() {
+        } else if is_own {
             let interrupted = CommandRequest::ToolInterrupted(exec.id);
             self.pending.notify_script(interrupted);
+        } else if is_declared {
+            self.pending.notify_script(disown(exec));
         }
         Ok(())
     }

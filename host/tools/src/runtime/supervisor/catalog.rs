@@ -7,10 +7,10 @@ use std::sync::Arc;
 use apex_config::commands::LATECOMERS;
 
 use super::compiler::{Compiled, Compiler, Job};
-use super::runner::{Plan, Version};
+use super::runner::{Plan, Version, conclude_update};
 use crate::log::ToolLog;
 use crate::packages::filters::{Scripts, is_filter};
-use crate::packages::install::previous;
+use crate::packages::install::previous::{self, Trial};
 use crate::packages::owner::Owner;
 use crate::packages::package::Package;
 use crate::packages::receipts::Stamp;
@@ -108,6 +108,14 @@ impl Slot {
         }
     }
 
+    /// Returns the hash of the installed version to go back to if `package` fails.
+    fn previous(&self, package: &Package) -> Option<String> {
+        if self.status == GrantStatus::GrantedDev {
+            return None;
+        }
+        previous::sha256_before(&self.path, &package.sha256)
+    }
+
     /// Returns the file's version if it is compiled and granted.
     fn runnable(&self, data_dir: &Path, grants: &Grants) -> Option<Version> {
         let FileState::Ready(package, code) = &self.file else {
@@ -116,8 +124,7 @@ impl Slot {
         self.status.is_granted().then(|| Version {
             path: self.path.clone(),
             package: Arc::clone(package),
-            previous: previous::sha256_before(&self.path, &package.sha256)
-                .filter(|_| self.status != GrantStatus::GrantedDev),
+            previous: self.previous(package),
             tool: Tool {
                 name: Arc::clone(&self.name),
                 code: code.clone(),
@@ -280,7 +287,14 @@ impl Catalog {
         };
         match compiled.result {
             Ok(code) => slot.file = FileState::Ready(package, code),
-            Err(why) => slot.reject(why, package.sha256.clone()),
+            Err(why) => {
+                if let Some(sha256) = slot.previous(&package) {
+                    slot.restored = Some((sha256, why.clone()));
+                    let workers = &self.compiler.workers;
+                    conclude_update(workers, &slot.path, &package, &slot.log, Trial::Failed);
+                }
+                slot.reject(why, package.sha256.clone());
+            }
         }
         let name = Arc::clone(&slot.name);
         self.resolve(&name)

@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::mirror::Mirror;
 use crate::limits;
+use crate::log::ToolLog;
 use crate::packages::install::previous::{self, Trial};
 use crate::packages::package::Package;
 use crate::permissions::grants::GrantStatus;
@@ -107,6 +108,24 @@ pub(super) struct Spawner {
     pub(super) events: mpsc::UnboundedSender<RunnerEvent>,
 }
 
+/// Keeps or undoes an update on disk, in the background because a download may hold the lock.
+pub(super) fn conclude_update(
+    workers: &Handle,
+    path: &Path,
+    package: &Package,
+    log: &Arc<ToolLog>,
+    trial: Trial,
+) {
+    let path = path.to_owned();
+    let sha256 = package.sha256.clone();
+    let log = Arc::clone(log);
+    workers.spawn_blocking(move || {
+        if let Err(error) = previous::conclude(&path, &sha256, trial) {
+            log.push_host(&format!("cannot finish the update: {error}"));
+        }
+    });
+}
+
 impl Spawner {
     /// Adds an actor to a session that needs the tool. It starts when the task of its predecessor
     /// has finished.
@@ -187,20 +206,14 @@ impl Spawner {
         end
     }
 
-    /// Keeps or undoes an update on disk. That may have to wait for a download.
     fn conclude(&self, version: &Version, trial: Trial) {
-        let Version {
-            path,
-            package,
-            tool,
-            ..
-        } = version.clone();
-        self.workers.spawn_blocking(move || {
-            if let Err(error) = previous::conclude(&path, &package.sha256, trial) {
-                tool.log
-                    .push_host(&format!("cannot finish the update: {error}"));
-            }
-        });
+        conclude_update(
+            &self.workers,
+            &version.path,
+            &version.package,
+            &version.tool.log,
+            trial,
+        );
     }
 
     fn language_reporter(&self, session: SessionId) -> Box<dyn Fn(String) + Send + Sync> {

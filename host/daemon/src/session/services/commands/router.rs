@@ -120,18 +120,12 @@ impl Router {
         tool: &Reply,
         request: CommandRequest,
     ) {
-        let Some(call) = self.tools.hand_over(ctx, tool.attachment, &request) else {
-            return self.tools.report(ctx, tool, request);
+        let Some(fallback) = self.tools.report(ctx, tool, request) else {
+            return;
         };
-        let (script, cause) = (call.script.clone(), ctx.cause_of(&call.script));
-        let started = match self.tools.provider(ctx, &call.submission) {
-            Some(tool) => self.call_tool(ctx, Call { tool, ..call }, cause),
-            None => Err(ErrorMessage::new(
-                ErrorCode::BadOp,
-                call.declined.unwrap_or_default(),
-            )),
-        };
-        if let Err(error) = started {
+        let script = fallback.script.clone();
+        let cause = ctx.cause_of(&script);
+        if let Err(error) = self.call_tool(ctx, fallback, cause) {
             ctx.answer(&script, Err(error));
         }
     }

@@ -37,35 +37,45 @@ impl ToolCalls {
         ctx.authority.attachment_of(*self.hosted.get(name)?)
     }
 
-    /// Takes a call that its tool has declined, and changes it into that of its fallback.
-    pub(super) fn hand_over(
+    /// Changes a call that its tool has declined into that of its fallback. As in a UI, a fallback
+    /// has no fallback of its own.
+    fn hand_over(
         &mut self,
         ctx: &Context,
-        tool: AttachmentId,
-        request: &CommandRequest,
+        from: AttachmentId,
+        id: ExecId,
+        reason: &str,
     ) -> Option<Call> {
-        let CommandRequest::ToolFinished(id, report) = request else {
-            return None;
-        };
-        let error = report
-            .error
-            .as_ref()
-            .filter(|it| it.code == ErrorCode::NotFound)?;
-        let call = self
-            .calls
-            .get(id)
-            .filter(|it| it.tool == tool && it.declined.is_none())?;
-        let text = commands::fallback(ctx.state().meta(), &call.submission.text)?;
-        let mut call = self.calls.remove(id)?;
-        (call.submission.text, call.declined) = (text, Some(error.message.clone()));
-        Some(call)
+        let is_first = |call: &&Call| call.tool == from && call.declined.is_none();
+        let mut submission = self.calls.get(&id).filter(is_first)?.submission.clone();
+        submission.text = commands::fallback(ctx.state().meta(), &submission.text)?;
+        Some(Call {
+            tool: self.provider(ctx, &submission)?,
+            script: self.calls.remove(&id)?.script,
+            submission,
+            declined: Some(reason.into()),
+        })
     }
 
-    /// Ends the calls that a tool has reported on.
-    pub(super) fn report(&mut self, ctx: &mut Context, tool: &Reply, request: CommandRequest) {
-        let (from, mut report) = (tool.attachment, Report::default());
+    /// Ends the calls that a tool has reported on. Returns the call to make instead, if any.
+    pub(super) fn report(
+        &mut self,
+        ctx: &mut Context,
+        tool: &Reply,
+        request: CommandRequest,
+    ) -> Option<Call> {
+        let from = tool.attachment;
+        let mut report = Report::default();
         match request {
-            CommandRequest::ToolFinished(id, report) => {
+            CommandRequest::ToolFinished(id, mut report) => {
+                if let Some(error) = &mut report.error
+                    && error.code == commands::DECLINED
+                {
+                    if let Some(call) = self.hand_over(ctx, from, id, &error.message) {
+                        return Some(call);
+                    }
+                    error.code = ErrorCode::BadOp;
+                }
                 self.end(ctx, &report, |other, call| call.tool == from && other == id);
             }
             CommandRequest::ToolDetached(id) => self.end(ctx, &report, |other, call| {
@@ -77,6 +87,7 @@ impl ToolCalls {
             }
             _ => ctx.answer(tool, Err(extension::unsupported())),
         }
+        None
     }
 
     fn end(&mut self, ctx: &mut Context, report: &Report, is_over: impl Fn(ExecId, &Call) -> bool) {
