@@ -105,7 +105,7 @@ pub(super) fn start(cx: &mut Context<'_>, invocation: Invocation) {
                 ..Target::at(address)
             };
             cx.task().moves_focus = cx.env.awaits_lead(&[]);
-            cx.with_lead(Vec::new(), move |cx| open::open(cx, "/", &path, target))
+            cx.with_lead(Vec::new(), move |cx| open::open_named(cx, &path, target))
         }),
         Invocation::RestartShell { view } => cx.spawn(view, |cx| {
             cx.with_lead(Vec::new(), move |cx| shell::restart(cx, view))

@@ -37,7 +37,7 @@ pub(super) async fn run(
         ));
     }
     files.retain(|file| !has_input || file != "-");
-    let places = places(context, &files)?;
+    let mut places = places(context, &files)?;
     let outer = enclosing_session().filter(|_| !context.route.is_remote());
     let is_inside = outer.as_ref() == Some(&context.session);
     if options.waits {
@@ -49,7 +49,12 @@ pub(super) async fn run(
         if !is_nested && !io::stdout().is_terminal() {
             return Err(CliError::Screen(UiError::NotATerminal));
         }
-        Box::pin(stdin::show(context)).await?;
+        // A new UI goes there by itself, so that no other moves. A watcher can only follow one.
+        let is_for_running_ui = is_nested || takeover == Takeover::Watch;
+        let input = Box::pin(stdin::read(context, is_for_running_ui)).await?;
+        if !is_for_running_ui {
+            places.insert(0, input);
+        }
     }
     if is_nested {
         let places = if places.is_empty() && !has_input {

@@ -59,6 +59,20 @@ impl Target {
     }
 }
 
+/// Shows the scratch buffer with an absolute name, such as `+Stdin`, or else opens that file.
+pub(crate) fn open_named(cx: &mut Context<'_>, name: &str, target: Target) -> Result {
+    let state = cx.env.state();
+    match state.buffer_named(name) {
+        Some(id)
+            if !target.is_private
+                && state.buffer(id).map(Buffer::kind) == Some(BufferKind::Scratch) =>
+        {
+            show(cx, id, target)
+        }
+        _ => open(cx, "/", name, target),
+    }
+}
+
 pub(crate) fn open(cx: &mut Context<'_>, directory: &str, path: &str, target: Target) -> Result {
     if target.is_private || is_private_name(cx.env.state(), &join(directory, path)) {
         if !cx.env.node().daemon_features.has(Feature::PrivateBuffers) {

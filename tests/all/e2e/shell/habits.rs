@@ -55,6 +55,24 @@ fn piped_input_gets_a_window_and_the_keyboard_still_works() {
 }
 
 #[test]
+fn piped_input_moves_no_other_ui() {
+    for directory in ["one", "two"] {
+        let home = Home::new();
+        write(&home, "one/Makefile", "work\n");
+        write(&home, "two/Makefile", "");
+        let mut first = terminal(&home, "cd one; exec apex Makefile");
+        first.keys("1");
+        first.wait_for("1work");
+        let mut second = terminal(&home, &format!("cd {directory}; echo piped | apex -"));
+        second.wait_for("piped");
+        second.keys("!");
+        second.wait_for("!piped");
+        first.keys("2");
+        first.wait_for("12work");
+    }
+}
+
+#[test]
 fn wait_exits_its_own_ui_with_the_last_window_and_restores_the_focus() {
     let home = Home::new();
     write(&home, "second", "text\n");

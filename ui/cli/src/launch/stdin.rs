@@ -16,14 +16,16 @@ use apex_ui_model::{STDIN_WINDOW, fresh_window};
 use crate::ask::{Asker, Context, Missing};
 use crate::error::CliError;
 use crate::follow::Following;
+use crate::place::Place;
 
 /// The most input that is accepted, in bytes.
 const INPUT_LEN_MAX: u64 = 64 << 20;
 /// The bytes in one proposal. An invalid byte decodes to four.
 const CHUNK_LEN: usize = PIECE_LEN_MAX / 8;
 
-/// Reads all input into a new scratch window, and focuses it.
-pub(super) async fn show(context: &Context) -> Result<(), CliError> {
+/// Reads all input into a new scratch window, and returns its start. With `takes_focus`, the
+/// running UI goes there.
+pub(super) async fn read(context: &Context, takes_focus: bool) -> Result<Place, CliError> {
     let mut bytes = Vec::new();
     io::stdin()
         .take(INPUT_LEN_MAX + 1)
@@ -81,17 +83,22 @@ pub(super) async fn show(context: &Context) -> Result<(), CliError> {
             }])
             .await?;
     }
-    following
-        .propose(vec![Change::Show {
-            buffer,
-            address: "#0".into(),
-        }])
-        .await?;
+    let start = Place {
+        path: name,
+        address: "#0".into(),
+    };
+    if takes_focus {
+        let address = start.address.clone();
+        following
+            .propose(vec![Change::Show { buffer, address }])
+            .await?;
+        following.await_keyboard().await;
+    }
     if let Some(listing) = listing {
         following.propose(vec![Change::Close(listing)]).await?;
     }
-    following.await_keyboard().await;
-    following.leave().await
+    following.leave().await?;
+    Ok(start)
 }
 
 /// Makes the terminal standard input again, for the UI's keys.
