@@ -48,6 +48,9 @@ packages() {
   apt-get:wasi-clang) echo clang wasi-libc libclang-rt-dev-wasm32 ;;
   dnf:wasi-clang) echo clang wasi-libc-devel wasi-libc-static ;;
   pacman:wasi-clang) echo clang wasi-libc wasi-compiler-rt ;;
+  apt-get:Xvfb) echo xvfb ;;
+  dnf:Xvfb) echo xorg-x11-server-Xvfb ;;
+  pacman:Xvfb) echo xorg-server-xvfb ;;
   *) echo "$2" ;;
   esac
 }

@@ -1,8 +1,22 @@
 //! The bytes that real terminals send for keys, and what programs receive for them.
 
+mod xterm;
+
 use apex_client::tui::convert;
 use apex_client::tui::decode::Decoder;
 use apex_core::model::term::mode;
+use apex_ui_model::input::key::{Code, Key};
+
+fn decode(bytes: &[u8]) -> Vec<Key> {
+    let mut decoder = Decoder::default();
+    let mut events = Vec::new();
+    decoder.push(bytes, &mut events);
+    decoder.flush(&mut events);
+    let presses = events
+        .iter()
+        .filter_map(|event| convert::key(event.as_key_event()?));
+    presses.collect()
+}
 
 /// Decodes bytes that arrive one by one, with a long pause after each from the `slow`th on, and
 /// encodes the keys as xterm would.
@@ -125,5 +139,44 @@ fn unknown_sequences_insert_nothing_even_on_a_slow_link() {
         &long,
     ] {
         assert_eq!(translate(&format!("{sent}x"), 4, 0), "x", "{sent:?}");
+    }
+}
+
+#[test]
+fn xterms_long_form_of_a_key_means_the_same_as_the_short_one() {
+    // The last two have Caps Lock.
+    for (long, short) in [
+        ("2;65", "A"),
+        ("2;123", "{"),
+        ("2;32", " "),
+        ("2;27", "\x1b"),
+        ("5;91", "\x1b"),
+        ("5;105", "\t"),
+        ("5;109", "\r"),
+        ("6;64", "\0"),
+        ("4;36", "\x1b$"),
+        ("2;97", "a"),
+        ("5;75", "\x0b"),
+    ] {
+        let long = format!("\x1b[27;{long}~");
+        assert_eq!(
+            decode(long.as_bytes()),
+            decode(short.as_bytes()),
+            "{long:?}"
+        );
+    }
+}
+
+#[test]
+fn a_browsers_key_with_shift_is_normalized_to_a_terminals() {
+    for (code, sent) in [
+        (Code::Char('$'), "\x1b$"),
+        (Code::Char('p'), "\x1b[112;4u"),
+        (Code::Tab, "\x1b[9;4u"),
+    ] {
+        let mut key = Key::new(code);
+        key.alt = true;
+        key.shift = true;
+        assert_eq!(decode(sent.as_bytes()), [key.normalized()]);
     }
 }

@@ -15,7 +15,7 @@ use apex_ui_model::{Effect, Event, TERMINAL_COPY_LEN_MAX};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
 use rustix::stdio::{stdin, stdout};
-use rustix::termios::{isatty, tcgetsid};
+use rustix::termios::{SpecialCodeIndex, isatty, tcgetattr, tcgetsid};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -141,7 +141,7 @@ impl Tui {
             bytes: vec![0; READ_LEN].into(),
             // Keys can arrive before the session says which keymap it has.
             decoder: Decoder::default()
-                .marking_backspace()
+                .marking_backspace(may_backspace_be_ctrl_h())
                 .expecting_escapes(true),
             converter: Converter::default(),
             read_at: Instant::now(),
@@ -317,4 +317,14 @@ fn wait_for_input(nanoseconds: i64) -> io::Result<bool> {
         Err(Errno::INTR) => Ok(true),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Returns whether the Backspace key may send the byte 8. tmux always sends the erase character for
+/// it. There, that byte can be Ctrl-Shift-H, which must not delete.
+fn may_backspace_be_ctrl_h() -> bool {
+    let term = env::var("TERM").unwrap_or_default();
+    let is_tmux =
+        term.starts_with("tmux") || term.starts_with("screen") && env::var_os("TMUX").is_some();
+    !is_tmux
+        || tcgetattr(stdin()).is_ok_and(|modes| modes.special_codes[SpecialCodeIndex::VERASE] == 8)
 }

@@ -150,6 +150,7 @@ function nameOnMac(press: Press): string | null {
 
 function usCharacter({ code, shift }: Press): string | undefined {
   const named = /^(?:Key|Digit)(.)$/.exec(code)?.[1]?.toLowerCase();
+  if (shift && code.startsWith("Digit")) return ")!@#$%^&*("[Number(named)];
   return named ?? PUNCTUATION[code]?.[Number(shift)];
 }
 

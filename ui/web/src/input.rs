@@ -152,11 +152,10 @@ impl Gesture {
 fn key(name: &str, held: Modifiers) -> Option<Key> {
     let mut key = Key::new(match name.parse() {
         Ok(character) => Code::Char(character),
-        Err(_) if name == "Tab" && held.shift => Code::BackTab,
         Err(_) => Key::parse(name).ok()?.code,
     });
     (key.ctrl, key.alt, key.shift) = (held.ctrl, held.alt, held.shift);
-    Some(key)
+    Some(key.normalized())
 }
 
 fn action(name: &str) -> Option<input::Input> {

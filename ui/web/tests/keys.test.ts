@@ -64,6 +64,7 @@ void test("Cmd and Option work as they do in other programs on a Mac", () => {
     "cmd = Equal": "browser",
     "ctrl c KeyC": "ctrl c",
     "alt π KeyP": "alt p",
+    "alt shift › Digit4": "alt shift $",
     "alt third π KeyP": "browser",
     "alt @ KeyL": "browser",
     "alt Dead KeyE": "browser",

@@ -42,7 +42,7 @@ pub fn key(event: KeyEvent) -> Option<Key> {
     key.may_follow_escape = event.modifiers.contains(AFTER_ESCAPE);
     key.is_control_character = event.modifiers.contains(MAYBE_BACKSPACE);
     key.shift = event.modifiers.contains(KeyModifiers::SHIFT);
-    (event.kind != KeyEventKind::Release).then_some(key)
+    (event.kind != KeyEventKind::Release).then_some(key.normalized())
 }
 
 /// Converts events.

@@ -63,9 +63,9 @@ impl Decoder {
     }
 
     /// Tells the byte 8 from a Ctrl-H that the terminal reports as such.
-    pub(crate) fn marking_backspace(self) -> Self {
+    pub(crate) fn marking_backspace(self, marks_backspace: bool) -> Self {
         Self {
-            marks_backspace: true,
+            marks_backspace,
             ..self
         }
     }

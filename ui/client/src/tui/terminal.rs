@@ -35,9 +35,10 @@ const MODES: [(&str, &str); 10] = [
     // Meta and Alt send an escape; a stock xterm would send "ð" for Alt-P. Most other terminals
     // start with these modes set, so they are saved and restored instead of being reset.
     ("\x1b[?1036;1039s\x1b[?1036h\x1b[?1039h", "\x1b[?1036;1039r"),
-    // xterm's modifyOtherKeys, without which Ctrl-1 would type a 1. Some terminals mistake these
+    // xterm's modifyOtherKeys. Without level 1, Ctrl-1 would type a 1, and without level 2,
+    // Ctrl-Shift-H would be Backspace. A terminal ignores a level that it lacks. Some mistake these
     // sequences for underlining, so the style is reset too.
-    ("\x1b[>4;1m", "\x1b[>4m\x1b[0m"),
+    ("\x1b[>4;1m\x1b[>4;2m", "\x1b[>4m\x1b[0m"),
     // kitty's keyboard protocol.
     ("\x1b[>5u", "\x1b[<u"),
     // A bar as the cursor.

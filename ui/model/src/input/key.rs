@@ -125,6 +125,26 @@ impl Key {
         Some(key.canonical())
     }
 
+    /// Internal: returns the press as every front end reports it. A symbol or a typed letter
+    /// already shows its Shift. With Ctrl, a letter's case follows Shift and not Caps Lock.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn normalized(mut self) -> Self {
+        match &mut self.code {
+            Code::Tab if self.shift => self.code = Code::BackTab,
+            Code::Char(c) if c.is_alphabetic() && (self.ctrl || self.alt) => {
+                if self.shift {
+                    c.make_ascii_uppercase();
+                } else if self.ctrl {
+                    c.make_ascii_lowercase();
+                }
+            }
+            Code::Char(c) if *c != ' ' => self.shift = false,
+            _ => {}
+        }
+        self
+    }
+
     /// Returns one form for the different ways in which terminals report a key.
     pub(crate) const fn canonical(self) -> Self {
         let (code, shift) = match self.code {

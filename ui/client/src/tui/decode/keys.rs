@@ -61,7 +61,7 @@ pub(super) fn csi(parameters: &str, last: u8) -> Option<KeyEvent> {
     let character = |index, part| char::from_u32(field(parameters, index, part)?);
     let (code, held) = match last {
         b'~' if first == Some(27) => {
-            return text_key(character(2, 0)?, character(2, 0), None, held);
+            return xterm_key(character(2, 0)?, held);
         }
         b'u' => return text_key(character(0, 0)?, character(0, 1), character(0, 2), held),
         b'~' => (numbered_key(first?)?, held),
@@ -80,6 +80,24 @@ pub(super) fn csi(parameters: &str, last: u8) -> Option<KeyEvent> {
         _ => (letter_key(last)?, held),
     };
     Some(KeyEvent::new(code, held))
+}
+
+/// Decodes a key of xterm's modifyOtherKeys. The traditional aliases, such as Ctrl-[ for Esc, mean
+/// what they mean without that mode.
+fn xterm_key(c: char, held: KeyModifiers) -> Option<KeyEvent> {
+    let has_ctrl = held.contains(KeyModifiers::CONTROL);
+    let alt = held & KeyModifiers::ALT;
+    let (c, held) = match c {
+        '\u{1b}' => (c, alt),
+        '[' if has_ctrl => ('\u{1b}', alt),
+        'i' if has_ctrl => ('\t', alt),
+        'm' if has_ctrl => ('\r', alt),
+        '@' if has_ctrl => (' ', alt | KeyModifiers::CONTROL),
+        // Shift is often still down after a capital.
+        ' ' if held == KeyModifiers::SHIFT => (c, alt),
+        _ => (c, held),
+    };
+    text_key(c, Some(c), None, held)
 }
 
 /// Decodes a key given as a character, with its shifted and base-layout forms if they are known.
@@ -101,7 +119,7 @@ fn text_key(
             // The Latin blocks end at U+024F.
             if is_shortcut
                 && c > '\u{24f}'
-                && let Some(latin) = base.or_else(|| translate(LATIN, c))
+                && let Some(latin) = base.or_else(|| translate(LATIN, c.to_lowercase().next()?))
             {
                 (c, shifted) = (latin, None);
             }
