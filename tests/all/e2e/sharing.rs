@@ -5,6 +5,7 @@ use std::time::Duration;
 use apex_core::ids::Shard;
 use apex_core::model::buffer::Buffer;
 use apex_tests::harness::deadlines::{Deadline, with_real};
+use apex_tests::harness::home::Patience;
 use apex_tests::harness::{Home, Peer, Proxy};
 use rustix::process::Signal;
 
@@ -53,6 +54,28 @@ fn commands_that_wait_for_the_lead_at_the_same_time_all_run() {
             .all(|found| found.is_some_and(|(_, buffer)| is_saved(buffer)))
             .then_some(())
     });
+}
+
+#[test]
+fn putall_saves_every_file_while_another_ui_types() {
+    let home = Home::new();
+    let paths = Vec::from_iter((0..12).map(|number| home.file(&format!("{number}.txt"), b"")));
+    let mut typist = screen(&home, &paths[0]);
+    let proxy = Proxy::slow(&home, Duration::from_millis(200));
+    let mut ui = behind(&proxy, &home, &paths[0]);
+    let mut peer = Peer::follow(&home);
+    for path in &paths {
+        typist.keys(&format!("\x1b[19~New {}\rnew", text(path)));
+        wait_end(&mut peer, path, "new");
+    }
+    ui.keys("\x1b[19~Putall\r");
+    let patience = Patience::new();
+    for path in &paths {
+        while !std::fs::read(path).unwrap().starts_with(b"new") {
+            typist.keys("z");
+            patience.check(|| ui.text());
+        }
+    }
 }
 
 #[test]

@@ -4,7 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use apex_core::ids::Shard;
 use apex_tests::harness::agent::Agent;
+use apex_tests::harness::deadlines::{Deadline, with_factor};
 use apex_tests::harness::home::{Patience, text};
 use apex_tests::harness::{Home, Peer, Proxy, Pty, Way};
 use serde_json::json;
@@ -93,6 +95,34 @@ fn a_restore_keeps_what_another_ui_types_meanwhile() {
     wait_text(&home, &path, "former\nsame\ntyped");
     ui.keys(UNDO);
     wait_text(&home, &path, "latter\nsame\ntyped");
+}
+
+#[test]
+fn a_restore_outlasts_the_snapshot_after_its_ui_was_suspended() {
+    let home = with_factor(Deadline::Keys, 4, || {
+        with_factor(Deadline::Leader, 4, Home::new)
+    });
+    let path = file_with(&home, "a.txt", &["former\nsame\n", "latter\nsame\n"]);
+    let mut typist = screen(&home, &path);
+    typist.catch_up(&home);
+    let mut peer = Peer::follow(&home);
+    let shard = Shard::Buffer(peer.buffer(&path).unwrap().0);
+    let typists = peer.leader(shard);
+    let proxy = Proxy::new(&home);
+    let mut ui = behind(&proxy, &home, &path);
+    let restore = format!("{PROMPT}History restore {} a.txt\r", oldest(&home, &path));
+    ui.keys(DOWN);
+    peer.wait(|peer| (peer.leader(shard) != typists).then_some(()));
+    ui.catch_up(&home);
+    proxy.hold(Way::Down);
+    typist.keys(&format!("{TO_END}typed"));
+    wait_text(&home, &path, "latter\nsame\ntyped");
+    // The UI thinks that it still leads. The daemon rejects this move, so the typing reaches the UI
+    // only in a snapshot.
+    ui.keys(&format!("{DOWN}{restore}"));
+    ui.wait_for("Esc cancels");
+    proxy.release(Way::Down);
+    wait_text(&home, &path, "former\nsame\ntyped");
 }
 
 #[test]
