@@ -17,8 +17,8 @@ use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::escapes;
 use crate::exec::location::{self, Location};
-use crate::ids::ViewId;
-use crate::model::buffer::Buffer;
+use crate::ids::{ViewId, WindowId};
+use crate::model::buffer::{Buffer, is_errors_name};
 use crate::model::decoration::Diagnostic;
 use crate::model::entry::BufferKind;
 use crate::protocol::v2::Answer;
@@ -41,6 +41,9 @@ const NO_WRAP: &str = "nowrap";
 const CURRENT: &str = "current";
 /// The argument that starts this window's list, and does nothing if it has no location.
 const THIS_WINDOW: &str = "here";
+/// The start of a first argument that names the window of vim's quickfix list. Vim keys have their
+/// own rules for panes and edited lines, so they are given its locations to show.
+const QUICKFIX: &str = "quickfix=";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
@@ -55,7 +58,7 @@ enum Source {
     Nothing,
 }
 
-/// What a step does at the end of the current list.
+/// The result of a step at the end of the current list.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AtEnd {
     /// It fails, and the next step tries the other sources.
@@ -73,6 +76,7 @@ struct Step {
     /// The last location that it has passed, with its line. It stops there if the list ends.
     passed: Option<(u64, Found)>,
     at_end: AtEnd,
+    quickfix: Option<ViewId>,
     sources: VecDeque<Source>,
     /// The first file that was skipped because it does not exist.
     missing: Option<String>,
@@ -87,7 +91,7 @@ pub(crate) fn previous(cx: &mut Context<'_>, call: &Call) -> Result {
 }
 
 /// Runs a program for a command of vim keys, and hands its output to the UI. A program that is
-/// given a part of the view's text must succeed.
+/// given a part of the view's text must succeed, and its output says why it has not.
 pub(crate) fn collect(
     cx: &mut Context<'_>,
     view: ViewId,
@@ -95,16 +99,32 @@ pub(crate) fn collect(
     input: Option<Span>,
 ) -> Result {
     let variables = shell::variables(&cx.env, view, false);
-    let input = input
-        .map(|at| shell::input(&cx.env, view, at))
-        .transpose()?;
-    let must_succeed = input.is_some();
-    shell::capture(cx, command, input, variables, move |cx, reply| {
-        if matches!(reply.answer?, Answer::Exited(1..)) && must_succeed {
-            return Err(Error::alert("the lines were not written; see +Errors"));
-        }
-        cx.emit(Effect::Captured(reply.text));
-        Ok(())
+    let Some(at) = input else {
+        return shell::capture(cx, command, None, variables, |cx, reply| {
+            reply.answer?;
+            cx.emit(Effect::Captured(reply.text));
+            Ok(())
+        });
+    };
+    let (buffer, _) = cx.env.buffer(view)?;
+    let anchor = Anchor::new(cx.env.node().revision(buffer), at, Gravity::Outward);
+    let command = String::from(command);
+    let not_written = |cause: &str| Error::alert(format!("the lines were not written: {cause}"));
+    // The daemon reads the log, which can lack what the user has just typed.
+    cx.after_edits(buffer, move |cx| {
+        let at = anchor.exact(cx.env.node());
+        let at = at.ok_or_else(|| not_written("they have changed; try again"))?;
+        let input = shell::input(&cx.env, view, at)?;
+        shell::capture(
+            cx,
+            &command,
+            Some(input),
+            variables,
+            move |_, reply| match reply.answer? {
+                Answer::Exited(1..) => Err(not_written(reply.text.trim())),
+                _ => Ok(()),
+            },
+        )
     })
 }
 
@@ -116,13 +136,21 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
     let is_here = |list: &ViewId| list.window().is_none_or(|it| !elsewhere.contains(&it));
     let output = &cx.runtime.output;
     let current = output.list.as_ref().map(|list| list.view).filter(is_here);
+    let (quickfix, argument) = split_quickfix(&call.argument).unzip();
+    let argument = argument.unwrap_or(&call.argument);
+    let mut fresh = output.fresh(&cx.env);
+    if quickfix.is_some() {
+        // The output of `:!` does not replace that list.
+        let is_errors = |(_, buffer): (_, &Buffer)| is_errors_name(buffer.name());
+        fresh.retain(|list| !cx.env.buffer(*list).is_ok_and(is_errors));
+    }
     let lists = is_output
         .then_some(view)
         .into_iter()
-        .chain(output.fresh(&cx.env).into_iter().filter(is_here))
+        .chain(fresh.into_iter().filter(is_here))
         .chain(current);
-    let mode = call.argument.trim_end_matches(|c: char| c.is_ascii_digit());
-    let count = call.argument[mode.len()..].parse().unwrap_or(1).max(1);
+    let mode = argument.trim_end_matches(|c: char| c.is_ascii_digit());
+    let count = argument[mode.len()..].parse().unwrap_or(1).max(1);
     let mode = mode.trim_end();
     let sources = match mode {
         ONLY_DIAGNOSTICS => [Source::Diagnostics].into(),
@@ -147,10 +175,16 @@ fn start(cx: &mut Context<'_>, call: &Call, is_forward: bool) -> Result {
             NO_WRAP => AtEnd::Fail,
             _ => AtEnd::FailOnce,
         },
+        quickfix,
         sources,
         missing: None,
     }
     .try_next_source(cx)
+}
+
+fn split_quickfix(argument: &str) -> Option<(ViewId, &str)> {
+    let (window, rest) = argument.strip_prefix(QUICKFIX)?.split_once(' ')?;
+    Some((ViewId::Body(WindowId::new(window.parse().ok()?)), rest))
 }
 
 impl Step {
@@ -268,6 +302,21 @@ impl Step {
         };
         let path = found.path(&cx.env.directory(list));
         let path = path.inspect_err(|_| reveal_line(cx))?;
+        if self.quickfix == Some(list) {
+            reveal_line(cx);
+            // Other keys may go on with this list, and need to know the text that it refers to.
+            let state = cx.env.state();
+            let window = state
+                .buffer_named(&path)
+                .and_then(|id| state.windows_of(id).next());
+            if let Some(view) = window.map(ViewId::Body)
+                && cx.env.require_text(view).is_ok()
+            {
+                position(cx, view, &found.address)?;
+            }
+            cx.emit(Effect::Captured(format!("{path}\0{}", found.address)));
+            return Ok(());
+        }
         let target = Target {
             awaits_load: true,
             ..Target::default()
