@@ -13,6 +13,7 @@ mod marks;
 mod mode;
 mod moves;
 mod operate;
+mod quickfix;
 mod recorder;
 mod registers;
 pub(super) mod scene;
@@ -52,8 +53,8 @@ use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::key::{Code, Key};
 use crate::input::vim::command::{Act, Command, Move, Operator, Target, Typing, Verb, Way};
-use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, Word};
+use crate::input::vim::{notation, table};
 use crate::input::{Edit, Erase, Input};
 use crate::view::{Caret, CaretShape, Modal};
 
@@ -70,8 +71,6 @@ pub(super) struct Vim {
     bookmark: Bookmark,
     pub(super) archive: Archive,
     pub(super) recorder: Recorder,
-    /// Whether the keys before the last one were `gr`, which Neovim spells `grr`.
-    follows_references: bool,
     /// Where Ctrl-O has left Insert mode for one command.
     pause: Option<Pause>,
     /// Whether steps that were played have moved the cursor without scrolling to it.
@@ -146,7 +145,8 @@ impl Vim {
     /// Notes that the files on the command line are open. None of them is the alternate file yet.
     pub(crate) fn on_started(&mut self, ws: &Workspace) {
         self.follow_files(ws);
-        self.memory.buffers.forget_alternates();
+        self.memory.buffers.forget_visits();
+        self.memory.buffers.set_alternate("");
     }
 
     /// Returns whether the steps that are playing come from a register.
@@ -262,8 +262,8 @@ impl Vim {
 /// Reading keys.
 impl Vim {
     pub(super) fn feed(&mut self, word: Word) -> Parsed {
-        let follows_references = std::mem::take(&mut self.follows_references);
-        if follows_references && matches!(word, Word::Complete(Operator::Overwrite, _)) {
+        if self.has_long_form() {
+            self.typed.clear();
             return Parsed::Incomplete;
         }
         let situation = Situation {
@@ -295,12 +295,16 @@ impl Vim {
 
     /// Notes a key before the keymap has it. `is_first` is whether it starts a sequence.
     pub(super) fn on_key(&mut self, key: Key, is_first: bool) {
-        let last = self.typed.iter().map(|key| key.text());
-        self.follows_references = self.is_idle() && last.eq([Some('g'), Some('r')]);
-        if is_first && self.grammar.is_empty() {
-            self.typed.clear();
-        }
         self.typed.push(key);
+        if is_first && self.grammar.is_empty() && !self.has_long_form() {
+            self.typed.drain(..self.typed.len() - 1);
+        }
+    }
+
+    fn has_long_form(&self) -> bool {
+        let typed = self.typed.iter().map(|key| key.text());
+        let is_typed = |keys: &&str| keys.chars().map(Some).eq(typed.clone());
+        self.is_idle() && table::LONG_FORMS.iter().any(is_typed)
     }
 
     /// Notes a key or a click that is not for vim keys.
@@ -430,6 +434,9 @@ impl Vim {
             .chain(self.memory.changes.buffers());
         let changed = ws.node().changed_buffers(&mut self.bookmark, known);
         self.memory.marks.update(ws, &changed);
+        if let Some(list) = &mut self.memory.quickfix {
+            list.update(ws, &changed);
+        }
         self.follow_files(ws);
         for id in changed
             .into_iter()
@@ -481,7 +488,6 @@ impl Vim {
         self.memory.names = None;
         self.memory.is_in_macro = false;
         self.follow_files(ws);
-        self.memory.buffers.is_opening = false;
         if let Some((view, cursor)) = self.memory.before_read.take() {
             ws.set_dot(view, Span::at(cursor.get(ws.node())));
         }
@@ -504,8 +510,11 @@ impl Vim {
         command: &Command,
     ) -> Result<Next> {
         self.memory.before_read = None;
-        if command.verb == Verb::Act(Act::AtLocation) && !parts.is_at_location {
-            self.memory.tour = None;
+        if command.verb == Verb::Act(Act::AtLocation)
+            && !parts.is_at_location
+            && let Some((list, row)) = self.memory.tour.take().and_then(|tour| tour.row)
+        {
+            parts.ws.set_dot(list, row);
         }
         let mut scene = Scene::new(parts, view, &mut self.state, &mut self.memory);
         let is_pausing = command.verb == Verb::Act(Act::InInsert(Typing::Pause));
@@ -612,6 +621,15 @@ fn dispatch(scene: &mut Scene<'_>, recorder: &mut Recorder, command: &Command) -
         Verb::Capture(ref line, input) => return Ok(Next::Capture(line.clone(), input)),
         Verb::Act(Act::AtLocation) => return Ok(ex::at_location(scene)),
         Verb::Act(Act::ListMatches) => return ex::list_matches(scene),
+        Verb::Act(Act::ShowLocation) => return Ok(ex::show_location(scene)),
+        Verb::Act(Act::Miss(message)) => return miss(message),
+        Verb::Open(ref path, arrival) => return ex::open(scene, path, arrival),
+        Verb::Act(Act::Arrive(arrival)) => ex::arrive(scene, arrival)?,
+        Verb::Act(Act::AfterRead {
+            above,
+            below,
+            was_empty,
+        }) => ex::after_read(scene, above, below, was_empty)?,
         Verb::Act(Act::TakeNames) => ex::take_names(scene),
         Verb::Act(Act::Focus(window)) => match scene.ws.state().window(window) {
             Some(_) => windows::show(scene.ws, window),

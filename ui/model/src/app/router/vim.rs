@@ -257,7 +257,7 @@ impl Router {
         }
         if Vim::reads_clipboard(ws, &command) && self.clipboard.is_stale(ws) {
             self.await_clipboard(ws, Paste::Key(Token::Command(command).into()));
-        } else if matches!(&command.verb, Verb::Ex(line) if !ex::edits(line)) {
+        } else if ex::runs_at_once(&command.verb) {
             // Quitting, for one, must work in a UI that cannot edit.
             self.run_vim(ws, view, &command)?;
         } else if let Some(Task::Vim(command)) = pending::admit(ws, view, Task::Vim(command))? {

@@ -11,6 +11,7 @@ mod line;
 mod lines;
 mod locations;
 mod options;
+mod panes;
 mod shell;
 mod sort;
 mod substitute;
@@ -20,6 +21,7 @@ use apex_config::presets::{VIM_COMMANDS, VIM_PRINT_ADVICE};
 use apex_core::editing::vi::lines::{last, number};
 use apex_core::exec::{self, Invocation};
 use apex_core::replica::feed::NOT_ARRIVED;
+use apex_core::sort::Sort;
 
 use self::call::{Call, apex, ex, play};
 use self::form::{
@@ -27,17 +29,20 @@ use self::form::{
 };
 pub(super) use self::global::next as next_marked_line;
 use self::line::{Line, is_among};
-pub(super) use self::locations::{at_location, list_matches};
-pub(super) use self::shell::take_names;
+pub(super) use self::locations::{at_location, list_matches, show_location};
+pub(super) use self::panes::{arrive, open};
+pub(super) use self::shell::{after_read, take_names};
 use super::registers::UNNAMED;
 use super::scene::{Next, Scene};
-use super::window;
+use super::spot::Spot;
+use super::{marks, window};
 use crate::app::editor::search::vim::split;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::intent::built_in;
 use crate::app::input::queue::Step;
 use crate::app::sync::placeholders;
 use crate::input::Input;
+use crate::input::vim::command::Verb;
 use crate::input::vim::command::Way::{self, Back, Forward};
 
 type Function = fn(&mut Scene<'_>, &mut Call<'_>) -> Result<Next>;
@@ -111,15 +116,16 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("new", SPLITTING, Other(|scene, call| windows::split(scene, call, true))),
     ("vs[plit]", SPLITTING, Other(|scene, call| windows::split_beside(scene, call, false))),
     ("vne[w]", SPLITTING, Other(|scene, call| windows::split_beside(scene, call, true))),
-    ("clo[se]", BANG, Action("close-pane")),
+    ("clo[se]", BANG, Other(|scene, _| play([panes::closing(scene.ws)]))),
     ("on[ly]", BANG, Action("close-other-panes")),
     ("b[uffer]", COUNT | BANG | TEXT, Other(windows::switch)),
+    ("bad[d]", FILE, Other(windows::add)),
     ("bn[ext]", COUNT | BANG, Other(|scene, call| windows::step(scene, call, Forward))),
     ("bp[revious] bN[ext]", COUNT | BANG, Other(|scene, call| windows::step(scene, call, Back))),
     ("bf[irst] br[ewind]", BANG, Other(|scene, _| windows::go_to_end(scene, Back))),
     ("bl[ast]", BANG, Other(|scene, _| windows::go_to_end(scene, Forward))),
-    ("tabn[ext]", NOTHING, Other(|_, call| windows::step_tabs(call, Forward))),
-    ("tabp[revious]", COUNT, Other(|_, call| windows::step_tabs(call, Back))),
+    ("tabn[ext]", NOTHING, Other(|scene, call| windows::step_tabs(scene, call, Forward))),
+    ("tabp[revious]", COUNT, Other(|scene, call| windows::step_tabs(scene, call, Back))),
     ("ls buffers files", NOTHING, Other(windows::list)),
     ("difft[his]", NOTHING, Other(windows::compare_this)),
     ("diffs[plit]", FILE | DISK, Other(windows::compare_with)),
@@ -128,6 +134,7 @@ const TABLE: &[(&str, Form, Work)] = &[
     ("arga[dd]", BANG | FILES, Other(arguments::add)),
     ("n[ext]", COUNT | BANG | FILES, Other(|scene, call| arguments::step(scene, call, Forward))),
     ("prev[ious] N[ext]", COUNT | BANG, Other(|scene, call| arguments::step(scene, call, Back))),
+    ("argu[ment]", COUNT | BANG, Other(arguments::go_to)),
     ("fir[st] rew[ind]", BANG, Other(|scene, _| arguments::visit(scene, 0))),
     ("la[st]", BANG, Other(|scene, _| arguments::visit(scene, usize::MAX))),
     ("argdo", EACH, Other(arguments::in_each)),
@@ -210,15 +217,27 @@ fn find<'a>(line: &Line<'a>) -> Option<Known<'a>> {
     })
 }
 
-/// Returns whether a line can change the text by itself, and so must wait for its turn.
-pub(crate) fn edits(text: &str) -> bool {
+/// Returns whether a command need not wait for its turn among the edits of the current text.
+pub(crate) fn runs_at_once(verb: &Verb) -> bool {
+    match verb {
+        Verb::Ex(line) => !edits(line),
+        verb => matches!(verb, Verb::Open(..)),
+    }
+}
+
+/// Returns whether a line can change the text by itself.
+fn edits(text: &str) -> bool {
     Line::parse(text).is_ok_and(|line| find(&line).is_some_and(|it| matches!(it.work, Edit(_))))
 }
 
-/// Returns whether a line names or changes lines of the text.
+/// Returns whether a line names, pipes or changes lines of the text.
 pub(crate) fn needs_text(text: &str) -> bool {
     let has_lines = |line: Line<'_>| {
-        !line.range.is_empty() && find(&line).is_none_or(|it| it.form & LINES != 0)
+        let known = find(&line);
+        let pipes =
+            |known: &Known<'_>| known.form & FILE != 0 && known.argument.starts_with(['>', '!']);
+        known.as_ref().is_some_and(pipes)
+            || !line.range.is_empty() && known.is_none_or(|it| it.form & LINES != 0)
     };
     edits(text) || Line::parse(text).is_ok_and(has_lines)
 }
@@ -233,7 +252,15 @@ pub(super) fn source(text: &str) -> Option<char> {
 pub(super) fn run(scene: &mut Scene<'_>, text: &str) -> Result<Next> {
     let line = Line::parse(text)?;
     let search = scene.search.last();
+    let jump = line
+        .modifiers
+        .keeps_jumps
+        .then(|| scene.marked(marks::PREVIOUS).unwrap_or(0));
+    let jump = jump.and_then(|q| Spot::new(scene.ws, scene.view, q));
     let result = check(scene, text).and_then(|()| run_line(scene, &line, text));
+    if let Some(jump) = jump {
+        scene.mark([marks::PREVIOUS], [jump.get(scene.ws)]);
+    }
     if line.modifiers.keeps_pattern && !scene.search.is_open() {
         scene.search.return_to(search);
     }
@@ -323,6 +350,9 @@ fn run_line(scene: &mut Scene<'_>, line: &Line<'_>, text: &str) -> Result<Next> 
     };
     if let Some([capture, take]) = read_files(scene, &mut call, known.form)? {
         return play([capture, take, ex(text)]);
+    }
+    if matches!(&line.range[..], [.., first, _] if first.is_origin) {
+        lines::go_in_column(scene, call.ends().0)?;
     }
     let next = match known.work {
         Edit(function) | Other(function) => function(scene, &mut call)?,
@@ -415,7 +445,7 @@ fn read_files(scene: &mut Scene<'_>, call: &mut Call<'_>, form: Form) -> Result<
     }
     let is_list = form & FILES != 0;
     let names = expand::names(scene, text, is_list)?;
-    let names = match scene.memory.names.take() {
+    let mut names = match scene.memory.names.take() {
         _ if !names.need_shell => names.literal,
         None => return Ok(Some(shell::expansion(&names, is_list))),
         Some(found) if found.is_empty() => return miss(format!("no file matches {text}")),
@@ -424,6 +454,7 @@ fn read_files(scene: &mut Scene<'_>, call: &mut Call<'_>, form: Form) -> Result<
         }
         Some(found) => found,
     };
+    names.order_by_key(|name| expand::comes_last(name));
     call.files = names.iter().map(|it| expand::absolute(scene, it)).collect();
     Ok(None)
 }
@@ -492,7 +523,7 @@ fn for_lines(scene: &mut Scene<'_>, call: &mut Call<'_>, is_inverted: bool) -> R
         ("s" | "substitute", _) if is_plain && !substitute::has_count(line.rest) => {
             call.lines = selected;
             call.argument = line.rest.trim_start();
-            substitute::run(scene, call)
+            substitute::run_on_each(scene, call)
         }
         _ if find(&line).is_some_and(|it| matches!(it.work, Edit(_) | Other(_))) => {
             global::begin(scene, &selected, ex(text))

@@ -10,6 +10,7 @@ use apex_core::editing::vi::region::Reach;
 use apex_core::editing::{Context, Plan, Selection, Selections};
 use apex_core::ids::{BufferId, GroupId, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
+use apex_core::model::entry::BufferKind;
 use apex_core::replica::anchor::Anchor;
 use apex_core::text::Span;
 
@@ -18,11 +19,12 @@ use super::changes::Changes;
 use super::marked::{Line, MarkedLines};
 use super::marks::{self, Marks};
 use super::mode::{State, Visual};
+use super::quickfix::Quickfix;
 use super::registers::{self, Cause, Registers, UNNAMED};
 use super::undo::EmptySteps;
-use crate::app::editor::Editor;
 use crate::app::editor::clipboard::Clipboard;
 use crate::app::editor::search::{LastSearch, Pattern, Search};
+use crate::app::editor::{Editor, splices};
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::queue::Step;
@@ -62,8 +64,7 @@ pub(super) struct Memory {
     pub(super) compared: Option<String>,
     pub(super) tour: Option<Tour>,
     pub(super) listing: Option<Listing>,
-    /// The latest list of locations, until a command has gone to one of them.
-    pub(super) unvisited: Option<ViewId>,
+    pub(super) quickfix: Option<Quickfix>,
     /// The files that the shell has found for the next command line.
     pub(super) names: Option<Vec<String>>,
     /// The last shell command, which a `!` in the next one stands for.
@@ -128,7 +129,6 @@ pub(super) struct Marked {
 #[derive(Debug, Default)]
 pub(super) struct Arguments {
     pub(super) paths: Vec<String>,
-    pub(super) index: usize,
     pub(super) is_private: bool,
 }
 
@@ -136,12 +136,14 @@ pub(super) struct Arguments {
 #[derive(Debug)]
 pub(super) struct Tour {
     pub(super) step: Step,
-    /// The files so far, if the step is played once in each.
-    pub(super) files: Option<BTreeSet<BufferId>>,
+    /// The last file, if the step is played only where the list enters another.
+    pub(super) file: Option<String>,
     /// Whether the step has been started at this location.
     pub(super) has_played: bool,
     /// Where the step has last left the cursor.
     pub(super) cursor: Option<(ViewId, Span)>,
+    /// The row of the quickfix list at which it was last played, from which `:cnext` goes on.
+    pub(super) row: Option<(ViewId, Span)>,
 }
 
 /// How the output of the running program becomes a list of locations.
@@ -327,6 +329,22 @@ impl<'a> Scene<'a> {
         }
     }
 
+    /// Notes the cursor as the place before a jump. All of `:global` is one jump.
+    pub(super) fn mark_jump(&mut self) -> Result {
+        if self.memory.marked.is_none() {
+            self.mark([marks::PREVIOUS], [self.cursor()?]);
+        }
+        Ok(())
+    }
+
+    /// Sets marks at the starts of lines.
+    pub(super) fn mark_lines(&mut self, names: [char; 2], numbers: [u64; 2]) -> Result {
+        let cx = self.cx()?;
+        let starts = numbers.map(|line| lines::content(cx.text(), line).q0);
+        self.mark(names, starts);
+        Ok(())
+    }
+
     /// Returns the position of a mark in this buffer.
     pub(super) fn marked(&self, name: char) -> Result<u64> {
         self.memory.marks.get(self.ws, self.view, name)
@@ -353,8 +371,16 @@ impl<'a> Scene<'a> {
     }
 
     /// Applies a plan. Undo returns the cursors to `before`.
-    pub(super) fn apply(&mut self, before: Selections, plan: Plan) -> Result {
+    pub(super) fn apply(&mut self, before: Selections, mut plan: Plan) -> Result {
         self.check_writable()?;
+        // The one line of an empty file gets its ending with the first text.
+        let is_empty_file = |own: &Buffer| own.kind() == BufferKind::File && own.text().is_empty();
+        if self.ws.buffer(self.view).is_some_and(is_empty_file)
+            && let Some(last) = plan.splices.last_mut().filter(|last| !last.text.is_empty())
+        {
+            let ending = splices::replacement(self.ws, self.view, last.at, "\n");
+            last.text.push_str(&ending.text);
+        }
         let ends = plan.splices.first().zip(plan.splices.last());
         let old_len = self.ws.end_of(self.view);
         let changed = ends.map(|(first, last)| (first.at.q0, old_len - last.at.q1));

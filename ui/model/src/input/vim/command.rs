@@ -29,6 +29,21 @@ pub(crate) enum Verb {
     Ex(String),
     /// A shell command whose output the next step uses.
     Capture(String, Option<Span>),
+    /// Shows the file with this path in the current pane.
+    Open(String, Arrival),
+}
+
+/// The place of the cursor in a file that a command has gone to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Arrival {
+    /// The text of the line at which the file was left, as for `:edit`.
+    Edit,
+    /// Like `Edit`, in a new pane.
+    Split,
+    /// The first column of that line, as for `:buffer`.
+    Buffer,
+    /// A line and column of the quickfix list, from 0.
+    Location(u64, Option<u64>),
 }
 
 /// A motion of core, or one that depends on the UI's state.
@@ -188,6 +203,18 @@ pub(crate) enum Act {
     AtLocation,
     /// Goes on with `:grep`.
     ListMatches,
+    /// Goes to the location that `NextError` has found in the quickfix list.
+    ShowLocation,
+    /// Ends `:read` or a filter, whose new lines have this many old ones above and below them.
+    AfterRead {
+        above: u64,
+        below: u64,
+        was_empty: bool,
+    },
+    /// Fails with this message, after the steps before it.
+    Miss(&'static str),
+    /// Places the cursor after [`Verb::Open`].
+    Arrive(Arrival),
     /// Keeps the names that the shell has expanded for the next command line.
     TakeNames,
     /// Goes to a window, for `:windo` or after a tab page.
@@ -241,15 +268,21 @@ impl Command {
             Verb::Act(Act::InInsert(typing)) => {
                 !matches!(typing, Typing::End | Typing::Pause | Typing::Resume(_))
             }
+            Verb::Act(Act::AfterRead { was_empty, .. }) => was_empty,
             Verb::Act(Act::Insert(_) | Act::RestoreLine) | Verb::Ex(_) => true,
-            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) | Verb::Capture(..) => false,
+            Verb::Move(_) | Verb::Select(_) | Verb::Act(_) | Verb::Capture(..) | Verb::Open(..) => {
+                false
+            }
         }
     }
 
     pub(crate) fn is_jump(&self) -> bool {
         match &self.verb {
             Verb::Move(to) => to.is_jump(),
-            verb => matches!(verb, Verb::Ex(_)),
+            verb => matches!(
+                verb,
+                Verb::Ex(_) | Verb::Open(..) | Verb::Act(Act::Arrive(Arrival::Location(..)))
+            ),
         }
     }
 
@@ -309,7 +342,7 @@ impl Verb {
                     | Act::SetMark
                     | Act::InInsert(Typing::Register | Typing::Literal)
             ),
-            Self::Select(_) | Self::Ex(_) | Self::Capture(..) => false,
+            Self::Select(_) | Self::Ex(_) | Self::Capture(..) | Self::Open(..) => false,
         }
     }
 }

@@ -375,6 +375,9 @@ const UNSUPPORTED: &[Row] = &[
     refuse(I, "<C-b> <C-f> <C-z> <C-]> <C-^> <Insert>", Rest::Keys(0)),
 ];
 
+/// Neovim's spellings that add a key to a row's. The row does not wait, and that key is ignored.
+pub(crate) const LONG_FORMS: &[&str] = &["grr"];
+
 /// Returns all rows, including those that the help leaves out.
 pub(crate) fn rows() -> impl Iterator<Item = &'static Row> {
     TABLE.iter().flat_map(|(_, rows)| rows).chain(UNSUPPORTED)

@@ -442,3 +442,84 @@ fn a_command_runs_in_each_argument_or_open_file() {
     world.vim(0, ":sp<CR>:bufdo normal A;<CR>:wa<CR>");
     assert_eq!(saved(&world), "a;\nb;\nx;\n");
 }
+
+#[test]
+fn commands_that_other_emulations_have_got_wrong_give_vims_result() {
+    check(&[
+        ("|a\n\na\n", ":%g/a/norm Ab<CR>", "ab\n\na|b\n"),
+        ("|c\nb\na\n", "Vj:sort<CR>", "|b\nc\na\n"),
+        ("a\nb\n|c\n", ":1copy.<CR>", "a\nb\nc\n|a\n"),
+        ("a\nb\nc\n|d\n", ":-3,-2m.<CR>", "c\nd\na\n|b\n"),
+        ("|a\n", r":s/$/<lt>\/td><CR>", "|a</td>\n"),
+        ("|a\n", ":s /a/b<CR>", "|b\n"),
+        ("|a a\n", ":%s/a//gn<CR>", "|a a\n"),
+        ("|a\nb\nc\nb\n", ":g/b/-d<CR>", "b\n|b\n"),
+        ("|xx x\n", ":s/^x//g<CR>", "|x x\n"),
+        ("|ab\noa\n", ":%s/o*/-/g<CR>", "-a-b\n|-a\n"),
+        ("|a\nab\n", ":s/a/x/<CR>/b<CR>:s<CR>", "x\n|xb\n"),
+        ("|a\nab\n", ":s/a/x/<CR>:g/b/s<CR>", "x\n|ax\n"),
+    ]);
+}
+
+#[test]
+fn an_empty_file_has_one_blank_line() {
+    check(&[
+        ("|", ":s/^/x/<CR>", "|x\n"),
+        ("|", ":t.<CR>", "\n|\n"),
+        ("|", ":r !printf new<CR>", "\n|new\n"),
+        ("|", ":0r !printf new<CR>", "|new\n\n"),
+        ("|", ":r !printf new<CR>u", "|"),
+        ("|", ":r missing<CR>", "|"),
+    ]);
+}
+
+#[test]
+fn commands_leave_the_cursor_and_the_marks_where_vim_does() {
+    let text = "|a\nb\nc\n";
+    check(&[
+        (text, ":2;3t.<CR>", "a\nb\nb\n|c\nc\n"),
+        (text, ":$j|d<CR>", "a\n|b\n"),
+        (text, ":g/./s/a/x/<CR>", "x\nb\n|c\n"),
+        (text, ":%s/b/x/<CR>']", "a\nx\n|c\n"),
+        (text, ":1,2!upper<CR>']", "A\n|B\nc\n"),
+        (text, "j:3d<CR>k''", "a\n|b\n"),
+        (text, ":3<CR>:keepjumps 2<CR>''", text),
+        (" a|b\n", ":e g<CR>:e #<CR>", " |ab\n"),
+        (" a|b\n", ":e g<CR>:b #<CR>", "| ab\n"),
+    ]);
+}
+
+#[test]
+fn a_file_opens_in_the_current_pane_even_if_another_shows_it() {
+    let (mut world, _) = with_file("/t/f", "|a\n");
+    let window_count = |world: &World| world.uis[0].app.ws.state().windows().count();
+    world.vim(0, ":vs g<CR>");
+    let before = window_count(&world);
+    world.vim(0, ":e f<CR>:windo normal A;<CR>:e #<CR>");
+    assert_eq!(world.text_of("/t/f").unwrap(), "a;;\n");
+    assert_eq!(world.focused_name(0), "/t/g");
+    assert_eq!(window_count(&world), before);
+}
+
+#[test]
+fn other_keys_go_on_with_the_quickfix_list_after_an_edit() {
+    check(&[(
+        "|a\na\nb\na\n",
+        ":grep a f g<CR>yyP]q:cn<CR>[q",
+        "a\na\n|a\nb\na\n",
+    )]);
+}
+
+#[test]
+fn lines_are_appended_with_the_edits_that_the_daemon_still_lacks() {
+    let (mut world, _) = with_file("/t/f", "|a\nb\nc\n");
+    world.join_sharing(80, 24);
+    world.vim(1, "GA!<Esc>");
+    world.pass(2000);
+    for key in notation::parse("ggI12<Esc>:2w! >>log<CR>") {
+        world.update(0, Event::Input(key.into()));
+    }
+    world.run();
+    let inputs = Vec::from_iter(world.piped.iter().map(|(_, input)| input.as_str()));
+    assert_eq!(inputs, ["b\n"], "{}", world.status(0));
+}

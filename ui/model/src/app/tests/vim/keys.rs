@@ -142,3 +142,14 @@ fn an_unsupported_command_is_refused_whole() {
     world.vim(0, "zfap");
     assert_eq!(world.status(0), "zfap is not supported");
 }
+
+#[test]
+fn the_last_key_of_neovims_spelling_starts_no_command() {
+    for (keys, after) in [("grrx", "|g\n"), ("grrrx", "|xg\n"), ("fgrr", "a|r\n")] {
+        let (mut world, view) = with_file("/t/f", "|ag\n");
+        // In this preset, no keys are held for the missing tool.
+        world.use_acme_preset();
+        world.vim(0, keys);
+        assert_eq!(world.shown(0, view), after, "{keys}");
+    }
+}

@@ -1,14 +1,13 @@
 //! The argument list, and the commands that run another in many files.
 
-use apex_core::exec::Invocation;
-
 use super::call::{Call, ex, play};
 use super::line::{Line, is_among};
+use super::panes::opening;
 use super::{substitute, windows};
 use crate::app::failure::{Result, miss};
 use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene};
-use crate::input::vim::command::Way;
+use crate::input::vim::command::{Arrival, Way};
 
 const EMPTY: &str = "the argument list is empty; fill it with :args FILES";
 
@@ -29,13 +28,18 @@ pub(super) fn add(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     }
     scene.memory.buffers.add(&call.files);
     let list = &mut scene.memory.arguments;
-    let at = list.paths.len().min(list.index + 1);
+    let current = &mut scene.memory.buffers.pane.argument;
+    let at = list.paths.len().min(*current + 1);
+    // A pane stays past the end of a list that another has shortened.
+    if (1..=*current).contains(&at) {
+        *current += call.files.len();
+    }
     list.paths.splice(at..at, call.files.drain(..));
     show(scene)
 }
 
 fn show(scene: &mut Scene<'_>) -> Result<Next> {
-    let current = scene.memory.arguments.index;
+    let current = scene.memory.buffers.pane.argument;
     let paths = scene
         .memory
         .arguments
@@ -66,45 +70,60 @@ pub(super) fn step(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Resu
     }
     let list = &scene.memory.arguments;
     let distance = isize::try_from(way.signed(call.count.unwrap_or(1))).unwrap_or(isize::MAX);
-    match list.index.checked_add_signed(distance) {
+    match scene
+        .memory
+        .buffers
+        .pane
+        .argument
+        .checked_add_signed(distance)
+    {
         _ if list.paths.len() < 2 => miss(":args has no other file; :bn goes to the next open one"),
-        Some(index) if index < list.paths.len() => visit(scene, index),
+        Some(index) if index < list.paths.len() || way == Way::Back => visit(scene, index),
         Some(_) => miss("there is no file so far on in :args"),
         None => miss("there is no file so far back in :args"),
     }
 }
 
-/// Goes to an argument, or to the last if there are fewer.
-pub(super) fn visit(scene: &mut Scene<'_>, index: usize) -> Result<Next> {
-    scene.memory.buffers.is_opening = true;
-    let list = &mut scene.memory.arguments;
-    list.index = index.min(list.paths.len().checked_sub(1).ok_or(EMPTY)?);
-    play([open(&list.paths[list.index], list.is_private)])
+/// Runs `:argument`.
+pub(super) fn go_to(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let current = scene.memory.buffers.pane.argument;
+    match call
+        .count
+        .map_or(Ok(current), |count| usize::try_from(count - 1))
+    {
+        Ok(index) if index < scene.memory.arguments.paths.len() => visit(scene, index),
+        _ => miss("there is no file so far on in :args"),
+    }
 }
 
-fn open(path: &str, is_private: bool) -> Step {
-    Step::Run(Invocation::Open {
-        path: path.into(),
-        address: String::new(),
-        placement: None,
-        is_private,
-    })
+/// Goes to an argument, or to the last if there are fewer.
+pub(super) fn visit(scene: &mut Scene<'_>, index: usize) -> Result<Next> {
+    let paths = &scene.memory.arguments.paths;
+    let index = index.min(paths.len().checked_sub(1).ok_or(EMPTY)?);
+    scene.memory.buffers.pane.argument = index;
+    play([opening(paths[index].clone(), Arrival::Edit)])
 }
 
 pub(super) fn in_each(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let list = &mut scene.memory.arguments;
-    let Some(last) = list.paths.len().checked_sub(1) else {
+    let paths = &scene.memory.arguments.paths;
+    let Some(first) = paths.first() else {
         return miss(EMPTY);
     };
-    let next = in_files(call, list.paths.iter().map(|it| open(it, list.is_private)))?;
-    list.index = last;
-    Ok(next)
+    // As in vim, the cursor keeps its column if it is there already.
+    let is_there = scene.memory.buffers.pane.argument == 0
+        && scene.body().is_some_and(|(_, own)| own.name() == first);
+    let start = ex(if is_there { "" } else { "first" });
+    let rest = (2..=paths.len()).map(|number| ex(&format!("argument {number}")));
+    in_files(call, [start].into_iter().chain(rest))
 }
 
 /// Runs a command in the open files of this UI's project.
 pub(super) fn in_open_files(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let paths = windows::listed(scene);
-    in_files(call, paths.iter().map(|it| open(it, false)))
+    in_files(
+        call,
+        paths.into_iter().map(|path| opening(path, Arrival::Buffer)),
+    )
 }
 
 pub(super) fn in_panes(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {

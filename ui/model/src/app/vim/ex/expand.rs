@@ -13,6 +13,9 @@ use crate::app::vim::scene::Scene;
 /// vim's other names in angle brackets. The shell would read them as redirections.
 const UNSUPPORTED: &str = "cexpr afile abuf amatch sfile slnum sflnum stack script client SID";
 
+/// The value of vim's option `suffixes`.
+const SUFFIXES: [&str; 7] = [".bak", "~", ".o", ".h", ".info", ".swp", ".obj"];
+
 /// The names in an argument.
 pub(super) struct Names {
     /// As they are if the shell has nothing to expand.
@@ -36,6 +39,11 @@ pub(super) fn relative(scene: &Scene<'_>, path: &str) -> String {
 
 pub(super) fn absolute(scene: &Scene<'_>, name: &str) -> String {
     path::resolve(scene.ws.state(), &scene.ws.start_directory(), name)
+}
+
+/// Returns whether vim moves a name to the end of a list of files.
+pub(super) fn comes_last(name: &str) -> bool {
+    SUFFIXES.iter().any(|suffix| name.ends_with(suffix))
 }
 
 /// Reads the name of one file, or with `is_list`, names that blanks separate.

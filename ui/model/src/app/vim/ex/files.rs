@@ -7,17 +7,17 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::records::ENCODING;
 use apex_core::replica::undo::discarding::{OwnEdits, has_others_edits};
-use apex_core::replica::windows::window_of_buffer;
+use apex_core::replica::windows::{close_window, window_of_buffer};
 use apex_core::text::lines::LineEnding;
 use apex_core::text::name;
 
 use super::call::{Call, apex, ex, play};
-use super::{expand, shell};
+use super::{expand, panes, shell};
 use crate::app::failure::{Failure, Result};
 use crate::app::input::queue::Step;
 use crate::app::sync::awaited;
 use crate::app::vim::scene::{Next, Scene, is_panel};
-use crate::input::vim::command::{Act, Command};
+use crate::input::vim::command::{Act, Arrival, Command};
 use crate::input::{Edit, Input};
 
 pub(super) const UNSAVED: &str =
@@ -49,7 +49,7 @@ fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Vec<Step>> {
         return Ok(vec![shell::write(scene, call, line)?]);
     }
     let path = other_file(scene, call)?;
-    let (id, buffer) = scene.body().ok_or(Failure::Evident)?;
+    let (_, buffer) = scene.body().ok_or(Failure::Evident)?;
     let own = buffer.name().to_owned();
     let is_appending = call.argument.starts_with(">>");
     let cx = scene.cx()?;
@@ -58,8 +58,8 @@ fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Vec<Step>> {
     let is_whole = (first, last) == (0, lines::last(cx.text()));
     let quoted = path.as_deref().map(name::quote).unwrap_or_default();
     let steps = match &path {
-        None if is_appending && own.is_empty() => return Err("name a file after the >>".into()),
-        _ if is_appending => write_lines(scene, call, path.as_ref().unwrap_or(&own), ">>")?,
+        None if is_appending => return Err("name another file after the >>".into()),
+        Some(path) if is_appending => write_lines(scene, call, path, ">>")?,
         _ if is_whole && call.is_forced => vec![apex(format!("Put! {quoted}"))],
         _ if is_whole => vec![apex(format!("Put {quoted}"))],
         None => return Err("name a new file to write those lines to".into()),
@@ -67,7 +67,7 @@ fn put(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Vec<Step>> {
         Some(_) => vec![apex(format!("Edit {},{}w {quoted}", first + 1, last + 1))],
     };
     if let Some(path) = path.filter(|_| !own.is_empty()) {
-        scene.memory.buffers.set_alternate(id, &path);
+        scene.memory.buffers.set_alternate(&path);
     }
     Ok(steps)
 }
@@ -81,14 +81,14 @@ fn write_lines(scene: &Scene<'_>, call: &Call<'_>, path: &str, sign: &str) -> Re
     let cx = scene.cx()?;
     let span = call.span(&cx);
     let path = name::quote(path);
-    let mut script = format!("cat {sign}{path}");
+    let mut script = format!("exec 2>&1; cat {sign}{path}");
     if !span.is_empty() && cx.text().chars_before(span.q1).next() != Some('\n') {
         let is_crlf = cx.text().line_ending_at(span.q1) == Some(LineEnding::Crlf);
         let ending = if is_crlf { r"\r\n" } else { r"\n" };
         script += &format!(" && printf '{ending}' >>{path}");
     }
     if !call.is_forced {
-        let error = "echo \"$f does not exist; add ! to create it\" >&2; exit 1";
+        let error = "echo \"$f does not exist; add ! to create it\"; exit 1";
         script = format!("f={path}; if [ ! -e \"$f\" ]; then {error}; fi; {script}");
     }
     // Later keys wait only while a step is left.
@@ -99,15 +99,17 @@ pub(super) fn save_as(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next
     if call.files.is_empty() {
         return Err("name the file, as in :saveas new.txt".into());
     }
-    scene.memory.buffers.is_opening = true;
-    match other_file(scene, call)? {
-        Some(path) => play([Step::Run(Invocation::SaveAs {
-            view: scene.view,
-            path,
-            is_forced: call.is_forced,
-        })]),
-        None => write(scene, call),
-    }
+    let Some(path) = other_file(scene, call)? else {
+        return write(scene, call);
+    };
+    let save = Invocation::SaveAs {
+        view: scene.view,
+        path,
+        is_forced: call.is_forced,
+    };
+    // The old file stays in the list.
+    let has_name = scene.body().is_some_and(|(_, own)| !own.name().is_empty());
+    play([Step::Run(save), ex(if has_name { "badd #" } else { "" })])
 }
 
 /// Returns the step that finishes a tool's form, such as a commit message. The tool closes it.
@@ -179,12 +181,6 @@ pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         .body()
         .is_some_and(|(_, it)| it.name().is_empty() && it.text().is_empty());
     let leave = (!is_awaited).then(|| leave_window(scene)).flatten();
-    let in_window = |text: &str| {
-        Step::Run(Invocation::Command {
-            view: scene.view,
-            text: text.into(),
-        })
-    };
     if let Some(id) = shared.filter(|_| is_changed && call.is_forced && !is_awaited) {
         return play([discard(scene, [id]), leave.unwrap_or_else(leave_anyway)]);
     }
@@ -192,10 +188,10 @@ pub(super) fn quit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         return Err(if is_offline { UNSAVED_OFFLINE } else { UNSAVED }.into());
     }
     let close = if is_changed && call.is_forced {
-        Some(in_window("Delete"))
+        Some(run_in(scene.view, "Delete"))
     } else {
         let is_spare = leave.is_some() && (!has_panes || is_blank);
-        (is_awaited || is_spare).then(|| in_window("Del"))
+        (is_awaited || is_spare).then(|| run_in(scene.view, "Del"))
     };
     Ok(Next::Play(match leave {
         Some(leave) => has_panes
@@ -218,7 +214,7 @@ fn leave_window(scene: &mut Scene<'_>) -> Option<Step> {
         false => ws.state().windows().count() > 1,
     };
     if is_one_of_several {
-        return Some(Step::Input(Input::action("close-pane")));
+        return Some(panes::closing(ws));
     }
     let tabs = &mut scene.memory.tabs;
     tabs.retain(|tab| ws.state().window(*tab).is_some());
@@ -282,27 +278,56 @@ pub(super) fn abort(scene: &mut Scene<'_>, _: &mut Call<'_>) -> Result<Next> {
             scene.ws.require_connection()?;
             awaited::abort(scene.ws, id);
             let windows = scene.ws.state().windows_of(id).map(ViewId::Body);
-            let delete = |view| {
-                Step::Run(Invocation::Command {
-                    view,
-                    text: "Delete".into(),
-                })
-            };
-            Ok(Next::Play(windows.map(delete).collect()))
+            Ok(Next::Play(
+                windows.map(|view| run_in(view, "Delete")).collect(),
+            ))
         }
         None => play([discard_all(scene), Command::from(Act::Abort).into()]),
     }
 }
 
+fn run_in(view: ViewId, command: &str) -> Step {
+    let text = command.into();
+    Step::Run(Invocation::Command { view, text })
+}
+
+/// Runs `:bdelete`, which closes each pane that shows the file, unless it is the last.
 pub(super) fn close(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    match (call.is_forced, is_last_copy(scene)) {
-        _ if call.range.is_some() || !call.argument.is_empty() => {
-            Err(":bd closes only the current file; Space C closes the others".into())
-        }
-        (false, true) => Err(UNSAVED.into()),
-        (true, true) => play([apex("Delete")]),
-        (_, false) => play([apex("Del")]),
+    if call.range.is_some() || !call.argument.is_empty() {
+        return Err(":bd closes only the current file; Space C closes the others".into());
     }
+    let (id, buffer) = scene.body().ok_or(Failure::Evident)?;
+    let is_file = buffer.kind() == BufferKind::File && scene.ws.comparisons.shown().is_none();
+    let command = match (buffer.is_unsaved(), call.is_forced) {
+        (true, false) => return Err(UNSAVED.into()),
+        (true, true) => "Delete",
+        (false, _) => "Del",
+    };
+    let ws = &mut *scene.ws;
+    if !is_file || !ws.has_panes() || awaited::is_awaited(ws, id) {
+        return play([apex(command)]);
+    }
+    ws.require_lead()?;
+    let mut others = Vec::from_iter(ws.state().own_windows_of(id));
+    others.retain(|window| Some(*window) != scene.view.window() && !ws.is_shown_elsewhere(*window));
+    for window in others {
+        close_window(ws.node_mut(), window)?;
+        if let Some(tree) = &mut ws.geometry.panes.shown.tree {
+            tree.remove(window);
+        }
+    }
+    let leave = if ws.geometry.panes.shown.panes().len() > 1 {
+        Some(panes::closing(ws))
+    } else {
+        let next = scene.memory.buffers.successor(ws);
+        next.map(|path| panes::opening(path, Arrival::Buffer))
+    };
+    Ok(Next::Play(
+        leave
+            .into_iter()
+            .chain([run_in(scene.view, command)])
+            .collect(),
+    ))
 }
 
 pub(super) fn close_tab(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {

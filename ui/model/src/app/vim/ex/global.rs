@@ -37,6 +37,9 @@ pub(super) fn select<'a>(
     let (query, command) =
         read(call.argument).ok_or("write a pattern and a command, as in g/old/d")?;
     let pattern = scene.search.use_query(scene.ws, &query, None)?;
+    if let Some(last) = &mut scene.memory.substitution {
+        last.query.clone_from(&pattern.query);
+    }
     let cx = scene.cx()?;
     call.or_whole(&cx);
     let is_nested = scene.memory.marked.is_some();
@@ -74,6 +77,7 @@ pub(super) fn begin(
     if scene.memory.marked.is_some() {
         return play([step]);
     }
+    scene.mark_jump()?;
     let cx = scene.cx()?;
     let spans: Vec<Span> = numbers(lines)?
         .map(|line| lines::span(cx.text(), line, line))

@@ -22,6 +22,7 @@ pub(super) struct Modifiers {
     /// Whether finding nothing to act on is a success.
     pub(super) may_miss: bool,
     pub(super) keeps_pattern: bool,
+    pub(super) keeps_jumps: bool,
     pub(super) is_vertical: bool,
 }
 
@@ -55,6 +56,7 @@ impl<'a> Line<'a> {
             modifiers.is_silent |= line.name.starts_with("sil");
             modifiers.may_miss |= line.name.starts_with("sil") && line.rest.starts_with('!');
             modifiers.is_vertical |= line.name.starts_with("vert");
+            modifiers.keeps_jumps |= line.name.starts_with("keepj");
             modifiers.keeps_pattern |= line.name.starts_with("keepp");
             line = Self::unmodified(line.rest.strip_prefix('!').unwrap_or(line.rest))?;
         }

@@ -11,6 +11,7 @@ use apex_core::text::Span;
 use super::call::{self, Call};
 use super::line;
 use crate::app::failure::{Failure, Result};
+use crate::app::vim::quickfix::LineMove;
 use crate::app::vim::registers::{self, Cause, UNNAMED};
 use crate::app::vim::scene::{Next, Scene};
 use crate::app::vim::{marks, operate};
@@ -18,7 +19,7 @@ use crate::input::vim::command::Way;
 
 /// Runs a line that has only a range.
 pub(super) fn go(scene: &mut Scene<'_>, line: u64) -> Result<Next> {
-    scene.mark([marks::PREVIOUS], [scene.cursor()?]);
+    scene.mark_jump()?;
     stay(scene, line)
 }
 
@@ -27,6 +28,16 @@ pub(super) fn stay(scene: &mut Scene<'_>, line: u64) -> Result<Next> {
     let to = lines::first_non_blank(&scene.cx()?, line);
     scene.go(Span::at(to).into());
     Ok(Next::Nothing)
+}
+
+/// Goes to a line without leaving the column, as the `;` of a range does.
+pub(super) fn go_in_column(scene: &mut Scene<'_>, line: u64) -> Result {
+    let cx = scene.cx()?;
+    let cursor = scene.cursor()?;
+    let content = lines::content(cx.text(), line);
+    let to = content.q0 + cursor - lines::around(cx.text(), cursor).q0;
+    scene.go(Span::at(to.min(content.q1)).into());
+    Ok(())
 }
 
 /// Reads the arguments `[register] [count]`.
@@ -48,6 +59,10 @@ fn single(plan: Plan) -> Plan {
 
 pub(super) fn delete(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let register = register(scene, call)?;
+    if scene.cx()?.text().is_empty() {
+        return Ok(Next::Nothing);
+    }
+    scene.mark_jump()?;
     let cx = scene.cx()?;
     let regions = call.regions(&cx);
     let plan = single(operator::delete(&cx, &regions));
@@ -71,6 +86,12 @@ pub(super) fn delete_each(
     let clips: Vec<Clip> = last.map(copy).collect();
     call.argument = "_";
     delete(scene, call)?;
+    let deleted = call.lines.iter().cloned().flatten().zip(0..);
+    let numbers = deleted.map(|(line, count)| line - count);
+    move_locations(
+        scene,
+        numbers.map(|to| LineMove::Shift { from: to + 1, to }),
+    );
     for clip in clips.into_iter().rev() {
         scene.store(register, clip, Cause::Delete);
     }
@@ -143,9 +164,7 @@ pub(super) fn copy(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let text = operator::copy(&cx, &call.regions(&cx)).text().to_owned();
     let next = insert(scene, after, text)?;
     let (first, last) = call.ends();
-    let cx = scene.cx()?;
-    let ends = [after, after + last - first].map(|line| lines::content(cx.text(), line).q0);
-    scene.mark(marks::CHANGED, ends);
+    scene.mark_lines(marks::CHANGED, [after, after + last - first])?;
     Ok(next)
 }
 
@@ -171,6 +190,8 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
     plan.kept_lines.push((first..last + 1, top));
     let carried = marks_in(scene, call.content(&cx));
     scene.edit(plan)?;
+    let lines = first..last + 1;
+    move_locations(scene, [LineMove::Block { lines, to: top }]);
     let bottom = top + count - 1;
     let cx = scene.cx()?;
     let [start, end] = [top, bottom].map(|line| lines::content(cx.text(), line).q0);
@@ -183,6 +204,13 @@ pub(super) fn relocate(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Nex
         scene.mark([name], [start + offset]);
     }
     stay(scene, row)
+}
+
+fn move_locations(scene: &mut Scene<'_>, moves: impl IntoIterator<Item = LineMove>) {
+    let buffer = scene.ws.state().buffer_of(scene.view);
+    if let Some((list, id)) = scene.memory.quickfix.as_mut().zip(buffer) {
+        list.on_edit(scene.ws, id, moves);
+    }
 }
 
 /// Returns the marks in a span or at its end, with their distances from its start.
@@ -204,8 +232,10 @@ pub(super) fn join(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let cx = scene.cx()?;
     call.take_count(&cx, call.argument)?;
     let (first, last) = call.ends();
-    if first == last && call.address_count > 1 {
-        return stay(scene, first);
+    // On the last line, vim only beeps. That ends a macro, but not the command line.
+    let is_at_end = first == lines::last(cx.text()) && !scene.memory.is_in_macro;
+    if first == last && (call.address_count > 1 || is_at_end) {
+        return go_in_column(scene, first).map(|()| Next::Nothing);
     }
     let plan = operator::join(&cx, &call.regions(&cx), !call.is_forced).ok_or(Failure::Evident)?;
     scene.pass_joined((first, last));
@@ -221,6 +251,7 @@ pub(super) fn shift(scene: &mut Scene<'_>, call: &mut Call<'_>, way: Way) -> Res
     let levels = 1 + (call.argument.len() - rest.len()) as u64;
     call.take_count(&cx, rest)?;
     let plan = single(operator::shift(&cx, &call.regions(&cx), way.signed(levels)));
+    scene.mark_jump()?;
     scene.edit(plan)?;
     stay(scene, call.ends().1)
 }

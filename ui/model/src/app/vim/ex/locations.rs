@@ -1,6 +1,6 @@
 //! `:grep`, `:vimgrep` and `:make`, and the commands that go to the locations of the latest list.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use apex_core::editing::vi::lines;
@@ -9,18 +9,20 @@ use apex_core::ids::ViewId;
 use apex_core::replica::private::is_private_name;
 use apex_core::replica::rewriting::set_scratch_text;
 use apex_core::replica::windows::{Placement, scratch_window};
+use apex_core::sort::Sort;
 use apex_core::text::{Span, Text, name};
 
-use super::call::{Call, apex, play};
-use super::{arguments, expand, line, shell};
+use super::call::{Call, apex, ex, play};
+use super::{arguments, expand, line, panes, shell};
 use crate::app::editor::search::Pattern;
 use crate::app::editor::search::vim::split;
-use crate::app::failure::{Result, miss};
+use crate::app::failure::Result;
 use crate::app::input::queue::Step;
+use crate::app::vim::quickfix::Quickfix;
 use crate::app::vim::scene::{ListSource, Listing, Next, Scene, Tour};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
-use crate::input::vim::command::{Act, Command};
+use crate::input::vim::command::{Act, Arrival, Command};
 
 const GREP: &str = "grep -rnHI --exclude-dir=.git";
 /// This leaves out the files that git ignores.
@@ -139,6 +141,7 @@ pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
     ws.require_lead()?;
     let output = std::mem::take(&mut scene.memory.captured);
     let is_make = matches!(source, ListSource::Make);
+    let has_columns = !matches!(source, ListSource::Grep);
     let (name, text) = match source {
         ListSource::Grep => ("+Matches", with_columns(ws, &output)),
         ListSource::Pattern(pattern, most) => ("+Matches", matches(ws, &output, &pattern, most)),
@@ -151,22 +154,39 @@ pub(crate) fn list_matches(scene: &mut Scene<'_>) -> Result<Next> {
     set_scratch_text(ws.node_mut(), buffer, "")?;
     set_scratch_text(ws.node_mut(), buffer, &text)?;
     let view = ViewId::Body(window);
-    if text.is_empty() && !is_make {
-        return miss("grep found no match");
-    }
+    ws.set_dot(view, Span::at(0));
     ws.clear_message();
     if is_make {
         windows::uncover(ws, window);
     }
-    scene.memory.unvisited = (!jumps).then_some(view);
-    if !jumps {
-        // As in vim, `:cnext` goes on after the first one.
-        let first = text.lines().next().filter(|_| !is_make).unwrap_or_default();
-        ws.set_dot(view, Span::new(0, first.chars().count() as u64));
-        return Ok(Next::Nothing);
+    scene.memory.quickfix = Some(Quickfix::new(ws, window, has_columns));
+    number_files(scene, &text);
+    // Even an empty list must become the current one.
+    let choose = Step::Run(Invocation::Command {
+        view,
+        text: walk(scene, "NextError here"),
+    });
+    if text.is_empty() && !is_make {
+        play([
+            choose,
+            Command::from(Act::Miss("grep found no match")).into(),
+        ])
+    } else if jumps {
+        play([choose, Command::from(Act::ShowLocation).into()])
+    } else {
+        // Later keys wait only while a step is left.
+        play([choose, ex("")])
     }
-    let text = if is_make { "NextError here" } else { FIRST }.into();
-    play([Step::Run(Invocation::Command { view, text })])
+}
+
+/// As in vim, a file gets its number when a list mentions it.
+fn number_files(scene: &mut Scene<'_>, list: &str) {
+    for (name, rest) in list.lines().filter_map(|row| row.split_once(':')) {
+        if line::number(rest).0.is_some() {
+            let path = expand::absolute(scene, name);
+            scene.memory.buffers.number(&path);
+        }
+    }
 }
 
 fn is_private(ws: &Workspace, name: &str) -> bool {
@@ -206,10 +226,9 @@ fn matches(ws: &Workspace, output: &str, pattern: &Pattern, count_max: usize) ->
         lines.extend(number.zip(rest.strip_prefix(':')));
     }
     let mut listed = String::new();
-    for name in names
-        .split_terminator('\0')
-        .filter(|it| !is_private(ws, it))
-    {
+    let mut names = Vec::from_iter(names.split_terminator('\0'));
+    names.order_by_key(|name| expand::comes_last(name));
+    for name in names.into_iter().filter(|it| !is_private(ws, it)) {
         let mut add = |first_line: u64, text: &Text| {
             let all = pattern.starting_in(text, Span::new(0, text.len()), usize::MAX);
             for same in all.chunk_by(|a, b| text.line_of(a.q0) == text.line_of(b.q0)) {
@@ -239,21 +258,47 @@ fn matches(ws: &Workspace, output: &str, pattern: &Pattern, count_max: usize) ->
     listed
 }
 
-/// Returns the step that runs `NextError` or `PrevError` on the latest list.
-fn walk(scene: &mut Scene<'_>, text: String) -> Step {
-    let list = scene.memory.unvisited.take();
-    match list.filter(|view| scene.ws.buffer(*view).is_some()) {
-        Some(view) => Step::Run(Invocation::Command { view, text }),
-        None => apex(text),
+/// Returns a line of `NextError` or `PrevError` that leaves a location of the quickfix list to
+/// [`show_location`]. It shows those of other lists itself.
+fn walk(scene: &mut Scene<'_>, command: &str) -> String {
+    scene.memory.captured.clear();
+    match &scene.memory.quickfix {
+        Some(list) => command.replacen(' ', &format!(" quickfix={} ", list.window), 1),
+        None => command.into(),
     }
 }
 
-/// Runs such a command with the call's count.
+pub(crate) fn show_location(scene: &mut Scene<'_>) -> Next {
+    let found = std::mem::take(&mut scene.memory.captured);
+    let Some(((path, address), list)) = found.split_once('\0').zip(scene.memory.quickfix.as_ref())
+    else {
+        return Next::Nothing;
+    };
+    let mut numbers = address
+        .split(':')
+        .map(|digits| line::number(digits).0?.checked_sub(1));
+    let line = numbers.next().flatten().unwrap_or(0);
+    let column = if list.has_columns {
+        numbers.next().flatten()
+    } else {
+        None
+    };
+    let path = list.path_now(scene.ws, path);
+    let mut steps = vec![panes::opening(path.into(), Arrival::Location(line, column))];
+    if scene.ws.state().buffer_named(path).is_none() {
+        // For `]q`, the engine must see the file before it is edited.
+        steps.extend([apex(walk(scene, "NextError current")), ex("")]);
+    }
+    Next::Play(steps)
+}
+
+/// Runs `NextError` or `PrevError` with the call's count.
 pub(super) fn step(scene: &mut Scene<'_>, call: &Call<'_>, command: &str) -> Result<Next> {
-    play([walk(
-        scene,
-        format!("{command} {}", call.count.unwrap_or(1)),
-    )])
+    let command = format!("{command} {}", call.count.unwrap_or(1));
+    play([
+        apex(walk(scene, &command)),
+        Command::from(Act::ShowLocation).into(),
+    ])
 }
 
 /// Goes to the location with the call's count as its number, or else runs a command.
@@ -267,30 +312,40 @@ pub(super) fn at_each(scene: &mut Scene<'_>, call: &Call<'_>, is_per_file: bool)
     }
     scene.memory.tour = Some(Tour {
         step: arguments::repeated(call)?,
-        files: is_per_file.then(BTreeSet::new),
+        file: is_per_file.then(String::new),
         has_played: false,
         cursor: None,
+        row: None,
     });
     play([
-        walk(scene, FIRST.into()),
+        apex(walk(scene, FIRST)),
         Command::from(Act::AtLocation).into(),
     ])
 }
 
 /// Plays the step at this location, and goes on to the next. A failure ends only this one's.
 pub(crate) fn at_location(scene: &mut Scene<'_>) -> Next {
-    let buffer = scene.ws.state().buffer_of(scene.view);
-    let Some((tour, buffer)) = scene.memory.tour.as_mut().zip(buffer) else {
+    let listed = scene.memory.captured.split_once('\0').map(|(path, _)| path);
+    let list = listed
+        .and(scene.memory.quickfix.as_ref())
+        .map(|list| ViewId::Body(list.window));
+    let path = listed
+        .or_else(|| Some(scene.body()?.1.name()))
+        .map(String::from);
+    let Some((tour, path)) = scene.memory.tour.as_mut().zip(path) else {
         return Next::Nothing;
     };
     let again = Command::from(Act::AtLocation).into();
     if std::mem::take(&mut tour.has_played) {
         tour.cursor = Some((scene.view, scene.ws.dot(scene.view)));
-    } else if tour.files.as_mut().is_none_or(|it| it.insert(buffer)) {
+    } else if tour.file.as_ref() != Some(&path) {
+        tour.file = tour.file.is_some().then_some(path);
         tour.has_played = true;
-        return Next::Play(vec![tour.step.clone(), Step::Barrier, again]);
+        tour.row = list.map(|list| (list, scene.ws.dot(list)));
+        let show = Command::from(Act::ShowLocation).into();
+        return Next::Play(vec![show, tour.step.clone(), Step::Barrier, again]);
     } else if let Some((view, dot)) = tour.cursor.filter(|it| it.0 == scene.view) {
         scene.ws.set_dot(view, dot);
     }
-    Next::Play(vec![apex("NextError list"), again])
+    Next::Play(vec![apex(walk(scene, "NextError list")), again])
 }

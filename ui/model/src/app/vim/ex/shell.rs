@@ -1,5 +1,6 @@
 //! The commands that run programs, and the shell's part in expanding names.
 
+use apex_core::editing::Plan;
 use apex_core::editing::vi::lines;
 use apex_core::exec::Invocation;
 use apex_core::replica::anchor::Gravity;
@@ -7,8 +8,10 @@ use apex_core::text::{Span, name};
 
 use super::call::{Call, apex, ex, play};
 use super::expand::{self, Names};
+use crate::app::editor::splices;
 use crate::app::failure::Result;
 use crate::app::input::queue::Step;
+use crate::app::vim::marks;
 use crate::app::vim::scene::{Next, Scene};
 use crate::input::vim::command::{Act, Command, Verb};
 use crate::input::{Edit, Input};
@@ -86,8 +89,16 @@ pub(super) fn bang(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
         let typed = typed.map(|edit| Step::Input(Input::Edit(edit)));
         scene.memory.last_change = [operator.into()].into_iter().chain(typed).collect();
     }
+    keep_cursor(scene)?;
     select(scene, call)?;
-    play([filter, ex(&(call.ends().0 + 1).to_string())])
+    let (above, last) = call.ends();
+    let below = lines::last(scene.cx()?.text()) - last;
+    let end = Command::from(Act::AfterRead {
+        above,
+        below,
+        was_empty: false,
+    });
+    play([filter, end.into(), ex(&(above + 1).to_string())])
 }
 
 pub(super) fn read(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
@@ -96,25 +107,43 @@ pub(super) fn read(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     let above = call.range.map_or(call.ends().1 + 1, |range| range.1);
     let below = lines::last(cx.text()) + 1 - above;
     let at = cx.text().line_start(above).max(cx.text().content_start());
+    let was_empty = cx.text().is_empty();
+    let end = Command::from(Act::AfterRead {
+        above,
+        below,
+        was_empty,
+    });
     // The cursor goes to the last line of a program's output, but to the first line of a file.
-    let steps = match call.argument.strip_prefix('!') {
+    let [read, go] = match call.argument.strip_prefix('!') {
         Some(line) => [run(scene, "<", line)?, ex(&format!("$-{below}"))],
         None => {
-            let own = scene.body().map(|(id, it)| (id, it.name().to_owned()));
-            let (id, own) = own.ok_or("this window has no text")?;
+            let own = scene.body().map(|(_, own)| own.name().to_owned());
+            let own = own.ok_or("this window has no text")?;
             let path = call.files.pop().unwrap_or_else(|| own.clone());
             if path.is_empty() {
                 return Err("name a file, or a shell command after a !".into());
             }
             if !call.argument.is_empty() {
-                scene.memory.buffers.set_alternate(id, &path);
+                scene.memory.buffers.on_read(&path);
             }
             [read_lines(scene, path), ex(&format!("{above}+1"))]
         }
     };
     keep_cursor(scene)?;
     scene.go(Span::at(at).into());
-    play(steps)
+    play([read, end.into(), go])
+}
+
+/// Marks the lines that were read. An empty file had one blank line, which stays beside them.
+pub(crate) fn after_read(scene: &mut Scene<'_>, above: u64, below: u64, was_empty: bool) -> Result {
+    let len = scene.ws.end_of(scene.view);
+    if was_empty && len > 0 {
+        let at = Span::at(if above == 0 { len } else { 0 });
+        let blank = splices::replacement(scene.ws, scene.view, at, "\n");
+        scene.edit(Plan::new(vec![blank], at.into()))?;
+    }
+    let last = lines::last(scene.cx()?.text()).saturating_sub(below);
+    scene.mark_lines(marks::CHANGED, [above, last])
 }
 
 /// Returns the step of `:w !COMMAND`.

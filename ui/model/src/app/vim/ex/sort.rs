@@ -35,6 +35,9 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
     call.or_whole(&cx);
     let text = cx.text();
     let (first, last) = call.ends();
+    if first == last {
+        return Ok(Next::Nothing);
+    }
     let folded = |span: Span| match flags.contains('i') {
         true => text.slice(span).to_lowercase(),
         false => text.slice(span),

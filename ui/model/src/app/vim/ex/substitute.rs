@@ -5,14 +5,15 @@ use apex_core::editing::vi::lines;
 use apex_core::text::edit::Splice;
 use apex_core::text::{Span, Text};
 
-use super::call::Call;
+use super::call::{Call, play};
 use super::lines::stay;
 use crate::app::editor::search::vim::{Case, split};
 use crate::app::editor::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::editor::splices;
-use crate::app::failure::{Result, miss};
+use crate::app::failure::{Failure, Result, miss};
 use crate::app::vim::marks;
 use crate::app::vim::scene::{Next, Scene, Substitution};
+use crate::input::vim::command::{Act, Command};
 
 /// Returns the length of the pattern and the replacement, with their delimiters, at the start of an
 /// argument.
@@ -88,9 +89,33 @@ pub(super) fn run(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
             scene.check_writable()?;
             scene.search.confirm_each(scene.ws, found, template)?;
         }
-        _ => replace(scene, &pattern, &found, &template)?,
+        _ => {
+            let (first, last) = call.ends();
+            let below = lines::last(scene.cx()?.text()) - last;
+            replace(scene, &pattern, &found, &template)?;
+            let last = lines::last(scene.cx()?.text()).saturating_sub(below);
+            scene.mark_lines(marks::CHANGED, [first, last.max(first)])?;
+        }
     }
     Ok(Next::Nothing)
+}
+
+/// Substitutes in all the lines of `:global` at once. It ends on the last, even without a match.
+pub(super) fn run_on_each(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let below = lines::last(scene.cx()?.text()) - call.ends().1;
+    let result = run(scene, call);
+    let last = lines::last(scene.cx()?.text()).saturating_sub(below);
+    match result {
+        Ok(_) if !asks(call.argument) => {
+            let current = lines::number(scene.cx()?.text(), scene.cursor()?);
+            stay(scene, last.max(current.min(call.ends().1)))
+        }
+        Err(Failure::Miss(message)) => {
+            scene.ws.info(message);
+            play([Command::from(Act::StartOfLine(last)).into()])
+        }
+        result => result,
+    }
 }
 
 /// Returns a replacement in which each `~` is the previous one.
@@ -123,11 +148,18 @@ fn matches(pattern: &Pattern, text: &Text, call: &Call<'_>) -> Result<Vec<Span>>
             );
         }
     }
-    // An empty match right after another is not one.
+    // An empty match right after another is not one. vim then passes a character, and leaves the
+    // line if that was its last.
     found.dedup_by(|next, last| {
-        next.is_empty() && next.q0 == last.q1 && text.line_of(last.q0) == text.line_of(next.q0)
+        let is_passed = || {
+            next.q0 == last.q1 + 1
+                && next.q0 == lines::around(text, next.q0).q1
+                && !pattern.starting_in(text, Span::at(last.q1), 1).is_empty()
+        };
+        next.is_empty()
+            && text.line_of(last.q0) == text.line_of(next.q0)
+            && (next.q0 == last.q1 || is_passed())
     });
-
     Ok(found)
 }
 
@@ -150,10 +182,10 @@ fn replace(scene: &mut Scene<'_>, pattern: &Pattern, found: &[Span], template: &
     let last = Span::at(all.last().map_or(from, |it| it.at.q1)).into();
     all.retain(|splice| !splices::is_noop(splice));
     let first = Span::at(lines::around(text, found[0].q0).q0).into();
+    scene.mark_jump()?;
     scene.apply(first, Plan::following(all, &last))?;
     let cx = scene.cx()?;
     let line = lines::number(cx.text(), cx.selections().primary().head);
-    scene.mark([marks::PREVIOUS], [from]);
     stay(scene, line)?;
     if found.len() > 2 {
         scene.ws.info(format!("{} substitutions", found.len()));

@@ -1,5 +1,6 @@
 //! The commands that open files, and that move among files and panes.
 
+use apex_core::editing::vi::lines;
 use apex_core::exec::{Invocation, path};
 use apex_core::ids::ViewId;
 use apex_core::model::buffer::Buffer;
@@ -7,37 +8,40 @@ use apex_core::model::entry::BufferKind;
 use apex_core::text::name;
 
 use super::call::{Call, apex, ex, play, print};
+use super::panes::opening;
 use super::{expand, files, line, shell};
 use crate::app::failure::{Failure, Result, miss};
-use crate::app::input::intent::opening;
 use crate::app::input::queue::Step;
 use crate::app::vim::scene::{Next, Scene};
 use crate::app::windows::panes;
 use crate::input::Input;
-use crate::input::vim::command::{Act, Command, Way};
-
-/// Returns the step that shows a file, and makes the current one the alternate file.
-pub(super) fn open(scene: &mut Scene<'_>, path: String) -> Step {
-    scene.memory.buffers.is_opening = true;
-    Step::Run(opening(path, String::new()))
-}
+use crate::input::vim::command::{Act, Arrival, Command, Way};
 
 pub(super) fn edit(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
-    let own = scene.body().map(|(_, it)| it.name());
+    let own = scene.body().map_or("", |(_, own)| own.name()).to_owned();
     let is_unsaved = scene.body().is_some_and(|(_, it)| it.is_unsaved());
-    let step = match call.files.pop().filter(|path| Some(path.as_str()) != own) {
-        Some(path) => open(scene, path),
-        None if call.is_forced => Step::Run(Invocation::Reload { view: scene.view }),
-        None if is_unsaved => return Err(files::UNSAVED.into()),
-        None => apex("Get"),
+    let mut steps = if let Some(path) = call.files.pop().filter(|path| *path != own) {
+        vec![opening(path, Arrival::Edit)]
+    } else if is_unsaved && !call.is_forced {
+        return Err(files::UNSAVED.into());
+    } else {
+        scene.memory.buffers.before_opening(scene.ws, &own, true);
+        let reload = match call.is_forced {
+            true => Step::Run(Invocation::Reload { view: scene.view }),
+            false => apex("Get"),
+        };
+        let line = lines::number(scene.cx()?.text(), scene.cursor()?);
+        vec![reload, ex(&format!("keepjumps {}", line + 1))]
     };
-    if !scene.memory.buffers.is_opening {
-        // Later keys wait for the reload only while a step is left.
-        call.start.get_or_insert_with(|| ex(""));
-    }
-    Ok(Next::Play(
-        [step].into_iter().chain(call.start.take()).collect(),
-    ))
+    steps.extend(call.start.take());
+    Ok(Next::Play(steps))
+}
+
+/// Runs `:badd`.
+pub(super) fn add(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next> {
+    let path = call.files.pop().ok_or("name the file to add to :ls")?;
+    scene.memory.buffers.add(&[path]);
+    Ok(Next::Nothing)
 }
 
 /// Runs `:find`, which looks beside the current file and then where the UI started.
@@ -77,7 +81,12 @@ pub(super) fn split(scene: &mut Scene<'_>, call: &mut Call<'_>, is_new: bool) ->
         "split-down"
     };
     let content = match call.files.pop() {
-        Some(path) => Some(open(scene, path)),
+        Some(path) => {
+            if scene.body().is_some_and(|(_, own)| own.name() != path) {
+                scene.memory.buffers.set_alternate(&path);
+            }
+            Some(opening(path, Arrival::Split))
+        }
         // In columns, a new window needs no split.
         None if is_new && !scene.ws.has_panes() => return play([apex("New")]),
         None => is_new.then(|| apex("New")),
@@ -103,7 +112,7 @@ pub(super) fn edit_in_tab(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<
     let step = call
         .files
         .pop()
-        .map_or_else(|| apex("New"), |path| open(scene, path));
+        .map_or_else(|| apex("New"), |path| opening(path, Arrival::Edit));
     Ok(Next::Play(
         [step].into_iter().chain(call.start.take()).collect(),
     ))
@@ -130,7 +139,7 @@ pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next>
         (None, part) => named(scene, &name::unquote(part).replace(r"\ ", " ")),
     };
     match path {
-        Some(path) => play([open(scene, path)]),
+        Some(path) => play([opening(path, Arrival::Buffer)]),
         None => Err(format!(
             "{} does not name one open file; :ls lists them",
             call.argument
@@ -139,7 +148,7 @@ pub(super) fn switch(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result<Next>
     }
 }
 
-/// Returns the open file whose name contains a part, or among several, ends with it or is it.
+/// Returns the open file whose name alone contains a part, starts or ends with it, or is it.
 fn named(scene: &mut Scene<'_>, part: &str) -> Option<String> {
     let ws = &*scene.ws;
     let buffers = ws.state().buffers().map(|(_, it)| it);
@@ -148,34 +157,70 @@ fn named(scene: &mut Scene<'_>, part: &str) -> Option<String> {
     for (_, path) in scene.memory.buffers.listed(ws) {
         found.extend((!found.contains(&path)).then_some(path));
     }
-    found.retain(|path| ws.relative(path).contains(part));
-    for ending in [part.to_owned(), format!("/{part}")] {
-        if found.len() > 1 {
-            found.retain(|path| path.ends_with(&ending));
-        }
-    }
-    (found.len() == 1).then(|| found[0].into())
+    let tests: [fn(&str, &str) -> bool; 5] = [
+        |name, part| name.contains(part),
+        |name, part| name.starts_with(part),
+        |name, part| name.ends_with(part),
+        |name, part| name == part,
+        |name, part| name.ends_with(&format!("/{part}")),
+    ];
+    tests.iter().find_map(|test| {
+        let mut passing = found.iter().filter(|path| test(&ws.relative(path), part));
+        passing
+            .next()
+            .xor(passing.next())
+            .map(|path| (*path).into())
+    })
 }
 
 /// Runs `:bnext` or `:bprevious`.
 pub(super) fn step(scene: &mut Scene<'_>, call: &Call<'_>, way: Way) -> Result<Next> {
-    let own = scene.body().map(|(_, it)| it.name().to_owned());
-    let mut all = listed(scene);
+    let own = scene
+        .body()
+        .filter(|(_, own)| own.kind() == BufferKind::File);
+    let own = own.map_or("", |(_, own)| own.name()).to_owned();
+    let own = scene
+        .memory
+        .buffers
+        .number(&own)
+        .map_or(0, |index| index as u64 + 1);
+    let mut all = scene.memory.buffers.listed(scene.ws);
+    if all.iter().all(|(number, _)| *number == own) {
+        return step_row(call, way);
+    }
     if way == Way::Back {
         all.reverse();
     }
-    let index = all.iter().position(|path| Some(path) == own.as_ref());
-    if all.len() <= usize::from(index.is_some()) {
-        return step_tabs(call, way);
+    let is_ahead = |number: u64| number != own && Way::forward_if(number > own) == way;
+    let next = all
+        .iter()
+        .position(|(number, _)| is_ahead(*number))
+        .unwrap_or(0);
+    let further = (call.count.unwrap_or(1) - 1) % all.len() as u64;
+    let path = all[(next + usize::try_from(further).unwrap_or(0)) % all.len()]
+        .1
+        .into();
+    play([opening(path, Arrival::Buffer)])
+}
+
+/// Runs `:tabnext` or `:tabprevious`. The files that `:tabedit` has left form a ring with this one.
+pub(super) fn step_tabs(scene: &mut Scene<'_>, call: &Call<'_>, way: Way) -> Result<Next> {
+    let tabs = &mut scene.memory.tabs;
+    tabs.retain(|tab| scene.ws.state().window(*tab).is_some());
+    if tabs.is_empty() {
+        return step_row(call, way);
     }
-    let count = call.count.unwrap_or(1) % all.len() as u64;
-    let next = index.unwrap_or(all.len() - 1) + usize::try_from(count).unwrap_or(0);
-    let path = all.swap_remove(next % all.len());
-    play([open(scene, path)])
+    tabs.extend(scene.view.window());
+    let count = usize::try_from(call.count.unwrap_or(1)).unwrap_or(0) % tabs.len();
+    match way {
+        Way::Forward => tabs.rotate_left(count),
+        Way::Back => tabs.rotate_right(count),
+    }
+    play([Command::from(Act::Focus(tabs.pop().ok_or(Failure::Evident)?)).into()])
 }
 
 /// Steps through the row of files, which also has terminals and files without a name.
-pub(super) fn step_tabs(call: &Call<'_>, way: Way) -> Result<Next> {
+fn step_row(call: &Call<'_>, way: Way) -> Result<Next> {
     let action = match way {
         Way::Forward => "next-window",
         Way::Back => "previous-window",
@@ -191,7 +236,7 @@ pub(super) fn go_to_end(scene: &mut Scene<'_>, way: Way) -> Result<Next> {
         Way::Forward => all.next_back(),
         Way::Back => all.next(),
     };
-    play([open(scene, end.ok_or("no file is open")?)])
+    play([opening(end.ok_or("no file is open")?, Arrival::Buffer)])
 }
 
 pub(super) fn listed(scene: &mut Scene<'_>) -> Vec<String> {
@@ -291,7 +336,7 @@ pub(super) fn compare_with(scene: &mut Scene<'_>, call: &mut Call<'_>) -> Result
         .pop()
         .ok_or("name the file to compare this one with")?;
     scene.memory.compared = None;
-    play([ex("diffthis"), open(scene, path), ex("diffthis")])
+    play([ex("diffthis"), opening(path, Arrival::Edit), ex("diffthis")])
 }
 
 /// Runs `:diffoff`.
