@@ -20,7 +20,7 @@ use ecow::EcoString;
 
 use self::step::Step;
 pub use self::step::{Role, Task};
-use super::anchor::Anchor;
+use super::anchor::{Anchor, Gravity};
 use super::client::{Client, Recovery, RecoveryKind, needs_lease};
 use super::feed::NOT_ARRIVED;
 use super::node::Node;
@@ -224,7 +224,17 @@ impl<T: Task> Pending<T> {
     ) -> impl Iterator<Item = (BufferId, &'a str)> {
         let recoveries = client.recoveries().chain(&self.diverted);
         let public = recoveries.filter(|it| !it.is_private);
-        let recovered = public.flat_map(|it| [(it.buffer, it.text.as_str()), (it.buffer, "\n")]);
+        let recovered = public.flat_map(|recovery| {
+            // The spool names the buffer, which may only be beside the intended place.
+            let name = client
+                .node()
+                .map(|node| node.state().shown_name(recovery.buffer));
+            let is_elsewhere =
+                recovery.kind == RecoveryKind::Announced && name != Some(&recovery.place);
+            let heading = is_elsewhere.then_some(["meant for ", &recovery.place, ":\n"]);
+            let pieces = heading.into_iter().flatten().chain([&recovery.text, "\n"]);
+            pieces.map(|piece| (recovery.buffer, piece))
+        });
         let queued = client
             .node()
             .into_iter()
@@ -707,4 +717,13 @@ fn awaits_lead(client: &Client, buffer: BufferId) -> bool {
 pub fn can_propose(client: &Client, buffer: BufferId) -> bool {
     let needs_lease = client.node().is_some_and(|node| needs_lease(node, buffer));
     !client.can_lead() || !client.is_disconnected() && !needs_lease
+}
+
+/// Internal: takes the cursors that belong to the text that has come back from spools.
+#[doc(hidden)]
+pub fn take_restored_cursors(node: &mut Node) -> Vec<Anchor<u64>> {
+    let restored = node.drafts.restored.drain(..);
+    restored
+        .map(|(revision, q)| Anchor::new(revision, q, Gravity::Left))
+        .collect()
 }

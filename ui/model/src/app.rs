@@ -15,9 +15,11 @@ mod part;
 mod router;
 mod screen;
 mod sync;
+mod target;
 mod terminal;
 mod tools;
 mod vim;
+mod waits;
 mod windows;
 mod workspace;
 
@@ -56,7 +58,7 @@ pub use self::windows::media::Embed;
 use self::workspace::Workspace;
 use crate::input::Input;
 use crate::layout::Size;
-use crate::spool::HeldTexts;
+use crate::spool::{HeldTexts, Stranded};
 use crate::theme::Theme;
 use crate::theme::scheme::Scheme;
 use crate::view::grid::Grid;
@@ -103,7 +105,7 @@ impl App {
         ws.geometry.is_browser = opening.shows_media;
         Self {
             ws,
-            router: Router::new(opening, bindings, actions::functions()),
+            router: Router::new(opening, bindings, actions::functions(), waits::TABLE),
             channel: Channel::default(),
             outer: Outer::default(),
             renderer: Renderer::default(),
@@ -517,6 +519,11 @@ impl App {
         pending::texts(&self.ws)
     }
 
+    /// Returns the text that has not reached its target, if it may be spooled.
+    pub(crate) fn stranded_text(&self) -> Option<Stranded> {
+        self.router.stranded_text(&self.ws)
+    }
+
     /// Notes that the spool has everything that the daemon has not stored.
     pub(crate) fn on_spooled(&mut self) {
         self.router.on_spooled(&mut self.ws);
@@ -532,7 +539,7 @@ impl App {
     }
 
     pub(crate) fn unstored_copies(&self) -> Vec<Buffer> {
-        sync::exit::unstored_copies(&self.ws)
+        sync::exit::unstored_copies(&self.ws, self.stranded_text())
     }
 }
 

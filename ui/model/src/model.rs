@@ -257,7 +257,9 @@ impl Model {
 
     fn spool(&mut self) {
         let held = self.app.held_texts();
-        let change = self.recorder.follow(self.app.client(), &held);
+        let change = self
+            .recorder
+            .follow_all(self.app.client(), held, self.app.stranded_text());
         self.effects.extend(change.map(Effect::Spool));
     }
 

@@ -30,6 +30,16 @@ const HELD: Seq = Seq::new(u64::MAX);
 /// Text that has no place in its buffer yet.
 pub type HeldTexts = BTreeMap<BufferId, String>;
 
+/// The id under which [`Stranded`] text is stored. No buffer has it.
+const STRANDED: BufferId = BufferId::new(u64::MAX);
+
+/// Text that was typed for a target that has not been reached.
+#[derive(Debug, Default)]
+pub(crate) struct Stranded {
+    pub(crate) target: String,
+    pub(crate) text: String,
+}
+
 /// A change to the stored spool.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
@@ -84,6 +94,20 @@ impl Recorder {
 
     /// Returns the change that brings the spool up to date.
     pub fn follow(&mut self, client: &Client, held: &HeldTexts) -> Option<Change> {
+        self.follow_all(client, held.clone(), None)
+    }
+
+    /// Like [`Self::follow`], and also stores text that has no buffer.
+    pub(crate) fn follow_all(
+        &mut self,
+        client: &Client,
+        mut held: HeldTexts,
+        stranded: Option<Stranded>,
+    ) -> Option<Change> {
+        let Stranded { target, text } = stranded.unwrap_or_default();
+        if !text.is_empty() {
+            held.insert(STRANDED, text);
+        }
         let is_offline = client.is_disconnected();
         if client.unsynced_count() == 0 && held.is_empty() && !client.is_delivering() {
             let had_frames = self.written.has_frames;
@@ -102,7 +126,8 @@ impl Recorder {
         let before = self.written.clone();
         let mut bytes = Vec::new();
         // A conflict is stored as held text before its draft is stored without it.
-        self.written.record_held(node, session, held, &mut bytes);
+        self.written
+            .record_held(node, session, &held, &target, &mut bytes);
         for update in client.store_drafts(&mut self.written.drafts, !before.was_offline) {
             bytes.extend(frame::encode_update(session, &update));
         }
@@ -140,6 +165,7 @@ impl Written {
         node: &Node,
         session: SessionId,
         held: &HeldTexts,
+        target: &str,
         bytes: &mut Vec<u8>,
     ) {
         if self.held == *held {
@@ -165,7 +191,10 @@ impl Written {
             let frame = Frame {
                 session,
                 buffer,
-                name: node.state().shown_name(buffer).to_owned(),
+                name: match buffer {
+                    STRANDED => target.into(),
+                    _ => node.state().shown_name(buffer).into(),
+                },
                 seq: HELD,
                 entry: encode_entry(&entry),
             };

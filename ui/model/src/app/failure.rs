@@ -4,6 +4,8 @@ use apex_core::editing::PlanError;
 use apex_core::ids::BufferId;
 use apex_core::replica::node::NodeError;
 
+use super::target::Target;
+
 pub(crate) type Result<T = (), E = Failure> = std::result::Result<T, E>;
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -22,6 +24,9 @@ pub(crate) enum Failure {
     /// The user is asked whether to edit it.
     #[error("this is a binary file; it was not changed")]
     Binary(BufferId),
+    /// Later keys are meant for a place that was not reached, for this reason.
+    #[error("{1}")]
+    Unreached(Target, String),
 }
 
 pub(crate) fn fail<T>(error: impl std::fmt::Display) -> Result<T> {

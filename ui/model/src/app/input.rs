@@ -7,3 +7,5 @@ pub(super) mod intent;
 pub(super) mod macros;
 pub(super) mod queue;
 pub(super) mod task;
+pub(super) mod transcript;
+pub(super) mod wait;

@@ -47,6 +47,7 @@ use super::input::intent::{Intent, focused_edit};
 use super::input::macros::Macros;
 use super::input::queue::{Paste, Step};
 use super::input::task::Task;
+use super::input::wait::Wait;
 use super::overlay::Context;
 use super::overlay::assist::Used;
 use super::overlay::assist::library::Library;
@@ -85,19 +86,15 @@ use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 /// The function of an action.
 pub(super) type Function = fn(&mut Router, &mut Workspace) -> Result;
 
-/// Owns the parts. Only the table of actions names them from outside.
+/// Owns the parts. Only the tables of actions and waits name them from outside.
 #[derive(Debug, Default)]
 pub(super) struct Router {
     pub(super) bindings: Bindings,
     functions: BTreeMap<Action, Function>,
-    /// The view whose file the held input waits for.
-    awaited_view: Option<ViewId>,
+    waits: &'static [Wait<Self>],
     /// Whether the last step that was played may have changed more than a text and its selections.
     must_settle: bool,
-    /// Whether the rest of a binding depends on the latest command.
-    is_binding_waiting: bool,
-    /// Whether the next step needs the whole of a file that is being read.
-    awaits_end: bool,
+
     pub(super) macros: Macros,
     pub(super) vim: Vim,
     pub(super) media: MediaWindows,
@@ -108,7 +105,7 @@ pub(super) struct Router {
     find: Find,
     help: Help,
     jumps: Jumps,
-    completer: Completer,
+    pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
     pub(super) overlays: Overlays,
     history: History,
@@ -146,10 +143,12 @@ impl Router {
         mut opening: Opening,
         bindings: Bindings,
         functions: impl Iterator<Item = (Action, Function)>,
+        waits: &'static [Wait<Self>],
     ) -> Self {
         let mut router = Self {
             bindings,
             functions: functions.gather(),
+            waits,
             awaited: opening.waits.then(|| Awaited::new(&opening)),
             ..Self::default()
         };
@@ -186,27 +185,17 @@ impl Router {
                     Ok(())
                 }
             };
-            self.conclude_late(ws, result, is_awaited);
+            self.gate.conclude(ws, result, is_awaited);
             turn.end(ws);
         }
         let result = pending::take_result(ws);
-        self.conclude_late(ws, result, self.macros.has_begun());
+        self.gate.conclude(ws, result, self.macros.has_begun());
         ws.pending.update(&mut ws.session.client, ws.now);
-        self.gate.advance(ws, &self.bindings.keymap);
     }
 
     /// Takes the result of an input. A failure is shown, and drops the steps that depend on it.
     pub(super) fn conclude(&mut self, ws: &mut Workspace, result: Result) {
-        self.conclude_late(ws, result, true);
-    }
-
-    /// Takes the result of earlier work, which the queued steps may not have waited for.
-    fn conclude_late(&mut self, ws: &mut Workspace, result: Result, is_awaited: bool) {
-        let Err(failure) = result else { return };
-        ws.report(failure);
-        if is_awaited {
-            self.gate.queue.unwind();
-        }
+        self.gate.conclude(ws, result, true);
     }
 
     /// Applies the keymap to an input, carries it out, and records what it meant.
@@ -539,9 +528,8 @@ impl Router {
 
     /// Like [`Self::route`], for an intent that follows from a message instead of an input.
     pub(super) fn route_late(&mut self, ws: &mut Workspace, intent: Option<Intent>) {
-        if let Err(failure) = self.route(ws, intent) {
-            ws.report(failure);
-        }
+        let result = self.route(ws, intent);
+        self.gate.conclude(ws, result, false);
     }
 
     fn complete_line(&mut self, ws: &mut Workspace, line: &str, directory: String) -> Result {

@@ -21,8 +21,12 @@ use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::protocol::v2::extension::overlay::Event;
+use apex_core::replica::private::is_private_name;
+use apex_core::sam::address::user as address;
+use apex_core::text::name::split;
 
 use super::input::intent::Intent;
+use super::target::{Secrecy, Target};
 use super::terminal::win;
 use super::workspace::Workspace;
 use crate::input::Input;
@@ -191,6 +195,25 @@ impl ToolCommand {
         self.effect(ws).is_some() && !self.is_bare(ws, Effect::Menu)
     }
 
+    /// Returns what the keys after it are meant for. A tool that is not bundled may be about to ask
+    /// for a password.
+    pub(super) fn target(&self, ws: &Workspace) -> Target {
+        let is_bundled = badge(ws, &self.tool).is_empty()
+            || commands::bundled_tool(self.name()) == Some(&self.tool);
+        let has_dialog = self.opens_dialog(ws);
+        if self.is_bare(ws, Effect::Menu) || has_dialog && !is_bundled {
+            return Target::program();
+        }
+        if has_dialog || self.jumps(ws) {
+            return Target::after(&self.line, false);
+        }
+        let mut target = ws.target();
+        if !is_bundled {
+            target.secrecy = target.secrecy.max(Secrecy::Private);
+        }
+        target
+    }
+
     pub(super) fn is_motion(&self, ws: &Workspace) -> bool {
         self.effect(ws) == Some(Effect::Motion)
     }
@@ -226,4 +249,16 @@ pub(super) fn closes_panel(ws: &Workspace, invocation: &Invocation) -> bool {
 /// Returns whether an invocation opens a tool's menu.
 pub(super) fn opens_menu(ws: &Workspace, invocation: &Invocation) -> bool {
     ToolCommand::of(ws, invocation).is_some_and(|it| it.is_bare(ws, Effect::Menu))
+}
+
+/// Returns whether a text, or any word of it, is the name of a private file.
+pub(super) fn names_private_file(ws: &Workspace, line: &str) -> bool {
+    let directory = ws.directory(ws.command_view());
+    split(line).chain([line.into()]).any(|word| {
+        let (file, _) = address::split(&word);
+        is_private_name(
+            ws.state(),
+            &exec::path::resolve(ws.state(), &directory, file),
+        )
+    })
 }

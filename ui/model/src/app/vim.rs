@@ -12,6 +12,7 @@ mod marked;
 mod marks;
 mod mode;
 mod moves;
+pub(super) mod needs;
 mod operate;
 mod quickfix;
 mod recorder;
@@ -45,6 +46,7 @@ use super::events::Opening;
 use super::failure::{Failure, Result, miss};
 use super::input::bindings::Keyboard;
 use super::input::queue::Step;
+use super::input::transcript::Letters;
 use super::overlay::prompt::History;
 use super::sync::awaited;
 use super::terminal::win;
@@ -131,6 +133,14 @@ impl Vim {
     /// Returns the count of the incomplete command.
     pub(super) fn count(&self) -> Option<u64> {
         self.grammar.count()
+    }
+
+    pub(super) fn letters(&self, ws: &Workspace) -> Letters {
+        match (ws.has_vim_keys(), self.is_inserting()) {
+            (false, _) => Letters::Text,
+            (true, true) => Letters::VimText,
+            (true, false) => Letters::VimCommands(None),
+        }
     }
 
     pub(super) const fn is_inserting(&self) -> bool {

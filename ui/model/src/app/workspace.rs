@@ -34,6 +34,7 @@ use super::screen::comparisons::Comparisons;
 use super::screen::outlines::Outlines;
 use super::sync::presence::peers::Peers;
 use super::sync::session::Session;
+use super::target::Target;
 use super::terminal::activity::Activities;
 use super::terminal::pan;
 use super::windows::geometry::Geometry;
@@ -45,6 +46,7 @@ use crate::layout::folds::Fold;
 use crate::layout::wrap::{Decor, Flow, Top};
 use crate::view::metrics::{Layout, Options};
 use crate::view::{self, Status};
+use crate::win;
 
 pub(super) const NO_FOCUS: &str =
     "no window has the focus; click in one or press Alt and an arrow key";
@@ -101,10 +103,7 @@ pub(super) struct Workspace {
     pub(super) awaited: BTreeSet<BufferId>,
     /// Whether the user has given up editing them.
     pub(super) is_aborted: bool,
-    /// Whether input waits for the lead, which this UI has to request.
-    pub(super) awaits_lead: bool,
-    /// A buffer that is awaited together with the lead.
-    pub(super) awaited_lease: Option<Shard>,
+
     /// Shown in the top row until the next input. Only painting may read it.
     pub(super) message: Status,
     /// The state whose end outdates the message.
@@ -147,8 +146,7 @@ impl Workspace {
             own_vim_keys: None,
             awaited: BTreeSet::new(),
             is_aborted: false,
-            awaits_lead: false,
-            awaited_lease: None,
+
             message: Status::default(),
             topic: None,
             unseen: None,
@@ -324,6 +322,21 @@ impl Workspace {
     /// Returns the view in which commands from keys and the prompt run.
     pub(super) fn command_view(&self) -> ViewId {
         self.focus.unwrap_or(ViewId::Top)
+    }
+
+    /// Returns the focused view, as the target of keys.
+    pub(super) fn target(&self) -> Target {
+        let view = self.command_view();
+        let state = self.state();
+        let mode = view
+            .window()
+            .and_then(|window| win::Mode::of(state.meta(), window));
+        if self.terminal(view).is_some() || mode == Some(win::Mode::Hidden) {
+            return Target::program();
+        }
+        let name = state.buffer_of(view).map_or("", |id| state.shown_name(id));
+        // A program in `win` can ask for a password at any time.
+        Target::file(name, state.is_private_view(view) || mode.is_some())
     }
 
     pub(super) fn focused_window(&self) -> Option<WindowId> {
@@ -549,7 +562,7 @@ impl Workspace {
     pub(super) fn is_default_ui(&self) -> bool {
         let session = &self.session;
         let is_leader = session.client.leader() == session.node().attachment();
-        is_leader || self.awaits_lead || !session.has_company()
+        is_leader || session.awaits_lead() || !session.has_company()
     }
 
     /// Fails unless this UI leads the session. A sharing UI then requests the lead.
@@ -559,12 +572,8 @@ impl Workspace {
 
     /// Like [`Self::require_lead`], and also takes a buffer from another sharing UI.
     pub(super) fn require_lead_with(&mut self, buffer: Option<BufferId>) -> Result {
-        self.awaited_lease = buffer.map(Shard::Buffer);
-        self.awaits_lead = self
-            .session
-            .client
-            .awaits_lead(self.awaited_lease.as_slice());
-        if self.awaits_lead {
+        self.session.want_lead(buffer.map(Shard::Buffer));
+        if self.session.awaits_lead() {
             return Err(Failure::NeedsLead);
         }
         if self.session.is_leading() {

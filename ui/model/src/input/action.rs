@@ -100,6 +100,20 @@ impl Input {
         )
     }
 
+    /// Returns whether this is the key with a name such as `Alt-Shift-Y`.
+    pub(crate) fn is_key(&self, name: &str) -> bool {
+        matches!(self, Self::Key(key) if Key::parse(name) == Ok(key.canonical()))
+    }
+
+    /// Returns whether this is what Esc or Ctrl-C is bound to.
+    pub(crate) const fn is_cancel(&self) -> bool {
+        matches!(self, Self::Edit(Edit::Escape | Edit::Copy))
+    }
+
+    pub(crate) const fn is_click(&self) -> bool {
+        matches!(self, Self::Mouse(mouse) if mouse.is_press())
+    }
+
     /// Returns whether the input types a character, a line break or a tab.
     pub(crate) const fn is_typing(&self) -> bool {
         matches!(self, Self::Edit(Edit::Type(_) | Edit::Newline | Edit::Tab))

@@ -20,6 +20,8 @@ use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::timeouts::Deadline;
 
 use crate::app::input::bindings::Bindings;
+use crate::app::input::bindings::tool_keymaps::is_typing_key;
+use crate::app::target::Target;
 use crate::app::tools::{self, ToolCommand, channel};
 use crate::app::workspace::Workspace;
 use crate::input::key::Key;
@@ -32,6 +34,8 @@ pub(crate) struct Call {
     pub(crate) tool: AttachmentId,
     pub(crate) command: ToolCommand,
     pub(crate) if_hung: IfHung,
+    pub(crate) keys_target: Target,
+    pub(crate) jumps: bool,
     /// The body that its steps act on, unless it has none or a step has failed.
     pub(crate) body: Option<(ViewId, BufferId)>,
     /// The selections from before its undo step.
@@ -108,6 +112,14 @@ impl Call {
         channel::send_ahead(ws, ToTool::Origin(tool, origin));
         Some(Self {
             tool,
+            keys_target: match &bindings.tool_key {
+                Some(key) if is_typing_key(*key) => ws.target(),
+                _ if bindings.tools.mode_label(ws).is_some() && !command.opens_dialog(ws) => {
+                    ws.target()
+                }
+                _ => command.target(ws),
+            },
+            jumps: command.jumps(ws),
             command,
             if_hung,
             body,
@@ -118,6 +130,15 @@ impl Call {
             reached: None,
             undo: Undo::Unused,
         })
+    }
+
+    /// Returns whether later keys would go to the wrong place if the command never finished.
+    pub(crate) const fn strands_keys(&self, are_held: bool) -> bool {
+        match self.if_hung {
+            IfHung::Wait => are_held,
+            IfHung::Refuse => are_held || self.jumps,
+            IfHung::Type(_) => false,
+        }
     }
 
     /// Sees each message before the client does.

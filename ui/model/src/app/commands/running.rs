@@ -4,18 +4,20 @@
 use apex_core::exec::{Engine, Invocation, Kind, Ticket, path};
 use apex_core::ids::{AttachmentId, Millis, RequestId};
 use apex_core::protocol::v2::ServerMessage;
-use apex_core::protocol::v2::extension::call::Step;
-use apex_core::replica::private::is_private_name;
-use apex_core::sam::address::user as address;
+use apex_core::protocol::v2::extension::call;
 use apex_core::small_map::SmallMap;
 use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
-use crate::app::input::gate::{Target, Wait};
+use crate::app::input::queue::Step;
 use crate::app::part::Part;
 use crate::app::sync::pending;
+use crate::app::target::{Secrecy, Target};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
+use crate::input::Input;
+use crate::input::vim::command::{Act, Verb};
+use crate::input::vim::word::{Token, VimInput};
 
 /// Oldest first.
 #[derive(Debug, Default)]
@@ -24,6 +26,18 @@ pub(crate) struct Running {
     pub(crate) calls: Vec<Row<Call>>,
     /// The command for which each tool is about to open a dialog or a popup.
     pub(crate) openers: SmallMap<AttachmentId, RequestId>,
+    /// Whether the rest of a binding depends on the latest command.
+    pub(crate) is_in_binding: bool,
+}
+
+/// The sort of command that keys wait for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Awaited {
+    /// An `Edit`, a pipe or a search.
+    Edit,
+    Tool,
+    /// It may yet move the focus or the cursor.
+    Place,
 }
 
 #[derive(Debug)]
@@ -48,14 +62,19 @@ pub(crate) enum Interest {
 }
 
 /// What a command has to bring about before the keys that follow it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Goal {
     /// Only the engine knows.
     Unknown,
+    /// The same, but the user expects to be elsewhere afterwards.
+    Move(Target),
     Window(Target),
-    Location,
+    Location(Target),
     /// It must reach its tool.
-    Tool,
+    Tool {
+        target: Target,
+        jumps: bool,
+    },
     /// It shows a file from the command line.
     Argument,
 }
@@ -80,9 +99,35 @@ impl<T> Row<T> {
 
 impl Running {
     /// Returns the engine's commands that keys wait for.
-    pub(crate) fn holding(&self, engine: &Engine) -> impl Iterator<Item = (Ticket, Goal)> {
-        let awaited = self.tasks.iter().filter_map(Row::awaited).copied();
-        awaited.filter(|(ticket, goal)| *goal != Goal::Unknown || engine.holds_keys(*ticket))
+    pub(crate) fn holding(&self, engine: &Engine) -> impl Iterator<Item = &(Ticket, Goal)> {
+        let awaited = self.tasks.iter().filter_map(Row::awaited);
+        awaited.filter(|(ticket, goal)| {
+            !matches!(goal, Goal::Unknown | Goal::Move(_)) || engine.holds_keys(*ticket)
+        })
+    }
+
+    /// Returns the tool's command that keys wait for.
+    pub(crate) fn call(&self) -> Option<&Call> {
+        self.calls.iter().find_map(Row::awaited)
+    }
+
+    /// Returns whether the rest of a binding waits for the result of a command. Offline, a save has
+    /// no result until the UI has reconnected.
+    pub(crate) fn holds_binding(&self, ws: &Workspace) -> bool {
+        self.is_in_binding
+            && !ws.session.is_offline()
+            && (pending::has_commands(ws) || self.tasks.iter().any(|row| row.is_played))
+    }
+
+    pub(crate) fn holds_macro(&self, engine: &Engine) -> bool {
+        self.tasks.iter().any(|row| row.is_played) || engine.saving().next().is_some()
+    }
+
+    /// Stops making later steps depend on the command of a binding.
+    pub(crate) fn release_binding(&mut self) {
+        if std::mem::take(&mut self.is_in_binding) {
+            self.on_macro_ended();
+        }
     }
 
     /// Returns whether a command that shows a panel's row is running.
@@ -100,16 +145,16 @@ impl Running {
     }
 
     pub(crate) fn awaits_tool(&self) -> bool {
-        self.calls.iter().any(|row| row.awaited().is_some())
+        self.call().is_some()
     }
 
-    pub(crate) fn wait(&self, engine: &Engine) -> Option<Wait> {
+    pub(crate) fn wait(&self, engine: &Engine) -> Option<Awaited> {
         let is_computing = || engine.is_cancellable() && engine.awaited_shards().next().is_none();
         match self.holding(engine).next() {
-            Some((_, Goal::Unknown)) if is_computing() => Some(Wait::Edit),
-            Some((_, Goal::Tool)) => Some(Wait::Tool),
-            Some(_) => Some(Wait::Command),
-            None => self.awaits_tool().then_some(Wait::Tool),
+            Some((_, Goal::Unknown | Goal::Move(_))) if is_computing() => Some(Awaited::Edit),
+            Some((_, Goal::Tool { .. })) => Some(Awaited::Tool),
+            Some(_) => Some(Awaited::Place),
+            None => self.awaits_tool().then_some(Awaited::Tool),
         }
     }
 
@@ -160,7 +205,7 @@ impl Running {
     }
 
     /// Returns the next step of a tool's command that can be taken, and the index of its row.
-    pub(crate) fn next_step(&mut self, ws: &Workspace) -> Option<(usize, Step)> {
+    pub(crate) fn next_step(&mut self, ws: &Workspace) -> Option<(usize, call::Step)> {
         self.calls
             .retain(|row| row.command.progress != Progress::Finished);
         let mut calls = self.calls.iter_mut().enumerate();
@@ -181,38 +226,83 @@ impl Running {
 
 impl Part for Running {
     fn deadline(&self, _now: Millis) -> Option<Millis> {
-        let awaited = self.calls.iter().filter_map(Row::awaited);
-        awaited.take(1).find_map(Call::deadline)
+        self.call()?.deadline()
     }
 }
 
 impl Goal {
     pub(crate) fn of(ws: &Workspace, invocation: &Invocation) -> Self {
-        let is_private = match (invocation, pending::kind(ws, invocation)) {
-            (_, Kind::Location) => return Self::Location,
-            _ if ws.session.is_viewer() => return Self::Unknown,
-            _ if ToolCommand::of(ws, invocation).is_some() => return Self::Tool,
+        let kind = pending::kind(ws, invocation);
+        let line = tools::command_line(ws, invocation).map_or("Look".into(), |(_, line)| line);
+        let elsewhere = || Target::after(&line, ws.state().is_private_view(ws.command_view()));
+        if kind == Kind::Location {
+            return Self::Location(elsewhere());
+        }
+        if ws.session.is_viewer() {
+            return Self::Unknown;
+        }
+        if let Some(command) = ToolCommand::of(ws, invocation) {
+            return Self::Tool {
+                target: command.target(ws),
+                jumps: command.jumps(ws),
+            };
+        }
+        match (invocation, kind) {
             (Invocation::RestartShell { .. }, _) | (_, Kind::Terminal) => {
-                return Self::Window(Target::Program);
+                Self::Window(Target::program())
             }
             (
                 Invocation::Open {
                     path, is_private, ..
                 },
                 _,
-            ) => *is_private || is_private_name(ws.state(), path) || names_private_file(ws, path),
-            (_, Kind::Open) => tools::command_line(ws, invocation)
-                .is_some_and(|(_, line)| names_private_file(ws, &line)),
-            _ => return Self::Unknown,
-        };
-        Self::Window(Target::File { is_private })
+            ) => Self::Window(Target::file(
+                path,
+                *is_private || tools::names_private_file(ws, path),
+            )),
+            (_, Kind::Open) => {
+                let file = name::split(&line).skip(1).last();
+                let directory = ws.directory(ws.command_view());
+                let path = file.map(|file| path::resolve(ws.state(), &directory, &file));
+                Self::Window(Target::file(
+                    &path.unwrap_or_default(),
+                    tools::names_private_file(ws, &line),
+                ))
+            }
+            (Invocation::Look { .. } | Invocation::LookBack { .. }, _) => Self::Move(elsewhere()),
+            _ if kind.moves_focus() || line.starts_with(':') => Self::Move(elsewhere()),
+            _ => Self::Unknown,
+        }
+    }
+
+    pub(crate) fn target(&self) -> Option<Target> {
+        match self {
+            Self::Move(target)
+            | Self::Window(target)
+            | Self::Location(target)
+            | Self::Tool { target, .. } => Some(target.clone()),
+            Self::Unknown | Self::Argument => None,
+        }
     }
 }
 
-fn names_private_file(ws: &Workspace, line: &str) -> bool {
-    let directory = ws.directory(ws.command_view());
-    name::split(line).any(|word| {
-        let (file, _) = address::split(&word);
-        is_private_name(ws.state(), &path::resolve(ws.state(), &directory, file))
-    })
+/// Returns where keys are meant to go if a step of a binding or a macro precedes them.
+pub(crate) fn target_after(ws: &Workspace, mut target: Target, step: &Step) -> Target {
+    match step {
+        Step::Repeat(steps, _) => {
+            return steps
+                .iter()
+                .fold(target, |target, step| target_after(ws, target, step));
+        }
+        Step::Run(invocation) if let Goal::Window(next) = Goal::of(ws, invocation) => {
+            target.name = next.name;
+            target.secrecy = target.secrecy.max(next.secrecy);
+        }
+        Step::Input(Input::Vim(VimInput(Token::Command(command))))
+            if !matches!(command.verb, Verb::Ex(_) | Verb::Act(Act::Play)) => {}
+        Step::Input(Input::Edit(_)) | Step::Assist(_) | Step::Barrier => {}
+        // It could lead to a terminal.
+        _ => target.secrecy = target.secrecy.max(Secrecy::Private),
+    }
+    target
 }

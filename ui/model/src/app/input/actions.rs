@@ -24,6 +24,7 @@ use crate::app::commands::settings;
 use crate::app::comparison::actions::{self as comparison, Taking};
 use crate::app::editor::folding;
 use crate::app::events::Effect;
+use crate::app::failure::miss;
 use crate::app::router::{Function, Router};
 use crate::app::sync::{awaited, connection};
 use crate::app::terminal;
@@ -283,6 +284,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| connection::take_over(ws)).in_acme("F2"),
         command("notices", "Alt-!", "list messages from tools and apexd", "Notices")
             .in_acme("F3").in_terminal("Alt-!"),
+        call("cancel-wait", "", "cancel what keys wait for, or resume typing (Shift-F2)",
+            |_, _| miss("no keys are waiting")),
         call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
             |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
         call("allow-copy", "", "allow a program's request to set the clipboard",

@@ -12,6 +12,7 @@ use apex_core::model::{preset, records};
 use apex_core::sort::Sort;
 
 use self::tool_keymaps::{Offer, ToolKeymaps};
+use super::gate::CANCEL_KEY;
 use super::intent::is_listing;
 use crate::app::comparison::keys::ComparisonKeys;
 use crate::app::overlay::next_keys::NextKeys;
@@ -579,12 +580,17 @@ pub(crate) fn tool_layer(state: &State) -> Layer {
             layer.extend([Binding::new(keys, Input::command(command))]);
         }
     }
-    // Released tools may have this key, so outside terminals it is not among the defaults.
-    if let Ok(keys) = Sequence::parse("Shift-F9")
-        && !preset::is_acme(state)
-        && layer.lookup(&keys).is_none()
+    // Released tools may have these keys, so outside terminals they are not among the defaults.
+    let copy = (!preset::is_acme(state)).then_some(("Shift-F9", Action::ALLOW_COPY));
+    for (name, action) in copy
+        .into_iter()
+        .chain([(CANCEL_KEY, Action("cancel-wait"))])
     {
-        layer.extend([Binding::new(keys, Input::Action(Action::ALLOW_COPY))]);
+        if let Ok(keys) = Sequence::parse(name)
+            && layer.lookup(&keys).is_none()
+        {
+            layer.extend([Binding::new(keys, Input::Action(action))]);
+        }
     }
     layer
 }

@@ -1,85 +1,70 @@
 //! Holds input while its target is unknown, so that its effect does not depend on timing.
 //!
-//! Held input is uninterpreted, and is not spooled because it could be a password. It is replayed
-//! when its target is ready. If the target does not appear, or the user stops waiting, it is
-//! refused with a message. Only a hung tool ends a wait in another way.
+//! Held input is replayed when its target is ready. If the target is not reached, that input and
+//! all that follows is refused until the user acknowledges, and its text is kept.
 
-use apex_core::exec::Kind;
-use apex_core::ids::Millis;
+use apex_core::exec::{Kind, OFFLINE};
+use apex_core::ids::{Millis, ViewId};
 
 use super::queue::Queue;
+use super::transcript::{Letters, Transcript};
+use super::wait::Manner;
+use crate::app::failure::{Failure, Result};
 use crate::app::part::Part;
-use crate::app::terminal::win;
+use crate::app::target::Target;
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
-use crate::input::{Action, Edit, Erase, Input, Mouse, MouseKind};
+
+/// Cancels a wait, or acknowledges a refusal. Esc and Ctrl-C cannot, because people type them
+/// ahead, and an Alt key can be Esc and a letter.
+pub(crate) const CANCEL_KEY: &str = "Shift-F2";
 
 const INPUT_COUNT_MAX: usize = 1 << 16;
-/// How long a wait goes unannounced. Until then, Esc is type-ahead like any other key.
+/// How long a wait goes unannounced.
 const QUIET_MS: u64 = 1000;
 /// The same for a long `Edit` that nothing was typed after. Its progress appears at this time.
 const PROGRESS_MS: u64 = 200;
-/// The pause in typing after which the user is assumed to have seen a failure.
+/// The pause in typing after which refused text is shown, as one entry.
 const PAUSE_MS: u64 = 1000;
-
-/// The reason why input is held.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wait {
-    /// The session, or the files on the command line, are not on the screen yet.
-    Startup,
-    /// The user's last command may yet move the focus.
-    Command,
-    /// An `Edit`, a pipe or a search is running.
-    Edit,
-    /// A tool has not finished a command.
-    Tool,
-    /// A dialog has not appeared, or lacks the items to choose from.
-    Dialog,
-    /// A paste needs the desktop clipboard, for which the user may be asked for permission.
-    Clipboard,
-    /// The last command opened no window, or another UI closed the focused one, and the user
-    /// may not have noticed.
-    Failure,
-    /// Something that ends within seconds, and leaves the target as it is.
-    Brief,
-}
 
 /// The gate's decision on an input.
 #[derive(Debug)]
 pub(crate) enum Verdict {
     Held,
     Pass(Input),
-    /// Cancel whatever is awaited and call [`Gate::refuse`]. Then route the input, if there is one.
-    Cancel(Wait, Option<Input>),
-}
-
-/// The kind of window that held input is meant for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Target {
-    File {
-        is_private: bool,
-    },
-    /// A terminal or a tool's prompt. The input could be a password, so it is not recovered.
-    Program,
+    /// The user gives up waiting, and knows where the next keys go.
+    Cancel,
+    /// Stop the work for a key that may have been typed ahead, like those after it.
+    Stop,
+    Exit,
 }
 
 #[derive(Debug)]
-struct Failed {
-    target: Target,
+struct Refusal {
     cause: String,
-    until: Millis,
+    /// Says what has become of the keys so far.
+    fate: String,
+    transcript: Transcript,
+    /// When the transcript's text is shown.
+    due: Option<Millis>,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Gate {
     pub(crate) queue: Queue,
-    failed: Option<Failed>,
-    /// The start of the current wait, if the user can cancel it.
+    /// The meaning of the first held letter.
+    pub(crate) letters: Letters,
+    refusal: Option<Refusal>,
+    /// The view that the held input is for, during a wait in place.
+    aim: Option<(ViewId, Target)>,
+    /// The start of the current wait.
     since: Option<Millis>,
     quiet_ms: u64,
 }
 
+/// Holding.
 impl Gate {
     /// Returns the number of typed inputs that are held.
     pub(crate) fn len(&self) -> usize {
@@ -88,11 +73,6 @@ impl Gate {
 
     pub(crate) fn is_empty(&self) -> bool {
         self.len() == 0
-    }
-
-    /// Returns whether input is refused because its window is missing.
-    pub(crate) const fn has_failed(&self) -> bool {
-        self.failed.is_some()
     }
 
     /// Returns whether an input is an Esc that belongs to the held keys. With vim keys, one ends
@@ -107,154 +87,85 @@ impl Gate {
                 .is_some_and(|last| last != input)
     }
 
-    /// Decides on a new input.
+    /// Decides on a new input, during a wait of some manner.
     pub(crate) fn admit(
         &mut self,
         ws: &mut Workspace,
         keymap: &Keymap,
-        wait: Option<Wait>,
+        manner: Manner,
         input: Input,
     ) -> Verdict {
-        let Some(wait) = wait.or((!self.is_empty()).then_some(Wait::Brief)) else {
-            return Verdict::Pass(input);
-        };
         let bound = keymap.resolve(input.clone());
-        let is_exit = bound.as_ref().is_some_and(|it| it.kind() == Kind::Exit);
         let is_announced = self.is_announced(ws.now);
         // Exit waits behind other input, unless it is repeated.
-        let is_last = self.queue.typed().next_back().map(|last| *last == input);
-        match (wait, bound) {
-            (Wait::Failure, bound) => {
-                if let Some(Failed { target, cause, .. }) = self.failed.take() {
-                    if bound.as_ref().is_some_and(is_deliberate) {
-                        self.refuse(ws, keymap, target, &cause);
-                        return Verdict::Pass(input);
-                    }
-                    ws.error(&refusal(target, &cause));
-                    self.fail(ws.now, target, cause);
-                }
-            }
-            _ if self.is_escape_ahead(ws, &input) => {}
-            _ if is_exit && is_last.unwrap_or(is_announced || wait == Wait::Startup) => {
-                return Verdict::Cancel(wait, Some(input));
-            }
-            (Wait::Dialog, Some(bound)) if is_cancel(&bound) || is_click(&bound) => {
-                return Verdict::Pass(input);
-            }
-            (_, Some(bound)) if is_announced && is_cancel(&bound) => {
-                return Verdict::Cancel(wait, None);
-            }
-            // A click leaves the command running in the background.
-            (Wait::Edit | Wait::Tool, Some(bound))
-                if is_announced && is_click(&bound) && self.is_empty() =>
-            {
-                return Verdict::Pass(input);
-            }
-            // By the time of the replay, something else would be under the pointer.
-            (_, Some(Input::Mouse(_))) if is_announced || wait == Wait::Dialog => {
-                return Verdict::Held;
-            }
-            _ => {}
+        let is_repeated = self.queue.typed().next_back().map(|last| *last == input);
+        let is_urgent = is_repeated.unwrap_or(is_announced || !ws.session.is_attached());
+        let is_stoppable =
+            is_announced && manner == Manner::Computing && !self.is_escape_ahead(ws, &input);
+        if is_cancel_key(keymap, &input) {
+            return Verdict::Cancel;
         }
-        self.hold(ws, input);
-        Verdict::Held
+        match bound {
+            Some(bound) if bound.kind() == Kind::Exit && is_urgent => Verdict::Exit,
+            Some(bound) if bound.is_cancel() && is_stoppable => Verdict::Stop,
+            // It is not held: by the time of the replay, something else would be under the pointer.
+            Some(Input::Mouse(mouse)) if is_announced => match manner {
+                Manner::Detachable | Manner::Computing if mouse.is_press() && self.is_empty() => {
+                    Verdict::Pass(input)
+                }
+                _ if mouse.is_press() && mouse.y == 0 => Verdict::Cancel,
+                _ => Verdict::Held,
+            },
+            _ => {
+                self.hold(ws, input);
+                Verdict::Held
+            }
+        }
     }
 
     pub(crate) fn hold(&mut self, ws: &mut Workspace, input: Input) {
         if self.len() < INPUT_COUNT_MAX {
             self.queue.push_typed(input);
         } else {
-            ws.error(&"too many keys are waiting; press Esc to cancel them");
+            ws.error(&format!(
+                "too many keys are waiting; press {CANCEL_KEY} to cancel them"
+            ));
         }
     }
 
-    /// Returns the next held input that can take effect.
-    pub(crate) fn pop(
-        &mut self,
-        ws: &Workspace,
-        keymap: &Keymap,
-        wait: Option<Wait>,
-    ) -> Option<Input> {
-        let cancels = |it: &Input| keymap.resolve(it.clone()).is_some_and(|it| is_cancel(&it));
-        let index = match wait {
-            None => {
-                // A series of short waits is not a long one, which Esc would cancel.
-                self.since = None;
-                0
-            }
-            // The user cancelled the dialog while its key was still held.
-            Some(Wait::Dialog) if !ws.has_vim_keys() => self.queue.typed().position(cancels)?,
-            Some(_) => return None,
-        };
-        std::iter::from_fn(|| self.queue.pop_typed()).nth(index)
+    /// Returns the next held input, once nothing is awaited.
+    pub(crate) fn pop(&mut self) -> Option<Input> {
+        // A series of short waits is not a long one.
+        self.since = None;
+        self.queue.pop_typed()
     }
 
-    /// Ends a failure once the user has paused.
-    pub(crate) fn advance(&mut self, ws: &mut Workspace, keymap: &Keymap) {
-        if let Some(failed) = self.failed.take_if(|it| it.until <= ws.now) {
-            self.refuse(ws, keymap, failed.target, &failed.cause);
-        }
-    }
-
-    /// Refuses input until the user pauses, because its window is missing.
-    pub(crate) fn fail(&mut self, now: Millis, target: Target, cause: String) {
-        let until = now.after(PAUSE_MS);
-        self.failed.get_or_insert(Failed {
-            target,
-            cause,
-            until,
-        });
-    }
-
-    /// Refuses the held input, which was meant for `target`.
-    pub(crate) fn refuse(
-        &mut self,
-        ws: &mut Workspace,
-        keymap: &Keymap,
-        target: Target,
-        cause: &str,
-    ) {
-        let text = self.typed(keymap);
-        match target {
-            _ if self.is_empty() => {}
-            Target::File { is_private } if !text.is_empty() && !ws.session.is_viewer() => {
-                let meant = ("a place that was not reached", is_private);
-                let view = ws.command_view();
-                ws.pending.recover(&ws.session.client, view, meant, text);
-                ws.error(&refusal(target, cause));
-            }
-            _ => ws.error(&refusal(Target::Program, cause)),
-        }
-        self.queue.drop_typed();
-    }
-
-    /// Returns the held text up to the first input that could have moved the focus, because later
-    /// keys may be a secret.
-    pub(crate) fn typed(&self, keymap: &Keymap) -> String {
-        let mut text = String::new();
-        for input in self.queue.typed() {
-            match keymap.resolve(input.clone()) {
-                Some(Input::Edit(Edit::Erase(Erase::Char))) => {
-                    text.pop();
-                }
-                Some(Input::Edit(edit)) => text.extend(edit.text()),
-                Some(input) if input.kind() == Kind::Save => {}
-                _ => break,
-            }
-        }
-        text
+    /// Returns the text that is held for a target, or has been refused and not yet shown.
+    pub(crate) fn transcript(&self, keymap: &Keymap, target: Target) -> Transcript {
+        let refused = self
+            .refusal
+            .as_ref()
+            .map(|refusal| refusal.transcript.clone());
+        let mut transcript = refused.unwrap_or_else(|| Transcript::new(target, self.letters));
+        self.queue
+            .typed()
+            .for_each(|input| transcript.push(keymap, input));
+        transcript
     }
 
     /// Notes the current wait, after each event.
-    pub(crate) fn observe(&mut self, ws: &Workspace, wait: Option<Wait>) {
-        let is_open_ended = !matches!(wait, None | Some(Wait::Failure | Wait::Brief));
+    pub(crate) fn observe(&mut self, ws: &Workspace, wait: Option<Manner>) {
         self.since =
-            (is_open_ended && ws.session.is_attached()).then(|| self.since.unwrap_or(ws.now));
+            (wait.is_some() && ws.session.is_attached()).then(|| self.since.unwrap_or(ws.now));
         // Once announced, a wait stays so.
         if self.since == Some(ws.now) || !self.is_announced(ws.now) {
-            let is_watched = wait == Some(Wait::Edit) && self.is_empty();
+            let is_watched = wait == Some(Manner::Computing) && self.is_empty();
             self.quiet_ms = if is_watched { PROGRESS_MS } else { QUIET_MS };
         }
+        self.aim = match (wait, ws.focus) {
+            (Some(Manner::InPlace), Some(view)) => Some((view, ws.target())),
+            _ => None,
+        };
     }
 
     /// Returns whether the wait has lasted long enough for the user to wonder about it.
@@ -270,56 +181,149 @@ impl Gate {
     }
 }
 
+/// Refusing.
+impl Gate {
+    /// Takes the result of some work. A failure is shown, and drops the steps that awaited it.
+    pub(crate) fn conclude(&mut self, ws: &mut Workspace, result: Result, is_awaited: bool) {
+        match result {
+            Ok(()) => return,
+            Err(Failure::Unreached(target, cause)) => self.refuse(ws, target, &cause),
+            Err(failure) => ws.report(failure),
+        }
+        if is_awaited {
+            self.queue.unwind();
+        }
+    }
+
+    /// Refuses input until the user acknowledges, because it is meant for `target`.
+    pub(crate) fn refuse(&mut self, ws: &Workspace, target: Target, cause: &str) {
+        self.queue.drop_steps();
+        // A viewer's keys can change nothing.
+        if ws.session.is_viewer() {
+            return self.queue.drop_typed();
+        }
+        self.refusal.get_or_insert_with(|| Refusal {
+            // The message can outlast the outage.
+            cause: cause.replace(OFFLINE, "not done, because apexd was disconnected"),
+            fate: String::new(),
+            transcript: Transcript::new(target, self.letters),
+            due: Some(ws.now),
+        });
+    }
+
+    /// Like [`Self::refuse`] after a routine failure, which matters only if the user has typed on.
+    pub(crate) fn refuse_if_typed_ahead(
+        &mut self,
+        ws: &Workspace,
+        keymap: &Keymap,
+        target: Target,
+        cause: &str,
+    ) {
+        let is_harmless = |input: &Input| {
+            keymap.resolve(input.clone()).is_some_and(|bound| {
+                matches!(bound.kind(), Kind::Location | Kind::Save | Kind::Exit)
+                    || bound.is_cancel()
+                    || bound.mouse_kind().is_some()
+            })
+        };
+        if !self.queue.typed().all(is_harmless) {
+            self.refuse(ws, target, cause);
+        }
+    }
+
+    pub(crate) const fn is_refusing(&self) -> bool {
+        self.refusal.is_some()
+    }
+
+    /// Says why input is refused, and how to go on.
+    pub(crate) fn refusal(&self) -> Option<String> {
+        let Refusal { fate, cause, .. } = self.refusal.as_ref()?;
+        Some(format!("{CANCEL_KEY} resumes typing; {fate}{cause}"))
+    }
+
+    /// Decides on a new input during a refusal. The mouse works, as it points at what is shown.
+    pub(crate) fn admit_refused(
+        &mut self,
+        ws: &mut Workspace,
+        keymap: &Keymap,
+        input: Input,
+    ) -> Verdict {
+        match keymap.resolve(input.clone()) {
+            _ if is_cancel_key(keymap, &input) => self.acknowledge(ws, keymap),
+            Some(Input::Mouse(mouse)) => {
+                if mouse.is_press() {
+                    self.acknowledge(ws, keymap);
+                }
+                // The message has covered the top row.
+                if mouse.y > 0 {
+                    return Verdict::Pass(input);
+                }
+            }
+            Some(bound) if bound.kind() == Kind::Exit => return Verdict::Exit,
+            _ => {
+                self.hold(ws, input);
+                if let Some(refusal) = &mut self.refusal {
+                    refusal.due = Some(ws.now.after(PAUSE_MS));
+                }
+            }
+        }
+        Verdict::Held
+    }
+
+    /// Ends a refusal.
+    pub(crate) fn acknowledge(&mut self, ws: &mut Workspace, keymap: &Keymap) {
+        self.collect(ws, keymap);
+        if let Some(mut refusal) = self.refusal.take() {
+            refusal.transcript.recover(ws);
+            ws.info(refusal.fate + &refusal.cause);
+        }
+    }
+
+    /// Takes refused input out of the queue, and shows its text when that is due.
+    pub(crate) fn collect(&mut self, ws: &mut Workspace, keymap: &Keymap) {
+        // The keys for a comparison are meant for the one that replaces it.
+        if let Some((view, target)) = self.aim.take()
+            && ws.focus != Some(view)
+            && ws.comparisons.side_of(ws.command_view()).is_none()
+        {
+            self.refuse(
+                ws,
+                target,
+                "the window lost the focus while keys waited for it",
+            );
+        }
+        let Some(refusal) = &mut self.refusal else {
+            return;
+        };
+        while let Some(input) = self.queue.pop_typed() {
+            refusal.transcript.push(keymap, &input);
+            match refusal.transcript.window() {
+                Some(window) => refusal.fate = format!("typed text moved to {window}; "),
+                None if refusal.fate.is_empty() => refusal.fate = "keys discarded; ".into(),
+                None => {}
+            }
+        }
+        if refusal
+            .due
+            .take_if(|due| *due <= ws.now || ws.exit.is_some())
+            .is_some()
+        {
+            refusal.transcript.recover(ws);
+        }
+    }
+}
+
 impl Part for Gate {
     fn deadline(&self, now: Millis) -> Option<Millis> {
-        match &self.failed {
-            Some(failed) => Some(failed.until),
+        match &self.refusal {
+            Some(refusal) => refusal.due,
             None if !self.is_noticeable(now) => Some(self.since?.after(PROGRESS_MS)),
             None => Some(self.since?.after(self.quiet_ms)).filter(|at| now < *at),
         }
     }
 }
 
-impl Target {
-    /// Returns the kind of the focused window.
-    pub(crate) fn at(ws: &Workspace) -> Self {
-        let view = ws.command_view();
-        if ws.terminal(view).is_some() || win::is_input_hidden(ws, view) {
-            return Self::Program;
-        }
-        let is_private = ws.state().is_private_view(view);
-        Self::File { is_private }
-    }
-}
-
-fn refusal(target: Target, cause: &str) -> String {
-    match target {
-        Target::File { .. } => format!("typed text moved to +Recovered; {cause}"),
-        Target::Program => format!("keys discarded; {cause}"),
-    }
-}
-
-const fn is_cancel(input: &Input) -> bool {
-    matches!(input, Input::Edit(Edit::Escape | Edit::Copy))
-}
-
-const fn is_click(input: &Input) -> bool {
-    matches!(
-        input,
-        Input::Mouse(Mouse {
-            kind: MouseKind::Down(_),
-            ..
-        })
-    )
-}
-
-/// Returns whether an input cannot be a continuation of typing.
-fn is_deliberate(input: &Input) -> bool {
-    matches!(
-        input.kind(),
-        Kind::Exit | Kind::Palette | Kind::Windows | Kind::Sessions | Kind::Open
-    ) || matches!(
-        input,
-        Input::Mouse(_) | Input::Edit(Edit::Escape) | Input::Action(Action::COMMAND_LINE)
-    )
+/// The default key always works, because the messages name it.
+fn is_cancel_key(keymap: &Keymap, input: &Input) -> bool {
+    input.is_key(CANCEL_KEY) || keymap.resolve(input.clone()) == Some(Input::action("cancel-wait"))
 }

@@ -31,6 +31,8 @@ struct Macro {
 #[derive(Debug)]
 struct Playback {
     has_begun: bool,
+    /// Whether it plays what the user has recorded.
+    is_recorded: bool,
     /// The one undo step of all changes.
     group: Option<GroupId>,
     started: Millis,
@@ -163,8 +165,11 @@ impl Macros {
             return miss(missing);
         }
         self.play_first(ws, queue, played.steps)?;
-        if let Some(playback) = self.playback.as_mut().filter(|_| played.has_undo) {
-            playback.group = None;
+        if let Some(playback) = &mut self.playback {
+            playback.is_recorded = true;
+            if played.has_undo {
+                playback.group = None;
+            }
         }
         Ok(())
     }
@@ -178,6 +183,7 @@ impl Macros {
     ) -> Result {
         self.playback.get_or_insert_with(|| Playback {
             has_begun: false,
+            is_recorded: false,
             group: Some(ws.node_mut().new_group()),
             started: ws.now,
             cost: 0,
@@ -192,6 +198,12 @@ impl Macros {
 
     pub(crate) const fn is_playing(&self) -> bool {
         self.playback.is_some()
+    }
+
+    pub(crate) fn is_recorded(&self) -> bool {
+        self.playback
+            .as_ref()
+            .is_some_and(|playback| playback.is_recorded)
     }
 
     /// Returns whether playing has lasted long enough for the user to see it.

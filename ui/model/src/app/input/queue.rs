@@ -62,6 +62,22 @@ impl Queue {
         self.typed_start() > 0
     }
 
+    /// Returns the steps ahead of the typed input, without their repetitions.
+    pub(crate) fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.0
+            .range(..self.typed_start())
+            .flat_map(|item| match item {
+                Item::Caused(step) => std::slice::from_ref(step),
+                Item::Played {
+                    steps,
+                    next,
+                    count: 1,
+                } => &steps[*next..],
+                Item::Played { steps, .. } => steps,
+                Item::Paste(_) | Item::Typed(_) => &[],
+            })
+    }
+
     pub(crate) fn typed_count(&self) -> usize {
         self.0.len() - self.typed_start()
     }
@@ -73,6 +89,14 @@ impl Queue {
                 Item::Typed(input) => Some(input),
                 _ => None,
             })
+    }
+
+    /// Returns the input that comes next, if another has caused it.
+    pub(crate) fn caused(&self) -> Option<&Input> {
+        match self.0.front()? {
+            Item::Caused(Step::Input(input)) => Some(input),
+            _ => None,
+        }
     }
 
     pub(crate) fn push_typed(&mut self, input: Input) {
@@ -138,6 +162,12 @@ impl Queue {
             Item::Typed(input) => Some(input),
             _ => None,
         }
+    }
+
+    /// Takes the typed input with an index, and drops everything before it.
+    pub(crate) fn skip_to(&mut self, index: usize) -> Option<Input> {
+        self.drop_steps();
+        std::iter::from_fn(|| self.pop_typed()).nth(index)
     }
 
     /// Takes the next step that was caused or played. A macro leaves the queue with its last step,

@@ -5,7 +5,6 @@ use apex_core::ids::BufferId;
 use super::{Context, Overlay, Response};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::Key;
 use crate::view::floating::question::{self, Contents};
 use crate::view::grid::Grid;
 
@@ -17,12 +16,11 @@ pub(crate) struct Question(pub(crate) BufferId);
 
 impl Overlay for Question {
     fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
-        let is = |name| matches!(raw, Input::Key(key) if Key::parse(name) == Ok(key.canonical()));
-        if is(YES) {
+        if raw.is_key(YES) {
             cx.ws.binaries.allow(self.0);
             cx.ws.info("you can now edit this binary file");
         }
-        if is(YES) || is(NO) {
+        if raw.is_key(YES) || raw.is_key(NO) {
             Response::Close(None)
         } else {
             Response::Dismiss

@@ -26,15 +26,19 @@ use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::commands::settings;
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::input::bindings::Bindings;
+use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::intent::Intent;
-use crate::app::input::queue;
+use crate::app::input::queue::{self, Queue};
 use crate::app::input::task::Task;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
 use crate::app::sync::pending;
+use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
+use crate::input::key::Code;
+use crate::input::keymap::Keymap;
 use crate::input::{Action, Edit, Input, Mouse, MouseKind};
 use crate::view::floating::dialog::Shape;
 use crate::view::grid::Grid;
@@ -72,6 +76,8 @@ enum Owner {
 struct Dialog {
     picker: Picker,
     owner: Owner,
+    /// How far the keys that wait for it may be kept.
+    secrecy: Secrecy,
 }
 
 #[derive(Debug, Default)]
@@ -96,7 +102,18 @@ impl Dialogs {
 
     fn replace(&mut self, ws: &mut Workspace, picker: Picker, owner: Owner) -> &mut Dialog {
         self.cancel(ws);
-        self.open.insert(Dialog { picker, owner })
+        let secrecy = match &owner {
+            Owner::Expected { command, .. } => command.target(ws).secrecy,
+            Owner::Tool { .. } if picker.is_prompt => Secrecy::Secret,
+            Owner::Tool { .. } if picker.origin.is_empty() => Secrecy::Plain,
+            // The choice can be a terminal, or lead to a question for a password.
+            _ => Secrecy::Private,
+        };
+        self.open.insert(Dialog {
+            picker,
+            owner,
+            secrecy,
+        })
     }
 
     pub(crate) fn cancel(&mut self, ws: &mut Workspace) {
@@ -182,7 +199,7 @@ impl Dialogs {
     }
 
     pub(crate) fn selected_theme(&self) -> Option<&str> {
-        let Dialog { picker, owner } = self.open.as_ref()?;
+        let Dialog { picker, owner, .. } = self.open.as_ref()?;
         matches!(owner, Owner::Themes).then(|| picker.list.selected_label())?
     }
 
@@ -276,7 +293,7 @@ impl Dialogs {
     /// Returns the step by which a macro repeats an input to the dialog. A dialog that only chooses
     /// a command needs none.
     pub(crate) fn step_for(&self, input: &Input) -> Option<queue::Step> {
-        let Dialog { picker, owner } = self.open.as_ref()?;
+        let Dialog { picker, owner, .. } = self.open.as_ref()?;
         match owner {
             Owner::BuiltIn(targets)
                 if !matches!(targets[..], [Target::Window(_) | Target::Project(_), ..]) =>
@@ -296,6 +313,41 @@ impl Dialogs {
         self.open.as_ref().is_some_and(|dialog| {
             dialog.picker.is_waiting() || matches!(dialog.owner, Owner::Expected { .. })
         })
+    }
+
+    pub(crate) fn stop_waiting(&mut self, ws: &mut Workspace) {
+        if self.is_waiting() {
+            self.invited = None;
+            self.cancel(ws);
+        }
+    }
+
+    /// Returns what the keys that wait for the dialog are meant for.
+    pub(crate) fn target(&self, ws: &Workspace, held: &Queue) -> Option<target::Target> {
+        Some(self.open.as_ref()?.target(ws, held))
+    }
+
+    /// Returns the index of a held input that would close the dialog, whatever its items are. After
+    /// Enter, Esc is meant for the place that was chosen.
+    pub(crate) fn closer(&self, ws: &Workspace, held: &Queue, keymap: &Keymap) -> Option<usize> {
+        let dialog = self
+            .open
+            .as_ref()
+            .filter(|dialog| !dialog.picker.is_accepted())?;
+        let closes = |input: &Input| {
+            keymap
+                .resolve(input.clone())
+                .is_some_and(|bound| bound.is_cancel() || bound.is_click())
+        };
+        let index = held
+            .typed()
+            .take_while(|input| !is_enter(input))
+            .position(closes)?;
+        match &dialog.owner {
+            // The keys before it are not a query, but text.
+            Owner::Expected { command, .. } if index > 0 && !command.opens_dialog(ws) => None,
+            _ => Some(index),
+        }
     }
 
     /// Returns whether a dialog used an input. `bound` is the input after the key bindings.
@@ -334,7 +386,7 @@ impl Dialogs {
     }
 
     /// Does a slice of work, and acts on the user's choice once it is known.
-    pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
+    pub(crate) fn advance(&mut self, ws: &mut Workspace, held: &Queue) -> Result<Option<Intent>> {
         if ws.session.is_offline() {
             self.disconnect(ws, None);
         }
@@ -345,12 +397,25 @@ impl Dialogs {
             command, unsent, ..
         } = &mut dialog.owner
         {
+            let is_closable =
+                held.typed_count() == 0 || command.opens_dialog(ws) && !held.typed().any(is_enter);
+            dialog.picker.cancel_key = Some(if is_closable { "Esc" } else { CANCEL_KEY });
             return Ok(unsent.take_if(|_| command.is_offered(ws)).map(Intent::Run));
         }
-        let Some(choice) = dialog.picker.advance(ws) else {
+        let was_accepted = dialog.picker.is_accepted();
+        let choice = dialog.picker.advance(ws);
+        let is_lost = matches!(dialog.owner, Owner::Lost) && dialog.picker.location().is_none();
+        // Without typed-ahead keys, the user can still correct a query that matches nothing.
+        let is_missed = is_lost || choice.is_none() && held.typed_count() > 0;
+        if was_accepted && !dialog.picker.is_accepted() && is_missed {
+            let failure = Failure::Unreached(dialog.target(ws, held), dialog.picker.failure());
+            self.cancel(ws);
+            return Err(failure);
+        }
+        let Some(choice) = choice else {
             return Ok(None);
         };
-        let Dialog { picker, owner } = self.open.take().ok_or(Failure::Evident)?;
+        let Dialog { picker, owner, .. } = self.open.take().ok_or(Failure::Evident)?;
         let location = picker.location().filter(|_| !choice.is_alternate);
         match owner {
             // Attaching to a session creates it.
@@ -382,7 +447,7 @@ impl Dialogs {
                 return Ok(location.map(open));
             }
             _ if location.is_some() => return Ok(location.map(open)),
-            owner => self.open = Some(Dialog { picker, owner }),
+            owner => _ = self.replace(ws, picker, owner),
         }
         Ok(None)
     }
@@ -602,6 +667,22 @@ impl Overlay for Dialogs {
 }
 
 impl Dialog {
+    fn target(&self, ws: &Workspace, held: &Queue) -> target::Target {
+        let options = &self.picker.options;
+        let ahead = held.typed().take_while(|input| !is_enter(input));
+        let ahead = ahead.filter_map(|input| match input {
+            Input::Key(key) => key.text(),
+            _ => None,
+        });
+        let is_private = [&options.query, &ahead.collect()]
+            .iter()
+            .any(|query| tools::names_private_file(ws, query));
+        let line = format!("{} {}", options.title, options.query);
+        let mut target = target::Target::after(line.trim_end(), is_private);
+        target.secrecy = target.secrecy.max(self.secrecy);
+        target
+    }
+
     fn fill(&mut self, entries: Entries) {
         let (items, targets) = entries.into_iter().unzip();
         self.picker.list.searches_details = true;
@@ -657,6 +738,11 @@ pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
         Kind::Sessions => Some(UiCommand::Sessions(String::new())),
         _ => None,
     }
+}
+
+fn is_enter(input: &Input) -> bool {
+    matches!(input, Input::Key(key) if key.code == Code::Enter || key.is_ctrl('j') || key.is_ctrl('e'))
+        || *input == Input::Edit(Edit::Newline)
 }
 
 fn options(title: &str, query: &str) -> overlay::Picker {

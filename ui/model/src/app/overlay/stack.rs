@@ -18,7 +18,6 @@ use crate::app::part::{Part, Reply};
 use crate::app::terminal::copy::CopyMode;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::Key;
 use crate::view::grid::Grid;
 
 /// It is read before the keymap, so it works in every mode and window.
@@ -87,8 +86,7 @@ impl Overlays {
     }
 
     pub(crate) fn is_question_opened_by(&self, ws: &Workspace, input: &Input) -> bool {
-        self.announcement(ws).is_some()
-            && matches!(input, Input::Key(key) if Key::parse(OPEN_QUESTION) == Ok(key.canonical()))
+        self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION)
     }
 
     pub(crate) fn open_question(&mut self) -> Result {

@@ -23,14 +23,14 @@ impl Router {
             BrowserEvent::Dropped(x, y, serial) => transfer::drop_at(ws, x, y, serial),
             BrowserEvent::Chose(id) => self.choose_from_menu(ws, id),
         };
-        self.conclude_late(ws, result, false);
+        self.gate.conclude(ws, result, false);
     }
 
     /// A choice never waits: it would overtake held keys, and the focus could move meanwhile.
     fn choose_from_menu(&mut self, ws: &mut Workspace, id: usize) -> Result {
         let is_behind =
             !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing();
-        if is_behind || self.wait(ws).is_some() {
+        if is_behind || self.wait(ws, None).is_some() {
             return fail("nothing was done: an earlier command has not finished; try again");
         }
         let inputs = self.context_menu.choice(ws, id)?;

@@ -4,15 +4,14 @@ use apex_core::ids::ViewId;
 
 use super::Router;
 use crate::app::commands::running::{Goal, Interest, Row};
+use crate::app::comparison::actions;
 use crate::app::comparison::sides::Sides;
-use crate::app::comparison::{actions, keys};
 use crate::app::failure::Result;
 use crate::app::input::intent::Intent;
 use crate::app::input::task::{Take, Task};
 use crate::app::sync::pending;
 use crate::app::workspace::Workspace;
-use crate::input::vim::word::{Token, VimInput, Word};
-use crate::input::{Action, Input, Mouse};
+use crate::input::{Input, Mouse};
 
 impl Router {
     /// Aligns the sides of a comparison after each event, because typing is painted unsettled.
@@ -72,26 +71,5 @@ impl Router {
         self.running.tasks.push(row);
         self.call_engine(ws, |engine, env| engine.start(env, invocation));
         true
-    }
-
-    /// Returns whether an input is meant for a comparison that has yet to arrive.
-    pub(super) fn lacks_comparison(&self, ws: &Workspace, input: &Input) -> bool {
-        let Some(sides) = Sides::of(ws) else {
-            return false;
-        };
-        let is_behind =
-            self.rows.moved.is_some() || self.running.is_following() || sides.open.is_loading;
-        if !is_behind || ws.session.is_offline() || self.overlays.has_keyboard() {
-            return false;
-        }
-        match self.peek(ws, input.clone()) {
-            Some(
-                Input::Action(Action(name))
-                | Input::Vim(VimInput(Token::Word(Word::Counted(name)))),
-            ) if keys::ROWS.iter().any(|it| it.action == name) => true,
-            // A built-in list's command may close it, and the comparison would then arrive alone.
-            Some(Input::Tool { tool, .. }) if tool.is_empty() => true,
-            _ => sides.views.contains(&ws.command_view()),
-        }
     }
 }

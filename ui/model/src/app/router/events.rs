@@ -65,7 +65,8 @@ impl Router {
     /// Returns whether an event is typing in a body, or terminal output. These are painted before
     /// tags and layout are updated.
     pub(crate) fn is_typing(&self, ws: &Workspace, event: &Event) -> bool {
-        self.wait(ws).is_none()
+        self.wait(ws, None).is_none()
+            && !self.gate.is_refusing()
             && !self.overlays.has_keyboard()
             && match event {
                 Event::Input(input) => match self.peek(ws, input.clone()) {
@@ -95,15 +96,15 @@ impl Router {
 
     /// Lets the error of an input go once the UI is online again, unless it reports refused keys.
     pub(crate) fn mark_offline_error(&self, ws: &mut Workspace) {
-        let is_refusing = self.gate.has_failed() && !self.gate.is_empty();
-        if ws.session.is_offline() && ws.unseen_error().is_some() && !is_refusing {
+        if ws.session.is_offline() && ws.unseen_error().is_some() && !self.gate.is_refusing() {
             ws.topic = Some(Topic::Offline);
         }
     }
 
     /// Notes how long input and commands have waited, after each event.
     pub(crate) fn time_waits(&mut self, ws: &Workspace) {
-        self.gate.observe(ws, self.wait(ws));
+        self.gate
+            .observe(ws, self.wait(ws, None).map(|wait| wait.manner));
         self.overdue.update(ws, &self.commands.engine);
     }
 

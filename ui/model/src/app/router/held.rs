@@ -1,125 +1,63 @@
 //! Decides whether input is routed now or held, and in which order held input follows.
 
-use apex_core::exec::Engine;
-use apex_core::ids::Shard;
+use apex_core::exec::Kind;
 
 use super::Router;
-use crate::app::commands::running::Goal;
+use crate::app::commands::running::{Awaited, target_after};
 use crate::app::editor::mouse::Pointer;
 use crate::app::failure::Result;
 use crate::app::input::bindings::Keyboard;
-use crate::app::input::gate::{Target, Verdict, Wait};
+use crate::app::input::gate::Verdict;
 use crate::app::input::intent::Intent;
 use crate::app::input::queue::Paste;
-use crate::app::input::task::Task;
-use crate::app::sync::{pending, placeholders};
+use crate::app::input::wait::{Manner, Wait};
+use crate::app::target::Target;
 use crate::app::terminal::win;
-use crate::app::vim::ex;
+use crate::app::vim::needs::lacks_end;
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 use crate::input::key::Code;
-use crate::input::vim::command::{self, Act, Verb};
-use crate::input::vim::word::{Token, VimInput};
-use crate::input::{Action, Edit, Input, Motion};
+use crate::spool::Stranded;
 
-const CANCELLED: &str = "the wait was cancelled";
+const STOPPED: &str = "the macro was stopped";
 
 impl Router {
-    /// Returns why input cannot be routed now.
-    pub(crate) fn wait(&self, ws: &Workspace) -> Option<Wait> {
-        if !self.startup.is_finished() {
-            return Some(Wait::Startup);
-        }
-        if self.overlays.dialogs.is_waiting() {
-            return Some(Wait::Dialog);
-        }
-        if self.clipboard.is_awaited() {
-            return Some(Wait::Clipboard);
-        }
-        if self.gate.has_failed() {
-            return Some(Wait::Failure);
-        }
-        let is_busy = ws.awaits_lead
-            || ws
-                .session
-                .awaited
-                .is_some_and(|id| ws.session.checked.contains(&id))
-            || pending::may_move_focus(ws)
-            || pending::saves_from_elsewhere(ws)
-            || self.awaits_result(ws)
-            || self.completer.is_awaited()
-            || self.awaits_end && placeholders::is_reading(ws)
-            || self.next_is_early(ws);
-        let running = self.running.wait(&self.commands.engine);
-        let running = running.filter(|wait| *wait != Wait::Edit || !self.overlays.is_modal());
-        running.or(is_busy.then_some(Wait::Command))
+    /// Returns why the next input cannot be routed now: the first held one, or else `new`.
+    pub(super) fn wait(&self, ws: &Workspace, new: Option<&Input>) -> Option<&'static Wait<Self>> {
+        let next = self.gate.queue.typed().next().or(new);
+        self.waits.iter().find(|wait| (wait.holds)(self, ws, next))
     }
 
-    pub(super) fn awaits_edit(&self) -> bool {
-        self.running.wait(&self.commands.engine) == Some(Wait::Edit)
+    fn target(&self, ws: &Workspace) -> Target {
+        let awaited = self.wait(ws, None).and_then(|wait| (wait.target)(self, ws));
+        let first = awaited.unwrap_or_else(|| ws.target());
+        self.gate
+            .queue
+            .steps()
+            .fold(first, |target, step| target_after(ws, target, step))
     }
 
-    fn next_is_early(&self, ws: &Workspace) -> bool {
-        let next = self.gate.queue.typed().next();
-        next.is_some_and(|input| self.is_early(ws, input))
+    pub(crate) fn stranded_text(&self, ws: &Workspace) -> Option<Stranded> {
+        let has_keys = !self.gate.is_empty() || self.gate.is_refusing();
+        if !has_keys || !ws.session.is_attached() || ws.session.is_viewer() {
+            return None;
+        }
+        self.gate
+            .transcript(&self.bindings.keymap, self.target(ws))
+            .into_stranded()
     }
 
-    /// Returns whether an input must wait for the focused window's text.
-    fn is_early(&self, ws: &Workspace, input: &Input) -> bool {
-        // A control key in `win` bypasses the buffer, and must not overtake earlier typing.
-        let is_behind_edits = !ws.pending.is_applied()
-            && ws.session.has_company()
-            && !ws.session.is_offline()
-            && matches!(*input, Input::Key(key) if win::control_key(ws, key).is_some());
-        // A search starts at the cursor, which the pending keys have yet to move.
-        let lacks_cursor = !ws.pending.is_shown() && ws.session.has_company();
-        // One key either completes or goes to the next match.
-        let lacks_rows =
-            self.overlays.assist.may_claim(input) && self.overlays.search.query().is_some();
-        let is_early_search = (lacks_cursor || lacks_rows)
-            && !ws.session.is_offline()
-            && matches!(self.peek(ws, input.clone()), Some(Input::Action(it)) if searches(it));
-        is_behind_edits
-            || is_early_search
-            || self.lacks_text(ws, input)
-            || self.lacks_comparison(ws, input)
-    }
-
-    /// Returns whether an input needs the focused file, and that has yet to arrive. Input that
-    /// leaves the file does not wait.
-    fn lacks_text(&self, ws: &Workspace, input: &Input) -> bool {
-        let is_awaited = |view| {
-            // A command that waits for the file precedes the keys.
-            let is_shown = |it| ws.state().buffer_of(view).map(Shard::Buffer) == Some(it);
-            placeholders::awaited_in(ws, view).is_some()
-                || self.commands.engine.awaited_shards().any(is_shown)
-        };
-        if !ws.focus.is_some_and(is_awaited) || self.overlays.has_keyboard() {
-            return false;
-        }
-        if self.bindings.keymap.resolve(input.clone()) == Some(Input::Edit(Edit::Escape)) {
-            return false;
-        }
-        let is_colon = matches!(input, Input::Key(key) if key.text() == Some(':'));
-        if is_colon && ws.has_vim_keys() && self.vim.is_idle() {
-            // A command line that was typed ahead is probably meant for the text.
-            return !self.gate.is_empty();
-        }
-        match self.peek(ws, input.clone()) {
-            Some(Input::Action(action)) => searches(action),
-            Some(Input::Edit(_) | Input::Vim(_) | Input::Tool { .. }) => true,
-            Some(Input::Key(_) | Input::Mouse(_) | Input::Command(_)) | None => false,
-        }
+    pub(crate) fn awaits_edit(&self) -> bool {
+        self.running.wait(&self.commands.engine) == Some(Awaited::Edit)
     }
 
     /// Queues an input again if it needs the end of a file that is being read, and returns true.
     pub(super) fn await_end(&mut self, ws: &Workspace, input: &Input) -> bool {
-        self.awaits_end = !self.overlays.has_keyboard()
-            && placeholders::is_reading(ws)
-            && (needs_end(input) || needs_line(input) && is_in_last_line(ws));
-        if self.awaits_end {
+        let must_wait = !self.overlays.has_keyboard() && lacks_end(ws, input);
+        if must_wait {
             self.gate.queue.cause(vec![input.clone()]);
         }
-        self.awaits_end
+        must_wait
     }
 
     /// Returns the receiver of an input.
@@ -137,46 +75,24 @@ impl Router {
         }
     }
 
-    /// Gives up on what the held input waits for, so that it cannot take the focus later.
-    fn cancel_wait(&mut self, ws: &mut Workspace, wait: Wait) {
-        let holding: Vec<_> = self.running.holding(&self.commands.engine).collect();
-        let queued = ws.pending.tasks().filter_map(|(_, task)| match task {
-            Task::Command(invocation, _) => Some(Goal::of(ws, invocation)),
-            _ => None,
-        });
-        let goals = holding.iter().map(|(_, goal)| *goal).chain(queued);
-        let target = match (wait, goals.last()) {
-            (Wait::Startup, _) => self.startup.abandon(),
-            // Keys for a tool's dialog may be a password.
-            (Wait::Dialog, _) => Target::Program,
-            (_, Some(Goal::Window(target))) => target,
-            _ => Target::at(ws),
-        };
-        self.awaited_view = None;
-        self.awaits_end = false;
-        ws.awaits_lead = false;
-        ws.session.awaited = None;
-        self.running.move_on(false);
-        self.abandon_interaction(ws);
-        self.running.stop_following();
-        self.rows.moved = None;
-        ws.causes.keyboard.note_input(ws.now, false);
-        self.clipboard.cancel();
-        self.completer.cancel();
-        self.resume_paste(ws);
+    /// Gives up on whatever the held input waits for, and refuses that input.
+    fn cancel_waits(&mut self, ws: &mut Workspace) -> Result {
+        let target = self.target(ws);
+        let was_playing = self.macros.is_playing();
+        for wait in self.waits {
+            (wait.cancel)(self, ws);
+        }
         self.stop_playing(ws);
-        pending::cancel_focus_moves(ws);
-        self.call_engine(ws, Engine::cancel_focus_moves);
-        for (ticket, _) in holding {
-            self.call_engine(ws, |engine, env| engine.cancel_watched(env, ticket));
+        // An `Edit` has said how much of it remains.
+        let report = ws.unseen.take().map(|failure| failure.to_string());
+        let cause = report
+            .as_deref()
+            .unwrap_or(if was_playing { STOPPED } else { "cancelled" });
+        self.gate.refuse(ws, target, cause);
+        if was_playing {
+            self.interrupt_vim(ws)?;
         }
-        // An `Edit` says how much of it remains.
-        if wait != Wait::Edit {
-            ws.unseen = None;
-            ws.info("cancelled");
-        }
-        self.gate
-            .refuse(ws, &self.bindings.keymap, target, CANCELLED);
+        Ok(())
     }
 
     /// Presses a new input, holds it, or takes it as a request to stop waiting.
@@ -204,26 +120,11 @@ impl Router {
             self.overlays.sudo.on_approved(&invocation);
             self.route(ws, Some(Intent::Run(invocation)))?;
         }
-        if is_answer || self.interrupts_macro(ws, &input)? {
+        if is_answer {
             return Ok(());
         }
         self.rows.on_arrival(ws, &input, self.gate.is_empty());
-        let is_behind =
-            self.gate.queue.has_steps() || self.macros.is_playing() || self.is_early(ws, &input);
-        let mut wait = self.wait(ws).or(is_behind.then_some(Wait::Brief));
-        // The command line opens during an `Edit`, so that `Kill` can be entered.
-        if wait == Some(Wait::Edit)
-            && !is_behind
-            && self.gate.is_empty()
-            && self.peek(ws, input.clone()) == Some(Input::Action(Action::COMMAND_LINE))
-        {
-            wait = None;
-        }
-        if wait == Some(Wait::Clipboard) && self.gate.is_announced(ws.now) {
-            // The gate may now drop the release that ends a paste chord.
-            self.pointer = Pointer::default();
-        }
-        match self.gate.admit(ws, &self.bindings.keymap, wait, input) {
+        match self.judge(ws, input) {
             Verdict::Held => ws.causes.keyboard.has_queue = true,
             Verdict::Pass(input) => {
                 // What the input overtakes would act at the wrong place.
@@ -231,20 +132,50 @@ impl Router {
                 if let Some(input) = self.note_typed(ws, input) {
                     self.press(ws, &input)?;
                 }
-                if wait == Some(Wait::Dialog) && !self.overlays.dialogs.is_waiting() {
-                    self.gate
-                        .refuse(ws, &self.bindings.keymap, Target::Program, CANCELLED);
-                }
             }
-            Verdict::Cancel(Wait::Startup, Some(_)) => ws.leave(""),
-            Verdict::Cancel(wait, input) => {
-                self.cancel_wait(ws, wait);
-                if let Some(input) = input {
-                    self.press(ws, &input)?;
-                }
+            Verdict::Exit if !self.startup.is_finished() => ws.leave(""),
+            Verdict::Exit => {
+                self.cancel_waits(ws)?;
+                self.route(ws, Some(Intent::command(ws.command_view(), "Exit")))?;
+            }
+            Verdict::Cancel | Verdict::Stop if !ws.session.is_attached() => {}
+            Verdict::Stop if !self.gate.is_empty() || self.target(ws).name != ws.target().name => {
+                self.cancel_waits(ws)?;
+            }
+            Verdict::Cancel | Verdict::Stop => {
+                self.cancel_waits(ws)?;
+                self.gate.acknowledge(ws, &self.bindings.keymap);
             }
         }
         Ok(())
+    }
+
+    fn judge(&mut self, ws: &mut Workspace, input: Input) -> Verdict {
+        let keymap = &self.bindings.keymap;
+        if self.gate.is_refusing() {
+            return self.gate.admit_refused(ws, keymap, input);
+        }
+        let wait = self.wait(ws, Some(&input)).map(|wait| wait.manner);
+        let is_behind =
+            !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing();
+        if wait.is_none() && !is_behind {
+            return Verdict::Pass(input);
+        }
+        // A command such as `:e` is played like a macro, but Esc is typed ahead of its file.
+        let is_busy = wait.is_none() || self.macros.is_recorded() || self.vim.is_in_macro();
+        if is_busy && self.macros.is_slow(ws.now) && !self.gate.is_escape_ahead(ws, &input) {
+            match keymap.resolve(input.clone()) {
+                Some(bound) if bound.is_cancel() => return Verdict::Stop,
+                Some(bound) if bound.kind() == Kind::Exit => return Verdict::Exit,
+                _ => {}
+            }
+        }
+        if self.gate.is_announced(ws.now) {
+            // The gate may now drop the release of a button.
+            self.pointer = Pointer::default();
+        }
+        self.gate
+            .admit(ws, keymap, wait.unwrap_or(Manner::Plain), input)
     }
 
     /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether
@@ -257,28 +188,23 @@ impl Router {
             self.type_secret(ws, &input);
             return true;
         }
-        let awaited = self.awaited_view.take();
-        // The keys for a comparison are meant for the one that replaces it.
-        let is_compared = ws.comparisons.side_of(ws.command_view()).is_some();
-        if awaited.is_some_and(|view| ws.focus != Some(view)) && !is_compared {
-            let target = Target::File { is_private: false };
-            self.gate
-                .refuse(ws, &self.bindings.keymap, target, CANCELLED);
-        }
-        let is_aimed =
-            self.running.wait(&self.commands.engine).is_none() && !pending::may_move_focus(ws);
-        if is_aimed && self.wait(ws) == Some(Wait::Command) && self.next_is_early(ws) {
-            self.awaited_view = ws.focus;
-        }
+        self.gate.letters = self.vim.letters(ws);
+        self.gate.collect(ws, &self.bindings.keymap);
         let pasted = self.clipboard.take_result(ws);
-        self.conclude_late(ws, pasted, self.macros.has_begun());
+        self.gate.conclude(ws, pasted, self.macros.has_begun());
         if self.take_step(ws) || self.update_interaction(ws) || self.play_steps(ws) {
             return true;
         }
-        let wait = self
-            .wait(ws)
-            .or(self.macros.is_playing().then_some(Wait::Brief));
-        let Some(input) = self.gate.pop(ws, &self.bindings.keymap, wait) else {
+        // Those calls can have refused the keys.
+        self.gate.collect(ws, &self.bindings.keymap);
+        let next = match self.wait(ws, None) {
+            None if self.macros.is_playing() => None,
+            None => self.gate.pop(),
+            Some(wait) => {
+                (wait.overtaker)(self, ws).and_then(|index| self.gate.queue.skip_to(index))
+            }
+        };
+        let Some(input) = next else {
             // Refused input may have left text to recover.
             if !ws.pending.is_empty() {
                 self.run_pending(ws);
@@ -294,7 +220,7 @@ impl Router {
 
     /// Returns a typed input whose turn has come. One that is several keys is queued as those.
     fn note_typed(&mut self, ws: &mut Workspace, input: Input) -> Option<Input> {
-        self.release_binding();
+        self.running.release_binding();
         if let Some(keys) = self.keys_in(ws, &input) {
             self.gate.queue.retype(keys);
             return None;
@@ -337,42 +263,4 @@ impl Router {
         }
         self.clipboard.is_fresh = false;
     }
-}
-
-fn needs_end(input: &Input) -> bool {
-    match input {
-        Input::Edit(Edit::SelectAll | Edit::Move(Motion::End) | Edit::Extend(Motion::End)) => true,
-        Input::Action(action) => searches(*action) || *action == Action::COMPLETE,
-        Input::Vim(VimInput(Token::Command(command))) => match &command.verb {
-            Verb::Ex(line) => ex::needs_text(line),
-            Verb::Move(to) | Verb::Operate(_, command::Target::Motion(to, _)) => to.is_jump(),
-            _ => false,
-        },
-        _ => false,
-    }
-}
-
-/// Returns whether an input can depend on where the cursor's line ends.
-const fn needs_line(input: &Input) -> bool {
-    match input {
-        Input::Edit(Edit::Move(Motion::LineEnd) | Edit::Extend(Motion::LineEnd)) => true,
-        Input::Vim(VimInput(Token::Command(command))) => matches!(
-            command.verb,
-            Verb::Move(_) | Verb::Select(_) | Verb::Operate(..) | Verb::Act(Act::Insert(_))
-        ),
-        _ => false,
-    }
-}
-
-fn is_in_last_line(ws: &Workspace) -> bool {
-    let shown = ws.focus.and_then(|view| ws.text(view));
-    shown
-        .is_some_and(|(_, buffer, view)| buffer.text().line_end(view.dot.q1) == buffer.text().len())
-}
-
-fn searches(action: Action) -> bool {
-    matches!(
-        action,
-        Action::FIND | Action::REPLACE | Action::NEXT_MATCH | Action::PREVIOUS_MATCH
-    )
 }

@@ -9,11 +9,10 @@ use apex_core::text::Span;
 use super::Router;
 use crate::app::commands::call::IfHung;
 use crate::app::commands::interaction::{Interaction, Outcome, locate};
-use crate::app::commands::running::{Goal, Interest};
+use crate::app::commands::running::Interest;
 use crate::app::failure::{Result, fail};
 use crate::app::input::bindings::Keyboard;
 use crate::app::input::bindings::tool_keymaps::Offer;
-use crate::app::input::gate::Target;
 use crate::app::input::intent::Intent;
 use crate::app::input::queue;
 use crate::app::sync::pending;
@@ -256,8 +255,8 @@ impl Router {
                     self.gate
                         .queue
                         .retype(offer.keys.into_iter().map(Input::Key).collect());
-                    self.refuse_keys(ws, &cause);
-                } else if !self.gate.has_failed() {
+                    self.gate.refuse(ws, ws.target(), &cause);
+                } else if !self.gate.is_refusing() {
                     self.conclude(ws, fail(cause));
                 }
             }
@@ -266,13 +265,13 @@ impl Router {
             (Outcome::Used, _) if !it.has_read && it.request.is_some() && ws.unseen.is_none() => {
                 self.gate.queue.unwind();
             }
-            (outcome, _) if (it.is_motion || it.has_read) && !self.gate.has_failed() => {
+            (outcome, _) if (it.is_motion || it.has_read) && !self.gate.is_refusing() => {
                 let cause = ws.unseen_error().cloned().unwrap_or_else(|| match outcome {
                     Outcome::Used => format!("{name} found no target"),
                     Outcome::Failed => format!("{name} failed"),
                     Outcome::Passed | Outcome::Interrupted => format!("{name} was interrupted"),
                 });
-                self.refuse_keys(ws, &cause);
+                self.gate.refuse(ws, ws.target(), &cause);
             }
             _ => {}
         }
@@ -285,7 +284,7 @@ impl Router {
     }
 
     /// Ends the interaction because the user has turned to something else.
-    pub(super) fn abandon_interaction(&mut self, ws: &mut Workspace) {
+    pub(crate) fn abandon_interaction(&mut self, ws: &mut Workspace) {
         self.bindings.tools.reading = None;
         if self.interaction.take().is_some() {
             self.drop_vim_command(ws);
@@ -298,11 +297,6 @@ impl Router {
             let result = self.route_vim(ws, Token::Command(resume));
             self.conclude(ws, result);
         }
-    }
-
-    fn refuse_keys(&mut self, ws: &mut Workspace, cause: &str) {
-        ws.error(&cause);
-        self.miss_goal(ws, Goal::Window(Target::at(ws)), cause);
     }
 }
 

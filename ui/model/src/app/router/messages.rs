@@ -55,7 +55,10 @@ impl Router {
         let watched = editor::rewrites::watch(ws, &message);
         let events = receive(ws, message);
         self.editor.after_message(ws, watched);
-        if let Some(focused) = focused {
+        // The user's own command may have closed it.
+        if let Some(focused) = focused
+            && !self.running.awaits_tool()
+        {
             focused.report_if_closed(ws, &mut self.gate);
         }
         self.recovery.after_message(ws, &events);
@@ -244,7 +247,8 @@ impl Router {
         {
             let leader = ws.session.name_of(ws.session.leader_of(*buffer));
             let error = format!("{leader} did not release this buffer");
-            self.conclude_late(ws, fail(&error), self.macros.has_begun());
+            self.gate
+                .conclude(ws, fail(&error), self.macros.has_begun());
             for task in tasks {
                 if let Task::Lease(ticket) = task {
                     let result = Err(error.clone());

@@ -105,8 +105,7 @@ impl Router {
         self.run_pending(ws);
         ws.refresh();
         let was_starting = !self.startup.is_finished();
-        self.startup
-            .try_finish(ws, &mut self.gate, &self.bindings.keymap);
+        self.startup.try_finish(ws, &mut self.gate);
         if was_starting && self.startup.is_finished() {
             self.vim.on_started(ws);
         }
@@ -147,14 +146,15 @@ impl Router {
     }
 
     fn advance_floating(&mut self, ws: &mut Workspace) {
-        let intent = self.overlays.dialogs.advance(ws);
+        let intent = self.overlays.dialogs.advance(ws, &self.gate.queue);
         let result = intent.and_then(|intent| self.route(ws, intent));
         self.conclude(ws, result);
         if self.overlays.assist.advance(ws) {
             let result = self.completer.complete_at_cursor(ws);
-            self.conclude_late(ws, result, false);
+            self.gate.conclude(ws, result, false);
         }
-        let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
+        let is_busy =
+            self.overlays.has_keyboard() || !self.gate.is_empty() || self.gate.is_refusing();
         self.overlays.trust.advance(ws, is_busy);
     }
 }

@@ -1,7 +1,5 @@
 //! Plays the steps of macros, and of the commands of vim keys that take several.
 
-use apex_core::exec::Kind;
-
 use super::Router;
 use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
@@ -9,7 +7,6 @@ use crate::app::input::queue::Step;
 use crate::app::sync::pending;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
-use crate::input::{Edit, Input};
 
 impl Router {
     /// Plays steps before anything else that is waiting.
@@ -40,39 +37,20 @@ impl Router {
     /// Returns whether the queued steps depend on a command that starts now.
     pub(super) fn is_step(&self, ws: &Workspace) -> bool {
         // Commands that were typed earlier start before that of the binding.
-        self.macros.has_begun() || self.is_binding_waiting && !pending::has_commands(ws)
-    }
-
-    /// Returns whether the rest of a binding waits for the result of a command. Offline, a save has
-    /// no result until the UI has reconnected.
-    pub(super) fn awaits_result(&self, ws: &Workspace) -> bool {
-        self.is_binding_waiting
-            && !ws.session.is_offline()
-            && (pending::has_commands(ws) || self.running.tasks.iter().any(|row| row.is_played))
-    }
-
-    /// Stops making later steps depend on the command of a binding.
-    pub(super) fn release_binding(&mut self) {
-        if self.is_binding_waiting {
-            self.is_binding_waiting = false;
-            self.running.on_macro_ended();
-        }
+        self.macros.has_begun() || self.running.is_in_binding && !pending::has_commands(ws)
     }
 
     /// Returns whether the last step has had its effect, and its result is known if that matters.
     fn may_play(&self, ws: &Workspace) -> bool {
         let has_steps = self.gate.queue.has_steps();
         if !self.macros.is_playing() {
-            return has_steps && self.wait(ws).is_none();
+            return has_steps && self.wait(ws, None).is_none();
         }
-        let is_running = self.running.tasks.iter().any(|row| row.is_played)
-            || self.commands.engine.saving().next().is_some();
-        let is_busy = has_steps && is_running || !ws.pending.is_shown();
-        !is_busy && !self.macros.is_paused() && self.wait(ws).is_none()
+        ws.pending.is_shown() && !self.macros.is_paused() && self.wait(ws, None).is_none()
     }
 
     fn play_step(&mut self, ws: &mut Workspace, step: Step) -> Result {
-        self.release_binding();
+        self.running.release_binding();
         if self.macros.is_playing() {
             self.overlays.assist.is_suspended = true;
             self.editor.defers_scrolling = self.vim.owes_scrolling;
@@ -99,33 +77,9 @@ impl Router {
         }
     }
 
-    fn is_cancellable_wait(&self, ws: &Workspace) -> bool {
-        self.gate.is_announced(ws.now) && self.running.wait(&self.commands.engine).is_some()
-    }
-
-    /// Stops steps that are taking long if an input asks for that. Returns whether the input is
-    /// used up.
-    pub(super) fn interrupts_macro(&mut self, ws: &mut Workspace, input: &Input) -> Result<bool> {
-        // Cancelling an announced wait stops both its command and the macro.
-        if !self.macros.is_slow(ws.now)
-            || self.is_cancellable_wait(ws)
-            || self.gate.is_escape_ahead(ws, input)
-        {
-            return Ok(false);
-        }
-        let bound = self.bindings.keymap.resolve(input.clone());
-        let is_cancel = matches!(bound, Some(Input::Edit(Edit::Escape | Edit::Copy)));
-        if is_cancel || bound.is_some_and(|bound| bound.kind() == Kind::Exit) {
-            self.stop_playing(ws);
-            self.interrupt_vim(ws)?;
-            ws.info("the macro was stopped");
-        }
-        Ok(is_cancel)
-    }
-
     pub(super) fn stop_playing(&mut self, ws: &mut Workspace) {
         self.macros.stop(ws);
-        self.release_binding();
+        self.running.release_binding();
         self.gate.queue.drop_steps();
         self.running.on_macro_ended();
         self.overlays.assist.is_suspended = false;

@@ -4,15 +4,15 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_core::editing::clip::Shape;
-use apex_core::exec::Engine;
+use apex_core::exec::{Engine, OFFLINE};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
-use crate::app::commands::running::Interest;
 use crate::app::editor::binary;
 use crate::app::events::Opening;
-use crate::app::input::gate::Wait;
+use crate::app::input::gate::CANCEL_KEY;
+use crate::app::input::wait::Manner;
 use crate::app::screen::render::Layers;
 use crate::app::screen::status;
 use crate::app::sync::excerpt::Excerpt;
@@ -29,25 +29,31 @@ use crate::view::{Frame, Status};
 impl Router {
     /// Returns the text for the top row. `offline` describes a lost connection.
     pub(crate) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
+        if let Some(text) = self.gate.refusal() {
+            // The key that exits has a warning of its own.
+            let other = ws.own_error.clone().filter(|error| {
+                ws.unseen_error() == Some(error) && !text.ends_with(error) && error != OFFLINE
+            });
+            let parts = Vec::from_iter([text].into_iter().chain(other.or(offline)));
+            return Status {
+                text: parts.join(" | "),
+                is_alarm: true,
+            };
+        }
         let overdue = self.overdue.warning(ws, &self.commands.engine);
         let is_alarm = overdue.is_some();
-        let calls = &self.running.calls;
-        let call = calls.iter().find(|row| row.interest == Interest::Awaited);
-        let command = call.map(|row| row.command.command.name());
-        // A dialog and an `Edit` explain their own waits.
-        let held = match self.wait(ws) {
-            _ if !self.gate.is_announced(ws.now) => None,
-            Some(Wait::Dialog | Wait::Edit) => None,
-            Some(Wait::Clipboard) => Some("the clipboard"),
-            Some(Wait::Tool) => command.or(Some("the tool")),
-            _ if self.awaits_result(ws) => Some("the command"),
-            _ => Some("the window"),
+        let command = self.running.call().map(|call| call.command.name());
+        let held = match self.wait(ws, None) {
+            Some(wait) if wait.manner != Manner::Computing && self.gate.is_announced(ws.now) => {
+                Some(format!(
+                    "keys wait for {}; {CANCEL_KEY} cancels",
+                    (wait.reason)(self)
+                ))
+            }
+            _ => None,
         };
-        let is_doubled = ws.has_vim_keys() && !self.gate.is_empty();
-        let key = if is_doubled { "Esc Esc" } else { "Esc" };
-        let held = held.map(|it| format!("keys wait for {it}; {key} cancels"));
         let text = match (overdue, held) {
-            (Some(overdue), Some(_)) => Some(format!("{overdue}; {key} cancels")),
+            (Some(overdue), Some(_)) => Some(format!("{overdue}; {CANCEL_KEY} cancels")),
             (overdue, held) => overdue.or(held),
         };
         let slow = command.filter(|_| self.gate.is_noticeable(ws.now));
@@ -71,7 +77,8 @@ impl Router {
         let warning = offline.or_else(|| self.recovery.warning()).or(question);
         let progress = self.commands.engine.progress(ws.now);
         // It offers Esc, which is still taken for a key that was typed ahead.
-        let is_early = || self.wait(ws) == Some(Wait::Edit) && !self.gate.is_announced(ws.now);
+        let is_early =
+            || self.awaits_edit() && !self.overlays.is_modal() && !self.gate.is_announced(ws.now);
         let progress = progress.filter(|_| !is_early());
         let hung = self.bindings.tools.hung.first();
         let hung = hung.map(|tool| format!("{} is hung", tools::name(ws, *tool)));
@@ -133,7 +140,8 @@ impl Router {
         self.media.paint(ws, grid);
         self.bars.paint(ws, grid);
         placeholders::paint(ws, grid);
-        if !ws.message.text.is_empty() && !ws.session.is_acme() && !self.overlays.has_keyboard() {
+        let has_message = !ws.message.text.is_empty() || self.gate.is_refusing();
+        if has_message && !ws.session.is_acme() && !self.overlays.has_keyboard() {
             message::paint(Rc::make_mut(grid), &self.status(ws, None));
         }
         self.overlays.paint(ws, grid);

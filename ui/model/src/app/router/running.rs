@@ -7,13 +7,13 @@ use super::Router;
 use crate::app::commands::running::{Goal, Interest, Row};
 use crate::app::events::Effect;
 use crate::app::failure::{Failure, Result, fail};
-use crate::app::input::gate::Target;
 use crate::app::input::intent::Intent;
 use crate::app::input::queue::Paste;
 use crate::app::input::task::Task;
 use crate::app::overlay::dialog;
 use crate::app::overlay::trust::Question;
 use crate::app::sync::pending;
+use crate::app::target::Target;
 use crate::app::tools::{self, questions};
 use crate::app::windows::panes;
 use crate::app::workspace::Workspace;
@@ -36,7 +36,7 @@ impl Router {
         if has_asked {
             return Ok(());
         }
-        self.is_binding_waiting = self.gate.queue.has_steps() && !self.macros.is_playing();
+        self.running.is_in_binding = self.gate.queue.has_steps() && !self.macros.is_playing();
         self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
         let invocation = self.obstacles.admit(ws, invocation);
         self.begin_interaction(ws, &invocation);
@@ -94,30 +94,38 @@ impl Router {
             (Goal::Argument, _) => self.startup.on_opened(ws, focused, cause),
             _ if focused.is_some() || row.interest != Interest::Awaited => {}
             // A macro is meant to end with its list, so the keys after it are not for a location.
-            (Goal::Location, _) if row.is_played && self.vim.is_in_macro() => {}
+            (Goal::Location(_), _) if row.is_played && self.vim.is_in_macro() => {}
             (goal, Some(cause)) => self.miss_goal(ws, goal, cause),
-            (goal @ Goal::Window(Target::Program), None) => {
-                self.miss_goal(ws, goal, "no terminal was opened");
+            (Goal::Window(target), None) if target == Target::program() => {
+                self.gate.refuse(ws, target, "no terminal was opened");
             }
             (_, None) => {}
         }
     }
 
     /// Refuses the keys that were meant for something that a command has failed to show.
-    pub(super) fn miss_goal(&mut self, ws: &mut Workspace, goal: Goal, cause: &str) {
-        let keymap = &self.bindings.keymap;
+    fn miss_goal(&mut self, ws: &Workspace, goal: Goal, cause: &str) {
         match goal {
-            Goal::Window(target) => {
-                self.gate.queue.unwind();
-                self.gate.refuse(ws, keymap, target, cause);
-                self.gate.fail(ws.now, target, cause.into());
+            Goal::Tool { .. } if self.overlays.dialogs.is_open() => {
+                self.overlays.dialogs.on_refused(cause);
             }
-            // Running out of locations is routine, so later keys need no pause.
-            Goal::Location if !self.gate.typed(keymap).is_empty() => {
-                self.gate.refuse(ws, keymap, Target::at(ws), cause);
+            Goal::Window(target) => self.gate.refuse(ws, target, cause),
+            Goal::Move(target)
+            | Goal::Location(target)
+            | Goal::Tool {
+                target,
+                jumps: true,
+            } if ws.session.is_offline() => self.gate.refuse(ws, target, cause),
+            Goal::Move(target)
+            | Goal::Location(target)
+            | Goal::Tool {
+                target,
+                jumps: true,
+            } => {
+                self.gate
+                    .refuse_if_typed_ahead(ws, &self.bindings.keymap, target, cause);
             }
-            Goal::Tool => self.overlays.dialogs.on_refused(cause),
-            Goal::Location | Goal::Unknown | Goal::Argument => {}
+            Goal::Tool { .. } | Goal::Unknown | Goal::Argument => {}
         }
     }
 
@@ -163,7 +171,7 @@ impl Router {
                 }
                 exec::Effect::AwaitLease { ticket, view, .. } => {
                     let result = pending::push(ws, view, Task::Lease(ticket));
-                    self.conclude_late(ws, result, false);
+                    self.gate.conclude(ws, result, false);
                 }
                 exec::Effect::Ended {
                     ticket,
@@ -187,7 +195,7 @@ impl Router {
                 }
                 exec::Effect::Type { view, term, bytes } => {
                     let result = self.terminal.send(ws, view, term, &bytes);
-                    self.conclude_late(ws, result, self.macros.has_begun());
+                    self.gate.conclude(ws, result, self.macros.has_begun());
                 }
                 // Held keys would have closed the question.
                 exec::Effect::Confirm {

@@ -15,8 +15,8 @@ use crate::app::commands::call::{Call, IfHung};
 use crate::app::commands::interaction::Outcome;
 use crate::app::commands::running::{Goal, Interest, Row};
 use crate::app::failure::{Failure, Result, fail};
-use crate::app::input::gate::Target;
 use crate::app::input::intent::Intent;
+use crate::app::target::Target;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
@@ -58,7 +58,7 @@ impl Router {
         };
         let is_played = self.running.calls[index].is_played;
         let result = self.interact(ws, index, &step);
-        self.conclude_late(ws, result, is_played);
+        self.gate.conclude(ws, result, is_played);
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
         self.bindings.tools.hung.retain(|tool| *tool != call.tool);
@@ -78,7 +78,18 @@ impl Router {
             !matches!(step, Step::Finish | Step::Fail | Step::Background) || before.len() > 1;
         let mut result = Ok(());
         match (step, target) {
-            (Step::Fail, _) => result = Err(Failure::Evident),
+            (Step::Fail, _) => {
+                if call.jumps && row.interest == Interest::Awaited && !call.command.is_motion(ws) {
+                    let cause = format!("{} failed", call.command.name());
+                    self.gate.refuse_if_typed_ahead(
+                        ws,
+                        &self.bindings.keymap,
+                        call.keys_target.clone(),
+                        &cause,
+                    );
+                }
+                result = Err(Failure::Evident);
+            }
             (Step::Finish, _) if row.interest == Interest::Awaited => self
                 .overlays
                 .dialogs
@@ -104,7 +115,7 @@ impl Router {
             }
             _ => {}
         }
-        self.conclude_late(ws, result, is_played);
+        self.gate.conclude(ws, result, is_played);
         if let Some((view, group)) = target
             && keeps_selections
             && !self.macros.is_playing()
@@ -131,15 +142,13 @@ impl Router {
             if row.is_played {
                 self.gate.queue.unwind();
             }
-            let is_awaited = row.interest == Interest::Awaited && !self.gate.is_empty();
-            if is_awaited && !matches!(row.command.if_hung, IfHung::Type(_)) {
-                let target = if row.command.if_hung == IfHung::Wait {
-                    Target::Program
-                } else {
-                    Target::at(ws)
-                };
+            if row.interest == Interest::Awaited && row.command.strands_keys(!self.gate.is_empty())
+            {
                 let cause = format!("{} was interrupted", row.command.command.name());
-                self.miss_goal(ws, Goal::Window(target), &cause);
+                let dialog = self.overlays.dialogs.target(ws, &self.gate.queue);
+                self.overlays.dialogs.stop_waiting(ws);
+                self.gate
+                    .refuse(ws, dialog.unwrap_or(row.command.keys_target), &cause);
             }
         }
     }
@@ -164,8 +173,8 @@ impl Router {
                 self.bindings.tools.hung.push(call.tool);
                 self.gate.queue.cause(vec![key.into()]);
             }
-            IfHung::Refuse if !self.gate.is_empty() => {
-                self.miss_goal(ws, Goal::Window(Target::at(ws)), &cause);
+            IfHung::Refuse if call.strands_keys(!self.gate.is_empty()) => {
+                self.gate.refuse(ws, call.keys_target.clone(), &cause);
             }
             _ => {
                 let text = format!("{cause}; it continues in the background");
@@ -229,8 +238,7 @@ impl Router {
 }
 
 fn goal_of_opening(ws: &Workspace, path: &str) -> Goal {
-    let is_private = is_private_name(ws.state(), path);
-    Goal::Window(Target::File { is_private })
+    Goal::Window(Target::file(path, is_private_name(ws.state(), path)))
 }
 
 /// Sets selections from an earlier version. Returns `None` if the changes since then are unknown.

@@ -11,7 +11,6 @@ use crate::app::input::intent::Intent;
 use crate::app::overlay::{Context, Overlay, Response};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
-use crate::input::key::Key;
 use crate::view::floating::question::{self, Contents};
 use crate::view::grid::Grid;
 
@@ -52,11 +51,10 @@ pub(crate) struct Question {
 
 impl Overlay for Question {
     fn handle(&mut self, _cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
-        let is = |name| matches!(raw, Input::Key(key) if Key::parse(name) == Ok(key.canonical()));
         let ways_out = [Input::command("Exit"), Input::action("abort-wait")];
-        if is(RELOAD) {
+        if raw.is_key(RELOAD) {
             Response::Close(Some(Intent::Run(Invocation::Reload { view: self.view })))
-        } else if is(KEEP) || is("Esc") {
+        } else if raw.is_key(KEEP) || raw.is_key("Esc") {
             Response::Close(None)
         } else if bound.is_some_and(|input| ways_out.contains(input)) {
             Response::Dismiss

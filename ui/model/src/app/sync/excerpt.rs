@@ -65,11 +65,11 @@ impl Excerpt {
     pub(crate) fn report(&self, gate: &Gate, keymap: &Keymap) -> Option<String> {
         let shown = self.shown.as_ref()?;
         let (_, buffer, _) = shown.text(shown.focus?)?;
-        if buffer.kind() != BufferKind::File || buffer.is_private() {
+        if buffer.kind() != BufferKind::File {
             return None;
         }
-        let text = gate.typed(keymap);
-        (!text.is_empty()).then(|| format!("typed in {}:\n{text}", buffer.name()))
+        let kept = gate.transcript(keymap, shown.target()).into_stranded()?;
+        Some(format!("typed in {}:\n{}", kept.target, kept.text))
     }
 
     pub(crate) fn arrange(&mut self, ws: &Workspace) {

@@ -14,6 +14,7 @@ use crate::app::failure::{Result, fail};
 use crate::app::input::gate::Gate;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
+use crate::spool::Stranded;
 
 #[derive(Debug, Default)]
 pub(crate) struct ExitGuard {
@@ -187,7 +188,7 @@ pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, gate: &Gate) -> b
 
 /// Returns the buffers with edits that the daemon has not stored, and the text that has not reached
 /// a buffer, as buffers of its own. Private text is left out.
-pub(crate) fn unstored_copies(ws: &Workspace) -> Vec<Buffer> {
+pub(crate) fn unstored_copies(ws: &Workspace, stranded: Option<Stranded>) -> Vec<Buffer> {
     if !ws.session.is_attached() {
         return Vec::new();
     }
@@ -195,8 +196,10 @@ pub(crate) fn unstored_copies(ws: &Workspace) -> Vec<Buffer> {
     let owed = ids.filter(|id| ws.session.client.owes(*id));
     let shown = owed.filter_map(|id| ws.node().shown(id));
     let mut copies: Vec<Buffer> = shown.filter(|it| !it.is_private()).cloned().collect();
-    for (id, text) in pending::texts(ws) {
-        let name = format!("{}.typed", ws.state().shown_name(id));
+    let queued = pending::texts(ws).into_iter();
+    let queued = queued.map(|(id, text)| (ws.state().shown_name(id).into(), text));
+    for (target, text) in queued.chain(stranded.map(|kept| (kept.target, kept.text))) {
+        let name = format!("{target}.typed");
         let mut copy = Buffer::new(BufferKind::Scratch, name);
         let loaded = copy.apply(&BufferOp::Load { text }, None, &ApplyLimits::default());
         copies.extend(loaded.map(|_| copy));

@@ -5,7 +5,8 @@ use apex_core::exec::Engine;
 use apex_core::ids::{Shard, ViewId, WindowId};
 use apex_core::protocol::v2::ServerMessage;
 
-use crate::app::input::gate::{Gate, Target};
+use crate::app::input::gate::Gate;
+use crate::app::target::Target;
 use crate::app::terminal::attention;
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
@@ -42,7 +43,7 @@ impl Focused {
             name: attention::title(ws, window).unwrap_or_else(|| name.into()),
             target: state
                 .dock_of(view)
-                .map_or(Target::at(ws), |_| Target::Program),
+                .map_or(ws.target(), |_| Target::program()),
         })
     }
 
@@ -50,7 +51,7 @@ impl Focused {
         if ws.text(ViewId::Body(self.window)).is_none() {
             let cause = format!("{} was closed in another UI", self.name);
             ws.info(cause.clone());
-            gate.fail(ws.now, self.target, cause);
+            gate.refuse(ws, self.target, &cause);
         }
     }
 }

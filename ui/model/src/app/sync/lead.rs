@@ -1,6 +1,5 @@
 //! Keeps the daemon informed of where this UI's user is, so that the lead and the leases follow.
 
-use apex_core::ids::Shard;
 use apex_core::protocol::v2::extension::Request;
 use apex_core::replica::sharing;
 
@@ -22,16 +21,16 @@ impl Lead {
 
     /// Logs this UI's focus when it gets the lead, and requests the lead while it is awaited.
     pub(crate) fn update(&mut self, ws: &mut Workspace, is_starting: bool) {
-        let client = &mut ws.session.client;
-        let is_leading = client.is_leading();
-        let is_sharing = client.is_sharing();
+        let session = &mut ws.session;
+        let is_leading = session.is_leading();
         // A watcher that has taken over stays a full UI.
-        ws.session.is_watcher &= !is_sharing;
-        let lease = ws.awaited_lease.as_slice();
-        ws.awaits_lead = (ws.awaits_lead || is_starting) && client.awaits_lead(lease);
-        if ws.awaits_lead {
-            let request = client.request_leases(&[&[Shard::Layout], lease].concat());
-            ws.session.outbox.extend(request);
+        session.is_watcher &= !session.client.is_sharing();
+        if session.awaits_lead() || is_starting {
+            session.want_lead(session.wanted.get(1).copied());
+        }
+        if session.awaits_lead() {
+            let request = session.client.request_leases(&session.wanted);
+            session.outbox.extend(request);
         }
         let is_new = !std::mem::replace(&mut self.was_leading, is_leading) && is_leading;
         if let Some(view) = ws.focus.filter(|view| is_new && ws.text(*view).is_some()) {

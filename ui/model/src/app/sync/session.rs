@@ -24,6 +24,8 @@ pub(crate) struct Session {
     pub(crate) checked: BTreeSet<RequestId>,
     /// One of them that later input waits for, such as a setting.
     pub(crate) awaited: Option<RequestId>,
+    /// The leases that the next input needs, including the lead.
+    pub(crate) wanted: Vec<Shard>,
     pub(crate) delivery: Delivery,
     /// Whether the UI attached with `--watch`, or is a viewer.
     pub(crate) is_watcher: bool,
@@ -41,6 +43,7 @@ impl Session {
             delivery: Delivery::default(),
             checked: BTreeSet::new(),
             awaited: None,
+            wanted: Vec::new(),
             attachments: BTreeSet::new(),
         }
     }
@@ -66,6 +69,23 @@ impl Session {
 
     pub(crate) fn is_leading(&self) -> bool {
         self.client.is_leading()
+    }
+
+    /// Makes input wait for the lead and another lease, if they can be had by asking.
+    pub(crate) fn want_lead(&mut self, lease: Option<Shard>) {
+        self.wanted.clear();
+        if self.client.awaits_lead(lease.as_slice()) {
+            self.wanted.push(Shard::Layout);
+            self.wanted.extend(lease);
+        }
+    }
+
+    pub(crate) const fn awaits_lead(&self) -> bool {
+        !self.wanted.is_empty()
+    }
+
+    pub(crate) fn awaits_reply(&self) -> bool {
+        self.awaited.is_some_and(|id| self.checked.contains(&id))
     }
 
     /// Returns whether this UI shares the session with another.

@@ -16,13 +16,13 @@ use apex_core::replica::windows::{self, Placement};
 
 use super::inheritance::Inheritance;
 use crate::app::events::Opening;
-use crate::app::input::gate::{Gate, Target};
+use crate::app::input::gate::Gate;
 use crate::app::input::intent::Intent;
 use crate::app::part::{Part, Reply};
+use crate::app::target::Target;
 use crate::app::windows::geometry::projects::Visit;
 use crate::app::windows::{home, uncover};
 use crate::app::workspace::Workspace;
-use crate::input::keymap::Keymap;
 use crate::view::is_guide;
 
 /// How long input is held back while start-up makes no progress.
@@ -40,6 +40,8 @@ pub(crate) struct Startup {
     home: Option<Home>,
     /// The session's only window, if it is a listing that the first file replaces.
     unwanted: Option<WindowId>,
+    /// The files on the command line.
+    paths: Vec<String>,
     opened_count: usize,
     /// The file that gets the focus, if there are several. They can arrive in any order.
     focused_path: Option<String>,
@@ -78,18 +80,31 @@ impl Startup {
         self.is_finished
     }
 
-    /// Stops waiting for the files, and returns what the held input was meant for.
-    pub(crate) const fn abandon(&mut self) -> Target {
+    /// Stops waiting for the files.
+    pub(crate) const fn abandon(&mut self) {
         self.is_finished = true;
-        Target::File {
-            is_private: self.opening.is_private,
-        }
+    }
+
+    /// Returns what the held input is meant for, if the command line has named it.
+    pub(crate) fn target(&self, ws: &Workspace) -> Option<Target> {
+        let mut paths = self.paths.iter();
+        let is_private = paths.clone().any(|path| is_private_name(ws.state(), path));
+        let path = if ws.has_vim_keys() {
+            paths.next()
+        } else {
+            paths.last()
+        };
+        Some(Target::file(path?, is_private || self.opening.is_private))
     }
 
     /// Takes the next step. Returns the files to open once their time has come.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> Vec<Invocation> {
         self.inheritance.settle(ws);
-        if ws.awaits_lead {
+        if self.paths.is_empty() {
+            self.paths
+                .extend(self.opening.files.iter().map(|file| file.path.clone()));
+        }
+        if ws.session.awaits_lead() {
             return Vec::new();
         }
         if !ws.session.is_leading() || ws.session.is_offline() {
@@ -128,14 +143,14 @@ impl Startup {
             .and_then(|layout| layout.columns.last())
             .map(|column| Placement::Column(column.id));
         let mut invocations = Vec::new();
-        let mut has_private_name = false;
+
         if let [first, .., last] = &self.opening.files[..] {
             let focused = if ws.has_vim_keys() { first } else { last };
             self.focused_path = Some(focused.path.clone());
         }
         for file in self.opening.files.drain(..) {
             self.opened_count += 1;
-            has_private_name |= is_private_name(ws.state(), &file.path);
+
             invocations.push(Invocation::Open {
                 placement: last_column.filter(|_| is_guide(&file.path)),
                 path: file.path,
@@ -154,8 +169,7 @@ impl Startup {
                 text: command_for(&before, &after),
             });
         }
-        // Keys meant for such a file stay private if it fails to open.
-        self.opening.is_private |= has_private_name;
+
         invocations
     }
 
@@ -274,7 +288,7 @@ impl Startup {
     }
 
     /// Ends start-up once the target of the held input is ready or will not appear.
-    pub(crate) fn try_finish(&mut self, ws: &mut Workspace, gate: &mut Gate, keymap: &Keymap) {
+    pub(crate) fn try_finish(&mut self, ws: &mut Workspace, gate: &mut Gate) {
         let is_leading = ws.session.client.can_lead();
         if let Some(window) = self.unwanted.take_if(|_| !self.shown.is_empty())
             && ws.focused_window().is_some_and(|focus| focus != window)
@@ -288,7 +302,10 @@ impl Startup {
         let is_opening = self.ended_count < self.opened_count;
         let is_working = is_leading
             && !ws.session.is_offline()
-            && (ws.awaits_lead || self.home.is_some() || is_opening || self.awaits_project(ws));
+            && (ws.session.awaits_lead()
+                || self.home.is_some()
+                || is_opening
+                || self.awaits_project(ws));
         if is_working || self.deadline.is_none() {
             self.deadline = Some(ws.now.after(STALL_MS));
         }
@@ -306,7 +323,11 @@ impl Startup {
         }
         let wanted_files = self.opened_count + self.opening.files.len() > 0;
         if self.is_finished && wanted_files && self.shown.is_empty() && !ws.session.is_watcher {
-            gate.refuse(ws, keymap, self.abandon(), self.error());
+            gate.refuse(
+                ws,
+                self.target(ws).unwrap_or_else(|| ws.target()),
+                self.error(),
+            );
         }
     }
 }

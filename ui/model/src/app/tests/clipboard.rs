@@ -31,7 +31,10 @@ fn a_paste_asks_once_and_waits_for_permission() {
             world.uis[0].asked_count = 0;
             world.act(0, paste);
             world.act(0, "leave\nwait 4000\nreturn");
-            assert_eq!(world.status(0), "keys wait for the clipboard; Esc cancels");
+            assert_eq!(
+                world.status(0),
+                "keys wait for the clipboard; Shift-F2 cancels"
+            );
             answer(&mut world, "new");
             assert_eq!(world.shown(0, view), after);
             assert_eq!(world.uis[0].asked_count, 1);
@@ -56,7 +59,7 @@ fn a_cancelled_paste_ignores_a_late_answer() {
     for paste in PASTES {
         let (mut world, view) = after_a_cut(true);
         world.act(0, paste);
-        world.act(0, "wait 1000\nkey Esc\ntype !");
+        world.act(0, "wait 1000\nkey Shift-F2\ntype !");
         answer(&mut world, "late");
         assert_eq!(world.shown(0, view), "!|");
     }

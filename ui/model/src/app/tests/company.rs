@@ -176,7 +176,10 @@ fn cleaning_up_spares_what_another_ui_shows() {
 fn keys_for_a_window_that_another_ui_has_closed_reach_no_other_file() {
     let (mut world, _) = together();
     run(&mut world, 0, "Del");
-    assert_eq!(world.status(1), "f was closed in another UI");
+    assert_eq!(
+        world.status(1),
+        "Shift-F2 resumes typing; f was closed in another UI"
+    );
     world.act(1, "type late\nwait 1000");
     assert_eq!(world.text_of("/t/other").unwrap(), "OTHER\n");
     assert!(world.text_of("/t/+Recovered").unwrap().contains("late"));

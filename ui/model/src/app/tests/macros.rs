@@ -135,8 +135,10 @@ fn a_long_macro_lets_frames_through_and_can_be_stopped() {
         (&*text(&world), &*world.status(0)),
         ("", "[playing; Esc stops]")
     );
-    world.keys("Esc");
-    assert_eq!(text(&world), "x");
+    world.keys("Esc y Shift-F2 z");
+    assert_eq!(text(&world), "z");
+    let recovered = world.text_of("/t/+Recovered").unwrap();
+    assert!(recovered.contains(":\nx\n") && recovered.contains(":\ny\n"));
 }
 
 #[test]

@@ -176,13 +176,14 @@ fn a_long_error_is_shown_once_and_in_full() {
 
 #[test]
 fn no_message_says_offline_after_reconnecting() {
-    for keys in ["Alt-B", "Alt-$", "x Ctrl-Q"] {
+    let refusal = "Shift-F2 resumes typing; not done, because apexd was disconnected";
+    for (keys, after) in [("Alt-B", ""), ("Alt-$", refusal), ("x Ctrl-Q", "")] {
         let mut world = World::new(80, 24);
         world.open("/t/f", "|");
         world.cut(0);
         world.keys(keys);
         assert!(world.status(0).contains("offline"));
         world.connect(0);
-        assert_eq!(world.status(0), "");
+        assert_eq!(world.status(0), after);
     }
 }

@@ -158,7 +158,7 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
     assert_eq!(world.status(0), OFFLINE);
     world.uis[0].app.open("/t/", "g");
     world.uis[0].app.settle();
-    world.act(0, "key Esc");
+    world.act(0, "key Shift-F2");
     assert_eq!(world.shown(0, view), "b\na|\n");
     world.connect(0);
     assert!(world.piped.is_empty() && world.text_of("/t/g").is_none());

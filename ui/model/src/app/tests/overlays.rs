@@ -438,15 +438,15 @@ fn a_query_stays_out_of_the_file_while_find_is_missing() {
     let mut rig = Rig::new("|");
     rig.set("keys.ui1", "");
     rig.act("key Ctrl-P\ntype main\\n");
-    assert!(rig.shows("find is not running") && rig.shows("Esc cancels"));
-    assert_eq!(rig.act("key Esc\ntype x"), "x|");
+    assert!(rig.shows("find is not running") && rig.shows("Shift-F2 cancels"));
+    assert_eq!(rig.act("key Shift-F2\ntype x"), "x|");
 }
 
 #[test]
 fn a_picker_says_that_it_is_unavailable_in_a_private_buffer() {
     let mut rig = Rig::new("|");
     rig.set("command.Files", "ui1: lists files");
-    rig.act("key F8\ntype Private\\n\nkey Ctrl-P\ntype main\\n");
+    rig.act("key F8\ntype Private\\n\nkey Ctrl-P\ntype main");
     assert!(rig.shows("> main") && rig.shows("private buffer; use another window; Esc closes"));
     assert_eq!(rig.act("key Esc\ntype x"), "x|");
 }

@@ -332,7 +332,7 @@ fn keys_wait_for_a_file_however_long_it_takes_to_open() {
             let mut world = after_unheard(command);
             world.press(0, "a");
             world.stall(delay);
-            assert_eq!(world.status(0).contains("Esc cancels"), delay > 0);
+            assert_eq!(world.status(0).contains("Shift-F2 cancels"), delay > 0);
             world.press(0, "b");
             world.run();
             assert_eq!(world.text_of("/t/g").unwrap(), expected, "{delay}");
@@ -448,26 +448,26 @@ fn every_command_that_moves_the_focus_declares_it() {
 }
 
 #[test]
-fn keys_for_an_open_that_fails_are_recovered_until_the_user_pauses() {
+fn keys_for_an_open_that_fails_are_recovered_until_the_user_acknowledges() {
     let mut world = after_unheard("New /forbidden");
     world.press(0, "before");
     world.run();
-    world.act(0, "type after\nwait 1000\ntype x");
+    world.act(0, "wait 60000\nkey Esc\ntype after\nkey Shift-F2\ntype x");
     assert_eq!(world.text_of("/t/f").unwrap(), "xold");
     let recovered = world.text_of("/t/+Recovered").unwrap();
     assert!(recovered.contains("before") && recovered.contains("after"));
 }
 
 #[test]
-fn escape_and_exit_end_a_wait_and_only_a_possible_password_is_dropped() {
+fn cancelling_and_exit_end_a_wait_and_only_a_possible_password_is_dropped() {
     for (command, is_kept) in [("New g", true), ("New pass.1/key", false), ("Term", false)] {
-        for way_out in ["Esc", "Ctrl-Q Ctrl-Q"] {
+        for way_out in ["Shift-F2", "Ctrl-Q Ctrl-Q Shift-F2"] {
             let mut world = after_unheard(command);
             world.press(0, "words");
             world.stall(1000);
             world.press(0, way_out);
             assert!(world.uis[0].app.router.gate.is_empty());
-            assert!(world.uis[0].app.ws.message.is_alarm);
+            assert!(world.status(0).contains("cancelled"), "{}", world.status(0));
             world.run();
             let recovered = world.text_of("/t/+Recovered").unwrap_or_default();
             assert_eq!(recovered.contains("words"), is_kept, "{command} {way_out}");

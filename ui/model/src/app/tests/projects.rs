@@ -112,7 +112,7 @@ fn closing_and_stepping_stay_in_the_project() {
     let mut world = two_projects();
     for command in ["Delothers", "NextError"] {
         run(&mut world, command);
-        world.act(1, "wait 1100\nkey Esc\nwait 1100");
+        world.act(1, "wait 1100\nkey Shift-F2\nwait 1100");
     }
     world.act(1, "key Alt-Shift-L\nkey Ctrl-PageDown");
     assert_eq!(visible(&world, 1), "*c 80x23");

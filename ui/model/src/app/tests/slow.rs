@@ -209,8 +209,13 @@ fn keys_for_a_window_that_the_daemon_has_rejected_do_not_go_to_another() {
 }
 
 #[test]
-fn with_vim_keys_only_a_second_escape_cancels_what_was_typed_ahead() {
-    for (escapes, text) in [("<Esc>", "ab\n"), ("<Esc><Esc>", "a\n")] {
+fn keys_that_are_typed_ahead_with_vim_keys_cancel_no_wait() {
+    for (escapes, text) in [
+        ("<Esc>", "ab\n"),
+        ("<Esc><Esc>0x", "b\n"),
+        ("<C-c>0x", "b\n"),
+        ("<S-F2>", "a\n"),
+    ] {
         let mut world = World::new(80, 24);
         world.open("/t/f", "|\n");
         world.set("keys", "vim");
@@ -218,7 +223,7 @@ fn with_vim_keys_only_a_second_escape_cancels_what_was_typed_ahead() {
         world.uis[0].is_frozen = true;
         world.vim(0, ":e g<CR>Ab");
         world.pass(1500);
-        assert!(world.status(0).contains("Esc Esc cancels"));
+        assert!(world.status(0).contains("Shift-F2 cancels"));
         world.vim(0, escapes);
         thaw(&mut world);
         assert_eq!(world.text_of("/t/g").unwrap(), text);

@@ -1,5 +1,6 @@
 //! The same keys have the same result, whatever the delays and whoever else is typing.
 
+mod interruptions;
 mod network;
 mod tool;
 

@@ -481,8 +481,8 @@ fn a_long_wait_in_a_tools_keymap_is_announced_and_can_be_cancelled() {
     rig.world.pass(200);
     assert_eq!(rig.world.status(0), "waiting for Go…");
     rig.world.pass(800);
-    assert_eq!(rig.world.status(0), "keys wait for Go; Esc cancels");
-    assert_eq!(rig.keys("Esc x"), "x|");
+    assert_eq!(rig.world.status(0), "keys wait for Go; Shift-F2 cancels");
+    assert_eq!(rig.keys("Shift-F2 x"), "x|");
     assert_eq!(rig.commands(), ["Go"]);
 }
 

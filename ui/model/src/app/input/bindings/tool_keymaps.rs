@@ -478,7 +478,7 @@ fn with_leader(binding: &Binding, scope: &Scope, keymap: &Keymap) -> Option<Bind
     })
 }
 
-const fn is_typing_key(key: Key) -> bool {
+pub(crate) const fn is_typing_key(key: Key) -> bool {
     let edits = matches!(
         key.code,
         Code::Char(_) | Code::Enter | Code::Tab | Code::BackTab | Code::Backspace | Code::Delete

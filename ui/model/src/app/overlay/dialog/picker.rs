@@ -8,6 +8,7 @@ use apex_core::protocol::v2::{Answer, ErrorMessage};
 use super::list::List;
 use super::preview::Preview;
 use super::unlisted::Lookup;
+use crate::app::input::gate::CANCEL_KEY;
 use crate::app::overlay::line;
 use crate::app::windows::recent_files;
 use crate::app::workspace::Workspace;
@@ -18,6 +19,7 @@ use crate::view::{Entry, overlays};
 
 /// After this long without typing, the user has seen the list and means the row that it shows.
 const REACTION_MS: u64 = 400;
+const CLOSING_HINT: &str = "; Esc closes";
 
 /// A key whose result depends on the items, and which therefore waits for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,6 +38,8 @@ pub(super) struct Picker {
     pub(super) preview: Preview,
     lookup: Lookup,
     pub(super) status: String,
+    /// The key that ends the wait that the status describes.
+    pub(super) cancel_key: Option<&'static str>,
     /// The mark of the tool that owns it, or empty.
     pub(super) origin: String,
     /// The detail of a last row that offers to create what the query names.
@@ -104,13 +108,28 @@ impl Picker {
         self.add(self.generation, Vec::new(), true);
         self.options.is_live = false;
         self.options.alternate.clear();
-        self.status = format!("{why}; Esc closes");
+        self.cancel_key = None;
+        self.status = format!("{why}{CLOSING_HINT}");
     }
 
     pub(super) fn take_step(&mut self, step: Step, now: Millis) {
         self.step = Some(step);
         self.is_deliberate = self.list.has_moved()
             || self.list.selected().is_some() && now >= self.typed_at.after(REACTION_MS);
+    }
+
+    /// Returns whether the user has made a choice, which waits for the items.
+    pub(super) const fn is_accepted(&self) -> bool {
+        matches!(self.step, Some(Step::Accept | Step::Alternate))
+    }
+
+    /// Says why there was nothing to choose.
+    pub(super) fn failure(&self) -> String {
+        let why = self
+            .status
+            .strip_suffix(CLOSING_HINT)
+            .unwrap_or("nothing matches");
+        format!("{}: {why}", self.options.title)
     }
 
     pub(super) const fn is_waiting(&self) -> bool {
@@ -240,8 +259,9 @@ impl Picker {
             self.list.items.len()
         );
         let footer = match self.options.alternate.as_str() {
+            _ if let Some(key) = self.cancel_key => format!("{}; {key} cancels", self.status),
             _ if !self.status.is_empty() => self.status.clone(),
-            _ if self.is_waiting() => "waiting for the list; Esc cancels".into(),
+            _ if self.is_waiting() => format!("waiting for the list; {CANCEL_KEY} cancels"),
             "" => "Enter accept  Esc cancel".into(),
             alternate => format!("Enter accept  Ctrl-E {alternate}  Esc cancel"),
         };

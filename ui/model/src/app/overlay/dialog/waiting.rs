@@ -7,18 +7,18 @@ use apex_core::protocol::v2::wording::Availability;
 use crate::app::tools::ToolCommand;
 use crate::app::workspace::Workspace;
 
-/// Says why keys have no effect yet, and how to get the keyboard back.
+/// Says why keys have no effect yet.
 pub(super) fn status(ws: &Workspace, command: &ToolCommand) -> String {
     if command.is_offered(ws) {
-        return "waiting for the tool; Esc cancels".into();
+        return "waiting for the tool".into();
     }
     let tool = &command.tool;
-    format!("{tool} is not running (see `apex tools`); keys wait for it, Esc cancels")
+    format!("{tool} is not running (see `apex tools`); keys wait for it")
 }
 
 /// Returns a better [`status`] if the tool may yet start, and otherwise what the user can do.
 pub(super) fn explain(tool: &str, all: &[ToolInfo]) -> Result<String, String> {
-    let wait = |why| Ok(format!("{tool} {why}; keys wait for it, Esc cancels"));
+    let wait = |why| Ok(format!("{tool} {why}; keys wait for it"));
     // Tools appear one by one while `apex tool install --bundled` runs.
     let Some(info) = all.iter().find(|info| info.name == tool) else {
         return wait("is not installed (see `apex doctor`)");

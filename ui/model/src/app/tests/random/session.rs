@@ -361,8 +361,8 @@ impl Run {
     fn pause(&mut self, mut known: Known) {
         self.settle();
         if known != Known::Selections {
-            for _ in 0..2 {
-                self.world.update(0, Event::Input(key("Esc")));
+            for name in ["Shift-F2", "Esc", "Esc"] {
+                self.world.update(0, Event::Input(key(name)));
             }
             self.world.run();
         }

@@ -60,6 +60,8 @@ pub(super) struct Network {
     pub(super) errors: BTreeSet<String>,
     /// How many keys the second user has typed.
     pub(super) others_count: usize,
+    /// How many more messages the first user's link carries before it stalls.
+    pub(super) allowance: usize,
     has_typist: bool,
     links: [Link; 2],
     jobs: Wire<Job>,
@@ -74,6 +76,7 @@ impl Network {
             tool: Tool::attach(&mut world),
             errors: BTreeSet::new(),
             others_count: 0,
+            allowance: usize::MAX,
             has_typist: false,
             links: Default::default(),
             jobs: Wire::new(),
@@ -104,6 +107,12 @@ impl Network {
         while self.deliver() {}
     }
 
+    /// Drops the first user's link, with the messages that are on it.
+    pub(super) fn cut(&mut self) {
+        self.links[0] = Link::default();
+        self.world.cut(0);
+    }
+
     pub(super) fn wait(&mut self, ms: u64) {
         for _ in 0..ms / TICK_MS {
             self.tick();
@@ -118,7 +127,10 @@ impl Network {
             self.tick();
         }
         let status = self.world.status(0);
-        assert!(!status.contains("Esc"), "keys are still waiting: {status}");
+        assert!(
+            !status.contains("Esc") && !status.contains("cancels"),
+            "keys are still waiting: {status}"
+        );
     }
 
     fn is_busy(&self) -> bool {
@@ -200,11 +212,11 @@ impl Network {
         let now = self.world.now;
         let mut count = 0;
         for ui in 0..2 {
-            if let Some(message) = arrived(&mut self.links[ui].up, now) {
+            if let Some(message) = self.carry(ui, |link| arrived(&mut link.up, now)) {
                 self.receive(ui, message);
                 count += 1;
             }
-            if let Some(message) = arrived(&mut self.links[ui].down, now) {
+            if let Some(message) = self.carry(ui, |link| arrived(&mut link.down, now)) {
                 self.update(ui, Event::Message(message));
                 count += 1;
             }
@@ -219,6 +231,13 @@ impl Network {
             count += 1;
         }
         count > 0
+    }
+
+    fn carry<T>(&mut self, ui: usize, next: impl FnOnce(&mut Link) -> Option<T>) -> Option<T> {
+        let rest = self.allowance.checked_sub(usize::from(ui == 0))?;
+        let message = next(&mut self.links[ui])?;
+        self.allowance = rest;
+        Some(message)
     }
 
     fn receive(&mut self, ui: usize, message: Upward) {

@@ -173,12 +173,9 @@ fn the_keys_after_an_interrupted_motion_are_refused() {
                 rig.read_key();
             }
             rig.interrupt(how);
-            assert!(
-                rig.message().contains("+Recovered"),
-                "{how}: {}",
-                rig.message()
-            );
-            assert_eq!(rig.vim("x<Esc>w"), "ab |cd", "{how}");
+            let status = rig.world.status(0);
+            assert!(status.contains("+Recovered"), "{how}: {status}");
+            assert_eq!(rig.vim("x<Esc>x<S-F2>w"), "ab |cd", "{how}");
         }
     }
 }
@@ -263,6 +260,7 @@ fn an_offered_key_acts_once_or_is_refused_with_those_after_it() {
             assert_eq!(rig.pass_key(), "\nb|");
             continue;
         }
+        rig.keys("Shift-F2");
         assert_eq!(
             rig.message(),
             "typed text moved to +Recovered; t did not answer Enter"

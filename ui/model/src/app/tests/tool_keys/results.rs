@@ -196,6 +196,6 @@ fn the_wait_for_a_tool_does_not_hide_a_notice() {
     rig.world.notify(1, "indexing");
     assert_eq!(
         rig.world.status(0),
-        "keys wait for Go; Esc cancels | indexing"
+        "keys wait for Go; Shift-F2 cancels | indexing"
     );
 }
