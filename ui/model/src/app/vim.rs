@@ -28,6 +28,7 @@ mod window;
 use apex_core::editing::Selection;
 use apex_core::editing::clip::{Clip, Shape};
 use apex_core::editing::vi::lines;
+use apex_core::editing::vi::motion;
 use apex_core::editing::vi::region::{Reach, Region};
 use apex_core::editing::word::is_word;
 use apex_core::ids::{GroupId, ViewId};
@@ -57,7 +58,7 @@ use crate::input::key::{Code, Key};
 use crate::input::vim::command::{Act, Command, Move, Operator, Target, Typing, Verb, Way};
 use crate::input::vim::word::{Mode, Token, Word};
 use crate::input::vim::{notation, table};
-use crate::input::{Edit, Erase, Input};
+use crate::input::{Edit, Erase, Input, Motion};
 use crate::view::{Caret, CaretShape, Modal};
 
 /// The register that holds the last command line.
@@ -342,6 +343,17 @@ impl Vim {
         let is_key = !matches!(input, Input::Mouse(_) | Input::Edit(Edit::Insert(_)));
         if self.grammar.has_operator() && is_key {
             return Some(self.feed(Word::Unknown));
+        }
+        // A list has its own keys for these, and a count applies to them too.
+        if let Input::Edit(Edit::Move(way @ (Motion::Up | Motion::Down))) = input
+            && self.count().is_some()
+        {
+            let to = if *way == Motion::Up {
+                motion::UP
+            } else {
+                motion::DOWN
+            };
+            return Some(self.feed(Word::Move(Move::Text(to))));
         }
         self.grammar.reset();
         self.state.is_replace().then_some(())?;

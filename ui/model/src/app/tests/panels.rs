@@ -430,3 +430,27 @@ fn a_gutter_click_that_two_tools_want_offers_both_commands() {
     world.keys("Down Enter");
     assert_eq!(commands(&world), ["Toggle two"]);
 }
+
+#[test]
+fn vims_counts_motions_and_searches_work_in_a_list() {
+    let (mut world, _) = with_tree(80, 24, &numbered(60));
+    world.set("keys", "vim");
+    for (keys, row) in [
+        ("3j", 3),
+        ("2k", 1),
+        ("12<Down>", 13),
+        ("5G", 4),
+        ("G", 59),
+        ("gg", 0),
+        ("/row 2<CR>", 2),
+        ("3n", 22),
+        ("N", 21),
+        ("?w 1$<CR>", 1),
+        ("ggjH", 0),
+        ("ddxj", 1),
+    ] {
+        world.vim(0, keys);
+        assert_eq!(current(&world, 0), format!("row {row}"), "{keys}");
+    }
+    assert_eq!(world.text_of("+tree").unwrap(), numbered(60));
+}

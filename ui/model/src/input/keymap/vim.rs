@@ -104,6 +104,9 @@ fn build(actions: &[Definition], leader: Option<Key>) -> SmallMap<Mode, Layer> {
                 ..binding.clone()
             });
             for mode in row.modes {
+                if *mode == Mode::Panel && row.modes.len() > 1 && is_for_panels(binding.keys[0]) {
+                    continue;
+                }
                 layers
                     .get_or_default(*mode)
                     .extend([binding.clone()].into_iter().chain(twin.clone()));

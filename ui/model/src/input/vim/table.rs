@@ -46,6 +46,7 @@ const NV: &[Mode] = &[Mode::Normal, Mode::Visual];
 const NP: &[Mode] = &[Mode::Normal, Mode::Panel];
 const VO: &[Mode] = &[Mode::Visual, Mode::Operator];
 const NVO: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Operator];
+const NVOP: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Operator, Mode::Panel];
 const NVI: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Insert];
 const NVP: &[Mode] = &[Mode::Normal, Mode::Visual, Mode::Panel];
 
@@ -126,11 +127,11 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         act(NV, "<C-g>", "show the file's name and size", Act::Describe),
     ]),
     ("Motions", &[
-        row(NVO, "0 1 2 3 4 5 6 7 8 9", "a count; 0 alone is the line's start", Meaning::Digits),
-        motion("h <Left>", "left", m::LEFT),
+        row(NVOP, "0 1 2 3 4 5 6 7 8 9", "a count; 0 alone is the line's start", Meaning::Digits),
+        word(NVO, "h <Left>", "left", Word::Move(Move::Text(m::LEFT))),
         motion("j <Down> <C-j>", "down", m::DOWN),
         motion("k <Up>", "up", m::UP),
-        motion("l <Right>", "right", m::RIGHT),
+        word(NVO, "l <Right>", "right", Word::Move(Move::Text(m::RIGHT))),
         motion("<BS> <C-h> <S-BS>", "left, across lines", m::BACK),
         keys(O, "<Space>", "", "l"),
         keys(O, "<C-n>", "", "j"),
@@ -182,8 +183,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         to("L", "the bottom of the window", Move::Window(Edge::Bottom)),
     ]),
     ("Jumps and scrolling", &[
-        word(NVO, "/", "search forward", Word::Search(Forward)),
-        word(NVO, "?", "search backward", Word::Search(Back)),
+        word(NVOP, "/", "search forward", Word::Search(Forward)),
+        word(NVOP, "?", "search backward", Word::Search(Back)),
         to("n", "repeat the search", Move::SearchAgain(Forward)),
         to("N", "repeat it in the other direction", Move::SearchAgain(Back)),
         to("*", "the next such word", Move::SearchWord { way: Forward, is_whole: true }),
@@ -210,9 +211,9 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         scroll("<C-b> <PageUp> <S-Up> <S-PageUp>", "a page up", Move::Scroll(Back, Distance::Page)),
         scroll("<C-e>", "scroll a row down", Move::Scroll(Forward, Distance::Row)),
         scroll("<C-y>", "scroll a row up", Move::Scroll(Back, Distance::Row)),
-        act(NV, "zt z<CR>", "scroll the line to the top", Act::Align(Edge::Top)),
-        act(NV, "zz z.", "scroll the line to the middle", Act::Align(Edge::Middle)),
-        act(NV, "zb z-", "scroll the line to the bottom", Act::Align(Edge::Bottom)),
+        act(NVP, "zt z<CR>", "scroll the line to the top", Act::Align(Edge::Top)),
+        act(NVP, "zz z.", "scroll the line to the middle", Act::Align(Edge::Middle)),
+        act(NVP, "zb z-", "scroll the line to the bottom", Act::Align(Edge::Bottom)),
     ]),
     ("Operators", &[
         operator(NVO, "d", "delete", Operator::Delete),
@@ -341,17 +342,8 @@ const BUILT_IN: &[(&str, &[Row])] = &[
         action(I, "<C-n> <C-p> <C-x><C-o> <C-x><C-n> <C-x><C-f>", "complete", "complete"),
     ]),
     ("Lists and the help", &[
-        action(P, "j", "go down", "cursor-down"),
-        action(P, "k", "go up", "cursor-up"),
-        action(P, "h", "go left, or collapse", "cursor-left"),
-        action(P, "l", "go right, or expand", "cursor-right"),
-        action(P, "gg", "go to the start", "cursor-start"),
-        action(P, "G", "go to the end", "cursor-end"),
-        action(P, "<C-d> <C-f>", "go a page down", "cursor-page-down"),
-        action(P, "<C-u> <C-b>", "go a page up", "cursor-page-up"),
-        action(P, "/", "search", "find"),
-        action(P, "n", "go to the next match", "next-match"),
-        action(P, "N", "go to the previous match", "previous-match"),
+        counted(P, "h", "go left, or collapse", "cursor-left"),
+        counted(P, "l", "go right, or expand", "cursor-right"),
         action(P, "q", "return to the text", "escape"),
     ]),
 ];
@@ -483,11 +475,11 @@ const fn act(modes: Modes, keys: Str, help: Str, act: Act) -> Row {
 }
 
 const fn to(keys: Str, help: Str, to: Move) -> Row {
-    word(NVO, keys, help, Word::Move(to))
+    word(NVOP, keys, help, Word::Move(to))
 }
 
 const fn scroll(keys: Str, help: Str, to: Move) -> Row {
-    word(NV, keys, help, Word::Move(to))
+    word(NVP, keys, help, Word::Move(to))
 }
 
 const fn motion(keys: Str, help: Str, motion: Motion) -> Row {
