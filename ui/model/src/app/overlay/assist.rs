@@ -221,6 +221,7 @@ impl Assist {
         view: ViewId,
         edit: &Edit,
     ) -> bool {
+        self.menu.take_if(|menu| !menu.keep_up(ws));
         self.stops = self.stops.take().and_then(|stops| stops.follow(ws));
         if *edit != Edit::Tab {
             return false;
@@ -314,7 +315,7 @@ impl Assist {
     fn open_menu(&self, ws: &mut Workspace, caret: Caret, trigger: Option<char>) -> Menu {
         // In a placeholder, Tab after a short name must not start another snippet.
         let is_wanted = trigger.is_none() || self.stops.is_none();
-        let buffer = ws.state().buffer(caret.buffer).filter(|_| is_wanted);
+        let buffer = ws.node().shown(caret.buffer).filter(|_| is_wanted);
         let settings = buffer.map(|buffer| BufferSettings::new(ws.state(), buffer));
         let snippets = settings.map(|settings| self.library.for_buffer(&settings));
         Menu::new(ws, caret, trigger, snippets.unwrap_or_default())
@@ -325,7 +326,7 @@ impl Assist {
         let Some(caret) = Caret::of(ws) else {
             return false;
         };
-        let is_path = ws.state().buffer(caret.buffer).is_some_and(|buffer| {
+        let is_path = ws.node().shown(caret.buffer).is_some_and(|buffer| {
             let mut before = buffer.text().chars_before(caret.position);
             before.find(|c| !is_word(*c) && !is_name_symbol(*c) && !".-+@".contains(*c))
                 == Some('/')
@@ -352,19 +353,14 @@ impl Assist {
     fn menu_after(&self, ws: &mut Workspace, previous: Option<Menu>, edit: &Edit) -> Option<Menu> {
         let caret = Caret::of(ws)?;
         let last = ws
-            .state()
-            .buffer(caret.buffer)?
+            .node()
+            .shown(caret.buffer)?
             .text()
             .char_at(caret.position.checked_sub(1)?)?;
-        let continued = |old: Caret| Caret {
-            version: old.version.next(),
-            position: caret.position,
-            word_start: caret.word_start,
-            ..old
-        };
+
         let has_several = ws.selections(ViewId::Body(caret.window)).len() > 1;
         let is_continued = |menu: &Menu| {
-            continued(menu.caret) == caret
+            menu.caret.window == caret.window
                 && (has_several || menu.caret.word_start == caret.word_start)
         };
         if let Some(mut menu) = previous.filter(|menu| is_word(last) && is_continued(menu)) {
@@ -377,7 +373,7 @@ impl Assist {
             }
             return Some(menu);
         }
-        let is_automatic = (ws.state().buffer(caret.buffer))
+        let is_automatic = (ws.node().shown(caret.buffer))
             .and_then(|buffer| BufferSettings::new(ws.state(), buffer).get(AUTOMATIC_SETTING))
             .map_or(!ws.session.is_acme(), |value| {
                 !matches!(value, "off" | "no" | "false")
@@ -393,7 +389,7 @@ impl Assist {
 
     /// Drops whatever no longer applies at the cursor.
     fn follow(&mut self, ws: &Workspace) {
-        self.menu.take_if(|menu| Caret::of(ws) != Some(menu.caret));
+        self.menu.take_if(|menu| !menu.keep_up(ws));
         self.popup = self.popup.take().and_then(|popup| popup.follow(ws));
         self.stops = self.stops.take().and_then(|stops| stops.follow(ws));
     }

@@ -130,6 +130,10 @@ pub(super) fn carry(
     mut extra: Vec<Splice>,
 ) -> Option<Vec<Splice>> {
     let (id, buffer, _) = ws.text(view)?;
+    // Their positions are in the logged text.
+    if extra.is_empty() || ws.node().has_draft(id) {
+        return extra.is_empty().then_some(extra);
+    }
     extra.order_by_key(|splice| splice.at);
     let carried = ws.node().carry(id, base, extra).ok()?;
     let aligned = |splice: &Splice| {

@@ -1,7 +1,8 @@
 //! The completions for one word: asking tools, ranking their answers, and the selection.
 //!
-//! A menu lasts only while the buffer changes by typing at its cursor. Positions in an answer are
-//! therefore valid up to the requested position, and shifted by the typed text after it.
+//! A menu lasts while its word changes only by typing at the cursor. Positions in an answer are
+//! therefore valid up to the requested position, and shifted by the typed text after it. If
+//! someone else's edit moves the word, the menu moves with it.
 
 use std::cmp::Reverse;
 use std::rc::Rc;
@@ -13,6 +14,7 @@ use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::overlay::{
     Completion, CompletionRequest, Event, Resolution,
 };
+use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::small_map::SmallMap;
 use apex_core::text::{Span, Text};
 
@@ -35,7 +37,7 @@ const WORDS_PREFIX_LEN_MIN: u64 = 3;
 /// The most text that an item may replace, in code points.
 const REPLACED_LEN_MAX: u64 = 256;
 
-/// The primary cursor, in a file that this UI can edit directly.
+/// The primary cursor, in a file that this UI can edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Caret {
     pub(super) window: WindowId,
@@ -51,7 +53,7 @@ impl Caret {
             return None;
         };
         let (id, buffer, shown) = ws.text(view)?;
-        if buffer.kind() != BufferKind::File || !shown.dot.is_empty() || !ws.leads_text(view) {
+        if buffer.kind() != BufferKind::File || !shown.dot.is_empty() || ws.session.is_watcher {
             return None;
         }
         let word_start = words::start(buffer.text(), shown.dot.q0)?;
@@ -64,8 +66,25 @@ impl Caret {
         })
     }
 
+    fn surroundings(self, ws: &Workspace) -> (String, Anchor<u64>) {
+        let revision = ws.node().revision(self.buffer);
+        let around = ws.node().shown(self.buffer).map(|buffer| {
+            let text = buffer.text();
+            let start = text.line_start(text.line_of(self.position));
+            let start = start.max(self.position.saturating_sub(REPLACED_LEN_MAX));
+            let end = text
+                .line_end(self.position)
+                .min(self.position + REPLACED_LEN_MAX);
+            text.slice(Span::new(start, end))
+        });
+        (
+            around.unwrap_or_default(),
+            Anchor::new(revision, self.position, Gravity::Left),
+        )
+    }
+
     fn text_from(self, ws: &Workspace, start: u64) -> String {
-        let text = ws.state().buffer(self.buffer).map(Buffer::text);
+        let text = ws.node().shown(self.buffer).map(Buffer::text);
         let span = Span::new(start, self.position);
         text.map_or_else(String::new, |it| it.slice(span.clamped(it.len())))
     }
@@ -155,6 +174,12 @@ enum Focus {
 #[derive(Debug)]
 pub(super) struct Menu {
     pub(super) caret: Caret,
+    /// The part of the cursor's line that an item may replace, and the cursor.
+    surroundings: (String, Anchor<u64>),
+    /// How far the word has moved since the request.
+    shift: i64,
+    /// Whether the request waits until the tools can see the typed text.
+    is_unsent: bool,
     request: Option<CompletionRequest>,
     unanswered: Vec<AttachmentId>,
     is_incomplete: bool,
@@ -176,6 +201,9 @@ impl Menu {
     ) -> Self {
         let mut menu = Self {
             caret,
+            surroundings: caret.surroundings(ws),
+            shift: 0,
+            is_unsent: false,
             request: None,
             unanswered: Vec::new(),
             is_incomplete: false,
@@ -207,7 +235,9 @@ impl Menu {
         self.request = Some(request);
         self.is_incomplete = false;
         self.unanswered.clear();
-        if !ws.state().is_private(request.buffer) && !ws.session.is_offline() {
+        self.shift = 0;
+        self.is_unsent = ws.node().has_draft(request.buffer);
+        if !self.is_unsent && !ws.state().is_private(request.buffer) && !ws.session.is_offline() {
             self.unanswered = tools::completion_providers(ws);
         }
         for tool in &self.unanswered {
@@ -215,15 +245,34 @@ impl Menu {
         }
     }
 
+    /// Follows changes that are not the user's. Returns whether the cursor is still in its place.
+    pub(super) fn keep_up(&mut self, ws: &Workspace) -> bool {
+        let Some(caret) = Caret::of(ws).filter(|caret| caret.window == self.caret.window) else {
+            return false;
+        };
+        if caret == self.caret {
+            return true;
+        }
+        let (line, end) = std::mem::replace(&mut self.surroundings, caret.surroundings(ws));
+        let shift = caret.position.cast_signed() - self.caret.position.cast_signed();
+        for candidate in &mut self.candidates {
+            candidate.start = candidate.start.saturating_add_signed(shift);
+        }
+        self.shift += shift;
+        self.caret = caret;
+        line == self.surroundings.0 && end.exact(ws.node()) == Some(caret.position)
+    }
+
     /// Follows the typing or erasing of one character of the word, whose last is now `last`.
     pub(super) fn follow(&mut self, ws: &mut Workspace, caret: Caret, last: char) {
         let before = std::mem::replace(&mut self.caret, caret);
+        self.surroundings = caret.surroundings(ws);
         if self.is_active() {
             self.focus = Focus::Best;
         }
-        let is_erased = self
-            .request
-            .is_some_and(|request| caret.position < request.position);
+        let is_erased = self.request.is_some_and(|request| {
+            caret.position < request.position.saturating_add_signed(self.shift)
+        });
         if is_erased {
             self.candidates
                 .retain(|candidate| candidate.start <= caret.position);
@@ -256,9 +305,10 @@ impl Menu {
                 .map_or(items.is_empty(), |origin| origin.tool != tool)
         });
         for (index, item) in (0..).zip(items) {
+            let word_start = self.caret.word_start.saturating_add_signed(-self.shift);
             let at = item
                 .replace
-                .unwrap_or(Span::new(self.caret.word_start, request.position));
+                .unwrap_or(Span::new(word_start, request.position));
             if (at.q0..=at.q1).contains(&request.position) && at.len() <= REPLACED_LEN_MAX {
                 self.candidates.push(Candidate {
                     origin: Some(Origin {
@@ -267,7 +317,11 @@ impl Menu {
                         index,
                     }),
                     overhang: at.q1 - request.position,
-                    ..Candidate::local(item, at.q0, request.version)
+                    ..Candidate::local(
+                        item,
+                        at.q0.saturating_add_signed(self.shift),
+                        request.version,
+                    )
                 });
             }
         }
@@ -301,13 +355,21 @@ impl Menu {
         Some(&found.item.documentation)
     }
 
-    /// Adds words from the buffers if that is due.
+    /// Asks the tools, and adds words from the buffers, if that is due.
     pub(super) fn advance(&mut self, ws: &mut Workspace) {
+        if self.is_unsent && !ws.node().has_draft(self.caret.buffer) {
+            self.ask(ws, self.request.and_then(|request| request.trigger));
+        }
         if self.words_due.is_none_or(|due| ws.now < due) {
             return;
         }
         let caret = self.caret;
-        let found = words::find(ws.state(), caret.buffer, caret.word_start, &caret.word(ws));
+        let found = words::find(
+            &ws.node().shown_state(),
+            caret.buffer,
+            caret.word_start,
+            &caret.word(ws),
+        );
         self.candidates
             .retain(|candidate| candidate.origin.is_some());
         self.candidates.extend(found.into_iter().map(|text| {
@@ -327,7 +389,7 @@ impl Menu {
         self.candidates.retain(|old| !old.is_user_snippet());
         let caret = self.caret;
         let is_active = self.is_active();
-        let Some(buffer) = ws.state().buffer(caret.buffer) else {
+        let Some(buffer) = ws.node().shown(caret.buffer) else {
             return;
         };
         let lists_all = is_active && caret.word_start == caret.position;
