@@ -294,7 +294,10 @@ impl Delivery {
                 draft.prepend_found(unpacked.found.advance(found_count));
                 self.await_sync();
             }
-            self.adopt(node, target, unpacked.found);
+            if let Some(cursor) = self.adopt(node, target, unpacked.found) {
+                let revision = node.revision(id);
+                node.drafts.restored.push((revision, cursor));
+            }
         }
         self.recoveries
             .add_patch(&node.state, target, &unpacked.missing);
@@ -303,12 +306,14 @@ impl Delivery {
     }
 
     /// Merges a patch into the shown text of its target, as if the user had just typed it.
-    fn adopt(&mut self, node: &mut Node, target: &Target, mut patch: Patch) {
+    /// Returns where the last edit ends.
+    fn adopt(&mut self, node: &mut Node, target: &Target, mut patch: Patch) -> Option<u64> {
         let id = target
             .find(&node.state)
             .filter(|id| node.check_writable(*id).is_ok());
         let Some((id, shown)) = id.and_then(|id| Some((id, node.shown(id)?))) else {
-            return self.recoveries.add_patch(&node.state, target, &patch);
+            self.recoveries.add_patch(&node.state, target, &patch);
+            return None;
         };
         patch.repack();
         let known = retrace::changes_since(&patch.base, shown);
@@ -322,6 +327,11 @@ impl Delivery {
             Timing::Late,
         );
         projection::renew_groups(node, &mut merged.strokes);
+        let last = merged
+            .strokes
+            .last()
+            .and_then(|stroke| stroke.splices.first());
+        let end = last.map(|splice| splice.at.q0 + splice.text.chars().count() as u64);
         for stroke in merged.strokes {
             let group = stroke.joining.group;
             projection::add(node, id, stroke.splices, group, self.sent_count(id))
@@ -329,6 +339,7 @@ impl Delivery {
             self.mark_late(node, id);
         }
         self.add_conflicts(node, id, &merged.conflicts);
+        end
     }
 
     fn add_conflicts(&mut self, node: &Node, id: BufferId, conflicts: &[Conflict]) {

@@ -3,6 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use super::revision::Revision;
 use super::splices::Recent;
 use super::trail::{Projection, Trail};
 use crate::ids::{AttachmentId, BufferId, SERVER, Seq, Shard};
@@ -23,6 +24,8 @@ pub(in crate::replica) struct Drafts {
     pub(in crate::replica) author: Option<AttachmentId>,
     pub(in crate::replica) all: BTreeMap<BufferId, Draft>,
     pub(in crate::replica) trails: BTreeMap<BufferId, Trail>,
+    /// The end of the last edit of each draft that has come back from a spool.
+    pub(in crate::replica) restored: Vec<(Revision, u64)>,
     begun_count: u64,
 }
 

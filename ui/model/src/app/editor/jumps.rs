@@ -3,11 +3,14 @@
 //! Jumps are observed, not reported: any move to another line or window that was not made by typing
 //! or ordinary cursor motion is one. That covers commands, pickers, tools and scripts alike.
 
+use apex_core::exec::Invocation;
 use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::Bookmark;
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::replica::windows;
+use apex_core::sam::address::user as address;
+use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
 use crate::app::failure::{Result, miss};
@@ -142,4 +145,33 @@ impl Jumps {
         let which = if is_back { "earlier" } else { "later" };
         miss(format!("no {which} position"))
     }
+}
+
+/// Carries out a command such as `:12` while the command engine cannot, because it would wait for
+/// the daemon to deliver a draft or the lead. Returns `None` for any other command.
+pub(crate) fn go_offline(ws: &mut Workspace, invocation: &Invocation) -> Option<()> {
+    let Invocation::Command { view, text } = invocation else {
+        return None;
+    };
+    let wanted = text.strip_prefix(':')?;
+    let view = ViewId::Body(view.window()?);
+    let (id, buffer, shown) = ws.text(view)?;
+    if !ws.session.is_offline() || !ws.pending.is_shown() || ws.state().awaits_text(id) {
+        return None;
+    }
+    let wanted = match wanted.parse::<u64>() {
+        Ok(line @ 1..) if !wanted.starts_with('+') => {
+            format!("{}:1", line.min(buffer.text().line_count()))
+        }
+        _ => wanted.into(),
+    };
+    // The meaning of a pattern depends on the engine's dialect.
+    if wanted.contains(['/', '?']) {
+        return None;
+    }
+    let at = address::resolve(buffer.text(), shown.dot, &wanted, Dialect::Extended).ok()?;
+    ws.set_focus(view);
+    ws.set_dot(view, at);
+    reveal(ws, view, at.q0, Reveal::Quarter);
+    Some(())
 }

@@ -30,6 +30,10 @@ impl Router {
             }
         }
         self.must_settle = true;
+        if editor::jumps::go_offline(ws, &invocation).is_some() {
+            self.editor.on_command(ws);
+            return Ok(());
+        }
         // Later steps would be typed into the question.
         let is_alone = !self.gate.queue.has_steps() && !self.macros.is_playing();
         let has_asked = is_alone && self.overlays.dialogs.ask_for_name(ws, &invocation);

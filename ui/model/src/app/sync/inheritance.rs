@@ -1,6 +1,11 @@
 //! Takes over the edits in the spools of earlier UIs, and says when those spools can go.
 
+use apex_core::ids::ViewId;
+use apex_core::replica::pending::take_restored_cursors;
+use apex_core::text::Span;
+
 use crate::app::events::{Effect, Opening};
+use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 
 #[derive(Debug, Default)]
@@ -8,11 +13,14 @@ pub(crate) struct Inheritance {
     has_spools: bool,
     /// Whether text without a place is on its way to `+Recovered`.
     has_text: bool,
+    /// Whether the user has placed a cursor, with an input or an address on the command line.
+    pub(super) keeps_cursors: bool,
 }
 
 impl Inheritance {
     /// Gives the client the edits.
     pub(crate) fn begin(&mut self, ws: &mut Workspace, opening: &mut Opening) {
+        self.keeps_cursors |= opening.files.iter().any(|file| !file.address.is_empty());
         let session = &mut ws.session;
         for (name, text) in opening.typed.drain(..) {
             session
@@ -38,6 +46,25 @@ impl Inheritance {
         let client = &ws.session.client;
         if self.has_spools && !client.is_recovering() && !client.is_delivering() {
             self.release(ws);
+        }
+    }
+
+    /// Puts the cursors after the text that has come back.
+    pub(super) fn place_cursors(&self, ws: &mut Workspace) {
+        let cursors = take_restored_cursors(ws.node_mut());
+        if self.keeps_cursors {
+            return;
+        }
+        for cursor in cursors {
+            let q = cursor.get(ws.node());
+            let windows = Vec::from_iter(ws.state().windows_of(cursor.revision().buffer()));
+            let focused = ws
+                .focused_window()
+                .filter(|window| windows.contains(window));
+            if let Some(view) = focused.or(windows.first().copied()).map(ViewId::Body) {
+                ws.set_dot(view, Span::at(q));
+                reveal(ws, view, q, Reveal::Cursor);
+            }
         }
     }
 

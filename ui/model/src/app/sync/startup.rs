@@ -333,6 +333,14 @@ impl Startup {
 }
 
 impl Part for Startup {
+    fn before_input(&mut self, _ws: &Workspace) {
+        self.inheritance.keeps_cursors = true;
+    }
+
+    fn settle(&mut self, ws: &mut Workspace) {
+        self.inheritance.place_cursors(ws);
+    }
+
     fn on_reply(
         &mut self,
         ws: &mut Workspace,

@@ -249,3 +249,29 @@ fn undo_keeps_the_text_of_a_ui_whose_attachment_has_expired() {
         assert!(room.finish().starts_with(start), "{ui}");
     }
 }
+
+#[test]
+fn going_to_a_line_and_completing_work_offline_and_the_cursor_comes_back() {
+    for (away, way) in returns() {
+        let mut room = Room::new(LINES, &[0, 0]);
+        room.world.cut(away);
+        room.press(away, "x Ctrl-G 4 Enter End Space thr Ctrl-N Enter");
+        let ui = room.return_after(away, "Right", way);
+        let expected = "xone 1\ntwo 2\nthree 3\nfour 4 three|\nfive 5\n";
+        assert_eq!(room.world.shown(ui, room.view), expected, "{away} {way:?}");
+    }
+}
+
+#[test]
+fn a_completion_survives_the_typing_of_another_ui() {
+    for (own, other) in [(0, 1), (1, 0)] {
+        let mut room = Room::new(LINES, &[0, 0]);
+        for keys in ["Ctrl-End th", "r", "Ctrl-N", "Enter"] {
+            room.press(own, keys);
+            room.press(other, "z");
+            room.world.run();
+        }
+        let expected = format!("zzzz{}three|", &LINES[1..]);
+        assert_eq!(room.world.shown(own, room.view), expected, "{own}");
+    }
+}
