@@ -21,6 +21,8 @@ pub mod comparison;
 
 pub mod keymap;
 
+mod alerts;
+
 pub mod records;
 
 pub mod proposal;

@@ -16,10 +16,10 @@ pub use self::codec::{
 };
 pub use self::spec::{Lifetime, Owner, Scope, Spec};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
+use crate::model::alerts::Alerts;
 use crate::model::keymap::Keymap;
 use crate::model::panel::Dock;
 use crate::model::rule::Rule;
-use crate::model::term::alerts::Alerts;
 
 /// Declares a constant for each record, and lists them in [`ALL`].
 macro_rules! registry {

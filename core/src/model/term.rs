@@ -20,15 +20,14 @@ use crate::model::entry::{ApplyLimits, BufferKind, BufferOp, TermLine, TermOp};
 use crate::text::edit::Splice;
 use crate::text::{Span, count};
 
-pub(super) mod alerts;
 mod changes;
 mod frame;
 pub mod mode;
 mod style;
 
-pub use self::alerts::{Alert, Alerts};
 pub use self::frame::Frame;
 pub use self::style::{Colour, Style, attribute};
+pub use super::alerts::{Alert, Alerts};
 
 /// Most rows or columns of a terminal.
 pub const SIZE_MAX: u16 = 4096;

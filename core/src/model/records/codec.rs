@@ -5,10 +5,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::ids::{AttachmentId, BufferId, GroupId, Version, WindowId};
+use crate::model::alerts::Alerts;
 use crate::model::keymap::Keymap;
 use crate::model::panel::{Dock, Side};
 use crate::model::rule::Rule;
-use crate::model::term::alerts::Alerts;
 
 /// An encoding of values as text.
 pub trait Codec {
