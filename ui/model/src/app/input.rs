@@ -2,6 +2,7 @@
 
 pub(super) mod actions;
 pub(super) mod bindings;
+pub(super) mod choice;
 pub(super) mod gate;
 pub(super) mod intent;
 pub(super) mod macros;

@@ -1,19 +1,14 @@
 //! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
 pub(super) mod assist;
-pub(super) mod binary;
-mod choice;
 pub(super) mod dialog;
 pub(super) mod fuzzy;
-pub(super) mod hidden;
 pub(super) mod line;
 pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
-mod secret;
+pub(super) mod protected;
 pub(super) mod stack;
-mod sudo;
-pub(super) mod trust;
 
 use std::fmt::Debug;
 

@@ -11,7 +11,6 @@ mod parts;
 mod playing;
 mod reports;
 mod running;
-mod secrets;
 mod steps;
 mod vim;
 mod vim_line;
@@ -43,7 +42,7 @@ use super::events::Opening;
 use super::failure::{Failure, Result};
 use super::input::bindings::{Bindings, Keyboard, Press};
 use super::input::gate::Gate;
-use super::input::intent::{Intent, focused_edit};
+use super::input::intent::{Intent, Outcome, focused_edit};
 use super::input::macros::Macros;
 use super::input::queue::{Paste, Step};
 use super::input::task::Task;
@@ -52,7 +51,7 @@ use super::overlay::Context;
 use super::overlay::assist::Used;
 use super::overlay::assist::library::Library;
 use super::overlay::prompt::History;
-use super::overlay::stack::{Outcome, Overlays};
+use super::overlay::stack::Overlays;
 use super::screen::notices::Notices;
 use super::screen::themes::Themes;
 use super::screen::{file_row, status};
@@ -307,7 +306,8 @@ impl Router {
                 ws.clear_message();
             }
             if bound.kind() == Kind::Paste && self.clipboard.is_stale(ws) {
-                self.await_clipboard(ws, Paste::Key(bound.clone()));
+                self.clipboard
+                    .read(ws, &mut self.gate.queue, Paste::Key(bound.clone()));
                 return Ok(());
             }
             if matches!(bound, Input::Action(_)) {
@@ -433,9 +433,9 @@ impl Router {
         }
         if self.pointer.is_idle() && mouse.y == 0 && mouse.is_press() {
             let line = self.status_line(ws, None);
-            let question = self.overlays.announcement(ws);
+            let question = self.overlays.protected.announcement(ws);
             if question.is_some_and(|it| status::is_at(ws, &line, &it, mouse.x)) {
-                return self.open_question(ws);
+                return self.overlays.protected.open_announced(ws);
             }
             let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
             if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
@@ -450,7 +450,7 @@ impl Router {
             }
         }
         if self.pointer.is_idle() {
-            if let rows::Outcome::Used(intent) = self.rows.on_mouse(ws, mouse) {
+            if let Outcome::Used(intent) = self.rows.on_mouse(ws, mouse) {
                 return self.route(ws, intent);
             }
             if let Some(commands) = gutter::click(ws, mouse) {
@@ -480,13 +480,14 @@ impl Router {
         }
         match intent {
             Intent::Edit(_, Edit::Paste { .. }) if self.clipboard.is_stale(ws) => {
-                self.await_clipboard(ws, Paste::Chord(intent));
+                self.clipboard
+                    .read(ws, &mut self.gate.queue, Paste::Chord(intent));
             }
             Intent::Edit(view, edit) => {
                 let view = consoles::aim(ws, view, &edit);
                 let edit = match rows::on_edit(ws, view, edit)? {
-                    rows::Outcome::Used(next) => return self.route(ws, next),
-                    rows::Outcome::Left(edit) => edit,
+                    Outcome::Used(next) => return self.route(ws, next),
+                    Outcome::Left(edit) => edit,
                 };
                 if let Some(edit) = self
                     .terminal
@@ -501,6 +502,11 @@ impl Router {
                 help.follow(ws, config, view, at.q0)?;
             }
             Intent::Run(invocation) => self.run(ws, invocation)?,
+            Intent::Approved(invocation) => {
+                ws.clear_message();
+                self.commands.engine.approve();
+                self.run(ws, invocation)?;
+            }
             Intent::Input(input) => self.gate.queue.cause(vec![input]),
             Intent::Submit(line) => {
                 self.history.add(&line);

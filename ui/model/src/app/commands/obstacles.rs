@@ -7,7 +7,7 @@ use apex_core::ids::ViewId;
 use apex_core::protocol::v2::extension::overlay::Obstacle;
 use apex_core::text::name::quote;
 
-use crate::app::overlay::trust::{Command, Need, Question};
+use crate::app::overlay::protected::trust::{Command, Need, Question};
 use crate::app::tools::{ToolCommand, view_of};
 
 use crate::app::part::Part;

@@ -10,6 +10,7 @@ use apex_core::model::term::Term;
 
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};
+use crate::app::input::queue::{Paste, Queue};
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
@@ -90,7 +91,9 @@ impl Clipboard {
         (self.has_program || asks_terminal) && !self.is_fresh
     }
 
-    pub(crate) fn read(&mut self, ws: &mut Workspace) {
+    /// Makes a paste wait for the desktop clipboard.
+    pub(crate) fn read(&mut self, ws: &mut Workspace, queue: &mut Queue, paste: Paste) {
+        queue.push_paste(paste);
         self.request(ws);
         let will_answer = self.has_program || self.terminal == TerminalSupport::Answers;
         let deadline = (!will_answer).then(|| ws.now.after(READ_WAIT_MS));

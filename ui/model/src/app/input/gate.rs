@@ -75,6 +75,13 @@ impl Gate {
         self.len() == 0
     }
 
+    /// Returns whether more is held than the end of a click.
+    pub(crate) fn has_presses(&self) -> bool {
+        self.queue
+            .typed()
+            .any(|input| input.is_click() || input.mouse_kind().is_none())
+    }
+
     /// Returns whether an input is an Esc that belongs to the held keys. With vim keys, one ends
     /// every insertion, so only a second one asks to stop waiting.
     pub(crate) fn is_escape_ahead(&self, ws: &Workspace, input: &Input) -> bool {

@@ -13,6 +13,8 @@ use crate::input::{Edit, Input};
 pub(crate) enum Intent {
     Edit(ViewId, Edit),
     Run(Invocation),
+    /// Runs a command that the user has just consented to.
+    Approved(Invocation),
     /// Performs what the user has chosen in the palette.
     Input(Input),
     /// Runs a line from the prompt and adds it to the history.
@@ -30,6 +32,14 @@ pub(crate) enum Intent {
         typed: String,
         candidates: Vec<String>,
     },
+}
+
+/// The result of offering an input to a part.
+#[derive(Debug)]
+pub(crate) enum Outcome<T> {
+    Used(Option<Intent>),
+    /// This is left for the next part.
+    Left(T),
 }
 
 impl Intent {

@@ -9,9 +9,9 @@ use std::rc::Rc;
 use apex_core::exec::{self, Invocation};
 use apex_core::ids::AttachmentId;
 
+use super::choice::Choice;
 use super::intent::Intent;
 use crate::app::failure::{Result, fail};
-use crate::app::overlay::assist::Choice;
 use crate::input::key::Key;
 use crate::input::vim::command::Command;
 use crate::input::vim::word::Token;

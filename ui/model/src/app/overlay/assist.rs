@@ -20,7 +20,6 @@ use apex_core::model::entry::BufferKind;
 use apex_core::protocol::v2::extension::overlay::{Resolution, Update};
 use apex_core::text::edit::Splice;
 
-use self::insert::Insertion;
 use self::library::Library;
 use self::menu::{Candidate, Caret, Menu, Origin};
 use self::popup::Popup;
@@ -28,6 +27,7 @@ use self::stops::Stops;
 use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::editor::Editor;
 use crate::app::failure::{Result, fail};
+use crate::app::input::choice::{Choice, Insertion};
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
@@ -45,14 +45,6 @@ struct Accepted {
     origin: Origin,
     view: ViewId,
     group: GroupId,
-}
-
-/// The effect of a key on the text or the selections, in a form that a macro can play.
-#[derive(Clone, Debug)]
-pub(crate) enum Choice {
-    Insert(Insertion),
-    /// Goes this many tab stops forward.
-    Stop(isize),
 }
 
 /// What became of the last input, if it was used here.

@@ -5,23 +5,17 @@ use std::rc::Rc;
 use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
-use super::choice::ChoicePrompt;
 use super::dialog::Dialogs;
-use super::secret::SecretPrompt;
-use super::sudo::SudoPrompt;
-use super::trust::TrustPrompt;
+use super::protected::Protected;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::search::Search;
 use crate::app::failure::{Result, miss};
-use crate::app::input::intent::Intent;
+use crate::app::input::intent::{Intent, Outcome};
 use crate::app::part::{Part, Reply};
 use crate::app::terminal::copy::CopyMode;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;
-
-/// It is read before the keymap, so it works in every mode and window.
-const OPEN_QUESTION: &str = "Alt-Shift-Z";
 
 /// The layers, from the bottom up. The named ones remember things while they are closed, such as
 /// the last query, and so are never removed.
@@ -31,35 +25,18 @@ pub(crate) struct Overlays {
     pub(crate) assist: Assist,
     pub(crate) search: Search,
     pub(crate) dialogs: Dialogs,
-    pub(crate) trust: TrustPrompt,
-    pub(crate) choice: ChoicePrompt,
-    pub(crate) sudo: SudoPrompt,
-    pub(crate) secret: SecretPrompt,
     pushed: Vec<Box<dyn Overlay>>,
-}
-
-/// What became of an input.
-#[derive(Debug)]
-pub(crate) enum Outcome {
-    Used(Option<Intent>),
-    /// This input is left for the windows, unless the key is unbound.
-    Left(Option<Input>),
+    pub(crate) protected: Protected,
 }
 
 impl Overlays {
     fn layers(&self) -> impl Iterator<Item = &dyn Overlay> {
-        let fixed: [&dyn Overlay; _] = [
-            &self.copy_mode,
-            &self.assist,
-            &self.search,
-            &self.dialogs,
-            &self.trust,
-            &self.choice,
-            &self.sudo,
-            &self.secret,
-        ];
+        let fixed: [&dyn Overlay; _] = [&self.copy_mode, &self.assist, &self.search, &self.dialogs];
         let pushed = self.pushed.iter().map(|overlay| &**overlay as &dyn Overlay);
-        fixed.into_iter().chain(pushed)
+        fixed
+            .into_iter()
+            .chain(pushed)
+            .chain([&self.protected as &dyn Overlay])
     }
 
     pub(crate) fn push(&mut self, overlay: impl Overlay + 'static) {
@@ -74,29 +51,6 @@ impl Overlays {
     pub(crate) fn dismiss(&mut self, ws: &mut Workspace) {
         self.pushed.clear();
         self.search.dismiss(ws);
-    }
-
-    /// Describes the question that waits for the user to open it.
-    pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
-        let text = self
-            .secret
-            .announcement(ws)
-            .or_else(|| self.choice.announcement(ws))?;
-        Some(format!("{text} ({OPEN_QUESTION})"))
-    }
-
-    pub(crate) fn is_question_opened_by(&self, ws: &Workspace, input: &Input) -> bool {
-        self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION)
-    }
-
-    pub(crate) fn open_question(&mut self) -> Result {
-        if self.secret.open_announced() {
-            return Ok(());
-        }
-        if !self.pushed.is_empty() {
-            return miss("close the command line or the menu first, with Esc");
-        }
-        self.choice.open_announced()
     }
 
     pub(crate) fn has_keyboard(&self) -> bool {
@@ -114,9 +68,7 @@ impl Overlays {
 
     /// Returns whether the keyboard is with an overlay that does not act on the focused window.
     pub(crate) fn is_modal(&self) -> bool {
-        !self.pushed.is_empty()
-            || self.dialogs.is_open()
-            || self.choice.presence() == Presence::Focused
+        !self.pushed.is_empty() || self.dialogs.is_open() || self.protected.choice.is_open()
     }
 
     pub(crate) fn handle(
@@ -124,16 +76,15 @@ impl Overlays {
         cx: &mut Context<'_>,
         raw: &Input,
         mut bound: Option<Input>,
-    ) -> Result<Outcome> {
+    ) -> Result<Outcome<Option<Input>>> {
+        if let Response::Fail(failure) = self.protected.handle(cx, raw, bound.as_ref()) {
+            return Err(failure);
+        }
         let fixed: [&mut dyn Overlay; _] = [
             &mut self.copy_mode,
             &mut self.assist,
             &mut self.search,
             &mut self.dialogs,
-            &mut self.trust,
-            &mut self.choice,
-            &mut self.sudo,
-            &mut self.secret,
         ];
         for index in (0..fixed.len() + self.pushed.len()).rev() {
             let pushed = index.checked_sub(fixed.len());
@@ -182,6 +133,6 @@ impl Part for Overlays {
 
     fn on_reply(&mut self, ws: &mut Workspace, id: RequestId, answer: &Reply) -> Option<Intent> {
         self.dialogs.on_reply(ws, id, answer);
-        self.trust.on_reply(ws, id, answer)
+        self.protected.trust.on_reply(ws, id, answer)
     }
 }

@@ -9,7 +9,7 @@ use crate::app::browser::menu::Subject;
 use crate::app::browser::transfer;
 use crate::app::editor::mouse::Pointer;
 use crate::app::failure::{Result, fail};
-use crate::app::input::intent::Intent;
+use crate::app::input::intent::{Intent, Outcome};
 use crate::app::screen::file_row;
 use crate::app::tools::rows;
 use crate::app::workspace::Workspace;
@@ -90,7 +90,7 @@ impl Router {
         let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
             return Ok(false);
         };
-        if let rows::Outcome::Left(()) = self.rows.on_mouse(ws, mouse) {
+        if let Outcome::Left(()) = self.rows.on_mouse(ws, mouse) {
             // It acts like the left button, but keeps the selections if it hits one.
             let old = ws.selections(view);
             let left = Mouse {

@@ -8,9 +8,10 @@ use crate::app::editor::mouse::Pointer;
 use crate::app::failure::Result;
 use crate::app::input::bindings::Keyboard;
 use crate::app::input::gate::Verdict;
-use crate::app::input::intent::Intent;
+use crate::app::input::intent::{Intent, Outcome};
 use crate::app::input::queue::Paste;
 use crate::app::input::wait::{Manner, Wait};
+use crate::app::overlay::protected::{Arrival, Protected};
 use crate::app::target::Target;
 use crate::app::terminal::win;
 use crate::app::vim::needs::lacks_end;
@@ -98,31 +99,11 @@ impl Router {
     /// Presses a new input, holds it, or takes it as a request to stop waiting.
     pub(crate) fn accept(&mut self, ws: &mut Workspace, input: Input) -> Result {
         ws.unseen = None;
-        if self.overlays.secret.is_open() {
-            self.accept_secret(ws, input);
-            return Ok(());
-        }
-        if self.overlays.sudo.is_open() {
-            let attempt = self.overlays.sudo.on_arrival(&input);
-            return self.route(ws, attempt);
-        }
-        if self.gate.is_empty() && self.overlays.is_question_opened_by(ws, &input) {
-            return self.open_question(ws);
-        }
-        // Esc and a letter must not answer the question, whatever the mode is by their turn.
-        let may_be_two = matches!(input, Input::Key(key) if key.may_follow_escape)
-            && ws.has_vim_keys()
-            && !(self.vim.is_idle() && self.gate.is_empty());
-        let is_answer = !may_be_two && self.overlays.trust.on_arrival(ws, &input);
-        if let Some(invocation) = self.overlays.trust.take_approved() {
-            ws.clear_message();
-            self.commands.engine.approve();
-            self.overlays.sudo.on_approved(&invocation);
-            self.route(ws, Some(Intent::Run(invocation)))?;
-        }
-        if is_answer {
-            return Ok(());
-        }
+        let (protected, mut cx) = self.protected(ws);
+        let input = match protected.on_arrival(ws, &mut cx, input)? {
+            Outcome::Used(intent) => return self.route(ws, intent),
+            Outcome::Left(input) => input,
+        };
         self.rows.on_arrival(ws, &input, self.gate.is_empty());
         match self.judge(ws, input) {
             Verdict::Held => ws.causes.keyboard.has_queue = true,
@@ -148,6 +129,16 @@ impl Router {
             }
         }
         Ok(())
+    }
+
+    fn protected(&mut self, ws: &Workspace) -> (&mut Protected, Arrival<'_>) {
+        let cx = Arrival {
+            is_alt_ambiguous: ws.has_vim_keys() && !(self.vim.is_idle() && self.gate.is_empty()),
+            gate: &mut self.gate,
+            clipboard: &mut self.clipboard,
+            keymap: &self.bindings.keymap,
+        };
+        (&mut self.overlays.protected, cx)
     }
 
     fn judge(&mut self, ws: &mut Workspace, input: Input) -> Verdict {
@@ -181,13 +172,9 @@ impl Router {
     /// Takes the next step of a tool's command, or else the next item of the queue. Returns whether
     /// there was one.
     pub(crate) fn advance(&mut self, ws: &mut Workspace) -> bool {
-        if self.overlays.secret.is_open()
-            && !self.clipboard.is_awaited()
-            && let Some(input) = self.gate.queue.pop_typed()
-        {
-            self.type_secret(ws, &input);
-            return true;
-        }
+        let (protected, mut cx) = self.protected(ws);
+        let attempt = protected.take_held(ws, &mut cx);
+        self.route_late(ws, attempt);
         self.gate.letters = self.vim.letters(ws);
         self.gate.collect(ws, &self.bindings.keymap);
         let pasted = self.clipboard.take_result(ws);
@@ -235,11 +222,6 @@ impl Router {
         Some(input)
     }
 
-    pub(super) fn await_clipboard(&mut self, ws: &mut Workspace, paste: Paste) {
-        self.clipboard.read(ws);
-        self.gate.queue.push_paste(paste);
-    }
-
     /// Carries out the pastes that have waited for the desktop clipboard.
     pub(crate) fn resume_paste(&mut self, ws: &mut Workspace) {
         self.clipboard.expire(ws.now);
@@ -251,7 +233,7 @@ impl Router {
                 Paste::Key(input) => self.press(ws, &input),
                 Paste::Chord(intent) => self.route(ws, Some(intent)),
                 Paste::Secret => {
-                    self.paste_secret(ws);
+                    self.overlays.protected.paste(ws, &self.clipboard);
                     continue;
                 }
                 Paste::Command(effect) => {

@@ -6,7 +6,7 @@ use apex_core::model::entry::{MetaOp, Op};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::{Event, Update};
+use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
 use apex_core::replica::client::ClientEvent;
 
 use super::Router;
@@ -14,6 +14,7 @@ use crate::app::commands::obstacles::{Failure, Remedy};
 use crate::app::failure::fail;
 use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::intent::Intent;
+use crate::app::input::queue;
 use crate::app::input::task::Task;
 use crate::app::overlay::assist::popup::Popup;
 use crate::app::part::Part as _;
@@ -85,7 +86,7 @@ impl Router {
     pub(crate) fn on_disconnected(&mut self, ws: &mut Workspace) {
         self.interrupt_calls(ws, None);
         self.completer.cancel();
-        self.overlays.secret.withdraw(|_, _| true);
+        self.overlays.protected.secret.withdraw(|_, _| true);
         self.call_engine(ws, Engine::disconnected);
         for save in pending::take_saves(ws) {
             self.call_engine(ws, |engine, env| engine.start(env, save));
@@ -172,7 +173,9 @@ impl Router {
                     self.gate.queue.unwind();
                 }
                 match remedy {
-                    Some(Remedy::Ask(question)) => return self.overlays.trust.ask(question),
+                    Some(Remedy::Ask(question)) => {
+                        return self.overlays.protected.trust.ask(question);
+                    }
                     Some(Remedy::HandOver(invocation) | Remedy::Report(invocation)) => {
                         Some(invocation)
                     }
@@ -204,7 +207,7 @@ impl Router {
                 return;
             }
             Received::Message(ToUi::Questions(tool, questions)) => {
-                return self.overlays.choice.set(tool, questions);
+                return self.overlays.protected.choice.set(tool, questions);
             }
             Received::Message(ToUi::Segments(tool, segments)) => {
                 ws.segments.insert(tool, segments);
@@ -226,8 +229,11 @@ impl Router {
         self.interrupt_calls(ws, stopped);
         let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
         ws.segments.retain(|tool, _| !is_gone(*tool));
-        self.overlays.secret.withdraw(|tool, _| is_gone(tool));
-        self.overlays.choice.withdraw(is_gone);
+        self.overlays
+            .protected
+            .secret
+            .withdraw(|tool, _| is_gone(tool));
+        self.overlays.protected.choice.withdraw(is_gone);
         self.overlays.assist.disconnect(stopped);
         self.overlays.dialogs.disconnect(ws, stopped);
     }
@@ -258,6 +264,24 @@ impl Router {
         }
     }
 
+    fn ask_secret(&mut self, ws: &mut Workspace, tool: AttachmentId, question: SecretQuestion) {
+        let dialogs = &mut self.overlays.dialogs;
+        // A program runs in the background, so later input is not meant for it.
+        let is_busy = !self.gate.is_empty() || self.macros.is_playing() || dialogs.is_open();
+        let has_moved_on = self.bindings.is_in_sequence() || question.program.is_some() && is_busy;
+        let is_awaited =
+            !has_moved_on && dialogs.is_invited(tools::name(ws, tool), question.command);
+        if is_awaited && question.program.is_none() {
+            dialogs.cancel(ws);
+            self.running.move_on(true);
+            self.macros.append(ws, queue::Step::Gap);
+        }
+        self.overlays
+            .protected
+            .secret
+            .ask(ws, tool, question, is_awaited);
+    }
+
     fn route_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
         let command = self.running.openers.remove(&tool);
         let name = tools::name(ws, tool);
@@ -276,6 +300,7 @@ impl Router {
             Update::Secret(question) => return self.ask_secret(ws, tool, question),
             Update::Close(id) => self
                 .overlays
+                .protected
                 .secret
                 .withdraw(|of, it| (of, it) == (tool, id)),
             // This names no request, so it counts only with a daemon that sends no steps.

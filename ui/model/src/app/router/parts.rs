@@ -5,7 +5,7 @@ use apex_core::ids::Millis;
 
 use super::Router;
 use crate::app::commands::running::Goal;
-use crate::app::overlay::binary;
+use crate::app::overlay::protected::trust::Question;
 use crate::app::part::Part;
 use crate::app::windows::{home, panes, placement};
 use crate::app::workspace::Workspace;
@@ -120,9 +120,7 @@ impl Router {
                 self.overlays.push(question);
             }
         }
-        if let Some(id) = ws.binaries.refused.take() {
-            self.overlays.push(binary::Question(id));
-        }
+
         self.update_theme(ws);
         // Windows do not move under a pressed button.
         if self.pointer.is_idle() {
@@ -153,8 +151,14 @@ impl Router {
             let result = self.completer.complete_at_cursor(ws);
             self.gate.conclude(ws, result, false);
         }
+        if let Some(id) = ws.binaries.refused.take() {
+            self.overlays
+                .protected
+                .trust
+                .ask(Question::before_editing(ws, id));
+        }
         let is_busy =
             self.overlays.has_keyboard() || !self.gate.is_empty() || self.gate.is_refusing();
-        self.overlays.trust.advance(ws, is_busy);
+        self.overlays.protected.trust.advance(ws, is_busy);
     }
 }

@@ -73,7 +73,7 @@ impl Router {
         ws: &Workspace,
         offline: Option<String>,
     ) -> status::StatusLine {
-        let question = self.overlays.announcement(ws);
+        let question = self.overlays.protected.announcement(ws);
         let warning = offline.or_else(|| self.recovery.warning()).or(question);
         let progress = self.commands.engine.progress(ws.now);
         // It offers Esc, which is still taken for a key that was typed ahead.

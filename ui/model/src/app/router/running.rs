@@ -11,7 +11,7 @@ use crate::app::input::intent::Intent;
 use crate::app::input::queue::Paste;
 use crate::app::input::task::Task;
 use crate::app::overlay::dialog;
-use crate::app::overlay::trust::Question;
+use crate::app::overlay::protected::trust::Question;
 use crate::app::sync::pending;
 use crate::app::target::Target;
 use crate::app::tools::{self, questions};
@@ -208,30 +208,42 @@ impl Router {
                     invocation,
                 } if self.gate.is_empty() => {
                     let question = Question::before_running(line, danger, invocation);
-                    self.overlays.trust.ask(question);
+                    self.overlays.protected.trust.ask(question);
                 }
                 exec::Effect::Captured(output) => self.vim.on_captured(output),
                 exec::Effect::OfferSudo(save)
                     if self.gate.is_empty() && !self.macros.is_playing() =>
                 {
-                    self.overlays.trust.ask(Question::before_sudo(save));
+                    self.overlays
+                        .protected
+                        .trust
+                        .ask(Question::before_sudo(save));
                 }
                 exec::Effect::OfferForget(path) if self.gate.is_empty() => {
-                    self.overlays.trust.ask(Question::before_forgetting(path));
+                    self.overlays
+                        .protected
+                        .trust
+                        .ask(Question::before_forgetting(path));
+                }
+                exec::Effect::Choose { .. }
+                    if self.macros.is_playing() || self.gate.has_presses() =>
+                {
+                    ws.error(&"the choices were not shown, because you had typed on; try again");
                 }
                 exec::Effect::Choose {
                     title,
                     detail,
                     choices,
-                } => self.offer_choice(ws, title, detail, choices),
+                } => self.overlays.protected.choice.offer(title, detail, choices),
                 exec::Effect::SudoEnded(buffer, error) => {
-                    self.overlays.sudo.on_ended(buffer, error);
+                    self.overlays.protected.secret.on_sudo_ended(buffer, error);
                 }
                 exec::Effect::Copy(text) => self.clipboard.copy(text, &mut ws.effects),
                 exec::Effect::Ui {
                     view, ref command, ..
                 } if self.clipboard.is_stale(ws) && reads_clipboard(ws, view, command) => {
-                    self.await_clipboard(ws, Paste::Command(Box::new(effect)));
+                    self.clipboard
+                        .read(ws, &mut self.gate.queue, Paste::Command(Box::new(effect)));
                 }
                 exec::Effect::Ui {
                     ticket,

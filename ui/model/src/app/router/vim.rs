@@ -256,7 +256,11 @@ impl Router {
             return Ok(());
         }
         if Vim::reads_clipboard(ws, &command) && self.clipboard.is_stale(ws) {
-            self.await_clipboard(ws, Paste::Key(Token::Command(command).into()));
+            self.clipboard.read(
+                ws,
+                &mut self.gate.queue,
+                Paste::Key(Token::Command(command).into()),
+            );
         } else if ex::runs_at_once(&command.verb) {
             // Quitting, for one, must work in a UI that cannot edit.
             self.run_vim(ws, view, &command)?;

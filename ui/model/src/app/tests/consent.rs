@@ -206,6 +206,12 @@ fn a_binary_file_is_marked_and_asks_before_its_first_edit() {
     world.act(0, "key Ctrl-S\ntype xy\nkey Delete");
     assert_eq!(world.text_in(view), "PNG\0");
     assert!(world.status(0).contains("[binary]"));
-    world.act(0, "key Alt-Shift-Y\ntype x\nkey Ctrl-S\ntype y");
+    world.act(0, "key Alt-Shift-Y\ntype x");
+    assert_eq!(
+        world.text_in(view),
+        "PNG\0",
+        "a key that is typed ahead cannot consent"
+    );
+    world.act(0, "wait 400\nkey Alt-Shift-Y\ntype x\nkey Ctrl-S\ntype y");
     assert_eq!(world.text_in(view), "xyPNG\0");
 }

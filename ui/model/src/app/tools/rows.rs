@@ -12,7 +12,7 @@ use apex_core::text::{Span, Text};
 
 use crate::app::editor::mouse::DOUBLE_CLICK_MS;
 use crate::app::failure::{Result, miss};
-use crate::app::input::intent::Intent;
+use crate::app::input::intent::{Intent, Outcome};
 use crate::app::part::Part;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
@@ -53,13 +53,6 @@ struct Shown {
     /// The dot if it has followed its row. Anywhere else, the tool or a search has moved it.
     dot: Anchor<u64>,
     is_current_visible: bool,
-}
-
-/// The result of offering an input to the panels.
-#[derive(Debug)]
-pub(crate) enum Outcome<T> {
-    Used(Option<Intent>),
-    Left(T),
 }
 
 impl Rows {

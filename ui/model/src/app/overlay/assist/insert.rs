@@ -12,17 +12,8 @@ use apex_core::text::{Span, Text};
 use super::snippet::{Field, Snippet};
 use crate::app::editor::complete::split_path;
 use crate::app::editor::splices::adapt;
+use crate::app::input::choice::Insertion;
 use crate::app::workspace::Workspace;
-
-/// A completion in a form that applies at any cursor.
-#[derive(Clone, Debug)]
-pub(crate) struct Insertion {
-    /// The texts that it replaces before and after each cursor that has them.
-    pub(super) typed: String,
-    pub(super) overhang: String,
-    pub(super) text: String,
-    pub(super) is_snippet: bool,
-}
 
 impl Insertion {
     fn replaced(&self, text: &Text, at: Span) -> Span {

@@ -14,7 +14,7 @@ use apex_core::text::{Span, Text};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::insert::Insertion;
+use crate::app::input::choice::Insertion;
 
 /// The language of a buffer that has none.
 const PLAIN_TEXT: &str = "plaintext";

@@ -18,9 +18,9 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::small_map::SmallMap;
 use apex_core::text::{Span, Text};
 
-use super::insert::Insertion;
 use super::library::UserSnippet;
 use super::words;
+use crate::app::input::choice::Insertion;
 use crate::app::overlay::fuzzy::Query;
 use crate::app::tools;
 use crate::app::tools::highlighting::{self, TextColours};

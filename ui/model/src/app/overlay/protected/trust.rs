@@ -1,5 +1,5 @@
-//! Asks whether to trust a project, to let one tool access its files, to run text from a file or
-//! to save through `sudo`, and then continues the command that needed it.
+//! Asks for consent, such as to trust a project, to run text from a file or to save through `sudo`,
+//! and then continues the command that needed it.
 //!
 //! A yes can let the project run code as the user, so it must not be given by accident:
 //!
@@ -10,14 +10,13 @@
 use std::collections::BTreeSet;
 
 use apex_core::exec::Invocation;
-use apex_core::ids::{Millis, RequestId};
+use apex_core::ids::{BufferId, Millis, RequestId};
 use apex_core::model::records::{FILES_QUESTION, TRUST_QUESTION};
 use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::text::name::{one_line, quote};
 
-use super::{Context, Overlay, Presence, Response};
 use crate::app::failure::{Result, miss};
 use crate::app::input::intent::Intent;
 use crate::app::part::Reply;
@@ -63,6 +62,8 @@ pub(crate) enum Need {
     Sudo,
     /// Consent to erase a path's history.
     Forget,
+    /// Consent to edit a binary file.
+    Binary(BufferId),
 }
 
 /// The root that an answer applies to, and the tool if it applies to only one.
@@ -102,9 +103,22 @@ impl Question {
         }
     }
 
+    pub(crate) fn before_editing(ws: &Workspace, id: BufferId) -> Self {
+        Self {
+            subject: ws.relative(ws.state().shown_name(id)),
+            need: Need::Binary(id),
+            command: None,
+        }
+    }
+
+    /// Returns whether the user's own input has raised it.
+    const fn is_expected(&self) -> bool {
+        self.command.is_some() || matches!(self.need, Need::Binary(_))
+    }
+
     fn topic(&self) -> Topic {
         let tool = match &self.need {
-            Need::Code(_) | Need::Consent(_) | Need::Sudo | Need::Forget => None,
+            Need::Code(_) | Need::Consent(_) | Need::Sudo | Need::Forget | Need::Binary(_) => None,
             Need::Files { tool, .. } => Some(tool.clone()),
         };
         (self.subject.clone(), tool)
@@ -139,6 +153,11 @@ impl Question {
                 "Erase this history for good?",
                 "Forget?",
                 "will lose all earlier versions".into(),
+            ),
+            Need::Binary(_) => (
+                "Edit a binary file?",
+                "Edit?",
+                "is not text, and an edit can damage it".into(),
             ),
             Need::Consent(danger) => (
                 "Run this text as a command?",
@@ -233,8 +252,7 @@ impl TrustPrompt {
     /// overlay has the keyboard or input is held.
     pub(crate) fn advance(&mut self, ws: &Workspace, is_busy: bool) {
         let is_obsolete = |question: &mut Question| {
-            question.command.is_none()
-                && open_questions(ws).all(|it| it.topic() != question.topic())
+            !question.is_expected() && open_questions(ws).all(|it| it.topic() != question.topic())
         };
         if self.question.take_if(is_obsolete).is_some() {
             self.stage = Stage::Hidden;
@@ -247,12 +265,13 @@ impl TrustPrompt {
             return;
         };
         let has_appeared = self.stage != Stage::Hidden && ws.session.has_company();
-        let is_welcome = question.command.is_some()
+        let is_welcome = question.is_expected()
             || self.pause_end.is_none_or(|end| end <= ws.now)
                 && (ws.session.is_leading() || has_appeared)
                 && ws.unseen_error().is_none()
                 && !terminal::has_focus(ws);
-        let can_be_answered = !ws.session.is_offline() || matches!(question.need, Need::Consent(_));
+        let can_be_answered =
+            !ws.session.is_offline() || matches!(question.need, Need::Consent(_) | Need::Binary(_));
         self.stage = match self.stage {
             _ if is_busy || !is_welcome || !can_be_answered => Stage::Hidden,
             Stage::Hidden => Stage::Appearing(ws.now.after(REACTION_MS)),
@@ -295,9 +314,13 @@ impl TrustPrompt {
         let Some(question) = self.question.take() else {
             return;
         };
-        if matches!(question.need, Need::Consent(_) | Need::Sudo | Need::Forget) {
+        if !matches!(question.need, Need::Code(_) | Need::Files { .. }) {
             if action == Action::Trust {
                 self.approved = question.command;
+                if let Need::Binary(id) = question.need {
+                    ws.binaries.allow(id);
+                    ws.info("you can now edit this binary file");
+                }
             }
             return;
         }
@@ -316,7 +339,7 @@ impl TrustPrompt {
     }
 
     /// Closes the question, and drops the waiting command, because the user has moved on.
-    fn dismiss(&mut self, ws: &Workspace, input: &Input) {
+    pub(super) fn dismiss(&mut self, ws: &Workspace, input: &Input) {
         if matches!(*input, Input::Mouse(mouse) if !mouse.is_press()) {
             return;
         }
@@ -354,28 +377,20 @@ impl TrustPrompt {
         let command = sent.command.filter(|_| is_yes)?;
         Some(Intent::Run(command.invocation))
     }
-}
 
-impl Overlay for TrustPrompt {
-    fn presence(&self) -> Presence {
-        match self.stage {
-            Stage::Hidden => Presence::Hidden,
-            Stage::Appearing(_) | Stage::Answerable => Presence::Passive,
-        }
+    pub(super) fn is_shown(&self) -> bool {
+        self.stage != Stage::Hidden
     }
 
-    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
-        self.dismiss(cx.ws, raw);
-        Response::Pass
-    }
-
-    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+    pub(super) fn paint(&self, grid: &mut Grid) {
         let Some(asked) = &self.question else {
             return;
         };
         let (title, short_title, detail) = asked.wording();
         let answers: &[_] = match asked.need {
-            Need::Consent(_) | Need::Sudo | Need::Forget => &[(YES, "yes"), ("Esc", "no")],
+            Need::Consent(_) | Need::Sudo | Need::Forget | Need::Binary(_) => {
+                &[(YES, "yes"), ("Esc", "no")]
+            }
             Need::Code(_) | Need::Files { .. } => &[(YES, "yes"), (NO, "no"), ("Esc", "later")],
         };
         let contents = Contents {
@@ -391,15 +406,17 @@ impl Overlay for TrustPrompt {
             detail: &detail,
             detail_width_min: match asked.need {
                 Need::Code(_) => 0,
-                Need::Files { .. } | Need::Consent(_) | Need::Sudo | Need::Forget => {
-                    DETAIL_WIDTH.min(grid.size.width / 2)
-                }
+                Need::Files { .. }
+                | Need::Consent(_)
+                | Need::Sudo
+                | Need::Forget
+                | Need::Binary(_) => DETAIL_WIDTH.min(grid.size.width / 2),
             },
         };
         question::paint(grid, &contents);
     }
 
-    fn deadline(&self, now: Millis) -> Option<Millis> {
+    pub(super) fn deadline(&self, now: Millis) -> Option<Millis> {
         match self.stage {
             Stage::Hidden => self
                 .pause_end

@@ -8,7 +8,6 @@
 use apex_core::ids::{AttachmentId, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
-use super::{Context, Overlay, Presence, Response};
 use crate::app::failure::{Result, miss};
 use crate::app::input::intent::{Intent, built_in};
 use crate::app::tools::{self, channel};
@@ -126,7 +125,7 @@ impl ChoicePrompt {
         open.commands.is_none() && !self.waiting.contains(&open.asked)
     }
 
-    fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result<Option<Intent>> {
+    pub(super) fn take(&mut self, ws: &mut Workspace, input: &Input) -> Result<Option<Intent>> {
         let Some(open) = &mut self.open else {
             return Ok(None);
         };
@@ -184,20 +183,13 @@ impl Open {
     }
 }
 
-impl Overlay for ChoicePrompt {
-    fn presence(&self) -> Presence {
-        Presence::Focused.when(self.open.is_some())
+/// Showing.
+impl ChoicePrompt {
+    pub(crate) const fn is_open(&self) -> bool {
+        self.open.is_some()
     }
 
-    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
-        if self.open.is_none() {
-            return Response::Pass;
-        }
-        self.take(cx.ws, raw)
-            .map_or_else(Response::Fail, Response::Keep)
-    }
-
-    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
         let Some(open) = &self.open else { return };
         let page = Page::new(&open.asked.1, grid.size);
         let keys = match open.selected {

@@ -9,8 +9,11 @@ use apex_core::bytes::Bytes;
 use crate::input::key::Code;
 use crate::input::{Edit, Input};
 
+/// Access tokens can be far longer than passwords.
+const LEN_MAX: usize = 8192;
+
 #[derive(Default)]
-pub(super) struct HiddenLine<const LEN_MAX: usize>(String);
+pub(super) struct HiddenLine(String);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ending {
@@ -30,7 +33,7 @@ impl Ending {
     }
 }
 
-impl<const LEN_MAX: usize> HiddenLine<LEN_MAX> {
+impl HiddenLine {
     pub(super) fn edit(&mut self, input: &Input) {
         match input {
             Input::Edit(Edit::Type(text) | Edit::Insert(text)) => {
@@ -64,7 +67,7 @@ impl<const LEN_MAX: usize> HiddenLine<LEN_MAX> {
     }
 }
 
-impl<const LEN_MAX: usize> fmt::Debug for HiddenLine<LEN_MAX> {
+impl fmt::Debug for HiddenLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("HiddenLine")
     }

@@ -1,0 +1,154 @@
+//! The one layer for consent, choices and passwords.
+//!
+//! It reads input where that enters the UI, before the queue and the keymap. Held keys and macros
+//! enter behind that point, so they cannot consent, and no macro or spool sees a password.
+
+mod choice;
+mod hidden;
+mod secret;
+pub(crate) mod trust;
+
+use apex_core::exec::{Invocation, Kind};
+use apex_core::ids::Millis;
+
+use self::choice::ChoicePrompt;
+use self::hidden::Ending;
+use self::secret::SecretPrompt;
+use self::trust::TrustPrompt;
+use super::{Context, Overlay, Presence, Response};
+use crate::app::editor::clipboard::Clipboard;
+use crate::app::failure::Result;
+use crate::app::input::gate::Gate;
+use crate::app::input::intent::{Intent, Outcome};
+use crate::app::input::queue::Paste;
+use crate::app::workspace::Workspace;
+use crate::input::keymap::Keymap;
+use crate::input::{Edit, Input};
+use crate::view::grid::Grid;
+
+/// It is read before the keymap, so it works in every mode and window.
+const OPEN_QUESTION: &str = "Alt-Shift-Z";
+
+#[derive(Debug, Default)]
+pub(crate) struct Protected {
+    pub(crate) trust: TrustPrompt,
+    pub(crate) choice: ChoicePrompt,
+    pub(crate) secret: SecretPrompt,
+}
+
+/// The state of the input as a key arrives.
+#[derive(Debug)]
+pub(crate) struct Arrival<'a> {
+    pub(crate) gate: &'a mut Gate,
+    pub(crate) clipboard: &'a mut Clipboard,
+    pub(crate) keymap: &'a Keymap,
+    /// Whether an Alt key could be Esc and a letter of vim keys.
+    pub(crate) is_alt_ambiguous: bool,
+}
+
+impl Protected {
+    /// Describes the question that waits for the user to open it.
+    pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
+        let text = self
+            .secret
+            .announcement(ws)
+            .or_else(|| self.choice.announcement(ws))?;
+        Some(format!("{text} ({OPEN_QUESTION})"))
+    }
+
+    pub(crate) fn open_announced(&mut self, ws: &mut Workspace) -> Result {
+        ws.clear_message();
+        if self.secret.open_announced() {
+            return Ok(());
+        }
+        self.choice.open_announced()
+    }
+
+    /// Sees each input as it arrives from the front end.
+    pub(crate) fn on_arrival(
+        &mut self,
+        ws: &mut Workspace,
+        cx: &mut Arrival<'_>,
+        input: Input,
+    ) -> Result<Outcome<Input>> {
+        if self.secret.is_open() {
+            if cx.clipboard.is_awaited() && Ending::of(&input) == Some(Ending::Cancelled) {
+                cx.clipboard.cancel();
+                cx.gate.queue.drop_typed();
+            }
+            cx.gate.hold(ws, input);
+            return Ok(Outcome::Used(self.take_held(ws, cx)));
+        }
+        if self.choice.is_open() {
+            ws.clear_message();
+            return self.choice.take(ws, &input).map(Outcome::Used);
+        }
+        if cx.gate.is_empty() && self.announcement(ws).is_some() && input.is_key(OPEN_QUESTION) {
+            self.open_announced(ws)?;
+            return Ok(Outcome::Used(None));
+        }
+        let may_be_two =
+            cx.is_alt_ambiguous && matches!(input, Input::Key(key) if key.may_follow_escape);
+        if may_be_two || !self.trust.on_arrival(ws, &input) {
+            return Ok(Outcome::Left(input));
+        }
+        let approved = self.trust.take_approved();
+        if let Some(Invocation::SudoSave(save)) = &approved {
+            self.secret.on_sudo_started(save.clone());
+        }
+        Ok(Outcome::Used(approved.map(Intent::Approved)))
+    }
+
+    /// Gives the held keys to an open question for a password, unless they are behind a paste.
+    pub(crate) fn take_held(&mut self, ws: &mut Workspace, cx: &mut Arrival<'_>) -> Option<Intent> {
+        let mut attempt = None;
+        while self.secret.is_open()
+            && !cx.clipboard.is_awaited()
+            && let Some(input) = cx.gate.queue.pop_typed()
+        {
+            let bound = cx.keymap.resolve(input.clone());
+            if bound.is_none_or(|bound| bound.kind() != Kind::Paste) {
+                attempt = self.secret.on_arrival(ws, &input).or(attempt);
+            } else if cx.clipboard.is_stale(ws) {
+                cx.clipboard.read(ws, &mut cx.gate.queue, Paste::Secret);
+            } else {
+                self.paste(ws, cx.clipboard);
+            }
+        }
+        attempt
+    }
+
+    pub(crate) fn paste(&mut self, ws: &mut Workspace, clipboard: &Clipboard) {
+        self.secret
+            .on_arrival(ws, &Input::Edit(Edit::Insert(clipboard.text().into())));
+    }
+}
+
+impl Overlay for Protected {
+    fn presence(&self) -> Presence {
+        if self.secret.is_open() || self.choice.is_open() {
+            return Presence::Focused;
+        }
+        Presence::Passive.when(self.trust.is_shown())
+    }
+
+    fn handle(&mut self, cx: &mut Context<'_>, raw: &Input, _bound: Option<&Input>) -> Response {
+        if self.presence() == Presence::Focused {
+            return Response::Fail("keys that were typed ahead cannot answer a question".into());
+        }
+        self.trust.dismiss(cx.ws, raw);
+        Response::Pass
+    }
+
+    fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+        if self.presence() == Presence::Passive {
+            self.trust.paint(grid);
+        }
+        self.choice.paint(ws, grid);
+        self.secret.paint(ws, grid);
+    }
+
+    fn deadline(&self, now: Millis) -> Option<Millis> {
+        self.trust.deadline(now)
+    }
+}

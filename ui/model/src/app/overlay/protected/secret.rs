@@ -1,0 +1,264 @@
+//! Asks for the passwords that `sudo`, tools and their programs need.
+//!
+//! 1. A question takes the keyboard only if the user is waiting for it. Any other is announced in
+//!    the top row until the user opens it.
+//! 2. The prompt stays open between a program's questions, and after one has ended, so a
+//!    password that is typed early or late does not land in a file.
+
+use std::collections::VecDeque;
+
+use apex_core::exec::Invocation;
+use apex_core::ids::{AttachmentId, BufferId};
+use apex_core::protocol::v2::extension::channel::ToTool;
+use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion};
+use apex_core::protocol::v2::extension::sudo::SudoSave;
+use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
+
+use super::hidden::{Ending, HiddenLine};
+use crate::app::input::intent::Intent;
+use crate::app::tools::{self, channel};
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+use crate::view::floating::question;
+use crate::view::floating::secret::{self, Contents};
+use crate::view::grid::Grid;
+
+#[derive(Debug, Default)]
+pub(crate) struct SecretPrompt {
+    open: Option<Prompt>,
+    /// At most one for each tool and each of its programs, oldest first.
+    announced: VecDeque<(AttachmentId, SecretQuestion)>,
+    /// The tool whose own question has been answered, until the router has seen that.
+    pub(crate) answered: Option<AttachmentId>,
+}
+
+#[derive(Debug)]
+struct Prompt {
+    requester: Requester,
+    stage: Stage,
+    line: HiddenLine,
+}
+
+#[derive(Debug)]
+enum Requester {
+    Tool(AttachmentId, SecretQuestion),
+    /// A save, with the result of its last attempt.
+    Sudo(SudoSave, String),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stage {
+    Asking,
+    /// The program has its answer, and may ask again.
+    Answered,
+    /// The user has also entered the next answer.
+    AnsweredAhead,
+    Withdrawn,
+}
+
+impl SecretPrompt {
+    pub(crate) const fn is_open(&self) -> bool {
+        self.open.is_some()
+    }
+
+    fn show(&mut self, requester: Requester, stage: Stage) {
+        let line = HiddenLine::default();
+        self.open = Some(Prompt {
+            requester,
+            stage,
+            line,
+        });
+    }
+
+    pub(super) fn announcement(&self, ws: &Workspace) -> Option<String> {
+        let (tool, question) = self.announced.front()?;
+        Some(format!("{} has a question", name(ws, *tool, question)))
+    }
+
+    /// Returns whether there was a question to open.
+    pub(super) fn open_announced(&mut self) -> bool {
+        if let Some((tool, question)) = self.announced.pop_front() {
+            self.show(Requester::Tool(tool, question), Stage::Asking);
+        }
+        self.is_open()
+    }
+
+    pub(crate) fn ask(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        question: SecretQuestion,
+        is_awaited: bool,
+    ) {
+        if let Some(open) = &mut self.open
+            && let Requester::Tool(_, last) = &mut open.requester
+            && last.id == question.id
+        {
+            *last = question;
+            let was_answered =
+                std::mem::replace(&mut open.stage, Stage::Asking) == Stage::AnsweredAhead;
+            if last.is_echoed {
+                // Early keys may be a password, and must not accept a host that was not shown.
+                open.line = HiddenLine::default();
+            } else if was_answered {
+                self.submit(ws);
+            }
+            return;
+        }
+        if question.program.is_none() {
+            self.announced
+                .retain(|(of, earlier)| *of != tool || earlier.program.is_some());
+        }
+        if is_awaited && !self.is_open() {
+            self.show(Requester::Tool(tool, question), Stage::Asking);
+        } else {
+            self.announced.push_back((tool, question));
+        }
+    }
+
+    /// Takes the keyboard for a save that the user has agreed to.
+    pub(super) fn on_sudo_started(&mut self, save: SudoSave) {
+        self.show(Requester::Sudo(save, String::new()), Stage::Answered);
+    }
+
+    pub(crate) fn on_sudo_ended(&mut self, buffer: BufferId, error: Option<ErrorMessage>) {
+        if let Some(open) = &mut self.open
+            && let Requester::Sudo(save, result) = &mut open.requester
+            && save.buffer == buffer
+        {
+            open.stage = match &error {
+                Some(error) if error.code == ErrorCode::Denied => Stage::Asking,
+                None if open.line.is_empty() => return self.open = None,
+                _ => Stage::Withdrawn,
+            };
+            *result = error.map_or_else(
+                || "saved; your keys were discarded".into(),
+                |error| error.message,
+            );
+        }
+    }
+
+    /// Takes an input from the front end. Returns the next attempt of a save.
+    pub(crate) fn on_arrival(&mut self, ws: &mut Workspace, input: &Input) -> Option<Intent> {
+        let open = self.open.as_mut()?;
+        match (Ending::of(input), open.stage) {
+            (Some(Ending::Entered), Stage::Asking) => return self.submit(ws),
+            (Some(Ending::Cancelled), Stage::Asking) => {
+                if let Requester::Tool(tool, question) = self.open.take()?.requester {
+                    tools::send(ws, tool, Event::Cancelled(question.id));
+                }
+            }
+            (Some(Ending::Cancelled), _) | (Some(_), Stage::Withdrawn) => self.open = None,
+            (Some(_), _) if !open.line.is_empty() => open.stage = Stage::AnsweredAhead,
+            (Some(_), _) | (None, Stage::AnsweredAhead) => {}
+            (None, _) => open.line.edit(input),
+        }
+        None
+    }
+
+    fn submit(&mut self, ws: &mut Workspace) -> Option<Intent> {
+        let open = self.open.as_mut()?;
+        let answer = open.line.take();
+        open.stage = Stage::Answered;
+        match &mut open.requester {
+            Requester::Sudo(save, result) => {
+                result.clear();
+                let mut attempt = save.clone();
+                attempt.password = answer;
+                Some(Intent::Run(Invocation::SudoSave(attempt)))
+            }
+            Requester::Tool(tool, question) => {
+                channel::send(&mut ws.session, ToTool::Secret(*tool, question.id, answer));
+                if question.program.is_none() {
+                    self.answered = Some(*tool);
+                    self.open = None;
+                }
+                None
+            }
+        }
+    }
+
+    /// Withdraws questions, given their tools and ids.
+    pub(crate) fn withdraw(&mut self, is_gone: impl Fn(AttachmentId, u64) -> bool) {
+        self.announced
+            .retain(|(tool, question)| !is_gone(*tool, question.id));
+        if let Some(open) = &mut self.open
+            && matches!(&open.requester, Requester::Tool(tool, question) if is_gone(*tool, question.id))
+        {
+            match open.stage {
+                Stage::Answered if open.line.is_empty() => self.open = None,
+                _ => open.stage = Stage::Withdrawn,
+            }
+        }
+    }
+
+    pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
+        let Some(open) = &self.open else { return };
+        match &open.requester {
+            Requester::Tool(tool, question) => open.paint_for_tool(ws, grid, *tool, question),
+            Requester::Sudo(save, result) => open.paint_for_sudo(ws, grid, save, result),
+        }
+    }
+}
+
+impl Prompt {
+    fn paint_for_tool(
+        &self,
+        ws: &Workspace,
+        grid: &mut Grid,
+        tool: AttachmentId,
+        question: &SecretQuestion,
+    ) {
+        let (text, keys) = match self.stage {
+            Stage::Asking => (&*question.text, "Enter: answer  Esc: cancel"),
+            Stage::Answered | Stage::AnsweredAhead => {
+                ("Working…", "Esc: continue in the background")
+            }
+            Stage::Withdrawn => (
+                "No answer is expected any more. Keys typed here are discarded.",
+                "Enter: close",
+            ),
+        };
+        let contents = Contents {
+            title: name(ws, tool, question),
+            origin: &tools::badge(ws, tools::name(ws, tool)),
+            text,
+            answer: self
+                .line
+                .shown(question.is_echoed && self.stage == Stage::Asking),
+            keys,
+        };
+        secret::paint(grid, &contents);
+    }
+
+    /// Paints in the top row, where no tool can imitate it.
+    fn paint_for_sudo(&self, ws: &Workspace, grid: &mut Grid, save: &SudoSave, result: &str) {
+        let (title, answers): (_, &[_]) = match self.stage {
+            Stage::Answered | Stage::AnsweredAhead => {
+                ("Saving with sudo", &[("Esc", "stop waiting")])
+            }
+            Stage::Asking if self.line.is_empty() => ("Password for sudo:", &[("Esc", "cancel")]),
+            Stage::Asking => (
+                "Password for sudo: ****",
+                &[("Enter", "save"), ("Esc", "cancel")],
+            ),
+            Stage::Withdrawn => ("Result of sudo", &[("Enter", "close")]),
+        };
+        let contents = question::Contents {
+            title,
+            answers,
+            subject: &ws.relative(&save.path),
+            detail: &ws.relative(result),
+            detail_width_min: grid.size.width / 2,
+        };
+        question::paint(grid, &contents);
+        grid.cursor = None;
+    }
+}
+
+fn name<'a>(ws: &'a Workspace, tool: AttachmentId, question: &'a SecretQuestion) -> &'a str {
+    question
+        .program
+        .as_deref()
+        .unwrap_or_else(|| tools::name(ws, tool))
+}
