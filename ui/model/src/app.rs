@@ -6,10 +6,12 @@
 mod browser;
 mod commands;
 mod comparison;
+mod contents;
 mod editor;
 mod events;
 mod failure;
 mod input;
+mod kind;
 mod overlay;
 mod part;
 mod router;

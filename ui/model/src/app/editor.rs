@@ -32,6 +32,7 @@ use self::clipboard::Clipboard;
 use self::history::{History, Step};
 use super::failure::{Failure, Result, fail, miss};
 use super::input::intent::Intent;
+use super::kind::WindowKind;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
 use crate::input::{Edit, Erase, Motion};
@@ -144,7 +145,7 @@ impl Editor {
         let before = cx.selections().clone();
         let planned = match edit {
             Edit::Move(to) | Edit::Extend(to)
-                if self.moves_by_lines && ws.terminal(view).is_none() =>
+                if self.moves_by_lines && ws.kind(view) != WindowKind::Terminal =>
             {
                 let (mut flow, height) = ws.flow(view).ok_or(Failure::Evident)?;
                 flow.wrap = Wrap::Off;

@@ -32,6 +32,7 @@ use super::commands::running::{Goal, Running};
 use super::comparison::bars::Bars;
 use super::comparison::colours::Colours;
 use super::comparison::link::Link;
+use super::contents::Contents;
 use super::editor::clipboard::Clipboard;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
@@ -110,7 +111,7 @@ pub(super) struct Router {
     history: History,
     ex_history: History,
     pub(super) commands: Commands,
-    terminal: TerminalInput,
+    pub(super) contents: Contents,
     notices: Notices,
     themes: Themes,
     pub(super) gate: Gate,
@@ -120,8 +121,7 @@ pub(super) struct Router {
     pub(super) startup: Startup,
     recovery: Recovery,
     pub(super) panel: Panel,
-    pub(super) rows: Rows,
-    consoles: Consoles,
+
     link: Link,
     bars: Bars,
     colours: Colours,
@@ -203,8 +203,12 @@ impl Router {
             // The popup of next keys.
             self.overlays.pop();
         }
-        let line_break = consoles::line_break(ws, input).filter(|_| !self.overlays.has_keyboard());
-        let input = line_break.as_ref().unwrap_or(input);
+        let translated = if self.overlays.has_keyboard() {
+            None
+        } else {
+            Contents::translate(ws, input)
+        };
+        let input = translated.as_ref().unwrap_or(input);
         let (input, is_mapped) = match input {
             Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
             _ => (input, true),
@@ -351,7 +355,7 @@ impl Router {
             Input::Vim(VimInput(token)) => return self.route_vim(ws, token),
             Input::Key(key) => match win::control_key(ws, key) {
                 Some(text) => win::press(ws, view, text),
-                None => self.terminal.key(ws, key),
+                None => self.contents.terminal.key(ws, key),
             },
             Input::Action(action) => {
                 self.must_settle = true;
@@ -415,7 +419,7 @@ impl Router {
     }
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
-        let is_for_program = self.pointer.is_idle() && self.terminal.mouse(ws, mouse);
+        let is_for_program = self.pointer.is_idle() && self.contents.terminal.mouse(ws, mouse);
         let is_used = is_for_program
             || self.click_in_comparison(ws, mouse)?
             || self.click_in_browser(ws, mouse)?;
@@ -450,7 +454,7 @@ impl Router {
             }
         }
         if self.pointer.is_idle() {
-            if let Outcome::Used(intent) = self.rows.on_mouse(ws, mouse) {
+            if let Outcome::Used(intent) = self.contents.rows.on_mouse(ws, mouse) {
                 return self.route(ws, intent);
             }
             if let Some(commands) = gutter::click(ws, mouse) {
@@ -484,16 +488,12 @@ impl Router {
                     .read(ws, &mut self.gate.queue, Paste::Chord(intent));
             }
             Intent::Edit(view, edit) => {
-                let view = consoles::aim(ws, view, &edit);
-                let edit = match rows::on_edit(ws, view, edit)? {
-                    Outcome::Used(next) => return self.route(ws, next),
-                    Outcome::Left(edit) => edit,
-                };
-                if let Some(edit) = self
-                    .terminal
-                    .filter(ws, view, edit, self.clipboard.text())?
-                    && let Some(Task::Edit(edit)) = pending::admit(ws, view, Task::Edit(edit))?
-                {
+                let (view, edit) =
+                    match self.contents.admit(ws, view, edit, self.clipboard.text())? {
+                        Outcome::Used(next) => return self.route(ws, next),
+                        Outcome::Left(left) => left,
+                    };
+                if let Some(Task::Edit(edit)) = pending::admit(ws, view, Task::Edit(edit))? {
                     self.apply_edit(ws, view, edit)?;
                 }
             }
@@ -553,7 +553,7 @@ impl Router {
     }
 
     fn apply_edit(&mut self, ws: &mut Workspace, view: ViewId, edit: Edit) -> Result {
-        if self.consoles.on_edit(ws, view, &edit)? {
+        if self.contents.apply(ws, view, &edit)? {
             self.editor.reset();
             return Ok(());
         }

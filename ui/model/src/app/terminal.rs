@@ -25,7 +25,6 @@ use crate::input::key::{Code, Key};
 use crate::input::{Button, Edit, Mouse, MouseKind, MouseReport, encode};
 use crate::layout::Target;
 
-const READ_ONLY: &str = "terminal output is read-only; use Snarf to copy it";
 /// Arrow keys sent per wheel step to a full-screen program without mouse support.
 const WHEEL_KEYS_COUNT: usize = 3;
 
@@ -124,7 +123,7 @@ impl TerminalInput {
             }
             Some(_) => return fail("the program has exited; Del closes its window"),
             None if edit == Edit::Cut => return Ok(Some(Edit::Copy)),
-            None => return fail(READ_ONLY),
+            None => ws.require_writable(view)?,
         }
         Ok(None)
     }

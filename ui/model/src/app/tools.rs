@@ -26,6 +26,7 @@ use apex_core::sam::address::user as address;
 use apex_core::text::name::split;
 
 use super::input::intent::Intent;
+use super::kind::WindowKind;
 use super::target::{Secrecy, Target};
 use super::terminal::win;
 use super::workspace::Workspace;
@@ -59,7 +60,7 @@ pub(super) fn is_open_to(ws: &Workspace, view: ViewId, tool: AttachmentId) -> bo
     let dock = ws.state().any_dock_of(view);
     matches!(view, ViewId::Body(_))
         && dock.is_none_or(|dock| dock.tool == name(ws, tool))
-        && ws.terminal(view).is_none()
+        && ws.kind(view) != WindowKind::Terminal
         && !win::has_program(ws, view)
         && !ws.state().is_private_view(view)
         && ws.buffer(view).is_none_or(|it| !is_reserved(it.name()))

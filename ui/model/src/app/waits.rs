@@ -135,7 +135,7 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         holds: |ui, ws, next| next.is_some_and(|input| lacks_comparison(ui, ws, input)),
         cancel: |ui, _| {
             ui.running.stop_following();
-            ui.rows.moved = None;
+            ui.contents.rows.moved = None;
         },
         manner: Manner::InPlace,
         ..Wait::PLAIN
@@ -218,7 +218,8 @@ fn lacks_comparison(ui: &Router, ws: &Workspace, input: &Input) -> bool {
     let Some(sides) = Sides::of(ws) else {
         return false;
     };
-    let is_behind = ui.rows.moved.is_some() || ui.running.is_following() || sides.open.is_loading;
+    let is_behind =
+        ui.contents.rows.moved.is_some() || ui.running.is_following() || sides.open.is_loading;
     if !is_behind || ws.session.is_offline() || ui.overlays.has_keyboard() {
         return false;
     }

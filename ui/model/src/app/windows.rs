@@ -155,7 +155,7 @@ pub(super) fn show_previous(ws: &mut Workspace) -> Result {
     let panes = &ws.geometry.panes;
     let previous = ws.recent.find(|window| {
         let is_output = ws.has_panes() && panes.catalog.outputs.contains(&window);
-        let is_panel = ws.state().any_dock_of(ViewId::Body(window)).is_some();
+        let is_panel = ws.kind(ViewId::Body(window)).is_docked();
         buffer(window).is_some_and(|buffer| Some(buffer) != current)
             && !is_output
             && !is_panel

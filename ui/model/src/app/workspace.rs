@@ -30,6 +30,7 @@ use super::editor::binary::Permits;
 use super::events::{Effect, Exit};
 use super::failure::{Failure, Result, fail, miss};
 use super::input::task::Task;
+use super::kind::WindowKind;
 use super::screen::comparisons::Comparisons;
 use super::screen::outlines::Outlines;
 use super::sync::presence::peers::Peers;
@@ -285,6 +286,10 @@ impl Workspace {
         }
     }
 
+    pub(super) fn kind(&self, view: ViewId) -> WindowKind {
+        WindowKind::of(self.state(), view)
+    }
+
     pub(super) fn terminal(&self, view: ViewId) -> Option<(TermId, &Term)> {
         let ViewId::Body(_) = view else { return None };
         let state = self.state();
@@ -532,24 +537,24 @@ impl Workspace {
     }
 
     pub(super) fn require_writable(&self, view: ViewId) -> Result {
-        if self
-            .state()
-            .buffer_of(view)
-            .is_some_and(|id| self.state().is_fixed(id))
-        {
-            return miss("this side of the comparison is read-only");
-        }
-        if self
-            .buffer(view)
-            .is_some_and(|it| CONSOLE_TRANSCRIPT.get(it).is_some())
-        {
-            return miss("the transcript is read-only; write in the field below it");
-        }
-        match self.state().buffer_of(view).zip(self.buffer(view)) {
-            Some((id, buffer)) if self.binaries.protects(id, buffer) && !self.session.is_acme() => {
+        let Some((id, buffer, _)) = self.text(view) else {
+            return Ok(());
+        };
+        match self.kind(view) {
+            WindowKind::Terminal => fail("terminal output is read-only; use Snarf to copy it"),
+            WindowKind::List => miss("this panel is read-only; Esc returns to the text"),
+            WindowKind::Console { is_field: false } => {
+                miss("the transcript is read-only; write in the field below it")
+            }
+            WindowKind::Side if self.state().is_fixed(id) => {
+                miss("this side of the comparison is read-only")
+            }
+            WindowKind::File | WindowKind::Side
+                if self.binaries.protects(id, buffer) && !self.session.is_acme() =>
+            {
                 Err(Failure::Binary(id))
             }
-            _ => Ok(()),
+            WindowKind::File | WindowKind::Side | WindowKind::Console { is_field: true } => Ok(()),
         }
     }
 

@@ -9,6 +9,7 @@ use super::transfer;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};
 use crate::app::input::bindings::{Bindings, keys_for};
+use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
 use crate::browser::{BrowserEffect, MenuItem};
 use crate::input::Input;
@@ -48,7 +49,7 @@ impl ContextMenu {
         self.view = Some(view);
         self.first_id += std::mem::take(&mut self.choices).len();
         // A program in a terminal gets most of the editor's keys.
-        let has_keys = ws.terminal(view).is_none();
+        let has_keys = ws.kind(view) != WindowKind::Terminal;
         let active = bindings.in_editor(ws);
         let mut item = |(label, inputs): Entry| {
             let keys = match &inputs[..] {
@@ -87,8 +88,8 @@ impl ContextMenu {
 fn entries(ws: &Workspace, bindings: &Bindings, view: ViewId, subject: Subject) -> Groups {
     let can_edit = !ws.session.is_viewer();
     let has_file = can_edit && transfer::file_of(ws, view).is_some();
-    let is_panel = ws.state().dock_of(view).is_some();
-    let is_text = !is_panel && ws.terminal(view).is_none();
+    let is_panel = ws.kind(view) == WindowKind::List;
+    let is_text = !is_panel && ws.kind(view) != WindowKind::Terminal;
     let actions = |rows: &[(&str, &str, bool)]| -> Vec<Entry> {
         let entry = |(label, name, _): &(&str, &str, bool)| {
             Some((

@@ -83,7 +83,7 @@ impl Jumps {
         for mark in marks.filter(|it| changed.contains(&it.buffer())) {
             mark.at.update(ws.node());
         }
-        let is_in_panel = ws.state().any_dock_of(ws.command_view()).is_some();
+        let is_in_panel = ws.kind(ws.command_view()).is_docked();
         let Some(now) = Mark::at_cursor(ws).filter(|_| !is_in_panel) else {
             return;
         };

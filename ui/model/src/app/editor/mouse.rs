@@ -14,6 +14,7 @@ use apex_core::text::Span;
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::intent::Intent;
+use crate::app::kind::WindowKind;
 
 use crate::app::part::Part;
 use crate::app::tools::{definition_command, starting_tool};
@@ -234,7 +235,7 @@ impl Pointer {
             (Target::Text(view), Button::First) if !mouse.is_marked => {
                 let at = position(ws, view, x, y);
                 // In a terminal, Shift only keeps the click from the program.
-                if mouse.is_shifted && ws.terminal(view).is_none() {
+                if mouse.is_shifted && ws.kind(view) != WindowKind::Terminal {
                     extend(ws, view, at)
                 } else {
                     self.select(ws, view, at, (x, y))

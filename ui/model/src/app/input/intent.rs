@@ -6,6 +6,7 @@ use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
 use crate::app::failure::Result;
+use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
 
@@ -75,7 +76,8 @@ pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Result<Option<Inte
     let view = ws.command_view();
     let is_acme = ws.session.is_acme();
     let lacks_selection = ws.selections(view).spans().all(Span::is_empty);
-    let has_lines = !is_acme && matches!(view, ViewId::Body(_)) && ws.terminal(view).is_none();
+    let has_lines =
+        !is_acme && matches!(view, ViewId::Body(_)) && ws.kind(view) != WindowKind::Terminal;
     let edit = match edit {
         Edit::Cut if has_lines => Edit::CopyOrLine { cuts: true },
         Edit::Copy if has_lines => Edit::CopyOrLine { cuts: false },

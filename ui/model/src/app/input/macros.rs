@@ -9,6 +9,7 @@ use apex_core::ids::{GroupId, Millis, ViewId};
 
 use super::queue::{Queue, Step};
 use crate::app::failure::{Result, miss};
+use crate::app::kind::WindowKind;
 use crate::app::part::Part;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
@@ -86,7 +87,8 @@ impl Macros {
             self.is_typing = false;
             return;
         }
-        let is_in_text = |view| matches!(view, ViewId::Body(_)) && ws.terminal(view).is_none();
+        let is_in_text =
+            |view| matches!(view, ViewId::Body(_)) && ws.kind(view) != WindowKind::Terminal;
         let is_edit = step.changes_text() && view.is_some_and(is_in_text);
         if is_edit {
             if !(self.is_typing && step.is_typing()) || self.last_edit.len() >= STEP_COUNT_MAX {

@@ -28,6 +28,7 @@ use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::editor::Editor;
 use crate::app::failure::{Result, fail};
 use crate::app::input::choice::{Choice, Insertion};
+use crate::app::kind::WindowKind;
 use crate::app::tools;
 use crate::app::tools::highlighting::TextColours;
 use crate::app::workspace::Workspace;
@@ -544,7 +545,7 @@ fn selection_cell(ws: &Workspace, grid: &Grid) -> Option<(u16, u16)> {
 
 /// Returns the top right corner of the focused panel, which shows no cursor.
 fn panel_corner(ws: &Workspace) -> Option<(u16, u16)> {
-    let view = ws.focus.filter(|it| ws.state().dock_of(*it).is_some())?;
+    let view = ws.focus.filter(|it| ws.kind(*it) == WindowKind::List)?;
     let area = ws.geometry.text_area(view)?;
     Some((area.right(), area.y))
 }

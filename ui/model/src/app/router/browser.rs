@@ -90,7 +90,7 @@ impl Router {
         let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
             return Ok(false);
         };
-        if let Outcome::Left(()) = self.rows.on_mouse(ws, mouse) {
+        if let Outcome::Left(()) = self.contents.rows.on_mouse(ws, mouse) {
             // It acts like the left button, but keeps the selections if it hits one.
             let old = ws.selections(view);
             let left = Mouse {

@@ -63,7 +63,7 @@ impl Router {
         if self.running.is_following() || self.running.wait(&self.commands.engine).is_some() {
             return false;
         }
-        let Some(Intent::Run(invocation)) = self.rows.take_follow_command(ws) else {
+        let Some(Intent::Run(invocation)) = self.contents.rows.take_follow_command(ws) else {
             return false;
         };
         let mut row = Row::new((self.commands.engine.watch_next(), Goal::Unknown), false);

@@ -22,9 +22,9 @@ impl Router {
                 self.conclude(ws, result);
             }
             Event::Mouse(report, Some(mouse)) => {
-                self.terminal.reported = Some(report);
+                self.contents.terminal.reported = Some(report);
                 self.handle(ws, Event::Input(Input::Mouse(mouse)));
-                self.terminal.reported = None;
+                self.contents.terminal.reported = None;
             }
             Event::SideWheel { x, y, columns } => editor::mouse::side_wheel(ws, x, y, columns),
             Event::Resize(size) => ws.geometry.size = size,
@@ -55,7 +55,7 @@ impl Router {
                 if let Some(press) = self.bindings.on_deadline(ws, self.vim.keyboard(ws)) {
                     self.continue_sequence(press);
                 }
-                self.terminal.echo.expire(ws.now);
+                self.contents.terminal.echo.expire(ws.now);
                 self.pointer.tick(ws);
             }
             _ => {}

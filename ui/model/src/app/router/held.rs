@@ -11,6 +11,7 @@ use crate::app::input::gate::Verdict;
 use crate::app::input::intent::{Intent, Outcome};
 use crate::app::input::queue::Paste;
 use crate::app::input::wait::{Manner, Wait};
+use crate::app::kind::WindowKind;
 use crate::app::overlay::protected::{Arrival, Protected};
 use crate::app::target::Target;
 use crate::app::terminal::win;
@@ -104,7 +105,9 @@ impl Router {
             Outcome::Used(intent) => return self.route(ws, intent),
             Outcome::Left(input) => input,
         };
-        self.rows.on_arrival(ws, &input, self.gate.is_empty());
+        self.contents
+            .rows
+            .on_arrival(ws, &input, self.gate.is_empty());
         match self.judge(ws, input) {
             Verdict::Held => ws.causes.keyboard.has_queue = true,
             Verdict::Pass(input) => {
@@ -213,7 +216,8 @@ impl Router {
             return None;
         }
         if !matches!(input, Input::Mouse(mouse) if !mouse.is_press()) {
-            let has_program = |view| ws.terminal(view).is_some() || win::has_program(ws, view);
+            let has_program =
+                |view| ws.kind(view) == WindowKind::Terminal || win::has_program(ws, view);
             let is_enter = matches!(input, Input::Key(key) if key.code == Code::Enter);
             let runs_program = is_enter && ws.focus.is_some_and(has_program);
             ws.causes.keyboard.note_input(ws.now, runs_program);

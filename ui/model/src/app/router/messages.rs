@@ -63,7 +63,7 @@ impl Router {
             focused.report_if_closed(ws, &mut self.gate);
         }
         self.recovery.after_message(ws, &events);
-        self.terminal.check_echo(ws);
+        self.contents.terminal.check_echo(ws);
         events
     }
 

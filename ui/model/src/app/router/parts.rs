@@ -37,7 +37,7 @@ macro_rules! parts {
             $($router)+.link,
             $($router)+.auto_scroll,
             // A tool's panel has its own rule for scrolling, which overrides the general one.
-            $($router)+.rows,
+            $($router)+.contents.rows,
             // These tell the front end and programs about the final layout.
             $($router)+.colours,
             $($router)+.media,
@@ -57,7 +57,7 @@ impl Router {
         let parts: [&dyn Part; _] = parts!(&self);
         let others = [
             self.commands.engine.deadline(),
-            self.terminal.echo.deadline(),
+            self.contents.terminal.echo.deadline(),
             ws.session.delivery.deadline(),
         ];
         let deadlines = parts.into_iter().map(|part| part.deadline(ws.now));

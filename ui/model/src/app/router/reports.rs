@@ -129,7 +129,7 @@ impl Router {
             matches: matches.as_ref().map(|(view, spans)| (*view, &spans[..])),
             status,
             sweep: self.pointer.sweep(),
-            echo: self.terminal.echo.shown(),
+            echo: self.contents.terminal.echo.shown(),
             modal: self.modal(ws),
             is_in_tool_mode: self.bindings.tools.mode_label(ws).is_some(),
         })
@@ -195,7 +195,7 @@ impl Router {
     }
 
     pub(crate) fn take_expected(&mut self) -> bool {
-        self.terminal.echo.take_changed()
+        self.contents.terminal.echo.take_changed()
     }
 
     pub(crate) fn has_program(&self, ws: &Workspace) -> bool {

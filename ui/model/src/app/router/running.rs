@@ -154,7 +154,7 @@ impl Router {
         ws: &mut Workspace,
         call: impl FnOnce(&mut Engine, Env<'_>) -> Vec<exec::Effect>,
     ) {
-        if let Some(term) = self.terminal.take_used() {
+        if let Some(term) = self.contents.terminal.take_used() {
             self.commands.engine.forget_warning(term.text());
         }
         if ws.session.is_attached() {
@@ -198,7 +198,7 @@ impl Router {
                     self.vim.after_undo(ws, view, group);
                 }
                 exec::Effect::Type { view, term, bytes } => {
-                    let result = self.terminal.send(ws, view, term, &bytes);
+                    let result = self.contents.terminal.send(ws, view, term, &bytes);
                     self.gate.conclude(ws, result, self.macros.has_begun());
                 }
                 // Held keys would have closed the question.
@@ -265,9 +265,10 @@ impl Router {
             UiCommand::Snarf => self.route(ws, Some(Intent::Edit(view, Edit::Copy)))?,
             UiCommand::Paste => self.route(ws, Some(Intent::Edit(view, Edit::ACME_PASTE)))?,
             UiCommand::Send(text) => {
-                let next = self
-                    .terminal
-                    .send_line(ws, view, &text, self.clipboard.text())?;
+                let next =
+                    self.contents
+                        .terminal
+                        .send_line(ws, view, &text, self.clipboard.text())?;
                 self.route(ws, next)?;
             }
             UiCommand::Theme(name) if name.is_empty() => {

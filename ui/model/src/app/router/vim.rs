@@ -113,7 +113,7 @@ impl Router {
             return Ok(true);
         }
         if is_second {
-            self.terminal.key(ws, first)?;
+            self.contents.terminal.key(ws, first)?;
         }
         Ok(false)
     }

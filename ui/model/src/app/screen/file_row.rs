@@ -5,6 +5,7 @@ use apex_core::model::buffer::is_errors_name;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::app::input::intent::Intent;
+use crate::app::kind::WindowKind;
 use crate::app::terminal::attention;
 use crate::app::tools;
 use crate::app::windows::geometry::catalog::{Tab, last_component};
@@ -111,7 +112,7 @@ fn comparisons(ws: &Workspace) -> Vec<Segment> {
 fn is_listed(ws: &Workspace, window: WindowId) -> bool {
     ws.geometry.panes.shown.panel == Some(window)
         || !mark(ws, window).is_empty()
-        || ws.terminal(ViewId::Body(window)).is_some()
+        || ws.kind(ViewId::Body(window)) == WindowKind::Terminal
         || ws
             .buffer(ViewId::Body(window))
             .is_some_and(|it| is_errors_name(it.name()))

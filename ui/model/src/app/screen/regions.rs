@@ -2,6 +2,7 @@
 
 use apex_core::ids::{ViewId, WindowId};
 
+use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;
 
@@ -38,8 +39,8 @@ pub(crate) fn visible(ws: &Workspace) -> Vec<Region> {
                 body: window.body,
                 text: ws.geometry.text_area(view)?,
                 is_focused: ws.focus == Some(view),
-                is_panel: ws.state().dock_of(view).is_some(),
-                is_terminal: ws.terminal(view).is_some(),
+                is_panel: ws.kind(view) == WindowKind::List,
+                is_terminal: ws.kind(view) == WindowKind::Terminal,
             })
         })
         .collect()

@@ -13,6 +13,7 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::small_map::SmallMap;
 use unicode_width::UnicodeWidthStr as _;
 
+use crate::app::kind::WindowKind;
 use crate::app::terminal::attention;
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
@@ -41,7 +42,10 @@ pub(crate) fn report(ws: &mut Workspace, frame: &Frame) {
 fn add_selections(ws: &Workspace, frame: &Frame, window: WindowId, position: &mut Position) {
     let view = ViewId::Body(window);
     // A terminal's text changes without edits, so its positions could not be moved.
-    let Some((id, _, shown)) = ws.text(view).filter(|_| ws.terminal(view).is_none()) else {
+    let Some((id, _, shown)) = ws
+        .text(view)
+        .filter(|_| ws.kind(view) != WindowKind::Terminal)
+    else {
         return;
     };
     let node = ws.node();

@@ -18,6 +18,7 @@ use super::inheritance::Inheritance;
 use crate::app::events::Opening;
 use crate::app::input::gate::Gate;
 use crate::app::input::intent::Intent;
+use crate::app::kind::WindowKind;
 use crate::app::part::{Part, Reply};
 use crate::app::target::Target;
 use crate::app::windows::geometry::projects::Visit;
@@ -390,7 +391,7 @@ fn only_listing(ws: &Workspace) -> Option<(WindowId, &str)> {
 /// Returns whether a view is outside a directory. A shell never is, wherever it has gone, unless it
 /// may be another UI's.
 fn is_away(ws: &Workspace, view: ViewId, home: &str) -> bool {
-    (ws.terminal(view).is_none() || ws.session.has_company())
+    (ws.kind(view) != WindowKind::Terminal || ws.session.has_company())
         && !ws.directory(view).starts_with(home)
 }
 

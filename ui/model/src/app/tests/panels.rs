@@ -202,7 +202,7 @@ fn a_held_click_keeps_to_its_row() {
         is_shifted: false,
     };
     let app = &mut world.uis[0].app;
-    let (ws, rows) = (&app.ws, &mut app.router.rows);
+    let (ws, rows) = (&app.ws, &mut app.router.contents.rows);
     rows.on_arrival(ws, &Input::Mouse(mouse), true);
     tool.edit(&mut world, Span::at(7), "     new\n");
     let app = &mut world.uis[0].app;

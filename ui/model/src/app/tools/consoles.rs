@@ -103,11 +103,11 @@ impl Consoles {
     }
 }
 
-/// Returns a line break for the variants of Enter, if a field has the focus.
-pub(crate) fn line_break(ws: &Workspace, input: &Input) -> Option<Input> {
+/// Returns a line break for the variants of Enter.
+pub(crate) fn line_break(input: &Input) -> Option<Input> {
     let Input::Key(key) = input else { return None };
     let breaks = key.code == Code::Enter && (key.shift || key.alt) || key.is_ctrl('j');
-    (breaks && ws.state().is_field(ws.focus?)).then(|| Input::Edit(Edit::Insert("\n".into())))
+    breaks.then(|| Input::Edit(Edit::Insert("\n".into())))
 }
 
 /// Moves the focus from a transcript to its field, if an edit writes. Returns the edit's view.

@@ -13,6 +13,7 @@ use apex_core::text::{Span, Text};
 use crate::app::editor::mouse::DOUBLE_CLICK_MS;
 use crate::app::failure::{Result, miss};
 use crate::app::input::intent::{Intent, Outcome};
+use crate::app::kind::WindowKind;
 use crate::app::part::Part;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
@@ -116,7 +117,7 @@ impl Rows {
             return Outcome::Used(self.click(ws, click, button));
         }
         match ws.geometry.target(mouse.x, mouse.y) {
-            Target::Text(view) if ws.state().dock_of(view).is_some() => {
+            Target::Text(view) if ws.kind(view) == WindowKind::List => {
                 ws.set_focus(view);
                 Outcome::Used(None)
             }
@@ -162,7 +163,7 @@ impl Part for Rows {
     fn settle(&mut self, ws: &mut Workspace) {
         self.watch_row(ws);
         let views = ws.geometry.visible_bodies();
-        let panels = views.filter(|view| ws.state().dock_of(*view).is_some());
+        let panels = views.filter(|view| ws.kind(*view) == WindowKind::List);
         // Scrolling would stop a watcher from following the leader.
         let own = panels.filter(|view| ws.leads_text(*view) || ws.is_local(*view));
         let views: Vec<_> = own.collect();
@@ -197,11 +198,12 @@ impl Click {
     }
 }
 
-/// Handles an edit if its view is a panel.
-pub(crate) fn on_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Result<Outcome<Edit>> {
-    if ws.state().dock_of(view).is_none() {
-        return Ok(Outcome::Left(edit));
-    }
+/// Handles an edit in a panel.
+pub(crate) fn on_edit(
+    ws: &mut Workspace,
+    view: ViewId,
+    edit: Edit,
+) -> Result<Outcome<(ViewId, Edit)>> {
     let expander = current(ws, view).map(|(text, row)| panel::outline(text, row).0);
     let is_branch = expander.is_some_and(|it| it != Expander::Leaf);
     Ok(Outcome::Used(match edit {
@@ -217,10 +219,10 @@ pub(crate) fn on_edit(ws: &mut Workspace, view: ViewId, edit: Edit) -> Result<Ou
             leave(ws)?;
             None
         }
-        Edit::Copy | Edit::CopyOrLine { cuts: false } => return Ok(Outcome::Left(edit)),
+        Edit::Copy | Edit::CopyOrLine { cuts: false } => return Ok(Outcome::Left((view, edit))),
         edit => {
             if edit.changes_text() {
-                return miss("this panel is read-only; Esc returns to the text");
+                ws.require_writable(view)?;
             }
             None
         }
@@ -297,7 +299,7 @@ fn run(ws: &Workspace, view: ViewId, is_toggle: bool) -> Option<Intent> {
 pub(super) fn leave(ws: &mut Workspace) -> Result {
     let is_text = |window| {
         let view = ViewId::Body(window);
-        ws.text(view).is_some() && ws.state().any_dock_of(view).is_none()
+        ws.text(view).is_some() && !ws.kind(view).is_docked()
     };
     let window = if ws.has_panes() {
         let side = ws.comparisons.pair().map(|it| it.windows[it.side]);

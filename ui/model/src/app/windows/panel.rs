@@ -19,6 +19,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::geometry::catalog::{is_output_terminal, last_component};
 use super::{panes, scroll};
 use crate::app::failure::{Result, miss};
+use crate::app::kind::WindowKind;
 use crate::app::part::Part;
 use crate::app::screen::status;
 use crate::app::workspace::Workspace;
@@ -231,7 +232,7 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
             ws.focus_active_pane();
             true
         }
-        Some(view) if ws.state().any_dock_of(view).is_some() => false,
+        Some(view) if ws.kind(view).is_docked() => false,
         Some(view @ ViewId::Body(_)) if ws.selections(view).len() == 1 => {
             // A terminal stays in view while the user edits.
             let panel = ws.geometry.panes.shown.panel;
@@ -249,7 +250,7 @@ pub(crate) fn escape(ws: &mut Workspace) -> bool {
 }
 
 fn is_terminal(ws: &Workspace, window: WindowId) -> bool {
-    ws.terminal(ViewId::Body(window)).is_some()
+    ws.kind(ViewId::Body(window)) == WindowKind::Terminal
 }
 
 /// Brings in the output windows of other projects that answer a command from this one.

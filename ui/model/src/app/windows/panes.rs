@@ -56,7 +56,7 @@ pub(crate) fn split(ws: &mut Workspace, axis: Axis) -> Result<Option<Intent>> {
 /// tool's panel.
 pub(crate) fn close(ws: &mut Workspace) -> Result<Option<Intent>> {
     let body = ws.focused_body();
-    if let Some(body) = body.filter(|body| ws.state().any_dock_of(*body).is_some()) {
+    if let Some(body) = body.filter(|body| ws.kind(*body).is_docked()) {
         return Ok((!hide_shared_dock(ws)).then(|| Intent::command(body, "Del")));
     }
     let window = focused(ws)?;

@@ -199,7 +199,7 @@ fn remember(history: &mut History, ws: &Workspace) {
             let known = Known {
                 column: column.id,
                 rows,
-                is_panel: ws.state().any_dock_of(ViewId::Body(id)).is_some(),
+                is_panel: ws.kind(ViewId::Body(id)).is_docked(),
                 content: history
                     .still_hidden(id, rows)
                     .unwrap_or_else(|| content(ws, id)),

@@ -11,6 +11,7 @@ use apex_core::model::records::CONSOLE_TRANSCRIPT;
 use apex_core::text::Span;
 
 use super::geometry::catalog::is_help;
+use crate::app::kind::WindowKind;
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 use crate::layout::Rect;
@@ -76,7 +77,7 @@ impl AutoScroll {
     fn follow_output(&mut self, ws: &mut Workspace, view: ViewId) -> Option<()> {
         let (_, buffer, shown) = ws.text(view)?;
         if buffer.kind() != BufferKind::Scratch
-            || ws.terminal(view).is_some()
+            || ws.kind(view) == WindowKind::Terminal
             || ws.comparisons.side_of(view).is_some()
         {
             return None;
@@ -146,7 +147,7 @@ impl AutoScroll {
         let has_wrap_toggled =
             (std::mem::replace(&mut self.wrap, wrap) == Wrap::Off) != (wrap == Wrap::Off);
         if (has_moved && !ws.session.is_acme() || is_own && has_wrap_toggled)
-            && ws.terminal(view).is_none()
+            && ws.kind(view) != WindowKind::Terminal
             && let Some((_, _, shown)) = ws.text(view)
             && !(shown.dot.q0..shown.dot.q1).contains(&shown.origin)
             && !shows_change_above(ws, view)
@@ -188,7 +189,7 @@ fn follows_output(ws: &Workspace, view: ViewId) -> bool {
     ws.session.has_company()
         && ws.is_local(view)
         && ws.pending.is_applied()
-        && ws.state().dock_of(view).is_none()
+        && ws.kind(view) != WindowKind::List
         && view
             .window()
             .is_some_and(|window| !is_help(ws.state(), window))
@@ -335,7 +336,9 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
     if flow.decor.compared.is_some() {
         return Some(top);
     }
-    if buffer.kind() == BufferKind::Scratch && ws.terminal(view).is_none() && !ws.session.is_acme()
+    if buffer.kind() == BufferKind::Scratch
+        && ws.kind(view) != WindowKind::Terminal
+        && !ws.session.is_acme()
     {
         // The end of long output fills its window.
         return Some(top.min(scroll(end(), 1 - height)));
@@ -351,7 +354,7 @@ fn new_top(ws: &Workspace, view: ViewId, q: u64, how: Reveal) -> Option<Top> {
 pub(crate) fn margin(ws: &Workspace, view: ViewId, how: Reveal) -> u16 {
     let margin = ws.geometry.options.preferences.scroll_margin;
     match how {
-        _ if !matches!(view, ViewId::Body(_)) || ws.terminal(view).is_some() => 0,
+        _ if !matches!(view, ViewId::Body(_)) || ws.kind(view) == WindowKind::Terminal => 0,
         Reveal::Near => 0,
         Reveal::Quarter if !ws.session.is_acme() => margin.max(JUMP_MARGIN_MIN),
         Reveal::Cursor | Reveal::Undone | Reveal::Quarter => margin,

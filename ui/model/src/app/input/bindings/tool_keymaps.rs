@@ -14,6 +14,7 @@ use apex_core::sort::Sort;
 use apex_core::text::wildcard;
 
 use super::stranded::{Layers, StrandedKeys};
+use crate::app::kind::WindowKind;
 use crate::app::tools::{self, channel};
 use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
@@ -177,7 +178,7 @@ impl ToolKeymaps {
         let Some((_, buffer, _)) = (!self.all.is_empty()).then(|| ws.text(view)).flatten() else {
             return Vec::new();
         };
-        let is_panel = ws.state().any_dock_of(view).is_some();
+        let is_panel = ws.kind(view).is_docked();
         let comparison = view.window().and_then(|it| ws.state().comparison_of(it));
         let owner = comparison.as_ref().map(|it| it.description.tool.as_str());
         let applies = |it: &&ToolKeymap| match &it.published.scope {
@@ -225,7 +226,7 @@ impl ToolKeymaps {
                 Scope::Output(_) if ws.state().is_field(ws.command_view()) => false,
                 Scope::Everywhere => {
                     !(has_commands || is_hung || is_modal)
-                        && ws.state().dock_of(ws.command_view()).is_none()
+                        && ws.kind(ws.command_view()) != WindowKind::List
                 }
                 _ => {
                     !(matches!(vim, Some(Mode::Normal | Mode::Visual)) && it.is_for_users_text(ws))

@@ -4,6 +4,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 
 use super::history::History;
+use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
 use crate::layout::share::{Content, Pane};
 
@@ -38,7 +39,7 @@ pub(super) fn panes(
 pub(super) fn content(ws: &Workspace, window: WindowId) -> Content {
     let view = ViewId::Body(window);
     match ws.text(view) {
-        _ if ws.terminal(view).is_some() => Content::Terminal,
+        _ if ws.kind(view) == WindowKind::Terminal => Content::Terminal,
         Some((_, buffer, _)) if buffer.kind() == BufferKind::Scratch => Content::Output,
         _ => Content::File,
     }

@@ -1,0 +1,58 @@
+//! Dispatches keys and edits on the kind of their window.
+
+use apex_core::ids::ViewId;
+
+use super::failure::Result;
+use super::input::intent::Outcome;
+use super::kind::WindowKind;
+use super::terminal::TerminalInput;
+use super::tools::consoles::{self, Consoles};
+use super::tools::rows::{self, Rows};
+use super::workspace::Workspace;
+use crate::input::{Edit, Input};
+
+/// The state of the kinds of window that have any.
+#[derive(Debug, Default)]
+pub(super) struct Contents {
+    pub(super) terminal: TerminalInput,
+    pub(super) rows: Rows,
+    consoles: Consoles,
+}
+
+impl Contents {
+    /// Returns what an input means in the focused window, if that overrides the keymap.
+    pub(super) fn translate(ws: &Workspace, input: &Input) -> Option<Input> {
+        match ws.kind(ws.focus?) {
+            WindowKind::Console { is_field: true } => consoles::line_break(input),
+            _ => None,
+        }
+    }
+
+    /// Sees an edit before it is queued. What is left of it is for the text of some view.
+    pub(super) fn admit(
+        &mut self,
+        ws: &mut Workspace,
+        view: ViewId,
+        edit: Edit,
+        clipboard: &str,
+    ) -> Result<Outcome<(ViewId, Edit)>> {
+        Ok(match ws.kind(view) {
+            WindowKind::List => rows::on_edit(ws, view, edit)?,
+            WindowKind::Console { .. } => Outcome::Left((consoles::aim(ws, view, &edit), edit)),
+            // A program in `win` reads the lines of an ordinary text.
+            WindowKind::Terminal | WindowKind::File => {
+                let left = self.terminal.filter(ws, view, edit, clipboard)?;
+                left.map_or(Outcome::Used(None), |edit| Outcome::Left((view, edit)))
+            }
+            WindowKind::Side => Outcome::Left((view, edit)),
+        })
+    }
+
+    /// Sees an edit in its turn, which may depend on those before it. Returns whether it is used.
+    pub(super) fn apply(&mut self, ws: &mut Workspace, view: ViewId, edit: &Edit) -> Result<bool> {
+        match ws.kind(view) {
+            WindowKind::Console { .. } => self.consoles.on_edit(ws, view, edit),
+            _ => Ok(false),
+        }
+    }
+}

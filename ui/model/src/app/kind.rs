@@ -1,0 +1,45 @@
+//! The kinds of window.
+
+use apex_core::ids::ViewId;
+use apex_core::model::state::State;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WindowKind {
+    /// Text that is edited in the usual way. That includes tags, listings and output.
+    File,
+    Terminal,
+    /// The rows of a panel.
+    List,
+    /// A tool's transcript, or the field below it.
+    Console {
+        is_field: bool,
+    },
+    /// One side of a comparison.
+    Side,
+}
+
+impl WindowKind {
+    pub(crate) fn of(state: &State, view: ViewId) -> Self {
+        let (ViewId::Body(window), Some(buffer)) = (view, state.buffer_of(view)) else {
+            return Self::File;
+        };
+        if state.term(buffer.term()).is_some() {
+            Self::Terminal
+        } else if state.dock_of(view).is_some() {
+            Self::List
+        } else if state.any_dock_of(view).is_some() {
+            Self::Console {
+                is_field: state.is_field(view),
+            }
+        } else if state.is_side(window) || state.is_fixed(buffer) {
+            Self::Side
+        } else {
+            Self::File
+        }
+    }
+
+    /// Returns whether such a window is at a side of the screen, and not among the files.
+    pub(crate) const fn is_docked(self) -> bool {
+        matches!(self, Self::List | Self::Console { .. })
+    }
+}
