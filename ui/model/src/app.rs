@@ -149,7 +149,7 @@ impl App {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
             Event::Connected(features) => self.connect(features),
-            Event::Browser(event) => self.router.on_browser_event(ws, event),
+
             Event::Fatal(why) => self.end(why),
             Event::Rest => {
                 for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {
@@ -163,12 +163,7 @@ impl App {
         } else {
             self.settle();
         }
-        if is_input {
-            self.router.mark_offline_error(&mut self.ws);
-        }
-        self.router.time_waits(&self.ws);
-        self.ws.follow_decorations();
-        self.router.link_sides(&mut self.ws);
+        self.router.after_event(&mut self.ws, is_input);
     }
 
     /// Sends the first messages of a connection.

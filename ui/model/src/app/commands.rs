@@ -1,6 +1,7 @@
 //! Drives the command engine, and implements `Keys`.
 
 pub(super) mod call;
+pub(super) mod calls;
 pub(super) mod command_list;
 pub(super) mod help;
 pub(super) mod interaction;

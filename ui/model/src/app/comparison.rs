@@ -6,3 +6,71 @@ pub(super) mod colours;
 pub(super) mod keys;
 pub(super) mod link;
 pub(super) mod sides;
+
+use apex_core::ids::ViewId;
+
+use self::bars::Bars;
+use self::colours::Colours;
+use self::link::Link;
+use self::sides::Sides;
+use super::editor::Editor;
+use super::failure::Result;
+use super::input::intent::{Intent, Outcome};
+use super::input::task::{Take, Task};
+use super::sync::pending;
+use super::workspace::Workspace;
+use crate::input::{Input, Mouse};
+
+#[derive(Debug, Default)]
+pub(super) struct Comparison {
+    pub(super) link: Link,
+    pub(super) bars: Bars,
+    pub(super) colours: Colours,
+}
+
+impl Comparison {
+    pub(super) fn step_to_change(&mut self, ws: &mut Workspace, is_forward: bool) -> Result {
+        self.link.enters_at_end = actions::step(ws, is_forward)? && !is_forward;
+        Ok(())
+    }
+
+    /// Sees a press before the windows do, and uses it if it is on the bars.
+    pub(super) fn click(&self, ws: &mut Workspace, mouse: Mouse) -> Outcome<()> {
+        let Some(view) = Sides::of(ws).map(|sides| sides.views[sides.side]) else {
+            return Outcome::Left(());
+        };
+        Outcome::Used(match self.bars.click(ws, mouse) {
+            Some(Some(Input::Tool { tool, line })) => Some(Intent::tool(ws, view, &tool, &line)),
+            Some(input) => input.map(Intent::Input),
+            None => {
+                actions::aim(ws, mouse);
+                return Outcome::Left(());
+            }
+        })
+    }
+}
+
+pub(super) fn take_changes(
+    ws: &mut Workspace,
+    editor: &mut Editor,
+    which: actions::Taking,
+) -> Result {
+    let (view, take) = actions::begin_take(ws, which)?;
+    if pending::admit(ws, view, Task::Take(take))?.is_some() {
+        apply_take(ws, editor, view, take)?;
+    }
+    Ok(())
+}
+
+pub(super) fn apply_take(
+    ws: &mut Workspace,
+    editor: &mut Editor,
+    view: ViewId,
+    take: Take,
+) -> Result {
+    let plan = actions::plan_take(ws, view, take)?;
+    editor.reset();
+    editor.commit(ws, view, ws.selections(view), plan)?;
+    actions::end_take(ws, view);
+    Ok(())
+}

@@ -1,19 +1,14 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
-mod browser;
-mod comparing;
 mod events;
 mod functions;
 mod held;
-mod interacting;
 mod messages;
 mod parts;
 mod playing;
 mod reports;
 mod running;
 mod steps;
-mod vim;
-mod vim_line;
 
 use std::collections::BTreeMap;
 
@@ -22,16 +17,13 @@ use apex_core::ids::ViewId;
 use apex_core::sort::Gather;
 use apex_core::text::name::last_word;
 
-use super::browser::buttons::CloseButtons;
-use super::browser::menu::ContextMenu;
+use super::browser::Controls;
 use super::commands::Commands;
+use super::commands::calls::Calls;
 use super::commands::help::{Configuration, Help};
-use super::commands::interaction::{Interaction, Readers};
 use super::commands::obstacles::Obstacles;
 use super::commands::running::{Goal, Running};
-use super::comparison::bars::Bars;
-use super::comparison::colours::Colours;
-use super::comparison::link::Link;
+use super::comparison::Comparison;
 use super::contents::Contents;
 use super::editor::clipboard::Clipboard;
 use super::editor::complete::Completer;
@@ -68,11 +60,10 @@ use super::sync::presence::follow::Follow;
 use super::sync::recovery::Recovery;
 use super::sync::startup::Startup;
 use super::terminal::views::TerminalViews;
-use super::terminal::{TerminalInput, win};
-use super::tools::consoles::{self, Consoles};
-use super::tools::rows::Rows;
-use super::tools::{gutter, rows};
+use super::terminal::win;
+use super::tools::gutter;
 use super::vim::Vim;
+use super::vim::keys::Keys;
 use super::windows::media::MediaWindows;
 use super::windows::panel;
 use super::windows::panel::Panel;
@@ -80,6 +71,7 @@ use super::windows::recent_files::RecentFiles;
 use super::windows::scroll::AutoScroll;
 use super::workspace::Workspace;
 use super::{comparison, terminal, tools, windows};
+use crate::input::key::{Code, Key};
 use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 
@@ -98,10 +90,9 @@ pub(super) struct Router {
     pub(super) macros: Macros,
     pub(super) vim: Vim,
     pub(super) media: MediaWindows,
-    editor: Editor,
+    pub(super) editor: Editor,
     pub(super) pointer: Pointer,
-    context_menu: ContextMenu,
-    close_buttons: CloseButtons,
+    pub(super) controls: Controls,
     find: Find,
     help: Help,
     jumps: Jumps,
@@ -116,15 +107,12 @@ pub(super) struct Router {
     themes: Themes,
     pub(super) gate: Gate,
     pub(super) running: Running,
-    interaction: Option<Interaction>,
-    readers: Readers,
+
     pub(super) startup: Startup,
     recovery: Recovery,
     pub(super) panel: Panel,
 
-    link: Link,
-    bars: Bars,
-    colours: Colours,
+    pub(super) comparison: Comparison,
     follow: Follow,
     recent_files: RecentFiles,
     obstacles: Obstacles,
@@ -174,8 +162,10 @@ impl Router {
             let is_awaited = self.macros.has_begun() || matches!(task, Task::Vim(_));
             let result = match (task, view) {
                 (Task::Edit(edit), Some(view)) => self.apply_edit(ws, view, edit),
-                (Task::Vim(command), Some(view)) => self.run_vim(ws, view, &command),
-                (Task::Take(take), Some(view)) => self.apply_take(ws, view, take),
+                (Task::Vim(command), Some(view)) => self.keys().run(ws, view, &command),
+                (Task::Take(take), Some(view)) => {
+                    comparison::apply_take(ws, &mut self.editor, view, take)
+                }
                 (Task::Edit(_) | Task::Vim(_) | Task::Take(_), None) => Err(Failure::Evident),
                 (Task::Command(invocation, clicked), _) => pending::aim(ws, invocation, clicked)
                     .map(|it| self.start(ws, Goal::of(ws, &it), it)),
@@ -213,10 +203,17 @@ impl Router {
             Input::Vim(VimInput(Token::Unmapped(key))) => (&Input::Key(*key), false),
             _ => (input, true),
         };
-        if let Some(result) = self.give_key(ws, input) {
-            return result;
+        // A command that waits for a key outlasts the wheel.
+        if let Input::Mouse(mouse) = input
+            && !mouse.is_press()
+            && self.bindings.tools.reading.is_some()
+        {
+            return self.route_mouse(ws, *mouse);
         }
-        if let Some(inputs) = self.in_vim_line(ws, input) {
+        if self.calls().give_key(ws, input).is_some() {
+            return Ok(());
+        }
+        if let Some(inputs) = self.keys().in_line(ws, input) {
             self.gate.queue.cause(inputs);
             return Ok(());
         }
@@ -242,7 +239,9 @@ impl Router {
             return Ok(());
         };
 
-        let is_postponed = bound.as_ref().is_some_and(|it| self.await_end(ws, it));
+        let is_postponed = bound
+            .as_ref()
+            .is_some_and(|it| self.keys().await_end(ws, it));
         if is_postponed {
             return Ok(());
         }
@@ -255,7 +254,7 @@ impl Router {
         self.bindings.offer = None;
         let used = self.overlays.assist.used.take();
         if let Some(used) = &used {
-            self.note_assist(ws, used);
+            self.keys().note_assist(ws, used);
         }
         let chooses_command =
             self.overlays.is_modal() && self.overlays.dialogs.step_for(input).is_none();
@@ -275,12 +274,64 @@ impl Router {
         result
     }
 
+    /// Returns whether an input is part of Ctrl-\ Ctrl-N in a terminal. The program gets Ctrl-\
+    /// only together with another key.
+    fn leaves_terminal(&mut self, ws: &mut Workspace, input: &Input) -> Result<bool> {
+        let is_second = self.vim.terminal_prefix.take() == Some(ws.focus_epoch);
+        let applies = ws.has_vim_keys() && terminal::has_focus(ws) && !self.bindings.is_quoting();
+        let Some(Input::Key(key)) = applies.then(|| self.peek(ws, input.clone())).flatten() else {
+            return Ok(false);
+        };
+        let [first, second] = ['\\', 'n'].map(|c| Key {
+            ctrl: true,
+            ..Key::new(Code::Char(c))
+        });
+        if !is_second && key.canonical() == first {
+            self.vim.terminal_prefix = Some(ws.focus_epoch);
+            ws.info(r"Ctrl-N leaves the terminal; any other key is sent after Ctrl-\");
+            return Ok(true);
+        }
+        if is_second && key.canonical() == second {
+            ws.info("i returns to the program");
+            self.overlays.copy_mode.enter(ws)?;
+            self.overlays.copy_mode.is_lasting = true;
+            return Ok(true);
+        }
+        if is_second {
+            self.contents.terminal.key(ws, first)?;
+        }
+        Ok(false)
+    }
+
     fn continue_sequence(&mut self, press: Press) {
         match press {
             Press::Prefix(Some(popup)) => self.overlays.push(popup),
             Press::Passed(offer) => self.gate.queue.pass_on(offer.keys, &offer.tools),
             Press::Used(inputs) => self.gate.queue.cause(inputs),
             Press::Single(_) | Press::Prefix(None) => {}
+        }
+    }
+
+    pub(super) const fn keys(&mut self) -> Keys<'_> {
+        self.calls().keys
+    }
+
+    pub(super) const fn calls(&mut self) -> Calls<'_> {
+        let keys = Keys {
+            vim: &mut self.vim,
+            ex_history: &mut self.ex_history,
+            bindings: &mut self.bindings,
+            gate: &mut self.gate,
+            macros: &mut self.macros,
+            overlays: &mut self.overlays,
+            editor: &mut self.editor,
+            clipboard: &mut self.clipboard,
+            jumps: &mut self.jumps,
+            engine: &mut self.commands.engine,
+        };
+        Calls {
+            running: &mut self.running,
+            keys,
         }
     }
 
@@ -345,14 +396,20 @@ impl Router {
         if let Some(result) = self.offer_to_tool(ws, &input) {
             return result;
         }
-        if let Some(parsed) = self.interpret_for_vim(ws, &input) {
-            return self.route_parsed(ws, parsed);
+        if let Some(parsed) = self.keys().interpret(ws, &input) {
+            return self.keys().route_parsed(ws, parsed);
         }
         let noted = self.vim.is_inserting().then(|| Step::Input(input.clone()));
         follow::on_window_input(ws, &input);
         let view = ws.command_view();
         let result = match input {
-            Input::Vim(VimInput(token)) => return self.route_vim(ws, token),
+            Input::Vim(VimInput(token)) => {
+                let Some(edit) = self.keys().usual_edit(ws, &token) else {
+                    return self.keys().route(ws, token);
+                };
+                let intent = self.interpret_edit(ws, edit)?;
+                return self.route(ws, intent);
+            }
             Input::Key(key) => match win::control_key(ws, key) {
                 Some(text) => win::press(ws, view, text),
                 None => self.contents.terminal.key(ws, key),
@@ -373,7 +430,7 @@ impl Router {
             }
         };
         if let Some(step) = noted {
-            self.note_for_vim(ws, &step);
+            self.keys().note_step(ws, &step);
         }
         result
     }
@@ -419,12 +476,18 @@ impl Router {
     }
 
     fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
-        let is_for_program = self.pointer.is_idle() && self.contents.terminal.mouse(ws, mouse);
-        let is_used = is_for_program
-            || self.click_in_comparison(ws, mouse)?
-            || self.click_in_browser(ws, mouse)?;
-        if is_used {
+        if self.pointer.is_idle() && self.contents.terminal.mouse(ws, mouse) {
             return Ok(());
+        }
+        if self.pointer.is_idle() && mouse.is_press() {
+            if let Outcome::Used(intent) = self.comparison.click(ws, mouse) {
+                return self.route(ws, intent);
+            }
+            let rows = &mut self.contents.rows;
+            if let Outcome::Used(intent) = self.controls.click(ws, rows, mouse, &self.bindings)? {
+                self.editor.reset();
+                return self.route(ws, intent);
+            }
         }
         let mouse = self.pointer.resolve_ctrl_click(ws, mouse);
         if mouse.kind == MouseKind::Down(Button::First) {
@@ -518,8 +581,8 @@ impl Router {
                     .record(ws, Step::Input(Input::command(line.clone())), None);
                 self.route(ws, Some(Intent::command(ws.command_view(), line)))?;
             }
-            Intent::Ex(line) => self.submit_ex(ws, line)?,
-            Intent::Searched(is_accepted) => self.after_search(ws, is_accepted)?,
+            Intent::Ex(line) => self.keys().submit_ex(ws, line)?,
+            Intent::Searched(is_accepted) => self.keys().after_search(ws, is_accepted)?,
             Intent::Complete(line) => {
                 self.complete_line(ws, &line, ws.directory(ws.command_view()))?;
             }

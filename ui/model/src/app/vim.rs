@@ -8,6 +8,8 @@ mod delimiters;
 pub(super) mod ex;
 pub(super) mod grammar;
 mod insert;
+pub(super) mod keys;
+mod line_keys;
 mod marked;
 mod marks;
 mod mode;

@@ -69,7 +69,7 @@ pub(super) const TABLE: &[Wait<Router>] = &[
         holds: |ui, _, _| ui.running.wait(&ui.commands.engine) == Some(Awaited::Tool),
         target: target_of_commands,
         cancel: |ui, ws| {
-            ui.abandon_interaction(ws);
+            ui.calls().abandon_interaction(ws);
             ws.causes.keyboard.note_input(ws.now, false);
         },
         manner: Manner::Detachable,

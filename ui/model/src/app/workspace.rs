@@ -13,7 +13,7 @@ use apex_core::exec::causes::Causes;
 use apex_core::ids::{AttachmentId, BufferId, GroupId, Millis, Shard, TermId, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, View};
 use apex_core::model::console;
-use apex_core::model::records::{CONSOLE_TRANSCRIPT, Record, Setting};
+use apex_core::model::records::{Record, Setting};
 use apex_core::model::state::State;
 use apex_core::model::term::Term;
 use apex_core::protocol::v2::Hello;

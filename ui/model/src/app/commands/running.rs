@@ -9,6 +9,7 @@ use apex_core::small_map::SmallMap;
 use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
+use super::interaction::{Interaction, Outcome, Readers};
 use crate::app::input::queue::Step;
 use crate::app::part::Part;
 use crate::app::sync::pending;
@@ -26,6 +27,8 @@ pub(crate) struct Running {
     pub(crate) calls: Vec<Row<Call>>,
     /// The command for which each tool is about to open a dialog or a popup.
     pub(crate) openers: SmallMap<AttachmentId, RequestId>,
+    pub(crate) interaction: Option<Interaction>,
+    pub(crate) readers: Readers,
     /// Whether the rest of a binding depends on the latest command.
     pub(crate) is_in_binding: bool,
 }
@@ -220,6 +223,9 @@ impl Running {
             return None;
         }
         row.interest = Interest::Released;
+        if let Some(latest) = &mut self.interaction {
+            latest.outcome = Outcome::Failed;
+        }
         Some(&row.command)
     }
 }

@@ -19,9 +19,11 @@ use apex_core::editing::{
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
+use crate::app::browser::menu::Subject;
 use crate::app::browser::transfer;
 use crate::app::commands::settings;
 use crate::app::comparison::actions::{self as comparison, Taking};
+use crate::app::comparison::take_changes;
 use crate::app::editor::folding;
 use crate::app::events::Effect;
 use crate::app::failure::miss;
@@ -42,7 +44,7 @@ const TABLE: &[(&str, &[Row])] = &[
         command("palette", "Alt-P, Ctrl-Shift-P", "find a command or action by name", "Palette")
             .in_acme("Alt-P").in_terminal("Alt-Shift-P, Ctrl-Shift-P").reserved(),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
-            |ui, _| { ui.open_command_line(); Ok(()) }).reserved(),
+            |ui, _| { ui.open_command_line(""); Ok(()) }).reserved(),
         call("help", "F1", "show or close the main keys", Router::toggle_help).reserved(),
         command("save", "Ctrl-S", "save the file", "Put"),
         command("quit", "Ctrl-Q", "exit the UI", "Exit").reserved(),
@@ -71,7 +73,7 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) }),
         call("look-back", "Shift-F6", "search backwards for the selection or word",
             |ui, ws| ui.invoke(ws, |view, at| Invocation::LookBack { view, at })),
-        call("go-to-line", "Ctrl-G", "go to a line", Router::go_to_line),
+        call("go-to-line", "Ctrl-G", "go to a line", |ui, _| { ui.open_command_line(":"); Ok(()) }),
         text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket),
         call("jump-back", "Ctrl-O", "go back to before the last jump", |ui, ws| ui.jump(ws, true)),
         call("jump-forward", "Alt-I", "go forward in the jump history",
@@ -249,15 +251,15 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Comparisons", &[
         call("next-change", "", "go to the next change of a comparison",
-            |ui, ws| ui.step_to_change(ws, true)),
+            |ui, ws| ui.comparison.step_to_change(ws, true)),
         call("previous-change", "", "go to the previous change of a comparison",
-            |ui, ws| ui.step_to_change(ws, false)),
+            |ui, ws| ui.comparison.step_to_change(ws, false)),
         call("take-change", "", "take the change from the other side",
-            |ui, ws| ui.take_changes(ws, Taking::Selected)),
+            |ui, ws| take_changes(ws, &mut ui.editor, Taking::Selected)),
         call("give-change", "", "give the change to the other side",
-            |ui, ws| ui.take_changes(ws, Taking::Give)),
+            |ui, ws| take_changes(ws, &mut ui.editor, Taking::Give)),
         call("take-all-changes", "", "take all changes from the other side",
-            |ui, ws| ui.take_changes(ws, Taking::All)),
+            |ui, ws| take_changes(ws, &mut ui.editor, Taking::All)),
         call("other-side", "", "go to the other side", |_, ws| comparison::switch_side(ws)),
         call("next-compared-file", "", "compare the next row of the list",
             |_, ws| comparison::step_file(ws, true)),
@@ -273,7 +275,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.run_built_in(ws, "History")),
         call("project-history", "Alt-H Shift-H", "list changed and deleted files",
             |ui, ws| ui.run_built_in(ws, "History since")),
-        call("mark-history", "Alt-H M", "name this moment", Router::mark_history),
+        call("mark-history", "Alt-H M", "name this moment",
+            |ui, _| { ui.open_command_line("History mark "); Ok(()) }),
         call("forget-history", "", "erase the file's earlier versions",
             |ui, ws| ui.run_built_in(ws, "History forget")),
     ]),
@@ -296,7 +299,8 @@ const TABLE: &[(&str, &[Row])] = &[
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
             |_, ws| { settings::toggle_vim_keys(ws); Ok(()) }),
         call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
-        call("context-menu", "", "open the context menu in a browser", Router::open_context_menu),
+        call("context-menu", "", "open the context menu in a browser",
+            |ui, ws| ui.controls.menu.open(ws, &ui.bindings, Subject::Contents, None)),
         call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws)),
         call("download", "", "download the file in a browser", |_, ws| transfer::download(ws)),
         call("suspend", "", "stop the UI and return to the shell, until fg",

@@ -7,7 +7,8 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use apex_core::exec::{self, Invocation};
-use apex_core::ids::AttachmentId;
+use apex_core::ids::{AttachmentId, ViewId};
+use apex_core::text::Span;
 
 use super::choice::Choice;
 use super::intent::Intent;
@@ -225,6 +226,8 @@ pub(crate) enum Step {
     /// The action with this name, or else a command line that must not reach the shell.
     Named(String),
     Run(Invocation),
+    /// A shell command whose output is for vim keys, and the part of the view that it reads.
+    Capture(ViewId, String, Option<Span>),
     /// A key of vim's `:normal`.
     NormalKey {
         key: Key,

@@ -68,12 +68,18 @@ impl Prompt {
         }
     }
 
-    pub(crate) fn for_vim(history: &History, text: &str) -> Self {
+    pub(crate) fn with_text(history: &History, text: &str) -> Self {
         let mut prompt = Self::new(history);
         prompt.entry.text = text.into();
         prompt.entry.at = text.len();
-        prompt.is_vim = true;
         prompt
+    }
+
+    pub(crate) fn for_vim(history: &History, text: &str) -> Self {
+        Self {
+            is_vim: true,
+            ..Self::with_text(history, text)
+        }
     }
 
     pub(crate) fn selected(&self) -> &str {

@@ -9,7 +9,7 @@ use super::dialog::Dialogs;
 use super::protected::Protected;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::editor::search::Search;
-use crate::app::failure::{Result, miss};
+use crate::app::failure::Result;
 use crate::app::input::intent::{Intent, Outcome};
 use crate::app::part::{Part, Reply};
 use crate::app::terminal::copy::CopyMode;

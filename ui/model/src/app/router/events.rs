@@ -4,12 +4,15 @@ use apex_core::ids::{Shard, ViewId};
 use apex_core::protocol::v2::ServerMessage;
 
 use super::Router;
+use crate::app::browser::transfer;
 use crate::app::comparison::bars::Bars;
 use crate::app::events::Event;
+use crate::app::failure::{Result, fail};
 use crate::app::sync::pending::Turn;
 use crate::app::sync::recovery;
 use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal};
+use crate::browser::BrowserEvent;
 use crate::input::{Edit, Input, MouseReport};
 
 impl Router {
@@ -49,6 +52,13 @@ impl Router {
             }
             Event::SpoolFailed(error) => ws.report(recovery::spool_error(&error).into()),
             Event::Kept(dump) => self.recovery.report_divergence(ws, dump),
+            Event::Browser(event) => {
+                let result = match event {
+                    BrowserEvent::Dropped(x, y, serial) => transfer::drop_at(ws, x, y, serial),
+                    BrowserEvent::Chose(id) => self.choose_from_menu(ws, id),
+                };
+                self.gate.conclude(ws, result, false);
+            }
             Event::Failed(error) => ws.error(&error),
             Event::Due => {
                 self.macros.resume();
@@ -94,18 +104,17 @@ impl Router {
         ws.pending.is_shown() && self.gate.is_empty()
     }
 
-    /// Lets the error of an input go once the UI is online again, unless it reports refused keys.
-    pub(crate) fn mark_offline_error(&self, ws: &mut Workspace) {
-        if ws.session.is_offline() && ws.unseen_error().is_some() && !self.gate.is_refusing() {
+    /// Does what no event may leave undone, because typing is painted before the parts settle.
+    pub(crate) fn after_event(&mut self, ws: &mut Workspace, is_input: bool) {
+        // The error of an input goes once the UI is online again.
+        if is_input && ws.session.is_offline() && ws.unseen_error().is_some() {
             ws.topic = Some(Topic::Offline);
         }
-    }
-
-    /// Notes how long input and commands have waited, after each event.
-    pub(crate) fn time_waits(&mut self, ws: &Workspace) {
         self.gate
             .observe(ws, self.wait(ws, None).map(|wait| wait.manner));
         self.overdue.update(ws, &self.commands.engine);
+        ws.follow_decorations();
+        self.comparison.link.update(ws);
     }
 
     pub(crate) const fn use_workers(&mut self) {
@@ -126,13 +135,27 @@ impl Router {
         }
     }
 
+    /// A choice never waits: it would overtake held keys, and the focus could move meanwhile.
+    fn choose_from_menu(&mut self, ws: &mut Workspace, id: usize) -> Result {
+        let is_behind =
+            !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing();
+        if is_behind || self.gate.is_refusing() || self.wait(ws, None).is_some() {
+            return fail("nothing was done: an earlier command has not finished; try again");
+        }
+        let inputs = self.controls.menu.choice(ws, id)?;
+        self.lead.note_input();
+        ws.unseen = None;
+        self.gate.queue.cause(inputs);
+        Ok(())
+    }
+
     fn reload_keys(&mut self, ws: &mut Workspace, file: &str) {
         if self.bindings.is_in_sequence() {
             self.overlays.pop();
         }
         let chosen = self.bindings.keymap.has_vim_keys();
         self.bindings.reload(file);
-        self.bars = Bars::default();
+        self.comparison.bars = Bars::default();
         if self.bindings.keymap.has_vim_keys() != chosen {
             ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
         }

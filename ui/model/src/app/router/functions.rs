@@ -12,7 +12,6 @@ use crate::app::input::intent::{Intent, built_in};
 use crate::app::overlay::prompt::Prompt;
 use crate::app::windows::{self, panes};
 use crate::app::workspace::Workspace;
-use crate::input::Input;
 use crate::layout::tree::Axis;
 
 impl Router {
@@ -36,24 +35,12 @@ impl Router {
         self.route(ws, open)
     }
 
-    pub(crate) fn open_command_line(&mut self) {
-        self.overlays.push(Prompt::new(&self.history));
-    }
-
-    pub(crate) fn go_to_line(&mut self, ws: &mut Workspace) -> Result {
-        self.open_command_line();
-        self.press(ws, &Input::typed(':'))
+    pub(crate) fn open_command_line(&mut self, text: &str) {
+        self.overlays.push(Prompt::with_text(&self.history, text));
     }
 
     pub(crate) fn run_built_in(&mut self, ws: &mut Workspace, line: &str) -> Result {
         self.run(ws, built_in(ws.command_view(), line))
-    }
-
-    pub(crate) fn mark_history(&mut self, ws: &mut Workspace) -> Result {
-        self.open_command_line();
-        "History mark "
-            .chars()
-            .try_for_each(|c| self.press(ws, &Input::typed(c)))
     }
 
     pub(crate) fn find(&mut self, ws: &mut Workspace) -> Result {

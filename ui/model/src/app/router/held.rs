@@ -15,7 +15,6 @@ use crate::app::kind::WindowKind;
 use crate::app::overlay::protected::{Arrival, Protected};
 use crate::app::target::Target;
 use crate::app::terminal::win;
-use crate::app::vim::needs::lacks_end;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::input::key::Code;
@@ -53,15 +52,6 @@ impl Router {
         self.running.wait(&self.commands.engine) == Some(Awaited::Edit)
     }
 
-    /// Queues an input again if it needs the end of a file that is being read, and returns true.
-    pub(super) fn await_end(&mut self, ws: &Workspace, input: &Input) -> bool {
-        let must_wait = !self.overlays.has_keyboard() && lacks_end(ws, input);
-        if must_wait {
-            self.gate.queue.cause(vec![input.clone()]);
-        }
-        must_wait
-    }
-
     /// Returns the receiver of an input.
     pub(super) fn keyboard(&self, ws: &Workspace, input: &Input) -> Keyboard {
         let is_claimed = || {
@@ -92,7 +82,7 @@ impl Router {
             .unwrap_or(if was_playing { STOPPED } else { "cancelled" });
         self.gate.refuse(ws, target, cause);
         if was_playing {
-            self.interrupt_vim(ws)?;
+            self.keys().interrupt(ws)?;
         }
         Ok(())
     }
@@ -182,7 +172,7 @@ impl Router {
         self.gate.collect(ws, &self.bindings.keymap);
         let pasted = self.clipboard.take_result(ws);
         self.gate.conclude(ws, pasted, self.macros.has_begun());
-        if self.take_step(ws) || self.update_interaction(ws) || self.play_steps(ws) {
+        if self.take_step(ws) || self.calls().update_interaction(ws) || self.play_steps(ws) {
             return true;
         }
         // Those calls can have refused the keys.
@@ -211,7 +201,7 @@ impl Router {
     /// Returns a typed input whose turn has come. One that is several keys is queued as those.
     fn note_typed(&mut self, ws: &mut Workspace, input: Input) -> Option<Input> {
         self.running.release_binding();
-        if let Some(keys) = self.keys_in(ws, &input) {
+        if let Some(keys) = self.keys().split(ws, &input) {
             self.gate.queue.retype(keys);
             return None;
         }
@@ -222,7 +212,7 @@ impl Router {
             let runs_program = is_enter && ws.focus.is_some_and(has_program);
             ws.causes.keyboard.note_input(ws.now, runs_program);
         }
-        self.record_for_vim(ws, &input);
+        self.keys().record(ws, &input);
         Some(input)
     }
 

@@ -84,7 +84,7 @@ impl Router {
     }
 
     pub(crate) fn on_disconnected(&mut self, ws: &mut Workspace) {
-        self.interrupt_calls(ws, None);
+        self.calls().interrupt_calls(ws, None);
         self.completer.cancel();
         self.overlays.protected.secret.withdraw(|_, _| true);
         self.call_engine(ws, Engine::disconnected);
@@ -142,7 +142,7 @@ impl Router {
                 ws.report(error.to_string().into());
             }
             ClientEvent::Error(error) => connection::on_attach_refused(ws, error),
-            ClientEvent::FollowUp(follow_up) => self.expect_follow_up(ws, follow_up),
+            ClientEvent::FollowUp(follow_up) => self.calls().expect_follow_up(ws, follow_up),
             ClientEvent::Decided { .. } | ClientEvent::Overtaken { .. } => {}
         }
         self.call_engine(ws, |engine, env| engine.handle(env, event));
@@ -220,13 +220,13 @@ impl Router {
                     ..
                 } = &message
                 {
-                    self.readers.add(*request, *reader);
+                    self.running.readers.add(*request, *reader);
                 }
                 let calls = self.running.calls.iter_mut();
                 return calls.for_each(|row| row.command.on_channel(&message));
             }
         };
-        self.interrupt_calls(ws, stopped);
+        self.calls().interrupt_calls(ws, stopped);
         let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
         ws.segments.retain(|tool, _| !is_gone(*tool));
         self.overlays
@@ -295,7 +295,7 @@ impl Router {
                 return self.overlays.assist.show(ws, popup, command.is_some());
             }
             Update::Highlighted(request, ref blocks) => {
-                self.colours.receive(ws, request, blocks);
+                self.comparison.colours.receive(ws, request, blocks);
             }
             Update::Secret(question) => return self.ask_secret(ws, tool, question),
             Update::Close(id) => self

@@ -34,12 +34,12 @@ macro_rules! parts {
             $($router)+.recent_files,
             // It can show another window, and the rest work on the visible ones.
             $($router)+.follow,
-            $($router)+.link,
+            $($router)+.comparison.link,
             $($router)+.auto_scroll,
             // A tool's panel has its own rule for scrolling, which overrides the general one.
             $($router)+.contents.rows,
             // These tell the front end and programs about the final layout.
-            $($router)+.colours,
+            $($router)+.comparison.colours,
             $($router)+.media,
             $($router)+.terminal_views,
         ]
@@ -100,7 +100,7 @@ impl Router {
         self.advance_floating(ws);
         // A command can wait for pending edits, and later edits for that command.
         self.run_pending(ws);
-        self.expect_move(ws);
+        self.calls().expect_move(ws);
         self.call_engine(ws, Engine::poll);
         self.run_pending(ws);
         ws.refresh();
@@ -131,7 +131,7 @@ impl Router {
         self.panel
             .update(ws, &printed, self.overlays.dialogs.awaits_tool());
         panes::update(ws);
-        self.bars.update(ws, &mut self.bindings);
+        self.comparison.bars.update(ws, &mut self.bindings);
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);
         }

@@ -1,19 +1,15 @@
 //! Plays the steps of macros, and of the commands of vim keys that take several.
 
 use super::Router;
+use crate::app::commands::running::Goal;
 use crate::app::failure::{Result, fail};
 use crate::app::input::intent::Intent;
 use crate::app::input::queue::Step;
-use crate::app::sync::pending;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
+use apex_core::exec::{self, Invocation};
 
 impl Router {
-    /// Plays steps before anything else that is waiting.
-    pub(super) fn play(&mut self, ws: &mut Workspace, steps: Vec<Step>) -> Result {
-        self.macros.play_first(ws, &mut self.gate.queue, steps)
-    }
-
     /// Takes caused and played steps for as long as they need nothing but the text. Returns whether
     /// it took any, or playing has ended.
     pub(super) fn play_steps(&mut self, ws: &mut Workspace) -> bool {
@@ -32,12 +28,6 @@ impl Router {
             has_played = true;
         }
         has_played
-    }
-
-    /// Returns whether the queued steps depend on a command that starts now.
-    pub(super) fn is_step(&self, ws: &Workspace) -> bool {
-        // Commands that were typed earlier start before that of the binding.
-        self.macros.has_begun() || self.running.is_in_binding && !pending::has_commands(ws)
     }
 
     /// Returns whether the last step has had its effect, and its result is known if that matters.
@@ -61,7 +51,7 @@ impl Router {
             Step::Assist(ref choice) => {
                 let assist = &mut self.overlays.assist;
                 assist.replay(ws, &mut self.editor, choice.clone())?;
-                self.note_for_vim(ws, &step);
+                self.keys().note_step(ws, &step);
                 self.macros.record(ws, step, ws.focus);
                 Ok(())
             }
@@ -70,11 +60,37 @@ impl Router {
                 self.press(ws, &key.into())
             }
             Step::Named(name) => self.run_named(ws, &name),
-            Step::NormalKey { key, is_mapped } => self.play_normal_key(ws, key, is_mapped),
+            Step::NormalKey { key, is_mapped } => {
+                let input = self.keys().normal_key(ws, key, is_mapped);
+                self.press(ws, &input)
+            }
             Step::Run(invocation) => self.route(ws, Some(Intent::Run(invocation))),
+            Step::Capture(view, line, input) => {
+                let directory = ws.start_directory();
+                self.calls().watch(ws, Goal::Unknown);
+                self.call_engine(ws, |engine, env| {
+                    engine.capture(env, view, directory, &line, input)
+                });
+                Ok(())
+            }
             Step::Gap => fail("stopped: a macro cannot answer this dialog"),
             Step::Barrier | Step::Repeat(..) => Ok(()),
         }
+    }
+
+    /// Performs the action with this name, or else runs a command of apex or a tool.
+    fn run_named(&mut self, ws: &mut Workspace, name: &str) -> Result {
+        let action = self.bindings.keymap.action(name);
+        if let Some(input) = action.map(|it| it.input.clone()) {
+            return self.press(ws, &input);
+        }
+        let view = ws.command_view();
+        let text = name.to_owned();
+        let invocation = match name.split([' ', '\t']).next().and_then(exec::find) {
+            Some(_) => Invocation::Command { view, text },
+            None => Invocation::NoShell { view, text },
+        };
+        self.route(ws, Some(Intent::Run(invocation)))
     }
 
     pub(super) fn stop_playing(&mut self, ws: &mut Workspace) {

@@ -130,7 +130,7 @@ impl Router {
             status,
             sweep: self.pointer.sweep(),
             echo: self.contents.terminal.echo.shown(),
-            modal: self.modal(ws),
+            modal: self.vim.modal(ws, self.bindings.typed()),
             is_in_tool_mode: self.bindings.tools.mode_label(ws).is_some(),
         })
     }
@@ -138,7 +138,7 @@ impl Router {
     /// Paints what covers the windows' text.
     pub(crate) fn paint_over(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
         self.media.paint(ws, grid);
-        self.bars.paint(ws, grid);
+        self.comparison.bars.paint(ws, grid);
         placeholders::paint(ws, grid);
         let has_message = !ws.message.text.is_empty() || self.gate.is_refusing();
         if has_message && !ws.session.is_acme() && !self.overlays.has_keyboard() {
@@ -157,6 +157,14 @@ impl Router {
 
     pub(crate) const fn awaits_clipboard(&self) -> bool {
         self.clipboard.is_awaited()
+    }
+
+    /// Returns whether a tool is choosing a destination, perhaps among the visible text.
+    pub(crate) fn awaits_motion(&self) -> bool {
+        self.running
+            .interaction
+            .as_ref()
+            .is_some_and(|latest| latest.is_motion)
     }
 
     pub(crate) fn holds_input(&self) -> bool {

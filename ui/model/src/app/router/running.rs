@@ -43,7 +43,7 @@ impl Router {
         self.running.is_in_binding = self.gate.queue.has_steps() && !self.macros.is_playing();
         self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
         let invocation = self.obstacles.admit(ws, invocation);
-        self.begin_interaction(ws, &invocation);
+        self.calls().begin_interaction(ws, &invocation);
         if let Some(picker) = dialog::built_in(ws, &invocation) {
             return self.route_ui_command(ws, ws.command_view(), picker);
         }
@@ -57,7 +57,7 @@ impl Router {
             Err(failure) => {
                 let cause = failure.to_string();
                 ws.report(failure);
-                self.miss_goal(ws, goal, &cause);
+                self.calls().miss_goal(ws, goal, &cause);
                 return Err(Failure::Evident);
             }
         }
@@ -68,14 +68,24 @@ impl Router {
         self.editor.on_command(ws);
         self.panel.on_command();
         self.pointer.on_command(&invocation);
-        self.watch(ws, goal);
+        self.calls().watch(ws, goal);
         self.call_engine(ws, |engine, env| engine.start(env, invocation));
     }
 
-    /// Enters the engine's next command in the table.
-    pub(super) fn watch(&mut self, ws: &Workspace, goal: Goal) {
-        let task = (self.commands.engine.watch_next(), goal);
-        self.running.tasks.push(Row::new(task, self.is_step(ws)));
+    /// Runs the command of the panel whose row has changed, once the earlier commands have ended.
+    /// Returns whether it did.
+    pub(super) fn follow_row(&mut self, ws: &mut Workspace) -> bool {
+        if self.running.is_following() || self.running.wait(&self.commands.engine).is_some() {
+            return false;
+        }
+        let Some(Intent::Run(invocation)) = self.contents.rows.take_follow_command(ws) else {
+            return false;
+        };
+        let mut row = Row::new((self.commands.engine.watch_next(), Goal::Unknown), false);
+        row.interest = Interest::Following;
+        self.running.tasks.push(row);
+        self.call_engine(ws, |engine, env| engine.start(env, invocation));
+        true
     }
 
     fn on_ended(
@@ -99,37 +109,11 @@ impl Router {
             _ if focused.is_some() || row.interest != Interest::Awaited => {}
             // A macro is meant to end with its list, so the keys after it are not for a location.
             (Goal::Location(_), _) if row.is_played && self.vim.is_in_macro() => {}
-            (goal, Some(cause)) => self.miss_goal(ws, goal, cause),
+            (goal, Some(cause)) => self.calls().miss_goal(ws, goal, cause),
             (Goal::Window(target), None) if target == Target::program() => {
                 self.gate.refuse(ws, target, "no terminal was opened");
             }
             (_, None) => {}
-        }
-    }
-
-    /// Refuses the keys that were meant for something that a command has failed to show.
-    fn miss_goal(&mut self, ws: &Workspace, goal: Goal, cause: &str) {
-        match goal {
-            Goal::Tool { .. } if self.overlays.dialogs.is_open() => {
-                self.overlays.dialogs.on_refused(cause);
-            }
-            Goal::Window(target) => self.gate.refuse(ws, target, cause),
-            Goal::Move(target)
-            | Goal::Location(target)
-            | Goal::Tool {
-                target,
-                jumps: true,
-            } if ws.session.is_offline() => self.gate.refuse(ws, target, cause),
-            Goal::Move(target)
-            | Goal::Location(target)
-            | Goal::Tool {
-                target,
-                jumps: true,
-            } => {
-                self.gate
-                    .refuse_if_typed_ahead(ws, &self.bindings.keymap, target, cause);
-            }
-            Goal::Tool { .. } | Goal::Unknown | Goal::Argument => {}
         }
     }
 
@@ -165,7 +149,7 @@ impl Router {
 
     pub(crate) fn route_effects(&mut self, ws: &mut Workspace, effects: Vec<exec::Effect>) {
         for effect in effects {
-            self.watch_for_call(ws, &effect);
+            self.calls().watch_for_call(ws, &effect);
             let Some(effect) = self.commands.apply(ws, effect) else {
                 continue;
             };

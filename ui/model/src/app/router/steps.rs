@@ -1,49 +1,51 @@
 //! Takes the steps of tools' commands: selections, actions and changes of mode.
 
-use apex_core::exec::{Effect, Invocation};
-use apex_core::ids::{AttachmentId, GroupId, ViewId};
-use apex_core::model::entry::MetaOp;
-use apex_core::model::proposal::Change;
-use apex_core::protocol::v2::ClientMessage;
+use apex_core::exec::Invocation;
+use apex_core::ids::{GroupId, ViewId};
 use apex_core::protocol::v2::extension::call::{SelectionList, Step};
-use apex_core::replica::judge::FollowUp;
-use apex_core::replica::private::is_private_name;
 use apex_core::text::edit::Bias;
 
 use super::Router;
-use crate::app::commands::call::{Call, IfHung};
-use crate::app::commands::interaction::Outcome;
-use crate::app::commands::running::{Goal, Interest, Row};
+use crate::app::commands::call::IfHung;
+use crate::app::commands::running::Interest;
 use crate::app::failure::{Failure, Result, fail};
+use crate::app::input::bindings::Keyboard;
 use crate::app::input::intent::Intent;
-use crate::app::target::Target;
+use crate::app::sync::presence::follow;
+use crate::app::tools::ToolCommand;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 
 impl Router {
-    /// Begins a call if an effect of the engine sends a command to a tool.
-    pub(super) fn watch_for_call(&mut self, ws: &mut Workspace, effect: &Effect) {
-        if let Effect::Send(ClientMessage::MetaRequest { request, op }) = effect
-            && let MetaOp::Exec(exec) = op
-            && let Some(call) = Call::begin(ws, &self.bindings, *request, exec)
-        {
-            let is_following = self.running.tasks.iter().any(Row::is_following)
-                && ws.state().follow_command(exec.buffer) == Some(&exec.text);
-            let mut row = Row::new(call, self.is_step(ws) && !is_following);
-            if is_following {
-                row.interest = Interest::Following;
-            } else {
-                self.overlays.dialogs.on_sent(*request);
-                if let Some(it) = self.interaction.as_mut().filter(|it| it.request.is_none()) {
-                    it.request = Some(*request);
-                    if it.is_motion && row.command.if_hung != IfHung::Wait {
-                        row.command.if_hung = IfHung::Refuse;
-                    }
-                }
-            }
-            self.running.calls.push(row);
+    /// Runs an input if it is a tool's motion, or a command that may pass its key on. A count or an
+    /// operator of vim keys stays pending meanwhile.
+    pub(super) fn offer_to_tool(&mut self, ws: &mut Workspace, input: &Input) -> Option<Result> {
+        let view = ws.command_view();
+        let intent = match input {
+            Input::Tool { tool, line } => Intent::tool(ws, view, tool, line),
+            Input::Command(line) => Intent::command(view, line.clone()),
+            _ => return None,
+        };
+        let Intent::Run(mut invocation) = intent else {
+            return None;
+        };
+        let is_motion = ToolCommand::of(ws, &invocation)?.is_motion(ws);
+        let is_literal = self.vim.keyboard(ws) == Some(Keyboard::Literal);
+        if is_literal || !is_motion && self.bindings.offer.is_none() {
+            return None;
         }
+        follow::on_window_input(ws, input);
+        if let Invocation::Tool { text, .. } | Invocation::Command { text, .. } = &mut invocation
+            && let Some(count) = self.vim.count().filter(|_| is_motion)
+        {
+            *text += &format!(" {count}");
+        }
+        let result = self.route(ws, Some(Intent::Run(invocation)));
+        if self.running.interaction.is_none() {
+            self.vim.cancel();
+        }
+        Some(result)
     }
 
     /// Takes the next step that is due. Returns whether there was one.
@@ -58,7 +60,7 @@ impl Router {
             return false;
         };
         let is_played = self.running.calls[index].is_played;
-        let result = self.interact(ws, index, &step);
+        let result = self.calls().interact(ws, index, &step);
         self.gate.conclude(ws, result, is_played);
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
@@ -126,34 +128,6 @@ impl Router {
         true
     }
 
-    /// Ends the commands of a tool that has stopped, or of all if the connection is lost.
-    pub(super) fn interrupt_calls(&mut self, ws: &mut Workspace, stopped: Option<AttachmentId>) {
-        let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
-        self.bindings.tools.hung.retain(|tool| !is_gone(*tool));
-        self.bindings.tools.reported.take_if(|it| is_gone(it.0));
-        self.running.openers.retain(|tool, _| !is_gone(*tool));
-        let rows = self
-            .running
-            .calls
-            .extract_if(.., |row| is_gone(row.command.tool));
-        for row in rows.collect::<Vec<_>>() {
-            if let Some(it) = self.interaction_of(row.command.request) {
-                it.outcome = Outcome::Interrupted;
-            }
-            if row.is_played {
-                self.gate.queue.unwind();
-            }
-            if row.interest == Interest::Awaited && row.command.strands_keys(!self.gate.is_empty())
-            {
-                let cause = format!("{} was interrupted", row.command.command.name());
-                let dialog = self.overlays.dialogs.target(ws, &self.gate.queue);
-                self.overlays.dialogs.stop_waiting(ws);
-                self.gate
-                    .refuse(ws, dialog.unwrap_or(row.command.keys_target), &cause);
-            }
-        }
-    }
-
     /// Ends the wait for a hung tool with an error.
     fn report_hung(&mut self, ws: &mut Workspace) {
         let Some(call) = self.running.take_hung(ws) else {
@@ -165,9 +139,7 @@ impl Router {
             call.command.name()
         );
         self.gate.queue.drop_steps();
-        if let Some(it) = &mut self.interaction {
-            it.outcome = Outcome::Failed;
-        }
+
         match call.if_hung {
             IfHung::Type(Some(key)) => {
                 ws.error(&format!("{cause}; its keys are off until it does"));
@@ -215,31 +187,6 @@ impl Router {
         }
         result
     }
-
-    /// Makes the keys that wait for a tool's command also wait for what its proposal opens.
-    pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
-        match follow_up {
-            _ if !self.running.awaits_tool() => {}
-            FollowUp::Open { address, .. } if Change::address_beside(address).is_some() => {}
-            FollowUp::Open { path, .. } => self.watch(ws, goal_of_opening(ws, path)),
-            FollowUp::Look { .. } => self.watch(ws, Goal::Unknown),
-            FollowUp::Put { .. } | FollowUp::Get(_) => {}
-        }
-    }
-
-    /// Does the same for a window that is shown, and for a proposal that another UI has decided on.
-    pub(super) fn expect_move(&mut self, ws: &Workspace) {
-        match ws.causes.next_move().filter(|_| self.running.awaits_tool()) {
-            Some(Change::Open { address, .. }) if Change::address_beside(address).is_some() => {}
-            Some(Change::Open { path, .. }) => self.watch(ws, goal_of_opening(ws, path)),
-            Some(_) => self.watch(ws, Goal::Unknown),
-            None => {}
-        }
-    }
-}
-
-fn goal_of_opening(ws: &Workspace, path: &str) -> Goal {
-    Goal::Window(Target::file(path, is_private_name(ws.state(), path)))
 }
 
 /// Sets selections from an earlier version. Returns `None` if the changes since then are unknown.

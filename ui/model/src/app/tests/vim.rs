@@ -64,6 +64,9 @@ impl World {
     /// Returns the name of the mode, as the focused window shows it.
     fn mode(&self, ui: usize) -> &'static str {
         let app = &self.uis[ui].app;
-        app.router.modal(&app.ws).map_or("", |modal| modal.name)
+        app.router
+            .vim
+            .modal(&app.ws, &[])
+            .map_or("", |modal| modal.name)
     }
 }

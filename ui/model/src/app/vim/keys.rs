@@ -2,39 +2,58 @@
 
 use apex_core::editing::vi::motion;
 use apex_core::editing::word::is_word;
-use apex_core::exec::{self, Invocation};
+use apex_core::exec::Engine;
 use apex_core::ids::ViewId;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 
-use super::Router;
-use crate::app::commands::running::Goal;
+use super::grammar::Parsed;
+use super::needs::lacks_end;
+use super::scene::{Next, Parts};
+use super::{Vim, ex};
+use crate::app::editor::Editor;
+use crate::app::editor::clipboard::Clipboard;
+use crate::app::editor::jumps::Jumps;
 use crate::app::failure::{Failure, Result};
-use crate::app::input::bindings::Keyboard;
-use crate::app::input::intent::Intent;
+use crate::app::input::bindings::{Bindings, Keyboard};
+use crate::app::input::gate::Gate;
+use crate::app::input::intent::is_listing;
+use crate::app::input::macros::Macros;
 use crate::app::input::queue::{Paste, Step};
 use crate::app::input::task::Task;
 use crate::app::overlay::assist::Used;
-use crate::app::overlay::prompt::Prompt;
+use crate::app::overlay::prompt::{History, Prompt};
+use crate::app::overlay::stack::Overlays;
 use crate::app::sync::pending;
 use crate::app::terminal::{self, copy};
-use crate::app::vim::grammar::Parsed;
-use crate::app::vim::scene::{Next, Parts};
-use crate::app::vim::{Vim, ex};
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
 use crate::input::vim::command::{Act, Command, Move, Operator, Typing, Verb};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, Word};
 use crate::input::{Edit, Input};
-use crate::view::Modal;
 
-impl Router {
+/// Vim keys, with what they drive. Anything else is reached through steps in the queue.
+#[derive(Debug)]
+pub(crate) struct Keys<'a> {
+    pub(crate) vim: &'a mut Vim,
+    pub(crate) ex_history: &'a mut History,
+    pub(crate) bindings: &'a mut Bindings,
+    pub(crate) gate: &'a mut Gate,
+    pub(crate) macros: &'a mut Macros,
+    pub(crate) overlays: &'a mut Overlays,
+    pub(crate) editor: &'a mut Editor,
+    pub(crate) clipboard: &'a mut Clipboard,
+    pub(crate) jumps: &'a mut Jumps,
+    pub(crate) engine: &'a mut Engine,
+}
+
+impl Keys<'_> {
     /// Returns the keys that an input stands for with vim keys, if it is not one key itself.
     ///
     /// An Alt key may be Esc and another key. Text from an on-screen keyboard or an input method is
     /// the keys that type it. Most keys first accept the completion that was chosen.
-    pub(super) fn keys_in(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
+    pub(crate) fn split(&self, ws: &Workspace, input: &Input) -> Option<Vec<Input>> {
         let has_overlay = self.overlays.has_keyboard();
         let is_read = self.bindings.tools.reading.is_some();
         let is_plain = !ws.has_vim_keys() || terminal::has_focus(ws) && !has_overlay;
@@ -84,45 +103,28 @@ impl Router {
             && self.overlays.assist.has_choice()
     }
 
-    /// Returns what the focused window shows of vim keys.
-    pub(crate) fn modal(&self, ws: &Workspace) -> Option<Modal> {
-        self.vim.modal(ws, self.bindings.typed())
+    /// Plays steps before anything else that is waiting.
+    pub(crate) fn play(&mut self, ws: &mut Workspace, steps: Vec<Step>) -> Result {
+        self.macros.play_first(ws, &mut self.gate.queue, steps)
     }
 
-    /// Returns whether an input is part of Ctrl-\ Ctrl-N in a terminal. The program gets Ctrl-\
-    /// only together with another key.
-    pub(super) fn leaves_terminal(&mut self, ws: &mut Workspace, input: &Input) -> Result<bool> {
-        let is_second = self.vim.terminal_prefix.take() == Some(ws.focus_epoch);
-        let applies = ws.has_vim_keys() && terminal::has_focus(ws) && !self.bindings.is_quoting();
-        let Some(Input::Key(key)) = applies.then(|| self.peek(ws, input.clone())).flatten() else {
-            return Ok(false);
-        };
-        let [first, second] = ['\\', 'n'].map(|c| Key {
-            ctrl: true,
-            ..Key::new(Code::Char(c))
-        });
-        if !is_second && key.canonical() == first {
-            self.vim.terminal_prefix = Some(ws.focus_epoch);
-            ws.info(r"Ctrl-N leaves the terminal; any other key is sent after Ctrl-\");
-            return Ok(true);
+    /// Queues an input again if it needs the end of a file that is being read, and returns true.
+    pub(crate) fn await_end(&mut self, ws: &Workspace, input: &Input) -> bool {
+        let must_wait = !self.overlays.has_keyboard() && lacks_end(ws, input);
+        if must_wait {
+            self.gate.queue.cause(vec![input.clone()]);
         }
-        if is_second && key.canonical() == second {
-            ws.info("i returns to the program");
-            self.overlays.copy_mode.enter(ws)?;
-            self.overlays.copy_mode.is_lasting = true;
-            return Ok(true);
-        }
-        if is_second {
-            self.contents.terminal.key(ws, first)?;
-        }
-        Ok(false)
+        must_wait
     }
 
-    pub(super) fn route_vim(&mut self, ws: &mut Workspace, token: Token) -> Result {
+    pub(crate) fn route(&mut self, ws: &mut Workspace, token: Token) -> Result {
         match token {
             Token::Word(word) => self.route_word(ws, word),
-            Token::Command(command) => self.admit_vim(ws, command),
-            Token::Unmapped(_) => self.route(ws, Some(Intent::Input(token.into()))),
+            Token::Command(command) => self.admit(ws, command),
+            Token::Unmapped(_) => {
+                self.gate.queue.cause(vec![token.into()]);
+                Ok(())
+            }
         }
     }
 
@@ -172,17 +174,6 @@ impl Router {
             Word::Enter if is_copying => {
                 return self.route_word(ws, Word::Operator(Operator::Yank));
             }
-            Word::Act(Act::Escape) if is_idle && self.is_plain_escape(ws) => {
-                let intent = self.interpret_edit(ws, Edit::Escape)?;
-                return self.route(ws, intent);
-            }
-            Word::Enter
-                if is_idle
-                    && (kind == Some(BufferKind::Directory) || ws.state().is_field(view)) =>
-            {
-                let intent = self.interpret_edit(ws, Edit::Newline)?;
-                return self.route(ws, intent);
-            }
             Word::Enter if is_idle && kind == Some(BufferKind::Scratch) && !is_form() => {
                 return self.play(ws, vec![Step::Named("look".into())]);
             }
@@ -193,7 +184,7 @@ impl Router {
     }
 
     /// Returns to Normal mode after a macro was stopped in the middle of a command.
-    pub(super) fn interrupt_vim(&mut self, ws: &mut Workspace) -> Result {
+    pub(crate) fn interrupt(&mut self, ws: &mut Workspace) -> Result {
         if ws.has_vim_keys() {
             self.vim.stop_repeating();
             self.route_word(ws, Word::Reset)?;
@@ -201,11 +192,32 @@ impl Router {
         Ok(())
     }
 
-    /// Returns whether Esc has no selections to drop, or else stops a running command.
-    fn is_plain_escape(&self, ws: &Workspace) -> bool {
-        let selections = ws.selections(ws.command_view());
-        selections.len() == 1 && selections.primary().is_empty()
-            || self.commands.engine.is_cancellable()
+    /// Returns the usual edit of Esc or Enter, where vim keys have no use for the key.
+    pub(crate) fn usual_edit(&self, ws: &Workspace, token: &Token) -> Option<Edit> {
+        let view = ws.command_view();
+        if !self.vim.is_idle() || copy::is_active(ws) {
+            return None;
+        }
+        match token {
+            Token::Word(Word::Act(Act::Escape)) => {
+                let selections = ws.selections(view);
+                let is_cursor = selections.len() == 1 && selections.primary().is_empty();
+                (is_cursor || self.engine.is_cancellable()).then_some(Edit::Escape)
+            }
+            Token::Word(Word::Enter) if is_listing(ws, view) || ws.state().is_field(view) => {
+                Some(Edit::Newline)
+            }
+            _ => None,
+        }
+    }
+
+    /// Drops a command whose motion will not come.
+    pub(crate) fn drop_command(&mut self, ws: &mut Workspace) {
+        self.vim.cancel();
+        if let Some(resume) = self.vim.end_pause() {
+            let result = self.route(ws, Token::Command(resume));
+            self.gate.conclude(ws, result, true);
+        }
     }
 
     fn leave_copy_mode(&mut self, ws: &mut Workspace) {
@@ -213,9 +225,9 @@ impl Router {
         self.overlays.search.clear_highlights();
     }
 
-    pub(super) fn route_parsed(&mut self, ws: &mut Workspace, parsed: Parsed) -> Result {
+    pub(crate) fn route_parsed(&mut self, ws: &mut Workspace, parsed: Parsed) -> Result {
         let failure = match parsed {
-            Parsed::Complete(command) => return self.admit_vim(ws, command),
+            Parsed::Complete(command) => return self.admit(ws, command),
             Parsed::Incomplete => {
                 if self.vim.is_refusing() {
                     ws.info(format!("{}; Esc cancels", self.vim.refusal()));
@@ -226,13 +238,13 @@ impl Router {
             Parsed::Invalid => Failure::Evident,
         };
         if let Some(resume) = self.vim.end_pause() {
-            self.admit_vim(ws, resume)?;
+            self.admit(ws, resume)?;
         }
         Err(failure)
     }
 
     /// Goes on with the command that a search is the motion of.
-    pub(super) fn after_search(&mut self, ws: &mut Workspace, is_accepted: bool) -> Result {
+    pub(crate) fn after_search(&mut self, ws: &mut Workspace, is_accepted: bool) -> Result {
         let word = if is_accepted {
             Word::Move(Move::Searched)
         } else {
@@ -241,15 +253,15 @@ impl Router {
         self.route_word(ws, word)
     }
 
-    pub(super) fn submit_ex(&mut self, ws: &mut Workspace, line: String) -> Result {
+    pub(crate) fn submit_ex(&mut self, ws: &mut Workspace, line: String) -> Result {
         if !self.macros.is_playing() {
             self.ex_history.add(&line);
             self.vim.on_line(&line);
         }
-        self.admit_vim(ws, Verb::Ex(line).into())
+        self.admit(ws, Verb::Ex(line).into())
     }
 
-    fn admit_vim(&mut self, ws: &mut Workspace, command: Command) -> Result {
+    fn admit(&mut self, ws: &mut Workspace, command: Command) -> Result {
         let view = ws.command_view();
         let is_postponed = self.await_end(ws, &Token::Command(command.clone()).into());
         if is_postponed {
@@ -263,21 +275,16 @@ impl Router {
             );
         } else if ex::runs_at_once(&command.verb) {
             // Quitting, for one, must work in a UI that cannot edit.
-            self.run_vim(ws, view, &command)?;
+            self.run(ws, view, &command)?;
         } else if let Some(Task::Vim(command)) = pending::admit(ws, view, Task::Vim(command))? {
-            self.run_vim(ws, view, &command)?;
+            self.run(ws, view, &command)?;
         }
         Ok(())
     }
 
-    pub(super) fn run_vim(
-        &mut self,
-        ws: &mut Workspace,
-        view: ViewId,
-        command: &Command,
-    ) -> Result {
-        self.vim.update(ws, &mut self.editor);
-        let (vim, parts) = self.vim_parts(ws);
+    pub(crate) fn run(&mut self, ws: &mut Workspace, view: ViewId, command: &Command) -> Result {
+        self.vim.update(ws, self.editor);
+        let (vim, parts) = self.parts(ws);
         let result = vim.run(parts, view, command);
         if !command.is_jump() {
             self.jumps.follow(ws);
@@ -292,26 +299,20 @@ impl Router {
             }
             Next::Nothing => {}
             Next::Play(steps) => self.play(ws, steps)?,
-            Next::Capture(line, input) => {
-                let directory = ws.start_directory();
-                self.watch(ws, Goal::Unknown);
-                self.call_engine(ws, |engine, env| {
-                    engine.capture(env, view, directory, &line, input)
-                });
-            }
-            Next::Prompt(text) => self.overlays.push(Prompt::for_vim(&self.ex_history, &text)),
+            Next::Capture(line, input) => self.play(ws, vec![Step::Capture(view, line, input)])?,
+            Next::Prompt(text) => self.overlays.push(Prompt::for_vim(self.ex_history, &text)),
         }
         Ok(())
     }
 
     /// Returns what an ordinary input means to vim keys, if it means something else than usual.
-    pub(super) fn interpret_for_vim(&mut self, ws: &Workspace, input: &Input) -> Option<Parsed> {
+    pub(crate) fn interpret(&mut self, ws: &Workspace, input: &Input) -> Option<Parsed> {
         let applies = !matches!(input, Input::Vim(_)) && self.vim.keyboard(ws).is_some();
         applies.then(|| self.vim.interpret(input))?
     }
 
-    pub(super) fn note_for_vim(&mut self, ws: &mut Workspace, step: &Step) {
-        let (vim, parts) = self.vim_parts(ws);
+    pub(crate) fn note_step(&mut self, ws: &mut Workspace, step: &Step) {
+        let (vim, parts) = self.parts(ws);
         vim.on_step(parts, step);
         if let Some(wrap) = self.vim.wrapping_after(ws, step) {
             self.gate.queue.cause(vec![Token::Command(wrap).into()]);
@@ -319,46 +320,42 @@ impl Router {
     }
 
     /// Notes what a key did in the completion menu or a snippet.
-    pub(super) fn note_assist(&mut self, ws: &mut Workspace, used: &Used) {
+    pub(crate) fn note_assist(&mut self, ws: &mut Workspace, used: &Used) {
         let step = match used {
             Used::Chose(choice) => Some(Step::Assist(choice.clone())),
             Used::Browsed => None,
         };
         if let Some(step) = &step {
-            self.note_for_vim(ws, step);
+            self.note_step(ws, step);
         }
         if !self.macros.is_playing() {
             self.vim.recorder.amend(step);
         }
     }
 
-    pub(super) fn vim_parts<'a>(&'a mut self, ws: &'a mut Workspace) -> (&'a mut Vim, Parts<'a>) {
+    pub(crate) fn parts<'a>(&'a mut self, ws: &'a mut Workspace) -> (&'a mut Vim, Parts<'a>) {
         let parts = Parts {
             ws,
-            editor: &mut self.editor,
+            editor: self.editor,
             search: &mut self.overlays.search,
-            clipboard: &mut self.clipboard,
+            clipboard: self.clipboard,
             keymap: &self.bindings.keymap,
             tools: &self.bindings.tools,
             is_playing: self.macros.is_playing(),
-            is_at_location: self.commands.engine.is_at_location(),
+            is_at_location: self.engine.is_at_location(),
         };
-        (&mut self.vim, parts)
+        (self.vim, parts)
     }
 
-    /// Presses a key of `:normal`, where Space opens no menu and no pair is closed.
-    pub(super) fn play_normal_key(
-        &mut self,
-        ws: &mut Workspace,
-        key: Key,
-        is_mapped: bool,
-    ) -> Result {
+    /// Returns the input for a key of `:normal`, where Space opens no menu and no pair is closed.
+    pub(crate) fn normal_key(&self, ws: &Workspace, key: Key, is_mapped: bool) -> Input {
         let is_first = !self.bindings.is_in_sequence()
             && !self.overlays.has_keyboard()
             && self.bindings.tools.reading.is_none();
         let keyboard = self.vim.keyboard(ws).filter(|_| is_first);
-        let is_typed = |c| !is_mapped || self.peek(ws, key.into()) == Some(Input::typed(c));
-        let input = match (keyboard, key.text()) {
+        let bound = || self.bindings.peek(ws, key.into(), keyboard?);
+        let is_typed = |c| !is_mapped || bound() == Some(Input::typed(c));
+        match (keyboard, key.text()) {
             (Some(Keyboard::Vim(Mode::Normal | Mode::Visual)), Some(' ')) => {
                 Token::Word(Word::Move(Move::Text(motion::RIGHT))).into()
             }
@@ -369,27 +366,11 @@ impl Router {
             }
             _ if is_mapped => key.into(),
             _ => Token::Unmapped(key).into(),
-        };
-        self.press(ws, &input)
-    }
-
-    /// Performs the action with this name, or else runs a command of apex or a tool.
-    pub(super) fn run_named(&mut self, ws: &mut Workspace, name: &str) -> Result {
-        let action = self.bindings.keymap.action(name);
-        if let Some(input) = action.map(|it| it.input.clone()) {
-            return self.press(ws, &input);
         }
-        let view = ws.command_view();
-        let text = name.to_owned();
-        let invocation = match name.split([' ', '\t']).next().and_then(exec::find) {
-            Some(_) => Invocation::Command { view, text },
-            None => Invocation::NoShell { view, text },
-        };
-        self.route(ws, Some(Intent::Run(invocation)))
     }
 
     /// Adds a typed input to the macro that is being recorded, unless it may be a password.
-    pub(super) fn record_for_vim(&mut self, ws: &Workspace, input: &Input) {
+    pub(crate) fn record(&mut self, ws: &Workspace, input: &Input) {
         if matches!(self.overlays.dialogs.step_for(input), Some(Step::Gap)) {
             self.vim.recorder.push_gap();
         } else if let Some(Keyboard::Vim(_) | Keyboard::Literal) = self.vim.keyboard(ws) {

@@ -6,17 +6,15 @@ use apex_core::ids::{RequestId, ViewId};
 use apex_core::protocol::v2::extension::call::{Destination, Reach, Step};
 use apex_core::text::Span;
 
-use super::Router;
+use super::Calls;
 use crate::app::commands::call::IfHung;
 use crate::app::commands::interaction::{Interaction, Outcome, locate};
 use crate::app::commands::running::Interest;
 use crate::app::failure::{Result, fail};
 use crate::app::input::bindings::Keyboard;
 use crate::app::input::bindings::tool_keymaps::Offer;
-use crate::app::input::intent::Intent;
 use crate::app::input::queue;
 use crate::app::sync::pending;
-use crate::app::sync::presence::follow;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
@@ -26,72 +24,38 @@ use crate::input::vim::command::Move;
 use crate::input::vim::word::{Mode, Token, Word};
 
 /// Beginning.
-impl Router {
-    /// Runs an input if it is a tool's motion, or a command that may pass its key on. A count or an
-    /// operator of vim keys stays pending meanwhile.
-    pub(super) fn offer_to_tool(&mut self, ws: &mut Workspace, input: &Input) -> Option<Result> {
-        let view = ws.command_view();
-        let intent = match input {
-            Input::Tool { tool, line } => Intent::tool(ws, view, tool, line),
-            Input::Command(line) => Intent::command(view, line.clone()),
-            _ => return None,
-        };
-        let Intent::Run(mut invocation) = intent else {
-            return None;
-        };
-        let is_motion = ToolCommand::of(ws, &invocation)?.is_motion(ws);
-        let is_literal = self.vim.keyboard(ws) == Some(Keyboard::Literal);
-        if is_literal || !is_motion && self.bindings.offer.is_none() {
-            return None;
-        }
-        follow::on_window_input(ws, input);
-        if let Invocation::Tool { text, .. } | Invocation::Command { text, .. } = &mut invocation
-            && let Some(count) = self.vim.count().filter(|_| is_motion)
-        {
-            *text += &format!(" {count}");
-        }
-        let result = self.route(ws, Some(Intent::Run(invocation)));
-        if self.interaction.is_none() {
-            self.vim.cancel();
-        }
-        Some(result)
-    }
-
-    pub(super) fn begin_interaction(&mut self, ws: &Workspace, invocation: &Invocation) {
+impl Calls<'_> {
+    pub(crate) fn begin_interaction(&mut self, ws: &Workspace, invocation: &Invocation) {
         let Some(command) = ToolCommand::of(ws, invocation) else {
             return;
         };
-        self.bindings.tools.reading = None;
-        self.interaction = Some(Interaction {
-            is_motion: command.is_motion(ws) || self.vim.operator().is_some(),
+        self.keys.bindings.tools.reading = None;
+        self.running.interaction = Some(Interaction {
+            is_motion: command.is_motion(ws) || self.keys.vim.operator().is_some(),
             command,
             request: None,
             focus: ws.focus,
-            offer: self.bindings.offer.take(),
+            offer: self.keys.bindings.offer.take(),
             has_read: false,
             outcome: Outcome::Used,
         });
     }
 
-    /// Returns whether a tool is choosing a destination, perhaps among the visible text.
-    pub(crate) fn awaits_motion(&self) -> bool {
-        self.interaction.as_ref().is_some_and(|it| it.is_motion)
-    }
-
-    pub(super) fn interaction_of(&mut self, request: RequestId) -> Option<&mut Interaction> {
-        self.interaction
+    pub(crate) fn interaction_of(&mut self, request: RequestId) -> Option<&mut Interaction> {
+        self.running
+            .interaction
             .as_mut()
             .filter(|it| it.request == Some(request))
     }
 }
 
 /// Steps and keys.
-impl Router {
+impl Calls<'_> {
     /// Takes a step of the command in a row of the table, if it concerns the user's keys.
-    pub(super) fn interact(&mut self, ws: &mut Workspace, index: usize, step: &Step) -> Result {
+    pub(crate) fn interact(&mut self, ws: &mut Workspace, index: usize, step: &Step) -> Result {
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
-        let own = self.interaction.as_mut();
+        let own = self.running.interaction.as_mut();
         let Some(it) = own.filter(|it| it.request == Some(call.request)) else {
             return Ok(());
         };
@@ -99,15 +63,15 @@ impl Router {
             Step::Fail => it.outcome = Outcome::Failed,
             Step::Missed => it.outcome = Outcome::Interrupted,
             Step::PassKey => it.outcome = Outcome::Passed,
-            Step::Finish | Step::Background => self.bindings.tools.reading = None,
+            Step::Finish | Step::Background => self.keys.bindings.tools.reading = None,
             Step::ReadKey(_, mode) => {
                 it.has_read = true;
                 it.outcome = Outcome::Used;
                 it.offer = None;
                 call.if_hung = IfHung::Refuse;
                 row.interest = Interest::Released;
-                self.bindings.tools.reading = Some((call.tool, mode.clone()));
-                self.bindings.expects_menu_key = false;
+                self.keys.bindings.tools.reading = Some((call.tool, mode.clone()));
+                self.keys.bindings.expects_menu_key = false;
             }
             Step::Move(_) if !it.is_motion => {
                 let name = it.command.name();
@@ -133,7 +97,7 @@ impl Router {
 
     fn move_to(&mut self, ws: &mut Workspace, view: ViewId, q: u64, to: &Destination) -> Result {
         let is_vim_motion = matches!(
-            self.vim.keyboard(ws),
+            self.keys.vim.keyboard(ws),
             Some(Keyboard::Vim(Mode::Normal | Mode::Visual | Mode::Operator))
         );
         if is_vim_motion && ws.focus == Some(view) {
@@ -142,10 +106,10 @@ impl Router {
                 Reach::Inclusive => region::Reach::Inclusive,
                 Reach::Lines => region::Reach::Lines,
             };
-            self.vim.set_destination(ws, view, q, reach);
-            return self.route_vim(ws, Token::Word(Word::Move(Move::ByTool)));
+            self.keys.vim.set_destination(ws, view, q, reach);
+            return self.keys.route(ws, Token::Word(Word::Move(Move::ByTool)));
         }
-        self.editor.reset();
+        self.keys.editor.reset();
         ws.set_selections(view, Span::at(q).into());
         reveal(ws, view, q, Reveal::Cursor);
         Ok(())
@@ -153,37 +117,39 @@ impl Router {
 
     /// Gives an input to the command that waits for a key, if it is for that. Any other input
     /// outside a dialog ends the interaction.
-    pub(super) fn give_key(&mut self, ws: &mut Workspace, input: &Input) -> Option<Result> {
-        let it = self.interaction.as_mut()?;
-        if self.overlays.dialogs.is_open() {
+    pub(crate) fn give_key(&mut self, ws: &mut Workspace, input: &Input) -> Option<()> {
+        let it = self.running.interaction.as_mut()?;
+        if self.keys.overlays.dialogs.is_open() {
             it.offer = None;
             return None;
         }
-        let reading = self.bindings.tools.reading.as_ref().map(|it| it.0);
+        let reading = self.keys.bindings.tools.reading.as_ref().map(|it| it.0);
         match (reading, input) {
-            (Some(_), &Input::Mouse(mouse)) if !mouse.is_press() => {
-                Some(self.route_mouse(ws, mouse))
-            }
             (Some(_), Input::Key(key)) if key.code == Code::Esc => {
-                self.macros.append(ws, queue::Step::Input(input.clone()));
+                self.keys
+                    .macros
+                    .append(ws, queue::Step::Input(input.clone()));
                 self.running.move_on(false);
                 self.abandon_interaction(ws);
-                Some(Ok(()))
+                Some(())
             }
-            (Some(tool), &Input::Key(key)) if !self.bindings.keymap.is_reserved(key) => {
+            (Some(tool), &Input::Key(key)) if !self.keys.bindings.keymap.is_reserved(key) => {
                 ws.clear_message();
-                self.macros.append(ws, queue::Step::Input(input.clone()));
+                self.keys
+                    .macros
+                    .append(ws, queue::Step::Input(input.clone()));
                 it.offer = Some(Offer {
                     keys: vec![key],
                     tools: Vec::new(),
                     is_typing: false,
                 });
-                self.readers
+                self.running
+                    .readers
                     .answer(ws, Some(key), |of| Some(of) == it.request);
-                self.bindings.tools.reading = None;
+                self.keys.bindings.tools.reading = None;
                 self.running.on_answered(tool, ws.now);
                 ws.causes.keyboard.note_answer();
-                Some(Ok(()))
+                Some(())
             }
             _ => {
                 if let Some(offer) = it.offer.as_ref().filter(|it| it.is_typing) {
@@ -197,11 +163,11 @@ impl Router {
 }
 
 /// Ending.
-impl Router {
+impl Calls<'_> {
     /// Ends the interaction if later keys no longer depend on it. Returns whether it did.
-    pub(super) fn update_interaction(&mut self, ws: &mut Workspace) -> bool {
-        if let Some(it) = &mut self.interaction
-            && let Some((tool, _)) = self.bindings.tools.reading
+    pub(crate) fn update_interaction(&mut self, ws: &mut Workspace) -> bool {
+        if let Some(it) = &mut self.running.interaction
+            && let Some((tool, _)) = self.keys.bindings.tools.reading
         {
             let mut calls = self.running.calls.iter().map(|row| &row.command);
             let body = calls
@@ -210,24 +176,33 @@ impl Router {
             let has_keyboard = body.is_some_and(|(view, _)| {
                 ws.focus == Some(view) && tools::is_open_to(ws, view, tool)
             });
-            if !has_keyboard || self.overlays.has_keyboard() {
-                self.bindings.tools.reading = None;
+            if !has_keyboard || self.keys.overlays.has_keyboard() {
+                self.keys.bindings.tools.reading = None;
                 it.outcome = Outcome::Interrupted;
             }
         }
-        let ended = self.interaction.take_if(|it| match it.request {
-            _ if it.outcome == Outcome::Interrupted => true,
-            _ if self.bindings.tools.reading.is_some() || self.overlays.dialogs.is_open() => false,
-            Some(_) => !self.running.awaits_tool(),
-            None => {
-                !pending::may_move_focus(ws) && self.running.wait(&self.commands.engine).is_none()
-            }
+        let has_keyboard =
+            self.keys.bindings.tools.reading.is_some() || self.keys.overlays.dialogs.is_open();
+        let is_over = self.running.interaction.as_ref().is_some_and(|latest| {
+            let is_awaited = match latest.request {
+                Some(_) => self.running.awaits_tool(),
+                None => {
+                    pending::may_move_focus(ws) || self.running.wait(self.keys.engine).is_some()
+                }
+            };
+            latest.outcome == Outcome::Interrupted || !has_keyboard && !is_awaited
         });
-        let current = self.interaction.as_ref().and_then(|it| it.request);
-        self.readers
+        let ended = if is_over {
+            self.running.interaction.take()
+        } else {
+            None
+        };
+        let current = self.running.interaction.as_ref().and_then(|it| it.request);
+        self.running
+            .readers
             .answer(ws, None, |request| Some(request) != current);
-        let is_busy = self.interaction.is_some() || self.gate.queue.has_steps();
-        self.bindings.tools.report_mode(ws, is_busy);
+        let is_busy = self.running.interaction.is_some() || self.keys.gate.queue.has_steps();
+        self.keys.bindings.tools.report_mode(ws, is_busy);
         ended.map(|it| self.end_interaction(ws, it)).is_some()
     }
 
@@ -236,66 +211,62 @@ impl Router {
         match (it.outcome, it.offer) {
             (Outcome::Passed, Some(offer)) if ws.focus == it.focus => {
                 // A macro repeats the key's usual meaning, outside the mode.
-                self.macros.retract();
+                self.keys.macros.retract();
                 if it.has_read {
-                    self.macros
+                    self.keys
+                        .macros
                         .append(ws, queue::Step::Input(Key::new(Code::Esc).into()));
-                    self.drop_vim_command(ws);
+                    self.keys.drop_command(ws);
                 }
-                self.gate.queue.pass_on(offer.keys, &offer.tools);
+                self.keys.gate.queue.pass_on(offer.keys, &offer.tools);
                 return;
             }
             (Outcome::Passed, _) => {
-                self.conclude(ws, fail(format!("{name} does not apply here")));
+                self.keys
+                    .gate
+                    .conclude(ws, fail(format!("{name} does not apply here")), true);
             }
             // Its usual meaning could come on top of the tool's edit, which may still arrive.
             (Outcome::Interrupted, Some(offer)) if !it.is_motion && !it.has_read => {
                 let cause = unanswered(&it.command, &offer);
                 if offer.is_typing {
-                    self.gate
+                    self.keys
+                        .gate
                         .queue
                         .retype(offer.keys.into_iter().map(Input::Key).collect());
-                    self.gate.refuse(ws, ws.target(), &cause);
-                } else if !self.gate.is_refusing() {
-                    self.conclude(ws, fail(cause));
+                    self.keys.gate.refuse(ws, ws.target(), &cause);
+                } else if !self.keys.gate.is_refusing() {
+                    self.keys.gate.conclude(ws, fail(cause), true);
                 }
             }
             (Outcome::Used, _) if !it.is_motion => {}
             // As after any motion that meets the end, typed keys go on.
             (Outcome::Used, _) if !it.has_read && it.request.is_some() && ws.unseen.is_none() => {
-                self.gate.queue.unwind();
+                self.keys.gate.queue.unwind();
             }
-            (outcome, _) if (it.is_motion || it.has_read) && !self.gate.is_refusing() => {
+            (outcome, _) if (it.is_motion || it.has_read) && !self.keys.gate.is_refusing() => {
                 let cause = ws.unseen_error().cloned().unwrap_or_else(|| match outcome {
                     Outcome::Used => format!("{name} found no target"),
                     Outcome::Failed => format!("{name} failed"),
                     Outcome::Passed | Outcome::Interrupted => format!("{name} was interrupted"),
                 });
-                self.gate.refuse(ws, ws.target(), &cause);
+                self.keys.gate.refuse(ws, ws.target(), &cause);
             }
             _ => {}
         }
         if it.is_motion {
-            self.drop_vim_command(ws);
-        } else if self.vim.keyboard(ws) != Some(Keyboard::Literal) {
+            self.keys.drop_command(ws);
+        } else if self.keys.vim.keyboard(ws) != Some(Keyboard::Literal) {
             // After its motion, `ys` still waits for the delimiters.
-            self.vim.cancel();
+            self.keys.vim.cancel();
         }
     }
 
     /// Ends the interaction because the user has turned to something else.
     pub(crate) fn abandon_interaction(&mut self, ws: &mut Workspace) {
-        self.bindings.tools.reading = None;
-        if self.interaction.take().is_some() {
-            self.drop_vim_command(ws);
-        }
-    }
-
-    fn drop_vim_command(&mut self, ws: &mut Workspace) {
-        self.vim.cancel();
-        if let Some(resume) = self.vim.end_pause() {
-            let result = self.route_vim(ws, Token::Command(resume));
-            self.conclude(ws, result);
+        self.keys.bindings.tools.reading = None;
+        if self.running.interaction.take().is_some() {
+            self.keys.drop_command(ws);
         }
     }
 }

@@ -1,16 +1,16 @@
 //! The special keys in vim's command line and search line.
 
-use super::Router;
-use crate::app::vim::LinePrefix;
-use crate::app::vim::scene::uses_clipboard;
+use super::LinePrefix;
+use super::keys::Keys;
+use super::scene::uses_clipboard;
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key};
 use crate::input::vim::notation;
 use crate::input::{Edit, Input, Motion};
 
-impl Router {
+impl Keys<'_> {
     /// Returns the inputs that a key stands for in such a line, unless it has its usual meaning.
-    pub(super) fn in_vim_line(&mut self, ws: &mut Workspace, input: &Input) -> Option<Vec<Input>> {
+    pub(crate) fn in_line(&mut self, ws: &mut Workspace, input: &Input) -> Option<Vec<Input>> {
         let prefix = self.vim.line_prefix.take();
         let key = match *input {
             Input::Key(key) if self.overlays.has_vim_line() => key,
@@ -77,7 +77,7 @@ impl Router {
         if key.text().is_some_and(|name| uses_clipboard(ws, name)) {
             return Some(Edit::Paste { selects: false });
         }
-        let (vim, parts) = self.vim_parts(ws);
+        let (vim, parts) = self.parts(ws);
         vim.text_for_line(parts, key).map(Edit::Insert)
     }
 }

@@ -1,0 +1,154 @@
+//! Keeps the table of running commands and the keys that depend on them in step.
+
+mod interacting;
+
+use apex_core::exec::Effect;
+use apex_core::ids::AttachmentId;
+use apex_core::model::entry::MetaOp;
+use apex_core::model::proposal::Change;
+use apex_core::protocol::v2::ClientMessage;
+use apex_core::replica::judge::FollowUp;
+use apex_core::replica::private::is_private_name;
+
+use super::call::{Call, IfHung};
+use super::interaction::Outcome;
+use super::running::{Goal, Interest, Row, Running};
+use crate::app::sync::pending;
+use crate::app::target::Target;
+use crate::app::vim::keys::Keys;
+use crate::app::workspace::Workspace;
+
+#[derive(Debug)]
+pub(crate) struct Calls<'a> {
+    pub(crate) running: &'a mut Running,
+    pub(crate) keys: Keys<'a>,
+}
+
+impl Calls<'_> {
+    /// Enters the engine's next command in the table.
+    pub(crate) fn watch(&mut self, ws: &Workspace, goal: Goal) {
+        let task = (self.keys.engine.watch_next(), goal);
+        self.running.tasks.push(Row::new(task, self.is_step(ws)));
+    }
+
+    /// Returns whether the queued steps depend on a command that starts now.
+    fn is_step(&self, ws: &Workspace) -> bool {
+        // Commands that were typed earlier start before that of the binding.
+        self.keys.macros.has_begun() || self.running.is_in_binding && !pending::has_commands(ws)
+    }
+
+    /// Begins a call if an effect of the engine sends a command to a tool.
+    pub(crate) fn watch_for_call(&mut self, ws: &mut Workspace, effect: &Effect) {
+        if let Effect::Send(ClientMessage::MetaRequest { request, op }) = effect
+            && let MetaOp::Exec(exec) = op
+            && let Some(call) = Call::begin(ws, self.keys.bindings, *request, exec)
+        {
+            let is_following = self.running.tasks.iter().any(Row::is_following)
+                && ws.state().follow_command(exec.buffer) == Some(&exec.text);
+            let mut row = Row::new(call, self.is_step(ws) && !is_following);
+            if is_following {
+                row.interest = Interest::Following;
+            } else {
+                self.keys.overlays.dialogs.on_sent(*request);
+                if let Some(it) = self
+                    .running
+                    .interaction
+                    .as_mut()
+                    .filter(|it| it.request.is_none())
+                {
+                    it.request = Some(*request);
+                    if it.is_motion && row.command.if_hung != IfHung::Wait {
+                        row.command.if_hung = IfHung::Refuse;
+                    }
+                }
+            }
+            self.running.calls.push(row);
+        }
+    }
+
+    /// Makes the keys that wait for a tool's command also wait for what its proposal opens.
+    pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
+        match follow_up {
+            _ if !self.running.awaits_tool() => {}
+            FollowUp::Open { address, .. } if Change::address_beside(address).is_some() => {}
+            FollowUp::Open { path, .. } => self.watch(ws, goal_of_opening(ws, path)),
+            FollowUp::Look { .. } => self.watch(ws, Goal::Unknown),
+            FollowUp::Put { .. } | FollowUp::Get(_) => {}
+        }
+    }
+
+    /// Does the same for a window that is shown, and for a proposal that another UI has decided on.
+    pub(crate) fn expect_move(&mut self, ws: &Workspace) {
+        match ws.causes.next_move().filter(|_| self.running.awaits_tool()) {
+            Some(Change::Open { address, .. }) if Change::address_beside(address).is_some() => {}
+            Some(Change::Open { path, .. }) => self.watch(ws, goal_of_opening(ws, path)),
+            Some(_) => self.watch(ws, Goal::Unknown),
+            None => {}
+        }
+    }
+
+    /// Ends the commands of a tool that has stopped, or of all if the connection is lost.
+    pub(crate) fn interrupt_calls(&mut self, ws: &mut Workspace, stopped: Option<AttachmentId>) {
+        let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
+        self.keys.bindings.tools.hung.retain(|tool| !is_gone(*tool));
+        self.keys
+            .bindings
+            .tools
+            .reported
+            .take_if(|it| is_gone(it.0));
+        self.running.openers.retain(|tool, _| !is_gone(*tool));
+        let rows = self
+            .running
+            .calls
+            .extract_if(.., |row| is_gone(row.command.tool));
+        for row in rows.collect::<Vec<_>>() {
+            if let Some(it) = self.interaction_of(row.command.request) {
+                it.outcome = Outcome::Interrupted;
+            }
+            if row.is_played {
+                self.keys.gate.queue.unwind();
+            }
+            if row.interest == Interest::Awaited
+                && row.command.strands_keys(!self.keys.gate.is_empty())
+            {
+                let cause = format!("{} was interrupted", row.command.command.name());
+                let dialog = self.keys.overlays.dialogs.target(ws, &self.keys.gate.queue);
+                self.keys.overlays.dialogs.stop_waiting(ws);
+                self.keys
+                    .gate
+                    .refuse(ws, dialog.unwrap_or(row.command.keys_target), &cause);
+            }
+        }
+    }
+
+    /// Refuses the keys that were meant for something that a command has failed to show.
+    pub(crate) fn miss_goal(&mut self, ws: &Workspace, goal: Goal, cause: &str) {
+        match goal {
+            Goal::Tool { .. } if self.keys.overlays.dialogs.is_open() => {
+                self.keys.overlays.dialogs.on_refused(cause);
+            }
+            Goal::Window(target) => self.keys.gate.refuse(ws, target, cause),
+            Goal::Move(target)
+            | Goal::Location(target)
+            | Goal::Tool {
+                target,
+                jumps: true,
+            } if ws.session.is_offline() => self.keys.gate.refuse(ws, target, cause),
+            Goal::Move(target)
+            | Goal::Location(target)
+            | Goal::Tool {
+                target,
+                jumps: true,
+            } => {
+                self.keys
+                    .gate
+                    .refuse_if_typed_ahead(ws, &self.keys.bindings.keymap, target, cause);
+            }
+            Goal::Tool { .. } | Goal::Unknown | Goal::Argument => {}
+        }
+    }
+}
+
+fn goal_of_opening(ws: &Workspace, path: &str) -> Goal {
+    Goal::Window(Target::file(path, is_private_name(ws.state(), path)))
+}
