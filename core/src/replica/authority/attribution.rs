@@ -160,7 +160,17 @@ impl Authority {
             log.lease(*shard).is_some_and(|it| self.shares(it.holder))
                 && !self.attachments.is_deferred(ui, *shard)
         };
-        if shards.iter().all(|it| log.is_held_by(*it, ui)) || !shards.iter().all(can_move) {
+        if shards.iter().all(|it| log.is_held_by(*it, ui)) {
+            // The UI would answer "retry" until the rest of the lead has arrived. By then the next
+            // turn has begun, so two UIs could take the lead from each other for ever.
+            let is_coming = |shard| {
+                log.lease(shard)
+                    .is_some_and(|lease| lease.pending == Some(ui))
+            };
+            return shards.contains(&Shard::Layout)
+                && self.leases.transfers().any(|(shard, _)| is_coming(shard));
+        }
+        if !shards.iter().all(can_move) {
             return false;
         }
         // During a transfer, it is too early to tell what will be missing.

@@ -121,6 +121,30 @@ fn the_comparison_follows_the_row_and_the_file_in_each_ui() {
 }
 
 #[test]
+fn two_uis_that_ask_for_the_comparison_at_once_both_go_on() {
+    let mut editor = start(&["echo alpha >>a; echo beta >b"]);
+    menu(&mut editor, "g");
+    editor.ui.wait_for("on disk");
+    let mut second = Pty::apex(&editor.home, &["a"]);
+    second.wait_for("alpha");
+    second.keys("\x1bMg");
+    second.wait_for("on disk");
+    let mut uis = [&mut editor.ui, &mut second];
+    for round in 0..10 {
+        // The command line opens only once the command has finished.
+        for ui in &mut uis {
+            ui.keys(&format!("d\x1b[19~round{round}"));
+        }
+        for ui in &mut uis {
+            ui.wait_for(&format!("round{round}"));
+            ui.keys(&format!("\x1b[19~q\x1b[19~back{round}"));
+            ui.wait_for(&format!("back{round}"));
+            ui.keys("\x1b[19~");
+        }
+    }
+}
+
+#[test]
 fn discarding_asks_and_keeps_the_text_in_the_history() {
     let mut editor = start(&["echo 1 | tee b c; git add .; git commit -m more; rm c
         echo precious >b; echo announced >i; git add -N i; mkdir d; echo new | tee 'd/*' d/ignored
