@@ -268,6 +268,8 @@ fn an_old_daemon_gets_no_private_text_and_no_encoding() {
             buffer.text().to_string().matches("too old").count() > done
         });
     }
+    ui.wait_for("Shift-F2 resumes typing");
+    ui.keys("\x1b[1;2Q");
     run(&mut ui, "Edit f pass.X/new");
     ui.keys(&format!("{TO_END}!"));
     wait_end(&mut peer, &plain, "!");

@@ -88,7 +88,7 @@ fn a_restore_keeps_what_another_ui_types_meanwhile() {
     ui.wait_for("former");
     proxy.hold(Way::Down);
     ui.keys("r");
-    ui.wait_for("Esc cancels");
+    ui.wait_for("Shift-F2 cancels");
     typist.keys(&format!("{TO_END}typed"));
     wait_text(&home, &path, "latter\nsame\ntyped");
     proxy.release(Way::Down);

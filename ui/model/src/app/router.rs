@@ -566,6 +566,7 @@ impl Router {
             }
             Intent::Run(invocation) => self.run(ws, invocation)?,
             Intent::Approved(invocation) => {
+                self.gate.acknowledge(ws, &self.bindings.keymap);
                 ws.clear_message();
                 self.commands.engine.approve();
                 self.run(ws, invocation)?;

@@ -248,6 +248,13 @@ impl Gate {
         Some(format!("{CANCEL_KEY} resumes typing; {fate}{cause}"))
     }
 
+    /// Shows a later error in place of the refusal's cause.
+    pub(crate) fn explain(&mut self, error: Option<&String>) {
+        if let Some((refusal, error)) = self.refusal.as_mut().zip(error) {
+            refusal.cause.clone_from(error);
+        }
+    }
+
     /// Decides on a new input during a refusal. The mouse works, as it points at what is shown.
     pub(crate) fn admit_refused(
         &mut self,

@@ -741,8 +741,10 @@ pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
 }
 
 fn is_enter(input: &Input) -> bool {
-    matches!(input, Input::Key(key) if key.code == Code::Enter || key.is_ctrl('j') || key.is_ctrl('e'))
-        || *input == Input::Edit(Edit::Newline)
+    match input {
+        Input::Key(key) => key.code == Code::Enter || key.is_ctrl('j') || key.is_ctrl('e'),
+        _ => *input == Input::Edit(Edit::Newline),
+    }
 }
 
 fn options(title: &str, query: &str) -> overlay::Picker {

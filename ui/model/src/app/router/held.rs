@@ -111,6 +111,7 @@ impl Router {
             Verdict::Exit => {
                 self.cancel_waits(ws)?;
                 self.route(ws, Some(Intent::command(ws.command_view(), "Exit")))?;
+                self.gate.explain(ws.unseen_error());
             }
             Verdict::Cancel | Verdict::Stop if !ws.session.is_attached() => {}
             Verdict::Stop if !self.gate.is_empty() || self.target(ws).name != ws.target().name => {

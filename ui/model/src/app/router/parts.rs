@@ -157,8 +157,7 @@ impl Router {
                 .trust
                 .ask(Question::before_editing(ws, id));
         }
-        let is_busy =
-            self.overlays.has_keyboard() || !self.gate.is_empty() || self.gate.is_refusing();
+        let is_busy = self.overlays.has_keyboard() || !self.gate.is_empty();
         self.overlays.protected.trust.advance(ws, is_busy);
     }
 }

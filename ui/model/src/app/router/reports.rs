@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use apex_core::editing::clip::Shape;
-use apex_core::exec::{Engine, OFFLINE};
+use apex_core::exec::Engine;
 use apex_core::model::buffer::Buffer;
 use apex_core::model::records::UNWRITABLE;
 
@@ -30,11 +30,7 @@ impl Router {
     /// Returns the text for the top row. `offline` describes a lost connection.
     pub(crate) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
         if let Some(text) = self.gate.refusal() {
-            // The key that exits has a warning of its own.
-            let other = ws.own_error.clone().filter(|error| {
-                ws.unseen_error() == Some(error) && !text.ends_with(error) && error != OFFLINE
-            });
-            let parts = Vec::from_iter([text].into_iter().chain(other.or(offline)));
+            let parts = Vec::from_iter([text].into_iter().chain(offline));
             return Status {
                 text: parts.join(" | "),
                 is_alarm: true,

@@ -183,7 +183,8 @@ impl SecretPrompt {
         self.announced
             .retain(|(tool, question)| !is_gone(*tool, question.id));
         if let Some(open) = &mut self.open
-            && matches!(&open.requester, Requester::Tool(tool, question) if is_gone(*tool, question.id))
+            && let Requester::Tool(tool, question) = &open.requester
+            && is_gone(*tool, question.id)
         {
             match open.stage {
                 Stage::Answered if open.line.is_empty() => self.open = None,
