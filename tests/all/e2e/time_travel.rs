@@ -120,7 +120,7 @@ fn a_restore_outlasts_the_snapshot_after_its_ui_was_suspended() {
     // The UI thinks that it still leads. The daemon rejects this move, so the typing reaches the UI
     // only in a snapshot.
     ui.keys(&format!("{DOWN}{restore}"));
-    ui.wait_for("Esc cancels");
+    ui.wait_for("Shift-F2 cancels");
     proxy.release(Way::Down);
     wait_text(&home, &path, "former\nsame\ntyped");
 }

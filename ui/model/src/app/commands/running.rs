@@ -10,6 +10,7 @@ use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
 use super::interaction::{Interaction, Outcome, Readers};
+use crate::app::input::intent::opening;
 use crate::app::input::queue::Step;
 use crate::app::part::Part;
 use crate::app::sync::pending;
@@ -304,8 +305,16 @@ pub(crate) fn target_after(ws: &Workspace, mut target: Target, step: &Step) -> T
             target.name = next.name;
             target.secrecy = target.secrecy.max(next.secrecy);
         }
-        Step::Input(Input::Vim(VimInput(Token::Command(command))))
-            if !matches!(command.verb, Verb::Ex(_) | Verb::Act(Act::Play)) => {}
+        Step::Input(Input::Vim(VimInput(Token::Command(command)))) => match &command.verb {
+            Verb::Open(path, _) => {
+                return target_after(ws, target, &Step::Run(opening(path.clone(), String::new())));
+            }
+            Verb::Ex(line) if line.is_empty() => {}
+            Verb::Ex(_) | Verb::Act(Act::Play) => {
+                target.secrecy = target.secrecy.max(Secrecy::Private)
+            }
+            _ => {}
+        },
         Step::Input(Input::Edit(_)) | Step::Assist(_) | Step::Barrier => {}
         // It could lead to a terminal.
         _ => target.secrecy = target.secrecy.max(Secrecy::Private),
