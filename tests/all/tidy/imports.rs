@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Source, code, without_tests};
+use super::{Source, code, rules, without_tests};
 
 /// Expands a use tree such as `a::{b, c::{d, e}}` into paths.
 fn expand(tree: &str) -> Vec<String> {
@@ -64,32 +64,50 @@ fn resolve(module: &str, import: &str, modules: &BTreeSet<&str>) -> Option<Strin
         .filter(|found| found != module)
 }
 
-/// Returns the modules that import themselves through other modules.
-fn cyclic_modules(sources: &[Source]) -> Vec<&str> {
+/// Returns each import as a pair of modules: the one that imports, and the one that it uses.
+fn edges(sources: &[Source]) -> Vec<[String; 2]> {
     let modules: BTreeSet<_> = sources
         .iter()
         .map(|source| source.path.trim_end_matches(".rs"))
         .collect();
-    let mut graph = BTreeMap::new();
+    let mut edges = Vec::new();
     for source in sources {
         let module = source.path.trim_end_matches(".rs");
         let imports = imports(&source.text).into_iter();
         let used = imports.filter_map(|import| resolve(module, &import, &modules));
-        graph.insert(module, used.collect::<Vec<_>>());
+        edges.extend(used.map(|used| [module.into(), used]));
+    }
+    edges
+}
+
+/// Returns the imports between siblings, each of which stands for all the files in its folder.
+fn folder_edges(sources: &[Source]) -> Vec<[String; 2]> {
+    let siblings = |edge: [String; 2]| {
+        let [from, to] = edge
+            .each_ref()
+            .map(|module| Vec::from_iter(module.split('/')));
+        let depth = from.iter().zip(&to).position(|(a, b)| a != b)?;
+        Some([from, to].map(|path| path[..=depth].join("/")))
+    };
+    edges(sources).into_iter().filter_map(siblings).collect()
+}
+
+/// Returns the modules that import themselves through other modules.
+fn cyclic(edges: &[[String; 2]]) -> Vec<&str> {
+    let mut graph = BTreeMap::<&str, BTreeSet<&str>>::new();
+    for [from, to] in edges {
+        graph.entry(from).or_default().insert(to);
     }
     let is_cyclic = |start: &&str| {
-        let (mut seen, mut open) = (BTreeSet::new(), vec![*start]);
+        let mut seen = BTreeSet::new();
+        let mut open = vec![*start];
         while let Some(module) = open.pop() {
-            open.extend(
-                graph[module]
-                    .iter()
-                    .map(String::as_str)
-                    .filter(|next| seen.insert(*next)),
-            );
+            let used = graph.get(module).into_iter().flatten();
+            open.extend(used.filter(|next| seen.insert(**next)));
         }
         seen.contains(*start)
     };
-    modules.iter().copied().filter(is_cyclic).collect()
+    graph.keys().copied().filter(is_cyclic).collect()
 }
 
 fn product_code(prefix: &str) -> Vec<Source> {
@@ -111,14 +129,53 @@ fn a_cycle_through_grouped_imports_and_inline_paths_is_found() {
         path: format!("x/src/{name}.rs"),
         text: text.to_owned(),
     });
-    assert_eq!(cyclic_modules(&sources), ["x/src/a", "x/src/b", "x/src/c"]);
+    assert_eq!(cyclic(&edges(&sources)), ["x/src/a", "x/src/b", "x/src/c"]);
 }
 
 #[test]
 fn no_crate_has_an_import_cycle() {
     let mut sources = product_code("");
     sources.retain(|source| source.path.contains("/src/") && !source.path.contains("/compat"));
-    assert_eq!(cyclic_modules(&sources), [""; 0]);
+    assert_eq!(cyclic(&edges(&sources)), [""; 0]);
+}
+
+#[test]
+fn a_cycle_between_folders_is_found_where_the_files_have_none() {
+    let files = [
+        ("a/x", "use crate::b::y::Y;"),
+        ("a/z", ""),
+        ("b/y", "use crate::a::z::Z;"),
+    ];
+    let sources = files.map(|(name, text)| Source {
+        path: format!("x/src/{name}.rs"),
+        text: text.to_owned(),
+    });
+    assert_eq!(cyclic(&edges(&sources)), [""; 0]);
+    assert_eq!(cyclic(&folder_edges(&sources)), ["x/src/a", "x/src/b"]);
+}
+
+#[test]
+fn no_crate_has_a_cycle_between_folders() {
+    // The adapter is above both protocols, but its path is released.
+    let exempt = ["/compat", "/testing.rs", "core/src/protocol/v2/adapter.rs"];
+    let mut sources = product_code("");
+    sources.retain(|source| {
+        source.path.contains("/src/") && !exempt.iter().any(|part| source.path.contains(part))
+    });
+    assert_eq!(cyclic(&folder_edges(&sources)), [""; 0]);
+}
+
+#[test]
+fn a_folder_of_the_app_uses_only_those_before_it() {
+    let order = rules::modules(&product_code("ui/model/src/app.rs")[0].text);
+    let place = |path: &String| {
+        let name = path.strip_prefix("ui/model/src/app/")?;
+        order.iter().position(|module| module == name)
+    };
+    assert!(order.contains(&"router".into()));
+    for [from, to] in folder_edges(&product_code("ui/model/src/app/")) {
+        assert!(place(&to) <= place(&from), "{from} uses {to}");
+    }
 }
 
 #[test]

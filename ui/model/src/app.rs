@@ -2,28 +2,60 @@
 //! router delegates to parts, which own their state and do the work.
 //!
 //! Front ends reach it only through [`crate::Model`], which calls its methods in the right order.
+//!
+//! A module imports only the modules listed before it.
+
+mod target;
+
+mod failure;
+
+mod events;
+
+mod workspace;
+
+mod intent;
+
+mod part;
+
+mod settings;
+
+mod connection;
+
+mod windows;
+
+mod terminal;
+
+mod presence;
+
+mod tools;
+
+mod input;
+
+mod bindings;
+
+mod editor;
+
+mod screen;
+
+mod overlay;
+
+mod comparison;
+
+mod sync;
+
+mod vim;
+
+mod commands;
 
 mod browser;
-mod commands;
-mod comparison;
+
 mod contents;
-mod editor;
-mod events;
-mod failure;
-mod input;
-mod kind;
-mod overlay;
-mod part;
+
 mod router;
-mod screen;
-mod sync;
-mod target;
-mod terminal;
-mod tools;
-mod vim;
+
+mod actions;
+
 mod waits;
-mod windows;
-mod workspace;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -36,28 +68,28 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::{ClientMessage, Hello, ServerMessage};
 use apex_core::replica::client::{Client, ClientEvent};
 
+pub use self::actions::default_keymap;
+use self::bindings::Bindings;
 pub use self::commands::key_help::key_table;
+use self::connection::Connection;
 pub use self::editor::clipboard::LEN_MAX as TERMINAL_COPY_LEN_MAX;
 pub use self::events::{Effect, Event, Exit, FileArgument, Media, Opening, Picture};
-use self::input::actions;
-pub use self::input::actions::default_keymap;
-use self::input::bindings::Bindings;
+use self::input::pending;
 use self::router::Router;
 pub use self::screen::regions::Region;
 use self::screen::render::{Layers, Renderer};
 use self::screen::{regions, themes};
-use self::sync::connection::{self, Connection};
+use self::sync::awaited;
 use self::sync::excerpt::Excerpt;
 use self::sync::feed::Feed;
 pub use self::sync::startup::fresh_window;
-use self::sync::{awaited, pending, presence};
-use self::terminal::delivery::Transport;
 use self::terminal::outer::Outer;
 use self::tools::channel::{self, Channel};
 use self::tools::viewports::Viewports;
-pub use self::windows::geometry::catalog::STDIN_WINDOW;
 pub use self::windows::media::Embed;
 use self::workspace::Workspace;
+use self::workspace::delivery::Transport;
+pub use self::workspace::geometry::catalog::STDIN_WINDOW;
 use crate::input::Input;
 use crate::layout::Size;
 use crate::spool::{HeldTexts, Stranded};

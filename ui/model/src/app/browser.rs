@@ -9,10 +9,10 @@ use apex_core::model::buffer::Buffer;
 
 use self::buttons::{CloseButtons, Closes};
 use self::menu::{ContextMenu, Subject};
+use super::bindings::Bindings;
 use super::editor::mouse::Pointer;
 use super::failure::Result;
-use super::input::bindings::Bindings;
-use super::input::intent::{Intent, Outcome};
+use super::intent::{Intent, Outcome};
 use super::screen::file_row;
 use super::tools::rows::Rows;
 use super::workspace::Workspace;

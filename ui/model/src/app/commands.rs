@@ -2,13 +2,11 @@
 
 pub(super) mod call;
 pub(super) mod calls;
-pub(super) mod command_list;
 pub(super) mod help;
 pub(super) mod interaction;
 pub(super) mod key_help;
 pub(super) mod obstacles;
 pub(super) mod running;
-pub(super) mod settings;
 
 use apex_core::exec::{Effect, Engine, Env, Kind};
 use apex_core::ids::{ViewId, WindowId};
@@ -18,10 +16,10 @@ use apex_core::text::Span;
 
 use super::events;
 use super::failure::Result;
-use super::windows::geometry::catalog::KEYS_WINDOW;
 use super::windows::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
+use super::workspace::geometry::catalog::KEYS_WINDOW;
 
 /// The least height of a window with new output.
 const OUTPUT_ROWS_MIN: u16 = 6;

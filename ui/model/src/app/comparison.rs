@@ -3,22 +3,20 @@
 pub(super) mod actions;
 pub(super) mod bars;
 pub(super) mod colours;
-pub(super) mod keys;
 pub(super) mod link;
-pub(super) mod sides;
 
 use apex_core::ids::ViewId;
 
 use self::bars::Bars;
 use self::colours::Colours;
 use self::link::Link;
-use self::sides::Sides;
 use super::editor::Editor;
 use super::failure::Result;
-use super::input::intent::{Intent, Outcome};
-use super::input::task::{Take, Task};
-use super::sync::pending;
+use super::input::pending;
+use super::intent::{Intent, Outcome};
+use super::windows::sides::Sides;
 use super::workspace::Workspace;
+use super::workspace::task::{Take, Task};
 use crate::input::{Input, Mouse};
 
 #[derive(Debug, Default)]

@@ -3,12 +3,12 @@
 use apex_core::ids::ViewId;
 
 use super::failure::Result;
-use super::input::intent::Outcome;
-use super::kind::WindowKind;
+use super::intent::Outcome;
 use super::terminal::TerminalInput;
 use super::tools::consoles::{self, Consoles};
 use super::tools::rows::{self, Rows};
 use super::workspace::Workspace;
+use super::workspace::kind::WindowKind;
 use crate::input::{Edit, Input};
 
 /// The state of the kinds of window that have any.

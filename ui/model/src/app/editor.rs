@@ -2,7 +2,6 @@
 //!
 //! Every change ends in [`Workspace::apply`], which drafts it if another attachment leads.
 
-pub(super) mod binary;
 pub(super) mod clipboard;
 pub(super) mod complete;
 pub(super) mod find;
@@ -11,10 +10,8 @@ mod history;
 pub(super) mod jumps;
 pub(super) mod motion;
 pub(super) mod mouse;
-pub(super) mod moved_lines;
 mod paging;
 pub(super) mod rewrites;
-pub(super) mod search;
 pub(super) mod splices;
 
 use apex_core::editing::clip::{Clip, Shape};
@@ -31,10 +28,10 @@ use apex_core::text::{Span, Text};
 use self::clipboard::Clipboard;
 use self::history::{History, Step};
 use super::failure::{Failure, Result, fail, miss};
-use super::input::intent::Intent;
-use super::kind::WindowKind;
+use super::intent::Intent;
 use super::windows::scroll::{Reveal, reveal};
 use super::workspace::Workspace;
+use super::workspace::kind::WindowKind;
 use crate::input::{Edit, Erase, Motion};
 use crate::layout::wrap::Wrap;
 

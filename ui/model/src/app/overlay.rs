@@ -1,25 +1,28 @@
 //! Overlays receive input before the windows, and are painted after them. [`stack`] orders them.
 
 pub(super) mod assist;
+mod copy_mode;
 pub(super) mod dialog;
 pub(super) mod fuzzy;
 pub(super) mod line;
-pub(super) mod next_keys;
 mod popup;
 pub(super) mod prompt;
 pub(super) mod protected;
+pub(super) mod search;
 pub(super) mod stack;
 
 use std::fmt::Debug;
 
 use apex_core::ids::Millis;
 
+use super::bindings::next_keys::NextKeys;
 use super::editor::Editor;
 use super::editor::clipboard::Clipboard;
 use super::failure::Failure;
-use super::input::intent::Intent;
+use super::intent::Intent;
 use super::workspace::Workspace;
 use crate::input::Input;
+use crate::view::floating::keys;
 use crate::view::grid::Grid;
 
 /// What an overlay can act on.
@@ -101,5 +104,15 @@ pub(super) const fn list_motion(input: &Input) -> Option<isize> {
         Input::Key(key) if key.is_ctrl('n') => Some(1),
         Input::Key(key) if key.is_ctrl('p') || key.is_back_tab() => Some(-1),
         _ => None,
+    }
+}
+
+impl Overlay for NextKeys {
+    fn handle(&mut self, _cx: &mut Context<'_>, _raw: &Input, _bound: Option<&Input>) -> Response {
+        Response::Dismiss
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+        keys::paint(grid, &self.typed, &self.hints);
     }
 }

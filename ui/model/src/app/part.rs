@@ -4,7 +4,7 @@ use apex_core::ids::{Millis, RequestId};
 use apex_core::model::entry::MetaOp;
 use apex_core::protocol::v2::{Answer, ErrorMessage};
 
-use super::input::intent::Intent;
+use super::intent::Intent;
 use super::workspace::Workspace;
 
 pub(super) type Reply = Result<Answer, ErrorMessage>;

@@ -1,9 +1,7 @@
 //! Builds what the user sees: frames, the top row and the theme.
 
-pub(super) mod comparisons;
 pub(super) mod file_row;
 pub(super) mod notices;
-pub(super) mod outlines;
 pub(super) mod regions;
 pub(super) mod render;
 pub(super) mod status;

@@ -1,13 +1,10 @@
 //! Input for the programs that run in terminal windows.
 
-pub(super) mod activity;
 pub(super) mod attention;
 pub(super) mod copy;
-pub(super) mod delivery;
 mod echo;
 pub(super) mod mouse;
 pub(super) mod outer;
-pub(super) mod pan;
 pub(super) mod project;
 pub(super) mod views;
 pub(super) mod win;
@@ -19,7 +16,7 @@ use apex_core::text::Span;
 
 use self::echo::Echo;
 use super::failure::{Result, fail, miss};
-use super::input::intent::Intent;
+use super::intent::Intent;
 use super::workspace::{NO_FOCUS, Workspace};
 use crate::input::key::{Code, Key};
 use crate::input::{Button, Edit, Mouse, MouseKind, MouseReport, encode};

@@ -85,7 +85,7 @@ use apex_core::replica::node::windows::Placement;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::input::intent::Intent;
+use super::intent::Intent;
 use super::windows::home;
 use super::*;
 use crate::input::key::Key;

@@ -25,11 +25,11 @@ use apex_core::replica::private::is_private_name;
 use apex_core::sam::address::user as address;
 use apex_core::text::name::split;
 
-use super::input::intent::Intent;
-use super::kind::WindowKind;
+use super::intent::Intent;
 use super::target::{Secrecy, Target};
 use super::terminal::win;
 use super::workspace::Workspace;
+use super::workspace::kind::WindowKind;
 use crate::input::Input;
 use crate::input::key::Key;
 

@@ -6,17 +6,18 @@
 use apex_core::exec::Engine;
 use apex_core::ids::Shard;
 
+use super::bindings::comparison_keys;
 use super::commands::running::{Awaited, Goal};
-use super::comparison::keys;
-use super::comparison::sides::Sides;
-use super::input::task::Task;
+use super::input::pending;
 use super::input::wait::{Manner, Wait};
 use super::router::Router;
-use super::sync::{pending, placeholders};
 use super::target::Target;
 use super::terminal::win;
 use super::vim::needs::{lacks_end, searches};
+use super::windows::placeholders;
+use super::windows::sides::Sides;
 use super::workspace::Workspace;
+use super::workspace::task::Task;
 use crate::input::vim::word::{Token, VimInput, Word};
 use crate::input::{Action, Edit, Input};
 
@@ -226,7 +227,7 @@ fn lacks_comparison(ui: &Router, ws: &Workspace, input: &Input) -> bool {
     match ui.peek(ws, input.clone()) {
         Some(
             Input::Action(Action(name)) | Input::Vim(VimInput(Token::Word(Word::Counted(name)))),
-        ) if keys::ROWS.iter().any(|it| it.action == name) => true,
+        ) if comparison_keys::ROWS.iter().any(|it| it.action == name) => true,
         // A built-in list's command may close it, and the comparison would then arrive alone.
         Some(Input::Tool { tool, .. }) if tool.is_empty() => true,
         _ => sides.views.contains(&ws.command_view()),

@@ -1,14 +1,15 @@
 //! Focusing, showing and resizing windows. What depends on the layout is passed on to it.
 
 pub(super) mod columns;
-pub(super) mod geometry;
 pub(super) mod home;
 pub(super) mod media;
 pub(super) mod panel;
 pub(super) mod panes;
+pub(super) mod placeholders;
 pub(super) mod placement;
 pub(super) mod recent_files;
 pub(super) mod scroll;
+pub(super) mod sides;
 pub(super) mod weights;
 
 use apex_core::ids::{ViewId, WindowId};
@@ -20,6 +21,8 @@ use super::workspace::{NO_FOCUS, Workspace};
 use super::failure::{Result, miss};
 use crate::input::{Button, Direction};
 use crate::layout::tree::Axis;
+
+pub(super) const DOUBLE_CLICK_MS: u64 = 500;
 
 /// The body rows that a newly shown window gets, if the column has room.
 const SHOWN_ROWS_MIN: u16 = 5;

@@ -2,6 +2,20 @@
 //!
 //! It contains no part and calls none. State that belongs to one feature goes in that part.
 
+pub(super) mod activity;
+pub(super) mod binary;
+pub(super) mod comparisons;
+pub(super) mod delivery;
+pub(super) mod geometry;
+pub(super) mod kind;
+pub(super) mod moved_lines;
+pub(super) mod outlines;
+pub(super) mod pan;
+pub(super) mod peers;
+pub(super) mod placement;
+pub(super) mod session;
+pub(super) mod task;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::rc::Rc;
@@ -26,21 +40,20 @@ use apex_core::replica::windows::{self, tags};
 use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
-use super::editor::binary::Permits;
+use self::activity::Activities;
+use self::binary::Permits;
+use self::comparisons::Comparisons;
+use self::geometry::Geometry;
+use self::geometry::recent::RecentWindows;
+use self::kind::WindowKind;
+use self::outlines::Outlines;
+use self::peers::Peers;
+use self::placement::History;
+use self::session::Session;
+use self::task::Task;
 use super::events::{Effect, Exit};
 use super::failure::{Failure, Result, fail, miss};
-use super::input::task::Task;
-use super::kind::WindowKind;
-use super::screen::comparisons::Comparisons;
-use super::screen::outlines::Outlines;
-use super::sync::presence::peers::Peers;
-use super::sync::session::Session;
 use super::target::Target;
-use super::terminal::activity::Activities;
-use super::terminal::pan;
-use super::windows::geometry::Geometry;
-use super::windows::geometry::recent::RecentWindows;
-use super::windows::placement::history::History;
 use crate::layout::Size;
 use crate::layout::differences::other;
 use crate::layout::folds::Fold;

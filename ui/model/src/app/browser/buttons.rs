@@ -3,7 +3,7 @@
 use apex_core::ids::{Millis, WindowId};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::editor::mouse::DOUBLE_CLICK_MS;
+use crate::app::windows::DOUBLE_CLICK_MS;
 use crate::app::workspace::Workspace;
 use crate::input::Mouse;
 use crate::view::file_row::Part;

@@ -6,11 +6,11 @@ use apex_core::model::entry::BufferKind;
 use apex_core::sort::Sort;
 
 use super::transfer;
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};
-use crate::app::input::bindings::{Bindings, keys_for};
-use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
 use crate::browser::{BrowserEffect, MenuItem};
 use crate::input::Input;
 

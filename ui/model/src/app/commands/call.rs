@@ -19,8 +19,8 @@ use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::protocol::v2::{ClientMessage, ServerMessage};
 use apex_core::timeouts::Deadline;
 
-use crate::app::input::bindings::Bindings;
-use crate::app::input::bindings::tool_keymaps::is_typing_key;
+use crate::app::bindings::Bindings;
+use crate::app::bindings::tool_keymaps::is_typing_key;
 use crate::app::target::Target;
 use crate::app::tools::{self, ToolCommand, channel};
 use crate::app::workspace::Workspace;

@@ -13,7 +13,7 @@ use apex_core::replica::private::is_private_name;
 use super::call::{Call, IfHung};
 use super::interaction::Outcome;
 use super::running::{Goal, Interest, Row, Running};
-use crate::app::sync::pending;
+use crate::app::input::pending;
 use crate::app::target::Target;
 use crate::app::vim::keys::Keys;
 use crate::app::workspace::Workspace;

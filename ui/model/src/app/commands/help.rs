@@ -24,9 +24,9 @@ use self::topics::{Destination, OVERVIEW};
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};
 use crate::app::windows;
-use crate::app::windows::geometry::catalog::{HELP_WINDOW, is_help};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::{HELP_WINDOW, is_help};
 use crate::input::keymap::Binding;
 use crate::input::{Button, Edit, Erase, Input, Mouse, MouseKind};
 

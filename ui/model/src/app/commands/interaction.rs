@@ -9,7 +9,7 @@ use apex_core::protocol::v2::extension::channel::ToTool;
 use apex_core::text::Span;
 use apex_core::text::edit::{self, Bias};
 
-use crate::app::input::bindings::tool_keymaps::Offer;
+use crate::app::bindings::tool_keymaps::Offer;
 use crate::app::tools::{ToolCommand, channel};
 use crate::app::workspace::Workspace;
 use crate::input::key::Key;

@@ -2,7 +2,7 @@
 
 use apex_core::exec;
 
-use crate::app::input::bindings::{Bindings, keys_for, tool_layer};
+use crate::app::bindings::{Bindings, keys_for, tool_layer};
 use crate::app::workspace::Workspace;
 use crate::input::keymap::{Binding, Keymap, Layer, Scope};
 use crate::input::vim::table::{Row, TABLE};

@@ -10,10 +10,10 @@ use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
 use super::interaction::{Interaction, Outcome, Readers};
-use crate::app::input::intent::opening;
+use crate::app::input::pending;
 use crate::app::input::queue::Step;
+use crate::app::intent::opening;
 use crate::app::part::Part;
-use crate::app::sync::pending;
 use crate::app::target::{Secrecy, Target};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;

@@ -5,13 +5,13 @@ use apex_core::ids::ViewId;
 use apex_core::text::Span;
 use apex_core::text::edit::Splice;
 
-use super::sides::Sides;
 use crate::app::failure::{Failure, Result, fail, miss};
-use crate::app::input::intent::Intent;
-use crate::app::input::task::Take;
+use crate::app::intent::Intent;
 use crate::app::tools::rows;
 use crate::app::windows::scroll::{Reveal, reveal, sideways};
+use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::task::Take;
 use crate::input::Mouse;
 use crate::layout::differences::{Lines, other};
 use crate::layout::wrap::Top;

@@ -8,10 +8,10 @@ use apex_core::model::comparison::Comparison;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::actions::NO_DIFFERENCES;
-use super::keys::{ComparisonKeys, Needs, ROWS};
-use super::sides::Sides;
-use crate::app::input::bindings::{Bindings, keys_for};
+use crate::app::bindings::comparison_keys::{ComparisonKeys, Needs, ROWS};
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::tools;
+use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
 use crate::input::keymap::{Binding, Layer};
 use crate::input::vim::notation;

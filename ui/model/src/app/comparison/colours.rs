@@ -11,9 +11,9 @@ use apex_core::protocol::v2::extension::highlight::{Source, StyledSpan};
 use apex_core::sort::Gather;
 use apex_core::text::{Span, Text};
 
-use super::sides::Sides;
 use crate::app::part::Part;
 use crate::app::tools::{self, highlighting};
+use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
 use crate::layout::differences::SIDES;
 

@@ -4,11 +4,11 @@ use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
 use super::actions;
-use super::sides::Sides;
 use crate::app::part::Part;
-use crate::app::screen::comparisons::Start;
 use crate::app::windows::scroll::sideways;
+use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::comparisons::Start;
 use crate::layout::differences::{AFTER, BEFORE, SIDES, other};
 use crate::layout::folds::Fold;
 use crate::layout::wrap::Top;

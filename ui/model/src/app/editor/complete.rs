@@ -12,7 +12,7 @@ use apex_core::replica::tag_text::tag_name;
 use apex_core::text::{Span, name};
 
 use crate::app::failure::Result;
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::part::{Part, Reply};
 use crate::app::workspace::Workspace;
 use crate::input::Edit;

@@ -8,7 +8,7 @@ use apex_core::replica::tag_text::split_tag;
 use apex_core::replica::windows::tags;
 use apex_core::text::Span;
 
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal, sideways};
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::Edit;

@@ -14,7 +14,7 @@ use apex_core::sam::regexp::Dialect;
 use apex_core::text::Span;
 
 use crate::app::failure::{Result, miss};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::windows::uncover_rows;
 use crate::app::workspace::Workspace;

@@ -13,8 +13,9 @@ use apex_core::text::Span;
 
 use super::clipboard;
 use crate::app::failure::{Failure, Result, miss};
-use crate::app::input::intent::Intent;
-use crate::app::kind::WindowKind;
+use crate::app::intent::Intent;
+use crate::app::windows::DOUBLE_CLICK_MS;
+use crate::app::workspace::kind::WindowKind;
 
 use crate::app::part::Part;
 use crate::app::tools::{definition_command, starting_tool};
@@ -29,7 +30,6 @@ use crate::layout::wrap::Wrap;
 use crate::theme::Mark;
 use crate::view::Sweep;
 
-pub(crate) const DOUBLE_CLICK_MS: u64 = 500;
 /// The delay and interval of scrolling while a button is held, as in acme.
 const REPEAT_DELAY_MS: u64 = 200;
 const REPEAT_INTERVAL_MS: u64 = 80;

@@ -17,9 +17,9 @@ use apex_core::text::edit::{Bias, Splice};
 use apex_core::text::{Span, Text};
 
 use super::history::{History, Step};
-use super::moved_lines::{self, MovedLines};
 use crate::app::windows::scroll::{Reveal, is_below, reveal, visible_cursor};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::moved_lines::{self, MovedLines};
 
 /// A view of a file before something that may change it.
 #[derive(Debug)]

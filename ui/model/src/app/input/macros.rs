@@ -9,10 +9,10 @@ use apex_core::ids::{GroupId, Millis, ViewId};
 
 use super::queue::{Queue, Step};
 use crate::app::failure::{Result, miss};
-use crate::app::kind::WindowKind;
 use crate::app::part::Part;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
 use crate::input::Input;
 
 pub(crate) const STEP_COUNT_MAX: usize = 10_000;

@@ -11,8 +11,8 @@ use apex_core::ids::{AttachmentId, ViewId};
 use apex_core::text::Span;
 
 use super::choice::Choice;
-use super::intent::Intent;
 use crate::app::failure::{Result, fail};
+use crate::app::intent::Intent;
 use crate::input::key::Key;
 use crate::input::vim::command::Command;
 use crate::input::vim::word::Token;

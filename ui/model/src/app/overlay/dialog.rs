@@ -3,6 +3,7 @@
 //! Keys typed ahead of a dialog, or of its items, wait at the input gate, so their effect does
 //! not depend on how fast the tool or the connection is.
 
+pub(crate) mod command_list;
 mod list;
 mod picker;
 mod preview;
@@ -23,20 +24,20 @@ use apex_core::replica::windows::tags;
 use self::picker::{Picker, Step};
 use self::sources::{Entries, Target};
 use super::{Context, Overlay, Presence, Response, list_motion};
-use crate::app::commands::settings;
+use crate::app::bindings::Bindings;
 use crate::app::failure::{Failure, Result, fail};
-use crate::app::input::bindings::Bindings;
 use crate::app::input::gate::CANCEL_KEY;
-use crate::app::input::intent::Intent;
+use crate::app::input::pending;
 use crate::app::input::queue::{self, Queue};
-use crate::app::input::task::Task;
+use crate::app::intent::Intent;
 use crate::app::part::Reply;
 use crate::app::screen::themes;
-use crate::app::sync::pending;
+use crate::app::settings;
 use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::task::Task;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
 use crate::input::{Action, Edit, Input, Mouse, MouseKind};

@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::popup::Popup;
 use super::{Context, Overlay, Response, line};
 use crate::app::editor::complete::{argument, common_prefix, split_path};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;
 use crate::input::{Action, Edit, Erase, Input, Motion};

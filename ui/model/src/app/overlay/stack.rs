@@ -5,14 +5,14 @@ use std::rc::Rc;
 use apex_core::ids::{Millis, RequestId};
 
 use super::assist::Assist;
+use super::copy_mode::CopyMode;
 use super::dialog::Dialogs;
 use super::protected::Protected;
+use super::search::Search;
 use super::{Context, Overlay, Presence, Response};
-use crate::app::editor::search::Search;
 use crate::app::failure::Result;
-use crate::app::input::intent::{Intent, Outcome};
+use crate::app::intent::{Intent, Outcome};
 use crate::app::part::{Part, Reply};
-use crate::app::terminal::copy::CopyMode;
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 use crate::view::grid::Grid;

@@ -8,7 +8,7 @@ use crate::app::browser::transfer;
 use crate::app::comparison::bars::Bars;
 use crate::app::events::Event;
 use crate::app::failure::{Result, fail};
-use crate::app::sync::pending::Turn;
+use crate::app::input::pending::Turn;
 use crate::app::sync::recovery;
 use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal};

@@ -6,10 +6,11 @@ use apex_core::text::Span;
 
 use super::Router;
 use crate::app::commands;
-use crate::app::commands::{key_help, settings};
+use crate::app::commands::key_help;
 use crate::app::failure::Result;
-use crate::app::input::intent::{Intent, built_in};
+use crate::app::intent::{Intent, built_in};
 use crate::app::overlay::prompt::Prompt;
+use crate::app::settings;
 use crate::app::windows::{self, panes};
 use crate::app::workspace::Workspace;
 use crate::layout::tree::Axis;

@@ -3,19 +3,19 @@
 use apex_core::exec::Kind;
 
 use super::Router;
+use crate::app::bindings::Keyboard;
 use crate::app::commands::running::{Awaited, target_after};
 use crate::app::editor::mouse::Pointer;
 use crate::app::failure::Result;
-use crate::app::input::bindings::Keyboard;
 use crate::app::input::gate::Verdict;
-use crate::app::input::intent::{Intent, Outcome};
 use crate::app::input::queue::Paste;
 use crate::app::input::wait::{Manner, Wait};
-use crate::app::kind::WindowKind;
+use crate::app::intent::{Intent, Outcome};
 use crate::app::overlay::protected::{Arrival, Protected};
 use crate::app::target::Target;
 use crate::app::terminal::win;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
 use crate::input::Input;
 use crate::input::key::Code;
 use crate::spool::Stranded;

@@ -10,22 +10,24 @@ use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update}
 use apex_core::replica::client::ClientEvent;
 
 use super::Router;
+use crate::app::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::commands::obstacles::{Failure, Remedy};
+use crate::app::connection;
+use crate::app::connection::Connection;
 use crate::app::failure::fail;
-use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
-use crate::app::input::intent::Intent;
+use crate::app::input::pending;
 use crate::app::input::queue;
-use crate::app::input::task::Task;
+use crate::app::intent::Intent;
 use crate::app::overlay::assist::popup::Popup;
 use crate::app::part::Part as _;
-use crate::app::sync::connection::Connection;
 use crate::app::sync::focused::Focused;
 use crate::app::sync::receive::receive;
-use crate::app::sync::{connection, pending, recovery};
+use crate::app::sync::recovery;
 use crate::app::tools::channel::Received;
 use crate::app::tools::questions;
 use crate::app::windows::scroll;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::task::Task;
 use crate::app::{editor, tools};
 
 impl Router {

@@ -3,8 +3,8 @@
 use super::Router;
 use crate::app::commands::running::Goal;
 use crate::app::failure::{Result, fail};
-use crate::app::input::intent::Intent;
 use crate::app::input::queue::Step;
+use crate::app::intent::Intent;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use apex_core::exec::{self, Invocation};

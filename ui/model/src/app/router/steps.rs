@@ -6,12 +6,12 @@ use apex_core::protocol::v2::extension::call::{SelectionList, Step};
 use apex_core::text::edit::Bias;
 
 use super::Router;
+use crate::app::bindings::Keyboard;
 use crate::app::commands::call::IfHung;
 use crate::app::commands::running::Interest;
 use crate::app::failure::{Failure, Result, fail};
-use crate::app::input::bindings::Keyboard;
-use crate::app::input::intent::Intent;
-use crate::app::sync::presence::follow;
+use crate::app::intent::Intent;
+use crate::app::presence::follow;
 use crate::app::tools::ToolCommand;
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;

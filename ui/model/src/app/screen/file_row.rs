@@ -4,12 +4,12 @@ use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::buffer::is_errors_name;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::input::intent::Intent;
-use crate::app::kind::WindowKind;
+use crate::app::intent::Intent;
 use crate::app::terminal::attention;
 use crate::app::tools;
-use crate::app::windows::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::{Tab, last_component};
+use crate::app::workspace::kind::WindowKind;
 use crate::input::{Button, Mouse, MouseKind};
 use crate::view::file_row::{Part, Segment, shortened};
 use crate::view::metrics::CLOSE_BUTTON;

@@ -14,8 +14,8 @@ use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::failure::Result;
-use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::part::Part;
 
 use crate::app::windows;

@@ -2,8 +2,8 @@
 
 use apex_core::ids::{ViewId, WindowId};
 
-use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
 use crate::layout::Rect;
 
 /// The body of a visible window.

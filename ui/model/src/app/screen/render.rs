@@ -11,7 +11,7 @@ use apex_core::sort::Gather;
 use apex_core::text::Span;
 
 use super::file_row;
-use crate::app::sync::presence;
+use crate::app::presence;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::Decor;
 use crate::view::grid::{Grid, Looks};

@@ -6,9 +6,10 @@ use apex_core::replica::sharing;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::terminal::{self, copy, win};
 use crate::app::tools::questions;
+use crate::app::windows::panel::running_commands;
 use crate::app::workspace::Workspace;
 use crate::view::Status;
 
@@ -194,19 +195,6 @@ fn annotation_status(ws: &Workspace) -> Option<Status> {
         .max_by_key(|(_, note)| note.severity)?;
     let line = worst.message.lines().next().unwrap_or_default();
     Some(plain(line.to_owned()))
-}
-
-/// Returns the names of the running commands, separated by spaces.
-pub(crate) fn running_commands(ws: &Workspace) -> String {
-    let state = ws.state();
-    let running = state.meta().processes.iter();
-    // Programs in terminals have windows that show them.
-    let running = running.filter(|(id, _)| state.term(TermId::new(id.raw())).is_none());
-    let names: Vec<&str> = running
-        .map(|(_, process)| process)
-        .filter_map(|p| p.command.split_whitespace().next())
-        .collect();
-    names.join(" ")
 }
 
 /// Returns whether the status starts with a text, and column `x` of the top row is in the status.

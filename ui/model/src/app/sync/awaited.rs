@@ -6,9 +6,9 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
 use apex_core::protocol::v2::extension::comparison::name_for;
 
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::events::{Exit, Opening};
 use crate::app::failure::{Result, miss};
-use crate::app::input::bindings::{Bindings, keys_for};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
 

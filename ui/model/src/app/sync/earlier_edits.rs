@@ -7,7 +7,7 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::model::records::UNSAVED_BEFORE_WAIT;
 
 use super::awaited;
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::overlay::{Context, Overlay, Response};
 use crate::app::workspace::Workspace;
 use crate::input::Input;

@@ -9,9 +9,10 @@ use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
 use super::recovery::Recovery;
-use super::{awaited, pending, private_edits};
+use super::{awaited, private_edits};
 use crate::app::failure::{Result, fail};
 use crate::app::input::gate::Gate;
+use crate::app::input::pending;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 use crate::spool::Stranded;

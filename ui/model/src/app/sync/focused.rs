@@ -8,8 +8,8 @@ use apex_core::protocol::v2::ServerMessage;
 use crate::app::input::gate::Gate;
 use crate::app::target::Target;
 use crate::app::terminal::attention;
-use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 
 #[derive(Debug)]
 pub(crate) struct Focused {

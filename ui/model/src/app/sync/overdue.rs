@@ -3,7 +3,7 @@
 use apex_core::exec::Engine;
 use apex_core::ids::Millis;
 
-use super::pending;
+use crate::app::input::pending;
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 

@@ -4,7 +4,7 @@ use apex_core::protocol::v2::ServerMessage;
 use apex_core::replica::client::ClientEvent;
 use apex_core::replica::windows::focus_view;
 
-use super::placeholders::BareTerminals;
+use crate::app::windows::placeholders::BareTerminals;
 use crate::app::workspace::Workspace;
 
 /// Handles a message, and returns the client's events.

@@ -12,8 +12,8 @@ use apex_core::replica::node::marks::Divergence;
 use apex_core::replica::{private, windows};
 
 use super::closed::Closed;
-use super::connection::{Connection, is_snapshot};
 use super::sole_copies::SoleCopies;
+use crate::app::connection::{Connection, is_snapshot};
 use crate::app::events::Effect;
 use crate::app::screen::notices::WARNING_LEVEL;
 use crate::app::workspace::Workspace;

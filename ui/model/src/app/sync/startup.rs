@@ -17,13 +17,13 @@ use apex_core::replica::windows::{self, Placement};
 use super::inheritance::Inheritance;
 use crate::app::events::Opening;
 use crate::app::input::gate::Gate;
-use crate::app::input::intent::Intent;
-use crate::app::kind::WindowKind;
+use crate::app::intent::Intent;
 use crate::app::part::{Part, Reply};
 use crate::app::target::Target;
-use crate::app::windows::geometry::projects::Visit;
 use crate::app::windows::{home, uncover};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::projects::Visit;
+use crate::app::workspace::kind::WindowKind;
 use crate::view::is_guide;
 
 /// How long input is held back while start-up makes no progress.

@@ -3,8 +3,8 @@
 use apex_core::ids::{TermId, ViewId};
 use apex_core::model::term::{Term, mode};
 
-use super::pan;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::pan;
 use crate::input::{Button, MouseReport, encode};
 use crate::layout::Target;
 

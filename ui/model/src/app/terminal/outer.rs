@@ -6,8 +6,8 @@ use apex_core::ids::ViewId;
 
 use super::{attention, mouse};
 use crate::app::events::Effect;
-use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 
 /// The most characters of a name in the title.
 const NAME_COUNT_MAX: usize = 80;

@@ -4,10 +4,10 @@ use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
 use crate::app::failure::Result;
-use crate::app::input::intent::Intent;
-use crate::app::windows::geometry::catalog::terminal_project;
+use crate::app::intent::Intent;
 use crate::app::windows::{self, panes};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::terminal_project;
 
 pub(crate) fn has_focus(ws: &Workspace) -> bool {
     ws.focused_window()

@@ -7,10 +7,11 @@ use apex_core::protocol::v2::ClientMessage;
 use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
-use super::{attention, pan};
+use super::attention;
 use crate::app::events::Effect;
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::pan;
 
 #[derive(Debug, Default)]
 pub(crate) struct TerminalViews {

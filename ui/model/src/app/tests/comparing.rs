@@ -8,7 +8,7 @@ use apex_core::replica::windows::comparisons;
 
 use super::panes::{screen, visible};
 use super::*;
-use crate::app::comparison::sides::Sides;
+use crate::app::windows::sides::Sides;
 use crate::layout::differences::{AFTER, BEFORE};
 
 pub(super) fn showing(sides: [Content; 2]) -> Show {

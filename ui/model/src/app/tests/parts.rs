@@ -6,17 +6,17 @@ use crate::app::editor::clipboard::Clipboard;
 use crate::app::editor::complete::Completer;
 use crate::app::editor::find::Find;
 use crate::app::editor::mouse::Pointer;
-use crate::app::input::intent::Outcome;
-use crate::app::input::task::Task;
+use crate::app::input::pending;
+use crate::app::intent::Outcome;
 use crate::app::overlay::Context;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::stack::Overlays;
 use crate::app::part::Part as _;
 use crate::app::screen::notices::Notices;
 use crate::app::sync::exit::ExitGuard;
-use crate::app::sync::pending;
 use crate::app::sync::recovery::Recovery;
 use crate::app::terminal::TerminalInput;
+use crate::app::workspace::task::Task;
 use crate::input::{Erase, Motion};
 
 fn workspace(source: &str) -> (Workspace, ViewId) {

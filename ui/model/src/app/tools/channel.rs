@@ -6,10 +6,10 @@ use apex_core::protocol::v2::extension::Request;
 use apex_core::protocol::v2::extension::channel::{ToTool, ToUi};
 use apex_core::replica::client::ClientEvent;
 
+use crate::app::connection::Connection;
 use crate::app::events::Effect;
-use crate::app::sync::connection::Connection;
-use crate::app::sync::session::Session;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::session::Session;
 
 #[derive(Debug)]
 pub(crate) enum Received {

@@ -10,13 +10,13 @@ use apex_core::model::panel::{self, Expander, INDENT_WIDTH};
 use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::text::{Span, Text};
 
-use crate::app::editor::mouse::DOUBLE_CLICK_MS;
 use crate::app::failure::{Result, miss};
-use crate::app::input::intent::{Intent, Outcome};
-use crate::app::kind::WindowKind;
+use crate::app::intent::{Intent, Outcome};
 use crate::app::part::Part;
+use crate::app::windows::DOUBLE_CLICK_MS;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
 use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
 use crate::layout::Target;
 

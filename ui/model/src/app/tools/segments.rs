@@ -4,7 +4,7 @@ use apex_core::ids::AttachmentId;
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;
 

@@ -5,7 +5,7 @@ use apex_core::model::decoration::{VIEWPORT_COUNT_MAX, Viewport};
 use apex_core::protocol::v2::extension::channel::ToTool;
 
 use super::channel;
-use crate::app::comparison::sides::Sides;
+use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
 use crate::layout::differences::other;
 use crate::view::Frame;

@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use super::marks::FileMark;
 use super::scene::Memory;
-use crate::app::editor::search::{Search, vim};
 use crate::app::overlay::prompt::History;
+use crate::app::overlay::search::{Search, vim};
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 

@@ -6,7 +6,7 @@ use apex_core::ids::{BufferId, ViewId};
 
 use super::spot::Spot;
 use crate::app::failure::{Result, miss};
-use crate::app::sync::placeholders;
+use crate::app::windows::placeholders;
 use crate::app::workspace::Workspace;
 
 /// The place before the last jump.

@@ -13,8 +13,8 @@ use super::scene::{Next, Scene, context};
 use super::{marks, window};
 use crate::app::editor;
 use crate::app::failure::{Failure, Result};
-use crate::app::input::intent::opening;
 use crate::app::input::queue::Step;
+use crate::app::intent::opening;
 use crate::input;
 use crate::input::vim::command::{Command, Move, Textual, Way};
 

@@ -1,7 +1,7 @@
 //! What an input needs before it can mean the same at any speed.
 
-use crate::app::sync::placeholders;
 use crate::app::vim::ex;
+use crate::app::windows::placeholders;
 use crate::app::workspace::Workspace;
 use crate::input::vim::command::{self, Act, Verb};
 use crate::input::vim::word::{Token, VimInput};

@@ -13,8 +13,8 @@ use apex_core::replica::anchor::Revision;
 use apex_core::text::Text;
 use apex_core::text::edit::Splice;
 
-use crate::app::editor::moved_lines;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::moved_lines;
 
 #[derive(Debug)]
 pub(super) struct Quickfix {

@@ -22,14 +22,14 @@ use super::mode::{State, Visual};
 use super::quickfix::Quickfix;
 use super::registers::{self, Cause, Registers, UNNAMED};
 use super::undo::EmptySteps;
+use crate::app::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::editor::clipboard::Clipboard;
-use crate::app::editor::search::{LastSearch, Pattern, Search};
 use crate::app::editor::{Editor, splices};
 use crate::app::failure::{Failure, Result, miss};
-use crate::app::input::bindings::tool_keymaps::ToolKeymaps;
 use crate::app::input::queue::Step;
-use crate::app::windows::geometry::catalog::is_help;
+use crate::app::overlay::search::{LastSearch, Pattern, Search};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::is_help;
 use crate::input::keymap::Keymap;
 use crate::input::vim::command::Command;
 

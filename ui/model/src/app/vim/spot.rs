@@ -9,8 +9,8 @@ use apex_core::model::buffer::Buffer;
 use apex_core::replica::anchor::{Anchor, Gravity, Revision};
 use apex_core::text::{Span, Text};
 
-use crate::app::editor::moved_lines::{self, MovedLines};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::moved_lines::{self, MovedLines};
 
 #[derive(Clone, Debug)]
 pub(super) struct Spot {

@@ -8,8 +8,8 @@ use std::rc::Rc;
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::records::{PROJECT_PANES, PathDigest, USER_DIRECTORY, USER_PROJECT};
 
-use super::geometry::catalog::last_component;
-use super::geometry::projects::{Projects, Visit};
+use crate::app::workspace::geometry::catalog::last_component;
+use crate::app::workspace::geometry::projects::{Projects, Visit};
 use crate::app::workspace::{Home, Workspace};
 
 pub(crate) fn as_directory(path: &str) -> Rc<str> {

@@ -21,12 +21,12 @@ use apex_core::replica::windows::{self, Placement};
 
 use self::formats::{PICTURE_LEN_MAX, is_previewable, picture_type};
 use self::linked::LinkedPictures;
-use super::geometry::catalog::PREVIEW_SUFFIX;
 use crate::app::events::{Effect, Media, Picture};
 use crate::app::failure::{Result, fail};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::part::{Part, Reply};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::PREVIEW_SUFFIX;
 use crate::layout::Rect;
 use crate::layout::tree::{Axis, PANE_COUNT_MAX};
 use crate::theme::Role;

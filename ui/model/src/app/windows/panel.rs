@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::exec::causes::Writer;
-use apex_core::ids::{ProcessId, Version, ViewId, WindowId};
+use apex_core::ids::{ProcessId, TermId, Version, ViewId, WindowId};
 use apex_core::model::buffer::{Buffer, is_errors_name};
 use apex_core::model::entry::MetaOp;
 use apex_core::replica::sharing;
@@ -16,13 +16,12 @@ use apex_core::sort::Gather;
 use apex_core::text::Span;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::geometry::catalog::{is_output_terminal, last_component};
 use super::{panes, scroll};
 use crate::app::failure::{Result, miss};
-use crate::app::kind::WindowKind;
 use crate::app::part::Part;
-use crate::app::screen::status;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::{is_output_terminal, last_component};
+use crate::app::workspace::kind::WindowKind;
 use crate::layout::wrap::spelled;
 use crate::view::floating;
 
@@ -82,7 +81,7 @@ impl Panel {
         }
         adopt_answers(ws, printed);
         ws.arrange();
-        let is_running = !status::running_commands(ws).is_empty();
+        let is_running = !running_commands(ws).is_empty();
         // Tools show their results in windows of their own, and print mostly errors.
         let is_error = awaits_tool || ws.unseen_error().is_some();
         let has_succeeded = self.command == Progress::Succeeded && !is_error;
@@ -309,4 +308,17 @@ fn as_message(ws: &Workspace, buffer: &Buffer, from: u64) -> Option<String> {
         && floating::message::fits(&message, size);
     let fits = is_shown || message.width() + 2 <= usize::from(size.width);
     (fits && lines.len() <= MESSAGE_LINE_COUNT_MAX).then_some(message)
+}
+
+/// Returns the names of the running commands, separated by spaces.
+pub(crate) fn running_commands(ws: &Workspace) -> String {
+    let state = ws.state();
+    let running = state.meta().processes.iter();
+    // Programs in terminals have windows that show them.
+    let running = running.filter(|(id, _)| state.term(TermId::new(id.raw())).is_none());
+    let names: Vec<&str> = running
+        .map(|(_, process)| process)
+        .filter_map(|p| p.command.split_whitespace().next())
+        .collect();
+    names.join(" ")
 }

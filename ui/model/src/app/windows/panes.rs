@@ -8,7 +8,7 @@ use apex_core::replica::windows;
 
 use super::home;
 use crate::app::failure::{Failure, Result, fail, miss};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::Direction;
 use crate::layout::Rect;

@@ -5,15 +5,14 @@
 //! with the one that it last saw, and logs better weights.
 
 mod columns;
-pub(crate) mod history;
 mod measure;
 
 use apex_core::ids::{Shard, ViewId, WindowId};
 
-use self::history::{History, Inputs, Known};
 use self::measure::{content, panes};
 use super::weights::set_heights;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::placement::{History, Inputs, Known};
 use crate::layout::share::{self, Content, Pane, USABLE_ROWS};
 
 /// Places new windows, reuses the rows of closed ones, and keeps the focused one usable.

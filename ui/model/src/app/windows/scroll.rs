@@ -10,10 +10,10 @@ use apex_core::model::entry::BufferKind;
 use apex_core::model::records::CONSOLE_TRANSCRIPT;
 use apex_core::text::Span;
 
-use super::geometry::catalog::is_help;
-use crate::app::kind::WindowKind;
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::is_help;
+use crate::app::workspace::kind::WindowKind;
 use crate::layout::Rect;
 use crate::layout::folds::hides;
 use crate::layout::wrap::{Top, Wrap};

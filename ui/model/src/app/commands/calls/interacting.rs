@@ -7,14 +7,14 @@ use apex_core::protocol::v2::extension::call::{Destination, Reach, Step};
 use apex_core::text::Span;
 
 use super::Calls;
+use crate::app::bindings::Keyboard;
+use crate::app::bindings::tool_keymaps::Offer;
 use crate::app::commands::call::IfHung;
 use crate::app::commands::interaction::{Interaction, Outcome, locate};
 use crate::app::commands::running::Interest;
 use crate::app::failure::{Result, fail};
-use crate::app::input::bindings::Keyboard;
-use crate::app::input::bindings::tool_keymaps::Offer;
+use crate::app::input::pending;
 use crate::app::input::queue;
-use crate::app::sync::pending;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;

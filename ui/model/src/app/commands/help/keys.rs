@@ -6,10 +6,10 @@ use apex_core::ids::ViewId;
 use apex_core::model::records;
 
 use super::markdown::{anchor, code, escape};
-use crate::app::input::bindings::tool_keymaps::ToolKeymap;
-use crate::app::input::bindings::{Bindings, keys_for, tool_layer};
-use crate::app::windows::geometry::catalog::is_help;
+use crate::app::bindings::tool_keymaps::ToolKeymap;
+use crate::app::bindings::{Bindings, keys_for, tool_layer};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::is_help;
 use crate::input::keymap::{Binding, Layer, Scope};
 use crate::input::vim::table::{Row, TABLE};
 use crate::input::{Definition, Input};

@@ -11,15 +11,15 @@ use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::protocol::v2::extension::presence::Participant;
 use apex_core::sort::{Gather, Sort};
 
+use super::command_list::{self, Command};
 use super::list::{SETTING_PREFIX, item};
-use crate::app::commands::command_list::{self, Command};
+use crate::app::bindings::{Bindings, keys_for};
 use crate::app::editor::complete::{common_prefix, split_path};
-use crate::app::input::bindings::{Bindings, keys_for};
-use crate::app::sync::presence;
+use crate::app::presence;
 use crate::app::terminal::attention;
-use crate::app::windows::geometry::catalog::last_component;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 use crate::input::Input;
 use crate::layout::differences::AFTER;
 

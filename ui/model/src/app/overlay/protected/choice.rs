@@ -9,7 +9,7 @@ use apex_core::ids::{AttachmentId, SERVER};
 use apex_core::protocol::v2::extension::channel::{ToTool, ToolQuestion};
 
 use crate::app::failure::{Result, miss};
-use crate::app::input::intent::{Intent, built_in};
+use crate::app::intent::{Intent, built_in};
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::key::Code;

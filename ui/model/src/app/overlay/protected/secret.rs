@@ -15,7 +15,7 @@ use apex_core::protocol::v2::extension::sudo::SudoSave;
 use apex_core::protocol::v2::{ErrorCode, ErrorMessage};
 
 use super::hidden::{Ending, HiddenLine};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::input::Input;

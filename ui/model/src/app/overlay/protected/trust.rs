@@ -18,7 +18,7 @@ use apex_core::protocol::v2::extension::trust::Action;
 use apex_core::text::name::{one_line, quote};
 
 use crate::app::failure::{Result, miss};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::part::Reply;
 use crate::app::terminal;
 use crate::app::tools::questions;

@@ -7,9 +7,9 @@ use apex_core::editing::vi::lines;
 use apex_core::text::Span;
 
 use super::call::{Call, play};
-use crate::app::editor::search::vim::split;
 use crate::app::failure::{Failure, Result, miss};
 use crate::app::input::queue::Step;
+use crate::app::overlay::search::vim::split;
 use crate::app::vim::marked::{Line, MarkedLines};
 use crate::app::vim::scene::{Marked, Next, Scene};
 use crate::input::vim::command::{Act, Command};

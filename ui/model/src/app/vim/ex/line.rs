@@ -1,7 +1,7 @@
 //! The syntax of a command line: `[modifiers] [range] name[!] [argument]`.
 
-use crate::app::editor::search::vim::split;
 use crate::app::failure::Result;
+use crate::app::overlay::search::vim::split;
 use crate::input::vim::command::Way;
 
 #[derive(Debug, PartialEq, Eq)]

@@ -14,10 +14,10 @@ use apex_core::text::{Span, Text, name};
 
 use super::call::{Call, apex, ex, play};
 use super::{arguments, expand, line, panes, shell};
-use crate::app::editor::search::Pattern;
-use crate::app::editor::search::vim::split;
 use crate::app::failure::Result;
 use crate::app::input::queue::Step;
+use crate::app::overlay::search::Pattern;
+use crate::app::overlay::search::vim::split;
 use crate::app::vim::quickfix::Quickfix;
 use crate::app::vim::scene::{ListSource, Listing, Next, Scene, Tour};
 use crate::app::windows;

@@ -12,8 +12,8 @@ use apex_core::sort::Sort;
 use apex_core::text::name::one_line;
 
 use super::call::{Call, apex, ex, play, print};
-use crate::app::commands::settings;
 use crate::app::failure::{Failure, Result};
+use crate::app::settings;
 use crate::app::vim::scene::{Next, Scene};
 
 /// vim's switches: their names, apex's setting, the values that count as on, and the one for off.

@@ -8,9 +8,9 @@ use apex_core::text::{Span, Text};
 
 use super::call::Call;
 use super::lines::stay;
-use crate::app::editor::search::Pattern;
-use crate::app::editor::search::vim::split;
 use crate::app::failure::Result;
+use crate::app::overlay::search::Pattern;
+use crate::app::overlay::search::vim::split;
 use crate::app::vim::scene::{Next, Scene};
 
 /// The flags that sort by the first number, with its radix and its optional prefix.

@@ -7,10 +7,10 @@ use apex_core::text::{Span, Text};
 
 use super::call::{Call, play};
 use super::lines::stay;
-use crate::app::editor::search::vim::{Case, split};
-use crate::app::editor::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::editor::splices;
 use crate::app::failure::{Failure, Result, miss};
+use crate::app::overlay::search::vim::{Case, split};
+use crate::app::overlay::search::{MATCH_COUNT_MAX, Pattern};
 use crate::app::vim::marks;
 use crate::app::vim::scene::{Next, Scene, Substitution};
 use crate::input::vim::command::{Act, Command};

@@ -8,9 +8,9 @@ use apex_core::model::panel::Side;
 use apex_core::replica::node::NodeError;
 use apex_core::replica::windows;
 
-use super::history::History;
 use super::measure::content;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::placement::History;
 use crate::layout::docks::initial_width;
 use crate::layout::share::Content;
 

@@ -3,9 +3,9 @@
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::BufferKind;
 
-use super::history::History;
-use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
+use crate::app::workspace::placement::History;
 use crate::layout::share::{Content, Pane};
 
 /// Describes a column's windows. Hidden ones have no rows to give up and can number thousands, so

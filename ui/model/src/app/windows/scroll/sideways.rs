@@ -6,8 +6,8 @@ use apex_core::ids::ViewId;
 use apex_core::model::records::Setting;
 use apex_core::text::Text;
 
-use crate::app::commands::settings;
 use crate::app::failure::Result;
+use crate::app::settings;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::{Flow, Glyph, Wrap, virtual_glyphs};
 

@@ -11,9 +11,9 @@ use apex_core::replica::node::Node;
 use apex_core::sort::Sort;
 use apex_core::text::Span;
 
-use crate::app::editor::moved_lines::edit_since;
-use crate::app::sync::session::Session;
-use crate::app::windows::geometry::catalog::is_document;
+use super::geometry::catalog::is_document;
+use super::moved_lines::edit_since;
+use super::session::Session;
 use crate::layout::differences::{AFTER, Differences, SIDES};
 use crate::layout::pair::Pair;
 use crate::layout::wrap::Compared;

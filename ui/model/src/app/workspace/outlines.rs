@@ -13,7 +13,7 @@ use apex_core::replica::node::decorations::Store;
 use apex_core::text::edit::{self, Bias, Splice};
 use apex_core::text::{Span, Text, diff};
 
-use crate::app::editor::moved_lines::{self, MovedLines};
+use super::moved_lines::{self, MovedLines};
 use crate::layout::folds::{Closed, Fold, line_at};
 use crate::layout::wrap::{Decor, Top};
 

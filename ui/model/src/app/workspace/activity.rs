@@ -7,28 +7,28 @@ use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::replica::client::ClientEvent;
 use apex_core::small_map::SmallMap;
 
-use crate::app::sync::session::Session;
+use super::session::Session;
 
 #[derive(Debug, Default)]
 pub(crate) struct Activities {
     subscription: Option<RequestId>,
     /// The program that each shell is running in the foreground.
-    pub(super) running: SmallMap<TermId, String>,
+    pub(crate) running: SmallMap<TermId, String>,
     /// The latest notification of each terminal that the user has not looked at since.
-    pub(super) notifications: SmallMap<TermId, String>,
+    pub(crate) notifications: SmallMap<TermId, String>,
     typists: SmallMap<TermId, AttachmentId>,
 }
 
 impl Activities {
     /// Returns whether a terminal's bells and notifications are for this UI.
-    pub(super) fn is_addressed(&self, session: &Session, term: TermId) -> bool {
+    pub(crate) fn is_addressed(&self, session: &Session, term: TermId) -> bool {
         let typist = self.typists.get(&term).copied();
         !session.has_company()
             || typist.unwrap_or(session.client.leader()) == session.node().attachment()
     }
 
     /// Subscribes once the session has a terminal, and forgets closed terminals.
-    pub(super) fn update(&mut self, session: &mut Session) {
+    pub(crate) fn update(&mut self, session: &mut Session) {
         let state = session.node().state();
         self.running.retain(|id, _| state.term(*id).is_some());
         self.typists.retain(|id, _| state.term(*id).is_some());
@@ -39,7 +39,7 @@ impl Activities {
     }
 
     /// Takes its share of an event. Returns a new notification and its terminal.
-    pub(super) fn receive(&mut self, event: &ClientEvent) -> Option<(TermId, String)> {
+    pub(crate) fn receive(&mut self, event: &ClientEvent) -> Option<(TermId, String)> {
         match event {
             ClientEvent::Welcome | ClientEvent::Resumed => {
                 self.subscription = None;

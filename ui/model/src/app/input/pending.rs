@@ -9,9 +9,9 @@ use apex_core::replica::sharing;
 use apex_core::text::Span;
 
 use crate::app::failure::{Result, fail};
-use crate::app::input::task::Task;
 use crate::app::tools::{self, ToolCommand};
 use crate::app::workspace::Workspace;
+use crate::app::workspace::task::Task;
 use crate::spool::HeldTexts;
 
 /// The user's focus, set aside while a task that has waited is carried out.

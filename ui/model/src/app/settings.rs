@@ -3,9 +3,9 @@
 use apex_config::settings;
 use apex_core::model::records::Setting;
 
+use super::intent::Intent;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail};
-use crate::app::input::intent::Intent;
 use crate::app::workspace::Workspace;
 
 const KEYS_TEMPLATE: &str = r#"# Your key bindings. Saving this file takes effect at once.

@@ -11,7 +11,7 @@ use crate::input::vim::word::{Mode, Token, Word};
 
 /// The comparisons in which an action is of use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Needs {
+pub(crate) enum Needs {
     Nothing,
     List,
     Editable,
@@ -20,10 +20,10 @@ pub(super) enum Needs {
 
 pub(crate) struct Row {
     pub(crate) action: &'static str,
-    pub(super) label: &'static str,
-    pub(super) key: &'static str,
-    pub(super) vim_keys: &'static str,
-    pub(super) needs: Needs,
+    pub(crate) label: &'static str,
+    pub(crate) key: &'static str,
+    pub(crate) vim_keys: &'static str,
+    pub(crate) needs: Needs,
 }
 
 /// In the order in which they are shown.
@@ -62,7 +62,7 @@ pub(crate) struct ComparisonKeys {
 }
 
 impl ComparisonKeys {
-    pub(super) fn new(ws: &Workspace, keymap: &Keymap) -> Self {
+    pub(crate) fn new(ws: &Workspace, keymap: &Keymap) -> Self {
         let state = ws.state();
         let view = ws.command_view();
         let mut new = Self {

@@ -19,16 +19,17 @@ use apex_core::editing::{
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
+use super::connection;
+use super::settings;
+use super::sync::awaited;
 use crate::app::browser::menu::Subject;
 use crate::app::browser::transfer;
-use crate::app::commands::settings;
 use crate::app::comparison::actions::{self as comparison, Taking};
 use crate::app::comparison::take_changes;
 use crate::app::editor::folding;
 use crate::app::events::Effect;
 use crate::app::failure::miss;
 use crate::app::router::{Function, Router};
-use crate::app::sync::{awaited, connection};
 use crate::app::terminal;
 use crate::app::windows::{self, panes, scroll};
 use crate::input::keymap::Keymap;

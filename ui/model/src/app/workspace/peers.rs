@@ -7,7 +7,7 @@ use apex_core::protocol::v2::extension::{Request, payload};
 use apex_core::replica::client::ClientEvent;
 use apex_core::replica::node::Node;
 
-use crate::app::sync::session::Session;
+use super::session::Session;
 
 #[derive(Debug, Default)]
 pub(crate) struct Peers {
@@ -62,7 +62,7 @@ impl Peers {
     }
 
     /// Sends this UI's position, unless the daemon can work it out from the last one.
-    pub(super) fn report(&mut self, session: &mut Session, position: Position) {
+    pub(crate) fn report(&mut self, session: &mut Session, position: Position) {
         self.reported.advance(session.node());
         if position != self.reported {
             self.reported = position.clone();
@@ -71,11 +71,11 @@ impl Peers {
         }
     }
 
-    pub(super) fn get(&self, id: AttachmentId) -> Option<&Participant> {
+    pub(crate) fn get(&self, id: AttachmentId) -> Option<&Participant> {
         self.others.iter().find(|it| it.id == id)
     }
 
-    pub(super) fn followed(&self) -> Option<&Participant> {
+    pub(crate) fn followed(&self) -> Option<&Participant> {
         self.get(self.following?)
     }
 

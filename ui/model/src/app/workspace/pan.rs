@@ -13,7 +13,7 @@ pub(crate) fn top(term: &Term, height: u16) -> u16 {
 
 /// Returns the first column that a window of this width shows. It moves by half a window, so that
 /// typing does not shift the text with every key.
-pub(super) fn left(term: &Term, column: u16, width: u16) -> u16 {
+pub(crate) fn left(term: &Term, column: u16, width: u16) -> u16 {
     let Some(beyond) = column.checked_sub(width).filter(|_| width > 0) else {
         return 0;
     };
@@ -22,7 +22,7 @@ pub(super) fn left(term: &Term, column: u16, width: u16) -> u16 {
 }
 
 /// Returns the cursor's row and column, unless a full-screen program has hidden it.
-pub(super) const fn cursor(term: &Term) -> Option<(u16, u16)> {
+pub(crate) const fn cursor(term: &Term) -> Option<(u16, u16)> {
     let (row, column, is_visible) = term.cursor;
     if is_visible || !term.has(mode::ALTERNATE) {
         Some((row, column))

@@ -12,7 +12,7 @@ use apex_core::replica::node::Node;
 use apex_core::replica::sharing;
 use apex_core::replica::viewer::READ_ONLY;
 
-use crate::app::terminal::delivery::{Delivery, Outgoing};
+use super::delivery::{Delivery, Outgoing};
 
 #[derive(Debug)]
 pub(crate) struct Session {

@@ -1,7 +1,6 @@
 //! Tells the session's other UIs where this one is, and describes where they are.
 
 pub(crate) mod follow;
-pub(crate) mod peers;
 
 use apex_core::editing::Selections;
 use apex_core::ids::{ViewId, WindowId};
@@ -13,9 +12,9 @@ use apex_core::replica::anchor::{Anchor, Gravity};
 use apex_core::small_map::SmallMap;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::kind::WindowKind;
+use super::workspace::geometry::catalog::last_component;
+use super::workspace::kind::WindowKind;
 use crate::app::terminal::attention;
-use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
 use crate::view::Frame;
 use crate::view::cursors::Peer;

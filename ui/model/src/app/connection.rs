@@ -5,7 +5,7 @@ use apex_core::protocol::v2::{ClientMessage, ErrorCode, ErrorMessage, ServerMess
 use apex_core::replica::client::Client;
 use apex_core::replica::viewer::READ_ONLY;
 
-use super::session::Session;
+use super::workspace::session::Session;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};
 use crate::app::workspace::{Topic, Workspace};
@@ -109,7 +109,7 @@ impl Connection {
     }
 }
 
-pub(super) const fn is_snapshot(message: &ServerMessage) -> bool {
+pub(crate) const fn is_snapshot(message: &ServerMessage) -> bool {
     matches!(
         message,
         ServerMessage::Welcome(_) | ServerMessage::Snapshot(_)

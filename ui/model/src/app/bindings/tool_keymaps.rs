@@ -14,10 +14,10 @@ use apex_core::sort::Sort;
 use apex_core::text::wildcard;
 
 use super::stranded::{Layers, StrandedKeys};
-use crate::app::kind::WindowKind;
 use crate::app::tools::{self, channel};
-use crate::app::windows::geometry::catalog::last_component;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
+use crate::app::workspace::kind::WindowKind;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Switch, Target, ToolLayers};
 use crate::input::vim::notation;

@@ -25,7 +25,7 @@ use self::pattern::{SCAN_COUNT_MAX, Syntax};
 pub(crate) use self::replace::MATCH_COUNT_MAX;
 use self::replace::{Replace, ReplaceError};
 use crate::app::failure::{Failure, Result, miss};
-use crate::app::input::intent::Intent;
+use crate::app::intent::Intent;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::{Context, Overlay, Presence, Response, line};
 use crate::app::windows::scroll::{Reveal, reveal, sideways};

@@ -4,8 +4,8 @@ use apex_core::ids::{BufferId, ViewId};
 use apex_core::text::Span;
 
 use crate::app::failure::{Result, miss};
-use crate::app::screen::comparisons::Open;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::comparisons::Open;
 use crate::layout::differences::{Differences, SIDES, other};
 use crate::layout::wrap::Top;
 

@@ -1,5 +1,7 @@
 //! Decides what a key does, given the focus, the mode, the keys before it and the running tools.
 
+pub(super) mod comparison_keys;
+pub(super) mod next_keys;
 mod stranded;
 pub(crate) mod tool_keymaps;
 
@@ -11,15 +13,15 @@ use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 use apex_core::sort::Sort;
 
+use self::comparison_keys::ComparisonKeys;
+use self::next_keys::NextKeys;
 use self::tool_keymaps::{Offer, ToolKeymaps};
-use super::gate::CANCEL_KEY;
+use super::input::gate::CANCEL_KEY;
 use super::intent::is_listing;
-use crate::app::comparison::keys::ComparisonKeys;
-use crate::app::overlay::next_keys::NextKeys;
+use super::workspace::geometry::catalog::is_help;
 use crate::app::part::Part;
 use crate::app::terminal::{self, win};
 use crate::app::tools;
-use crate::app::windows::geometry::catalog::is_help;
 use crate::app::workspace::Workspace;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};

@@ -5,8 +5,8 @@ use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
 use apex_core::text::Span;
 
+use super::workspace::kind::WindowKind;
 use crate::app::failure::Result;
-use crate::app::kind::WindowKind;
 use crate::app::workspace::Workspace;
 use crate::input::{Edit, Input};
 
