@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 
 use crate::protocol::v2::{ErrorCode, ErrorMessage};
 use crate::replica::node::NodeError;
+use crate::replica::node::access::Denial;
 
 /// The message for a request made while the daemon is unreachable.
 pub const OFFLINE: &str = "offline: this needs apexd; try again after reconnecting";
@@ -68,6 +69,12 @@ impl Error {
 impl From<NodeError> for Error {
     fn from(error: NodeError) -> Self {
         Self::alert(error.to_string())
+    }
+}
+
+impl From<Denial> for Error {
+    fn from(denial: Denial) -> Self {
+        Self::alert(denial.to_string())
     }
 }
 

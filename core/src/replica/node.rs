@@ -9,6 +9,7 @@
 //!
 //! Editing, windows, undo and decisions on proposals are separate modules, which call `append`.
 
+pub(crate) mod access;
 pub(super) mod bridge;
 pub mod decorations;
 pub(super) mod drafts;
@@ -24,9 +25,10 @@ mod splices;
 pub(super) mod trail;
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use self::access::Denial;
 use self::bridge::Bridge;
 use self::drafts::Drafts;
 use self::hashing::Hashes;
@@ -45,20 +47,12 @@ use crate::model::entry::{BufferKind, BufferOp, Entry, LayoutOp, MetaOp, Op, Ori
 use crate::model::meta::Attachment;
 use crate::model::mru::MruMap;
 use crate::model::proposal::{Change, Proposal, Refusal};
-use crate::model::records::CONSOLE_FIELD;
 use crate::model::role;
 use crate::model::state::{ApplyError, State};
 use crate::protocol::features::Features;
 use crate::protocol::v2::Mark;
 use crate::protocol::wire;
 use crate::text::edit::Splices;
-
-/// Missing for every author but a panel's tool. The released [`NodeError`] has no such variant.
-pub(super) const WRITE_ACCESS: &str = "write access to the panel";
-/// Missing for every author but a console's tool, and in its field the user.
-pub(super) const CONSOLE_ACCESS: &str = "write access to the console";
-/// Missing for every author.
-pub(super) const FIXED_ACCESS: &str = "write access to the text";
 
 /// The reason why an operation on a node failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -89,15 +83,17 @@ pub enum NodeError {
     Limit(&'static str, usize),
 }
 
+/// The released [`NodeError`] cannot get a variant, so there a denial is a missing right.
+impl From<Denial> for NodeError {
+    fn from(denial: Denial) -> Self {
+        Self::Missing(denial.missing_right())
+    }
+}
+
 fn describe_missing(what: &str) -> String {
-    match what {
-        private::DAEMON_SUPPORT => crate::replica::private::unsupported().message,
-        WRITE_ACCESS => crate::model::panel::READ_ONLY.into(),
-        CONSOLE_ACCESS => {
-            "only its tool can change a transcript, and no other tool its field".into()
-        }
-        FIXED_ACCESS => "this text is read-only; edit its file instead".into(),
-        _ => alloc::format!("{what} does not exist"),
+    match Denial::of_missing(what) {
+        Some(denial) => denial.to_string(),
+        None => alloc::format!("{what} does not exist"),
     }
 }
 
@@ -384,32 +380,8 @@ impl Node {
         self.append(Shard::Buffer(id), Op::Buffer(op))
     }
 
-    /// Checks that a buffer is not fixed, and that only its own tool's proposal changes a panel or
-    /// a transcript. No other tool or agent may write messages in a field.
-    pub(super) fn check_writable(&self, id: BufferId) -> Result<(), NodeError> {
-        if self.state.is_fixed(id) {
-            return Err(NodeError::Missing(FIXED_ACCESS));
-        }
-        let console = self.state.console(id);
-        let Some(dock) = console.or_else(|| self.state.dock(id)) else {
-            return Ok(());
-        };
-        match self.proposer() {
-            Some(author) if author.name == dock.tool => Ok(()),
-            _ if console.is_none() => Err(NodeError::Missing(WRITE_ACCESS)),
-            author => {
-                let is_user = author.is_none_or(|it| {
-                    matches!(
-                        role::Role::of(it.kind, &it.name),
-                        role::Role::Editor | role::Role::Command
-                    )
-                });
-                let field = self.state.buffer(id).and_then(|it| CONSOLE_FIELD.get(it));
-                (is_user && field.is_some())
-                    .then_some(())
-                    .ok_or(NodeError::Missing(CONSOLE_ACCESS))
-            }
-        }
+    pub(super) fn check_writable(&self, id: BufferId) -> Result<(), Denial> {
+        access::check(&self.state, id, self.proposer())
     }
 
     /// Returns the author of the proposal that is being applied.

@@ -21,7 +21,6 @@ use super::draft::patch::Patch;
 use super::draft::stroke::{self, NO_GROUP, Stroke};
 use super::node::Node;
 use super::node::bridge::Move;
-use super::node::refusals::refused;
 use super::node::trail::{Projection, Trail};
 use super::strokes;
 use crate::ids::{AttachmentId, BufferId, GroupId, Shard};
@@ -78,7 +77,7 @@ pub(super) fn add(
     group: GroupId,
     sent_count: usize,
 ) -> Result<(), Refusal> {
-    node.check_writable(id).map_err(refused)?;
+    node.check_writable(id)?;
     let len = node.shown(id).map_or(0, |buffer| buffer.text().len());
     edit::check_spans(&splices, len).map_err(|error| Refusal::OutOfRange(error.to_string()))?;
     begin(node, id)?;

@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 
 use super::draft::stroke::{Stroke, hunks, place};
 use super::node::Node;
-use super::node::refusals::refused;
 use crate::canary::{self, Canary};
 use crate::ids::{AttachmentId, BufferId, GroupId, Version};
 use crate::model::buffer::Buffer;
@@ -75,7 +74,7 @@ pub(super) fn apply(node: &mut Node, proposal: &Proposal, group: GroupId) -> Res
 fn carry(node: &Node, proposed: &mut Proposed) -> Result<(), Refusal> {
     let id = proposed.buffer;
     let buffer = node.target(id)?;
-    node.check_writable(id).map_err(refused)?;
+    node.check_writable(id)?;
     let changes = node.changes_since(id, proposed.base);
     let changes = changes.ok_or_else(|| node.stale(id))?;
     let mut len = edit::len_before(buffer.text().len(), &changes);

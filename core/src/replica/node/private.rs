@@ -2,15 +2,13 @@
 
 use alloc::vec::Vec;
 
+use super::access::Denial;
 use super::{Node, NodeError};
 use crate::ids::{BufferId, Secret, Shard, ViewId};
 use crate::model::buffer::private::marker;
 use crate::model::records;
 use crate::protocol::features::Feature;
 use crate::replica::private::is_private_name;
-
-/// What [`NodeError::Missing`] names if the daemon would journal private text.
-pub(in crate::replica) const DAEMON_SUPPORT: &str = "support for private buffers";
 
 /// A random value that exists only in memory.
 #[derive(Clone, Debug, Default)]
@@ -25,9 +23,9 @@ impl Salt {
 
 impl Node {
     /// Fails if the daemon would journal a private buffer like any other.
-    pub(crate) const fn require_private_support(&self) -> Result<(), NodeError> {
+    pub(crate) const fn require_private_support(&self) -> Result<(), Denial> {
         if !self.daemon_features.has(Feature::PrivateBuffers) {
-            return Err(NodeError::Missing(DAEMON_SUPPORT));
+            return Err(Denial::Private);
         }
         Ok(())
     }

@@ -5,7 +5,6 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Node;
-use super::refusals::refused;
 pub use super::splices::Recent;
 use super::splices::{self, Applied};
 use crate::canary::{self, Canary};
@@ -217,7 +216,7 @@ impl Node {
     ) -> Result<Vec<Splice>, Refusal> {
         let buffer = self.target(id)?;
         if !splices.is_empty() {
-            self.check_writable(id).map_err(refused)?;
+            self.check_writable(id)?;
         }
         if canary::is_on(Canary::StaleApplied) {
             return Ok(splices);

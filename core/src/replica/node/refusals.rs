@@ -2,16 +2,16 @@
 
 use alloc::string::{String, ToString};
 
-use super::{CONSOLE_ACCESS, FIXED_ACCESS, NodeError, WRITE_ACCESS};
+use super::NodeError;
+use super::access::Denial;
 use crate::model::proposal::Refusal;
 
 /// Converts a node's error into the refusal for the proposal's author.
 pub(in crate::replica) fn refused(error: NodeError) -> Refusal {
     match error {
-        NodeError::Missing(WRITE_ACCESS | FIXED_ACCESS | CONSOLE_ACCESS) => {
-            Refusal::Refused(error.to_string())
+        NodeError::Missing(what) => {
+            Denial::of_missing(what).map_or_else(|| Refusal::NotFound(what.into()), Refusal::from)
         }
-        NodeError::Missing(what) => Refusal::NotFound(what.into()),
         NodeError::Log(crate::log::LogError::NotLeader { .. }) => {
             Refusal::Retry(String::from("the leader is changing"))
         }

@@ -1,0 +1,83 @@
+//! The rules for who may write a buffer.
+
+use alloc::string::ToString;
+
+use crate::ids::BufferId;
+use crate::model::meta::Attachment;
+use crate::model::panel;
+use crate::model::proposal::Refusal;
+use crate::model::records::CONSOLE_FIELD;
+use crate::model::role::Role;
+use crate::model::state::State;
+use crate::replica::private;
+
+/// The reason why a write is not allowed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Denial {
+    #[error("this text is read-only; edit its file instead")]
+    Fixed,
+    #[error("{}", panel::READ_ONLY)]
+    Panel,
+    #[error("only its tool can change a transcript, and no other tool its field")]
+    Console,
+    /// The daemon would journal private text.
+    #[error("{}", private::unsupported().message)]
+    Private,
+}
+
+impl Denial {
+    /// Returns its name in released errors.
+    pub(super) const fn missing_right(self) -> &'static str {
+        match self {
+            Self::Fixed => "write access to the text",
+            Self::Panel => "write access to the panel",
+            Self::Console => "write access to the console",
+            Self::Private => "support for private buffers",
+        }
+    }
+
+    pub(super) fn of_missing(what: &str) -> Option<Self> {
+        let all = [Self::Fixed, Self::Panel, Self::Console, Self::Private];
+        all.into_iter()
+            .find(|denial| denial.missing_right() == what)
+    }
+}
+
+impl From<Denial> for Refusal {
+    fn from(denial: Denial) -> Self {
+        match denial {
+            Denial::Private => Self::NotFound(denial.missing_right().into()),
+            Denial::Fixed | Denial::Panel | Denial::Console => Self::Refused(denial.to_string()),
+        }
+    }
+}
+
+/// Checks that a buffer is not fixed, and that only its own tool's proposal changes a panel or a
+/// transcript. No other tool or agent may write messages in a field.
+pub(super) fn check(
+    state: &State,
+    id: BufferId,
+    author: Option<&Attachment>,
+) -> Result<(), Denial> {
+    if state.is_fixed(id) {
+        return Err(Denial::Fixed);
+    }
+    let console = state.console(id);
+    let Some(dock) = console.or_else(|| state.dock(id)) else {
+        return Ok(());
+    };
+    if author.is_some_and(|author| author.name == dock.tool) {
+        return Ok(());
+    }
+    if console.is_none() {
+        return Err(Denial::Panel);
+    }
+    let role = author.map_or(Role::Editor, |author| Role::of(author.kind, &author.name));
+    let field = state
+        .buffer(id)
+        .and_then(|buffer| CONSOLE_FIELD.get(buffer));
+    match (role, field) {
+        (Role::Editor | Role::Command, Some(_)) => Ok(()),
+        _ => Err(Denial::Console),
+    }
+}
