@@ -14,7 +14,8 @@ pub const STATUS: &[Key] = &[
     ("x", "Git discard", "discard"),
     ("c", "Commit", "commit"),
     ("Shift-C", "Git commits", "amend…"),
-    ("l", "Log", "log"),
+    // With vim keys, `l` expands a section.
+    ("g l", "Log", "log"),
     ("v", "Git review", "review"),
     ("b", "Git branches", "branch…"),
     ("z", "Git stashes", "stash…"),
@@ -25,6 +26,7 @@ pub const STATUS: &[Key] = &[
     ("Shift-F", "Git remotes", "remote…"),
     ("q", "Status", "close"),
     ("Enter", "GitOpen", "open"),
+    ("l", "Log", ""),
     ("o", "Ours", ""),
     ("t", "Theirs", ""),
 ];
@@ -71,7 +73,8 @@ pub fn bind(window: &str, keys: &[Key]) {
 
 /// Lists the keys that have labels.
 pub fn rows(keys: &[Key], column_count: usize) -> Vec<Row> {
-    let cell = |(key, _, label): &Key| format!("{} {label}", key.trim_start_matches("Shift-"));
+    let cell =
+        |(key, _, label): &Key| format!("{} {label}", key.replace("Shift-", "").replace(' ', ""));
     let cells = Vec::from_iter(keys.iter().filter(|it| !it.2.is_empty()).map(cell));
     let row = |cells: &[String]| {
         let text = String::from_iter(cells.iter().map(|cell| format!("{cell:11} ")));

@@ -51,6 +51,8 @@ mod browser;
 
 mod contents;
 
+mod clicks;
+
 mod router;
 
 mod actions;
@@ -153,7 +155,7 @@ impl App {
 
     /// Leaves long computations to [`Effect::Job`]. By default they run inside [`Self::update`].
     pub const fn use_workers(&mut self) {
-        self.router.use_workers();
+        self.router.commands.has_workers = true;
     }
 
     /// Handles an event.
@@ -181,7 +183,6 @@ impl App {
                 self.end(format!("disconnected before the session was loaded: {why}"));
             }
             Event::Connected(features) => self.connect(features),
-
             Event::Fatal(why) => self.end(why),
             Event::Rest => {
                 for event in ws.session.client.do_idle_work(&mut ws.session.outbox) {
@@ -211,7 +212,7 @@ impl App {
             let share = Effect::Request(RequestId::default(), Request::Share);
             ws.effects.push(share);
         }
-        self.feed.connect(features, self.router.opening());
+        self.feed.connect(features, &self.router.startup.opening);
         if ws.session.is_attached() {
             let hello = self.rejoin();
             let inventory = self.inventory();
@@ -219,19 +220,20 @@ impl App {
             return self.ws.effects.push(Effect::Send(hello));
         }
         // Files would change the screen that an excerpt shows.
-        if self.router.opening().files.is_empty()
+        if self.router.startup.opening.files.is_empty()
             && let Some((id, request)) = self.excerpt.request(ws)
         {
             ws.effects.push(Effect::Request(id, request));
         }
-        let inventory = self.feed.inventory(ws, self.router.opening());
+        let inventory = self.feed.inventory(ws, &self.router.startup.opening);
         ws.effects.extend(inventory);
         ws.effects.push(Effect::Send(ws.session.client.hello()));
     }
 
     /// Returns the request that precedes one for a snapshot.
     pub(crate) fn inventory(&mut self) -> Option<Effect> {
-        self.feed.inventory(&mut self.ws, self.router.opening())
+        self.feed
+            .inventory(&mut self.ws, &self.router.startup.opening)
     }
 
     /// Takes what the front end must do.
@@ -275,7 +277,7 @@ impl App {
 
     fn route_message(&mut self, message: ServerMessage) {
         let ws = &mut self.ws;
-        let opening = self.router.opening();
+        let opening = &self.router.startup.opening;
         let directory = opening
             .directory
             .as_deref()
@@ -288,7 +290,9 @@ impl App {
         }
         self.feed.observe(&message);
         let was_attached = ws.session.is_attached();
-        self.router.before_message(ws, &self.connection, &message);
+        self.router
+            .recovery
+            .before_message(ws, &self.connection, &message);
         if let Some(error) = self.connection.rejection(&message) {
             if let Some(why) = connection::on_rejected(ws, error) {
                 self.end(why);
@@ -345,16 +349,16 @@ impl App {
         self.router.status(&self.ws, offline)
     }
 
-    fn paint(&self, is_incremental: bool) -> Frame {
+    fn paint(&self, status: Status, is_incremental: bool) -> Frame {
         let shown = self.excerpt.shown.as_deref().unwrap_or(&self.ws);
         let paint = |layers: &Layers<'_>| self.renderer.paint(shown, layers, is_incremental);
-        self.router.with_layers(&self.ws, self.status(), paint)
+        self.router.with_layers(&self.ws, status, paint)
     }
 
     /// Paints the screen from scratch.
     #[must_use]
     pub fn grid(&self) -> Grid {
-        let mut grid = self.paint(false).grid;
+        let mut grid = self.paint(self.status(), false).grid;
         self.router.paint_over(&self.ws, &mut grid);
         Rc::unwrap_or_clone(grid)
     }
@@ -362,10 +366,14 @@ impl App {
     /// Paints the screen, reusing what has not changed since the last frame.
     pub fn frame(&mut self) -> Rc<Grid> {
         if self.excerpt.shown.is_some() {
-            return self.paint(false).grid;
+            return self.paint(self.status(), false).grid;
         }
-        let frame = self.paint(true);
-        let mut grid = self.renderer.present(&mut self.ws, frame);
+        let status = self.status();
+        let frame = self.paint(status.clone(), true);
+        if self.ws.session.is_attached() {
+            self.router.note_hotspots(&self.ws, &frame, &status.text);
+        }
+        let mut grid = self.renderer.present(&self.ws, frame);
         self.router.paint_over(&self.ws, &mut grid);
         grid
     }
@@ -375,11 +383,11 @@ impl App {
     }
 
     pub(crate) const fn awaits_clipboard(&self) -> bool {
-        self.router.awaits_clipboard()
+        self.router.clipboard.is_awaited()
     }
 
     pub(crate) fn holds_input(&self) -> bool {
-        self.router.holds_input()
+        !self.router.gate.is_empty()
     }
 
     pub(crate) fn is_settled(&self) -> bool {
@@ -387,20 +395,22 @@ impl App {
     }
 
     pub(crate) fn is_at_risk(&self) -> bool {
-        self.router.is_at_risk(&self.ws)
+        self.ws.session.is_attached() && self.router.unconfirmed(&self.ws).is_at_risk()
     }
 
     pub(crate) fn must_ask_before_leaving(&self) -> bool {
-        self.router.must_ask_before_leaving(&self.ws)
+        self.router.exit_guard.must_ask(&self.ws)
     }
 
     /// Takes back the request to leave, and tells the user why.
     pub(crate) fn ask_before_leaving(&mut self) {
-        self.router.ask_before_leaving(&mut self.ws);
+        self.router.overlays.dialogs.next_session = None;
+        let warning = self.router.exit_guard.ask(&self.ws, Vec::new());
+        self.ws.error(&warning);
     }
 
     pub(crate) fn embeds(&self, grid: &Grid) -> Vec<Embed> {
-        self.router.embeds(&self.ws, grid)
+        self.router.media.embeds(&self.ws, grid)
     }
 
     /// Takes the changes to the front end's title and mouse mode.
@@ -419,7 +429,7 @@ impl App {
 
     /// Returns whether the predicted terminal echo has changed since the last call.
     pub fn take_expected(&mut self) -> bool {
-        self.router.take_expected()
+        self.router.contents.terminal.echo.take_changed()
     }
 
     /// Returns the session's theme.
@@ -430,7 +440,7 @@ impl App {
 
     /// Returns the loaded theme, once the session is attached.
     pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
-        self.router.scheme()
+        self.router.themes.scheme()
     }
 
     /// Returns whether keys go to a program in a terminal window.
@@ -479,11 +489,11 @@ impl App {
         self.run_deferred();
         if let Some(frame) = self.renderer.last_frame() {
             self.viewports
-                .report(&mut self.ws, frame, self.router.awaits_motion());
+                .report(&mut self.ws, frame, self.router.running.awaits_motion());
             presence::report(&mut self.ws, frame);
         }
-        self.router.before_flush(&mut self.ws);
-        self.feed.report(&mut self.ws, self.router.engine());
+        self.router.lead.report(&mut self.ws);
+        self.feed.report(&mut self.ws, &self.router.commands.engine);
         self.connection.flush(&mut self.ws.session)
     }
 
@@ -533,13 +543,20 @@ impl App {
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.
     #[must_use]
     pub fn is_owing(&self) -> bool {
-        self.router.is_owing(&self.ws)
+        let session = &self.ws.session;
+        self.router.vim.archive.delays_exit
+            || session.is_attached()
+                && !session.is_offline()
+                && (session.client.is_inheriting() || self.router.unconfirmed(&self.ws).exists())
     }
 
     /// Describes the edits and saves that are not confirmed.
     #[must_use]
     pub fn owed(&self) -> Option<String> {
-        self.router.owed(&self.ws, &self.excerpt)
+        let router = &self.router;
+        let report = router.unconfirmed(&self.ws).report()?;
+        let typed = self.excerpt.report(&router.gate, &router.bindings.keymap);
+        Some(Vec::from_iter([report].into_iter().chain(typed)).join("\n"))
     }
 
     /// Returns the queued text by buffer, except private text.
@@ -555,16 +572,16 @@ impl App {
 
     /// Notes that the spool has everything that the daemon has not stored.
     pub(crate) fn on_spooled(&mut self) {
-        self.router.on_spooled(&mut self.ws);
+        self.router.startup.inheritance.release(&mut self.ws);
     }
 
     /// Returns the session that the user chose to switch to.
     pub(crate) fn next_session(&self) -> Option<String> {
-        self.router.next_session()
+        self.router.overlays.dialogs.next_session.clone()
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
-        self.router.sole_copies()
+        self.router.recovery.sole_copies()
     }
 
     pub(crate) fn unstored_copies(&self) -> Vec<Buffer> {

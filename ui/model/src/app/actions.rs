@@ -7,7 +7,7 @@
 //!   repeated. For a function of `apex_core::editing`, use `change` or `select`. Tools may run
 //!   these and `text`, but not an `edit`, which can use the clipboard;
 //! - a command line;
-//! - a function of the UI, which runs at once.
+//! - a function of the UI, which runs at once. With `ask`, it returns an intent for another part.
 
 use std::borrow::Cow;
 
@@ -28,10 +28,12 @@ use crate::app::comparison::actions::{self as comparison, Taking};
 use crate::app::comparison::take_changes;
 use crate::app::editor::folding;
 use crate::app::events::Effect;
-use crate::app::failure::miss;
-use crate::app::router::{Function, Router};
+use crate::app::failure::{Result, miss};
+use crate::app::intent::{Intent, built_in, on_selection};
+use crate::app::router::{Function, Router, Work};
 use crate::app::terminal;
 use crate::app::windows::{self, panes, scroll};
+use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
 use crate::input::{
     Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction, ToolUse,
@@ -45,8 +47,9 @@ const TABLE: &[(&str, &[Row])] = &[
         command("palette", "Alt-P, Ctrl-Shift-P", "find a command or action by name", "Palette")
             .in_acme("Alt-P").in_terminal("Alt-Shift-P, Ctrl-Shift-P").reserved(),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
-            |ui, _| { ui.open_command_line(""); Ok(()) }).reserved(),
-        call("help", "F1", "show or close the main keys", Router::toggle_help).reserved(),
+            |ui, _| { ui.overlays.open_command_line(""); Ok(()) }).reserved(),
+        call("help", "F1", "show or close the main keys",
+            |ui, ws| ui.help.toggle(ws, &ui.bindings)).reserved(),
         command("save", "Ctrl-S", "save the file", "Put"),
         command("quit", "Ctrl-Q", "exit the UI", "Exit").reserved(),
         command("undo", "Ctrl-Z", "undo the last change", "Undo"),
@@ -59,11 +62,11 @@ const TABLE: &[(&str, &[Row])] = &[
             .reserved(),
         call("execute", "F5, Alt-Enter, Alt-E", "execute the selection or word (B2)",
             |ui, ws| ui.execute(ws, None)),
-        call("look", "F6, Alt-L", "open or search for the selection or word (B3)",
-            |ui, ws| ui.invoke(ws, |view, at| Invocation::Look { view, at })),
+        ask("look", "F6, Alt-L", "open or search for the selection or word (B3)",
+            |_, ws| on_selection(ws, |view, at| Invocation::Look { view, at })),
     ]),
     ("Searching and jumping", &[
-        call("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", Router::find),
+        ask("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", find),
         call("next-match", "Ctrl-N, F3", "go to the next match",
             |ui, ws| ui.overlays.search.step(ws, true).map(|note| ws.info(note))).in_acme("Ctrl-N"),
         call("previous-match", "Ctrl-B, Shift-F3", "go to the previous match",
@@ -72,13 +75,15 @@ const TABLE: &[(&str, &[Row])] = &[
             |ui, ws| ui.overlays.search.open(ws, true)).in_acme("Ctrl-R"),
         call("toggle-regex", "", "switch searches between text and regular expressions",
             |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) }),
-        call("look-back", "Shift-F6", "search backwards for the selection or word",
-            |ui, ws| ui.invoke(ws, |view, at| Invocation::LookBack { view, at })),
-        call("go-to-line", "Ctrl-G", "go to a line", |ui, _| { ui.open_command_line(":"); Ok(()) }),
+        ask("look-back", "Shift-F6", "search backwards for the selection or word",
+            |_, ws| on_selection(ws, |view, at| Invocation::LookBack { view, at })),
+        call("go-to-line", "Ctrl-G", "go to a line",
+            |ui, _| { ui.overlays.open_command_line(":"); Ok(()) }),
         text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket),
-        call("jump-back", "Ctrl-O", "go back to before the last jump", |ui, ws| ui.jump(ws, true)),
-        call("jump-forward", "Alt-I", "go forward in the jump history",
-            |ui, ws| ui.jump(ws, false)),
+        ask("jump-back", "Ctrl-O", "go back to before the last jump",
+            |ui, ws| ui.jumps.go(ws, true)),
+        ask("jump-forward", "Alt-I", "go forward in the jump history",
+            |ui, ws| ui.jumps.go(ws, false)),
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
             |ui, ws| ui.overlays.protected.trust.reopen(ws)).reserved(),
         call("answer-question", "", "open the question of a tool or a program",
@@ -88,7 +93,7 @@ const TABLE: &[(&str, &[Row])] = &[
         command("previous-error", "Alt-,", "go to the previous error or location", "PrevError"),
     ]),
     ("Editing", &[
-        call("complete", "Ctrl-Space, Insert", "complete a word or file name", Router::complete),
+        call("complete", "Ctrl-Space, Insert", "complete a word or file name", complete),
         text("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
         text("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
         text("delete-back", "Backspace, Shift-Backspace", "delete the previous character",
@@ -190,7 +195,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .in_terminal("Alt-Shift-W"),
         call("previous-file", "Alt-Shift-L, Ctrl-^, Ctrl-Tab", "return to the last used file",
             |_, ws| windows::show_previous(ws)).in_terminal("Alt-Shift-L"),
-        call("recent-files", "Alt-Shift-R", "reopen a recent file", Router::show_recent_files),
+        call("recent-files", "Alt-Shift-R", "reopen a recent file", show_recent_files),
         call("projects", "Alt-H R", "switch to another project, or any open file",
             |ui, ws| { ui.overlays.dialogs.show_projects(ws); Ok(()) }),
         call("next-window", "Ctrl-PageDown", "go to the next open file",
@@ -204,14 +209,14 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| awaited::abort_focused(ws)),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
             |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E"),
-        call("split-right", "Alt-3, Ctrl-\\", "split the pane side by side",
-            |ui, ws| ui.split(ws, Axis::Right)).in_terminal("Alt-|"),
-        call("split-down", "Alt-2", "split the pane top and bottom",
-            |ui, ws| ui.split(ws, Axis::Down)),
+        ask("split-right", "Alt-3, Ctrl-\\", "split the pane side by side",
+            |_, ws| panes::split(ws, Axis::Right)).in_terminal("Alt-|"),
+        ask("split-down", "Alt-2", "split the pane top and bottom",
+            |_, ws| panes::split(ws, Axis::Down)),
         call("next-pane", "", "go to the next pane", |_, ws| { windows::focus_next(ws); Ok(()) }),
         call("previous-pane", "", "return to the last used pane",
             |_, ws| windows::focus_previous(ws)),
-        call("close-pane", "Alt-0", "close the pane, but not its file", Router::close_pane),
+        ask("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws)),
         call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws)),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
             |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F"),
@@ -268,18 +273,17 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| comparison::step_file(ws, false)),
         call("toggle-inline", "", "compare inline or side by side",
             |_, ws| comparison::toggle_inline(ws)),
-        call("close-comparison", "", "close the comparison",
-            |ui, ws| comparison::close(ws).and_then(|next| ui.route(ws, next))),
+        ask("close-comparison", "", "close the comparison", |_, ws| comparison::close(ws)),
     ]),
     ("File history", &[
-        call("file-history", "Alt-H H", "list the file's earlier versions",
-            |ui, ws| ui.run_built_in(ws, "History")),
-        call("project-history", "Alt-H Shift-H", "list changed and deleted files",
-            |ui, ws| ui.run_built_in(ws, "History since")),
+        ask("file-history", "Alt-H H", "list the file's earlier versions",
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History"))))),
+        ask("project-history", "Alt-H Shift-H", "list changed and deleted files",
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History since"))))),
         call("mark-history", "Alt-H M", "name this moment",
-            |ui, _| { ui.open_command_line("History mark "); Ok(()) }),
-        call("forget-history", "", "erase the file's earlier versions",
-            |ui, ws| ui.run_built_in(ws, "History forget")),
+            |ui, _| { ui.overlays.open_command_line("History mark "); Ok(()) }),
+        ask("forget-history", "", "erase the file's earlier versions",
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History forget"))))),
     ]),
     ("Sessions and messages", &[
         command("sessions", "Alt-S", "switch to another session", "Sessions")
@@ -299,9 +303,10 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| scroll::sideways::toggle(ws)),
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
             |_, ws| { settings::toggle_vim_keys(ws); Ok(()) }),
-        call("open-keys", "", "open keys.toml to change key bindings", Router::open_keys),
+        ask("open-keys", "", "open keys.toml to change key bindings",
+            |ui, ws| settings::open_keys(ws, &ui.startup.opening)),
         call("context-menu", "", "open the context menu in a browser",
-            |ui, ws| ui.controls.menu.open(ws, &ui.bindings, Subject::Contents, None)),
+            |ui, ws| ui.clicks.menu.open(ws, &ui.bindings, Subject::Contents, None)),
         call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws)),
         call("download", "", "download the file in a browser", |_, ws| transfer::download(ws)),
         call("suspend", "", "stop the UI and return to the shell, until fg",
@@ -310,8 +315,8 @@ const TABLE: &[(&str, &[Row])] = &[
             |_, ws| { ws.effects.push(Effect::Redraw); Ok(()) }),
     ]),
     ("Terminals", &[
-        call("toggle-terminal", "Alt-$, Ctrl-`, Alt-`", "show or hide the project's terminal",
-            |ui, ws| terminal::project::toggle(ws).and_then(|next| ui.route(ws, next)))
+        ask("toggle-terminal", "Alt-$, Ctrl-`, Alt-`", "show or hide the project's terminal",
+            |_, ws| terminal::project::toggle(ws))
             .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`"),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C"),
@@ -385,6 +390,26 @@ pub fn default_keymap() -> Keymap {
 pub(crate) fn functions() -> impl Iterator<Item = (Action, Function)> {
     let rows = TABLE.iter().flat_map(|(_, rows)| *rows);
     rows.filter_map(|row| Some((Action(row.definition.name), row.function?)))
+}
+
+fn find(ui: &mut Router, ws: &mut Workspace) -> Result<Option<Intent>> {
+    if ws.session.is_acme() && ws.copying != Some(ws.command_view()) {
+        return Ok(ui.find.start(ws));
+    }
+    ui.overlays.search.open(ws, false).map(|()| None)
+}
+
+fn complete(ui: &mut Router, ws: &mut Workspace) -> Result {
+    if !ui.overlays.assist.complete(ws) {
+        ui.completer.complete_at_cursor(ws)?;
+    }
+    Ok(())
+}
+
+fn show_recent_files(ui: &mut Router, ws: &mut Workspace) -> Result {
+    let items = ui.recent_files.items(ws);
+    ui.overlays.dialogs.show_recent_files(ws, items);
+    Ok(())
 }
 
 struct Row {
@@ -465,7 +490,15 @@ const fn command(name: Str, keys: Str, help: Str, line: Str) -> Row {
     Row::new(name, keys, help, Input::Command(Cow::Borrowed(line)))
 }
 
-const fn call(name: Str, keys: Str, help: Str, function: Function) -> Row {
+const fn call(name: Str, keys: Str, help: Str, function: Work<()>) -> Row {
+    action(name, keys, help, Function::Call(function))
+}
+
+const fn ask(name: Str, keys: Str, help: Str, function: Work<Option<Intent>>) -> Row {
+    action(name, keys, help, Function::Ask(function))
+}
+
+const fn action(name: Str, keys: Str, help: Str, function: Function) -> Row {
     let mut row = Row::new(name, keys, help, Input::Action(Action(name)));
     row.function = Some(function);
     row

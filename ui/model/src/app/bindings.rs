@@ -39,6 +39,10 @@ pub(crate) struct Bindings {
     pub(crate) keymap: Keymap,
     /// The lines of `keys.toml` that were ignored.
     pub(crate) problems: Vec<String>,
+    /// The same for the user's snippets, which the help lists with them.
+    pub(crate) snippet_problems: Vec<String>,
+    /// Markdown about the front end's own keys.
+    pub(crate) key_note: String,
     pub(crate) tools: ToolKeymaps,
     pub(crate) comparison: ComparisonKeys,
     mode: Option<String>,
@@ -105,12 +109,30 @@ impl Bindings {
         }
     }
 
+    pub(crate) fn all_problems(&self) -> impl Iterator<Item = &str> {
+        self.problems
+            .iter()
+            .chain(&self.snippet_problems)
+            .map(String::as_str)
+    }
+
+    /// Describes the first line or entry of the user's files that was ignored.
+    pub(crate) fn first_problem(&self) -> Option<String> {
+        let first = self.all_problems().next()?;
+        Some(match self.all_problems().count() - 1 {
+            0 => first.into(),
+            count => format!("{first} (F1 lists {count} more)"),
+        })
+    }
+
     /// Replaces the user's bindings. The mode stays as it is, unless it no longer exists.
     pub(crate) fn reload(&mut self, file: &str) {
         let old = std::mem::take(self);
         let had_initial_mode = old.keymap.initial_mode().is_some();
         *self = Self::new(old.keymap, file);
         self.tools = old.tools;
+        self.snippet_problems = old.snippet_problems;
+        self.key_note = old.key_note;
         match old.mode {
             Some(mode) if self.keymap.has_mode(&mode) => self.mode = Some(mode),
             None if had_initial_mode => self.mode = None,
@@ -290,7 +312,9 @@ impl Bindings {
     fn unbound(&self, ws: &mut Workspace, typed: &Sequence, key: Key, to: Keyboard) -> Press {
         let name = key.canonical();
         if typed.is_empty() {
-            if let Some(mode) = self.mode(ws).filter(|_| key.text().is_some()) {
+            if key.text().is_some()
+                && let Some(mode) = self.mode(ws)
+            {
                 ws.info(format!("{name} is not bound in the mode {mode}"));
             }
             return Press::Single(None);
@@ -305,11 +329,11 @@ impl Bindings {
                 && self
                     .keymap
                     .built_in(mode)
-                    .any(|it| typed.starts_with(&it.keys))
+                    .any(|binding| typed.starts_with(&binding.keys))
             {
                 let start = notation::as_typed(typed)
                     .into_iter()
-                    .map(|it| Input::from(Token::Unmapped(it)));
+                    .map(|key| Input::from(Token::Unmapped(key)));
                 return Press::Used(start.chain([key.into()]).collect());
             }
             if key.code != Code::Esc {
@@ -374,16 +398,21 @@ impl Bindings {
     fn describe_prefix(&self, bindings: &[&Binding], keys: &[Key]) -> String {
         let longer = bindings.iter().filter(|binding| binding.continues(keys));
         let mut groups = longer.map(|binding| Some(self.action_of(binding)?.group));
-        let first = groups.next().flatten();
-        let shared = first.filter(|_| groups.all(|group| group == first));
-        format!("{}…", shared.unwrap_or("more keys").to_lowercase())
+        match groups.next().flatten() {
+            Some(first) if groups.all(|group| group == Some(first)) => {
+                format!("{}…", first.to_lowercase())
+            }
+            _ => "more keys…".into(),
+        }
     }
 
     fn action_of(&self, binding: &Binding) -> Option<&Definition> {
         let mut actions = self.keymap.actions().iter();
         let target = &binding.target;
-        let action = actions.find(|action| target.inputs == std::slice::from_ref(&action.input));
-        action.filter(|_| target.switch.is_none())
+        if target.switch.is_some() {
+            return None;
+        }
+        actions.find(|action| target.inputs == std::slice::from_ref(&action.input))
     }
 
     fn scope<'a>(
@@ -460,12 +489,19 @@ impl Bindings {
                 let found = found.or_else(|| self.in_project_terminal(ws, key));
                 let is_free = ws.session.is_acme() && self.keymap.is_free_in_acme(key);
                 let is_passed = matches!(&found, Some(Lookup::Bound(to)) if to.is_nothing());
-                let reserved = found.filter(|_| !(self.is_quoting || is_free || is_passed));
-                reserved.or_else(|| Some(for_program()))
+                if found.is_none() || self.is_quoting || is_free || is_passed {
+                    return Some(for_program());
+                }
+                found
             }
             Scope::Tools(..) if opens_for_tool(ws, &tools, &self.typed, key) => None,
-            _ if to == Keyboard::Overlay || win::control_key(ws, key).is_none() => found,
-            _ => found.filter(|_| !is_first).or_else(|| Some(for_program())),
+            _ => {
+                let is_control = to != Keyboard::Overlay && win::control_key(ws, key).is_some();
+                if is_control && (is_first || found.is_none()) {
+                    return Some(for_program());
+                }
+                found
+            }
         }
     }
 
@@ -523,7 +559,8 @@ fn unmapped(keys: &[Key]) -> Vec<Input> {
 /// F2 takes over where it cannot rename: in a watcher, and in plain text beside another UI.
 fn f2_takes_over(ws: &Workspace) -> bool {
     let buffer = ws.focused_body().and_then(|view| ws.buffer(view));
-    let is_plain = buffer.is_none_or(|it| BufferSettings::new(ws.state(), it).language().is_none());
+    let is_plain =
+        buffer.is_none_or(|buffer| BufferSettings::new(ws.state(), buffer).language().is_none());
     !ws.session.client.can_lead() || is_plain && ws.session.has_company()
 }
 

@@ -1,4 +1,4 @@
-//! Drives the command engine, and implements `Keys`.
+//! Drives the command engine.
 
 pub(super) mod call;
 pub(super) mod calls;
@@ -9,21 +9,16 @@ pub(super) mod obstacles;
 pub(super) mod running;
 
 use apex_core::exec::{Effect, Engine, Env, Kind};
-use apex_core::ids::{ViewId, WindowId};
+use apex_core::ids::WindowId;
 use apex_core::model::entry::BufferKind;
-use apex_core::replica::{rewriting, windows};
-use apex_core::text::Span;
 
 use super::events;
-use super::failure::Result;
 use super::windows::scroll::{Reveal, reveal};
 use super::windows::uncover_rows;
 use super::workspace::Workspace;
-use super::workspace::geometry::catalog::KEYS_WINDOW;
 
 /// The least height of a window with new output.
 const OUTPUT_ROWS_MIN: u16 = 6;
-const KEYS_ROWS_MIN: u16 = 16;
 
 #[derive(Debug, Default)]
 pub(super) struct Commands {
@@ -134,25 +129,4 @@ impl Commands {
         }
         None
     }
-}
-
-/// Runs `Keys`: shows the key bindings and commands in a window.
-pub(super) fn show_keys(ws: &mut Workspace, text: &str) -> Result {
-    ws.require_lead()?;
-    let known = ws
-        .state()
-        .buffer_named(KEYS_WINDOW)
-        .and_then(|buffer| Some((buffer, windows::window_of_buffer(ws.node(), buffer)?)));
-    let node = ws.node_mut();
-    let window = match known {
-        // The window may be from an earlier UI, with other bindings.
-        Some((buffer, window)) => rewriting::set_scratch_text(node, buffer, text).map(|()| window),
-        None => windows::append_scratch(node, KEYS_WINDOW, text).map(|(_, window)| window),
-    }?;
-    let view = ViewId::Body(window);
-    ws.set_focus(view);
-    ws.set_dot(view, Span::at(0));
-    uncover_rows(ws, window, KEYS_ROWS_MIN);
-    reveal(ws, view, 0, Reveal::Near);
-    Ok(())
 }

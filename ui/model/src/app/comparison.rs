@@ -13,11 +13,8 @@ use self::link::Link;
 use super::editor::Editor;
 use super::failure::Result;
 use super::input::pending;
-use super::intent::{Intent, Outcome};
-use super::windows::sides::Sides;
 use super::workspace::Workspace;
 use super::workspace::task::{Take, Task};
-use crate::input::{Input, Mouse};
 
 #[derive(Debug, Default)]
 pub(super) struct Comparison {
@@ -30,21 +27,6 @@ impl Comparison {
     pub(super) fn step_to_change(&mut self, ws: &mut Workspace, is_forward: bool) -> Result {
         self.link.enters_at_end = actions::step(ws, is_forward)? && !is_forward;
         Ok(())
-    }
-
-    /// Sees a press before the windows do, and uses it if it is on the bars.
-    pub(super) fn click(&self, ws: &mut Workspace, mouse: Mouse) -> Outcome<()> {
-        let Some(view) = Sides::of(ws).map(|sides| sides.views[sides.side]) else {
-            return Outcome::Left(());
-        };
-        Outcome::Used(match self.bars.click(ws, mouse) {
-            Some(Some(Input::Tool { tool, line })) => Some(Intent::tool(ws, view, &tool, &line)),
-            Some(input) => input.map(Intent::Input),
-            None => {
-                actions::aim(ws, mouse);
-                return Outcome::Left(());
-            }
-        })
     }
 }
 

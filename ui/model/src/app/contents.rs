@@ -1,15 +1,17 @@
-//! Dispatches keys and edits on the kind of their window.
+//! Dispatches keys, clicks and edits on the kind of their window.
 
 use apex_core::ids::ViewId;
 
+use super::editor::folding;
 use super::failure::Result;
-use super::intent::Outcome;
+use super::intent::{Intent, Outcome};
 use super::terminal::TerminalInput;
 use super::tools::consoles::{self, Consoles};
 use super::tools::rows::{self, Rows};
+use super::tools::{gutter, pins};
 use super::workspace::Workspace;
 use super::workspace::kind::WindowKind;
-use crate::input::{Edit, Input};
+use crate::input::{Edit, Input, Mouse};
 
 /// The state of the kinds of window that have any.
 #[derive(Debug, Default)]
@@ -26,6 +28,22 @@ impl Contents {
             WindowKind::Console { is_field: true } => consoles::line_break(input),
             _ => None,
         }
+    }
+
+    /// Sees a press on the text of a view, or beside it, before the pointer does.
+    pub(super) fn click(ws: &mut Workspace, view: ViewId, mouse: Mouse) -> Outcome<()> {
+        match ws.kind(view) {
+            // No button selects or executes the text of a list.
+            WindowKind::List => ws.set_focus(view),
+            WindowKind::Terminal => return Outcome::Left(()),
+            WindowKind::File | WindowKind::Side | WindowKind::Console { .. } => {
+                if pins::click(ws, view, mouse).is_none() && !folding::click(ws, view, mouse) {
+                    let commands = gutter::click(ws, view, mouse).map(Intent::Choose);
+                    return commands.map_or(Outcome::Left(()), |all| Outcome::Used(Some(all)));
+                }
+            }
+        }
+        Outcome::Used(None)
     }
 
     /// Sees an edit before it is queued. What is left of it is for the text of some view.

@@ -16,6 +16,8 @@ pub(crate) enum Intent {
     Run(Invocation),
     /// Runs a command that the user has just consented to.
     Approved(Invocation),
+    /// Runs the only command, or else asks which one.
+    Choose(Vec<Invocation>),
     /// Performs what the user has chosen in the palette.
     Input(Input),
     /// Runs a line from the prompt and adds it to the history.
@@ -99,6 +101,15 @@ pub(crate) fn focused_edit(ws: &mut Workspace, edit: Edit) -> Result<Option<Inte
         edit => edit,
     };
     Ok(Some(Intent::Edit(ws.require_focus()?, edit)))
+}
+
+/// Runs a command on the selection of the focused view.
+pub(crate) fn on_selection(
+    ws: &mut Workspace,
+    command: impl FnOnce(ViewId, Span) -> Invocation,
+) -> Result<Option<Intent>> {
+    let view = ws.require_focus()?;
+    Ok(Some(Intent::Run(command(view, ws.aligned_dot(view)))))
 }
 
 pub(crate) fn is_listing(ws: &Workspace, view: ViewId) -> bool {

@@ -32,7 +32,7 @@ pub(crate) fn report(ws: &mut Workspace, frame: &Frame) {
     position.following = ws.peers.following;
     let visible = ws.geometry.visible_windows();
     position.visible = visible.take(WINDOW_COUNT_MAX).collect();
-    if let Some(window) = position.window.filter(|_| position.following.is_none()) {
+    if let (Some(window), None) = (position.window, position.following) {
         add_selections(ws, frame, window, &mut position);
     }
     ws.peers.report(&mut ws.session, position);
@@ -41,10 +41,10 @@ pub(crate) fn report(ws: &mut Workspace, frame: &Frame) {
 fn add_selections(ws: &Workspace, frame: &Frame, window: WindowId, position: &mut Position) {
     let view = ViewId::Body(window);
     // A terminal's text changes without edits, so its positions could not be moved.
-    let Some((id, _, shown)) = ws
-        .text(view)
-        .filter(|_| ws.kind(view) != WindowKind::Terminal)
-    else {
+    if ws.kind(view) == WindowKind::Terminal {
+        return;
+    }
+    let Some((id, _, shown)) = ws.text(view) else {
         return;
     };
     let node = ws.node();
@@ -59,7 +59,7 @@ fn add_selections(ws: &Workspace, frame: &Frame, window: WindowId, position: &mu
     let revision = node.revision(id).logged();
     let nearest = Anchor::new(revision, nearest, Gravity::Inward).get(node);
     position.selections = SelectionList::new(id, logged.version(), &nearest);
-    if let Some(mut viewport) = frame.viewports().find(|it| it.window == window) {
+    if let Some(mut viewport) = frame.viewports().find(|viewport| viewport.window == window) {
         viewport.advance(node);
         let is_away = !(viewport.at.q0..=viewport.at.q1).contains(&nearest.primary().head);
         let origin = || Anchor::new(revision, shown.origin, Gravity::Left).get(node);
@@ -72,8 +72,10 @@ pub(crate) fn cursors(ws: &Workspace) -> Vec<Peer<'_>> {
     let others = ws.peers.others.iter();
     let peers = others.filter_map(|other| {
         let list = other.position.selections.as_ref()?;
-        let is_current = ws.state().buffer(list.buffer)?.version() == list.version;
-        let selections = list.selections().filter(|_| is_current)?;
+        if ws.state().buffer(list.buffer)?.version() != list.version {
+            return None;
+        }
+        let selections = list.selections()?;
         let revision = ws.node().revision(list.buffer).with_version(list.version);
         Some(Peer {
             name: &other.name,

@@ -1,7 +1,6 @@
 //! Routes the user's input, and the intents and command effects that follow from it, to the parts.
 
 mod events;
-mod functions;
 mod held;
 mod messages;
 mod parts;
@@ -18,39 +17,36 @@ use apex_core::sort::Gather;
 use apex_core::text::name::last_word;
 
 use super::bindings::{Bindings, Keyboard, Press};
-use super::browser::Controls;
+use super::clicks::Clicks;
 use super::commands::Commands;
 use super::commands::calls::Calls;
-use super::commands::help::{Configuration, Help};
-use super::commands::obstacles::Obstacles;
+use super::commands::help::Help;
 use super::commands::running::{Goal, Running};
 use super::comparison::Comparison;
 use super::contents::Contents;
+use super::editor::Editor;
 use super::editor::clipboard::Clipboard;
 use super::editor::complete::Completer;
 use super::editor::find::Find;
 use super::editor::jumps::Jumps;
 use super::editor::mouse::Pointer;
-use super::editor::{Editor, folding};
 use super::events::Opening;
-use super::failure::{Failure, Result};
+use super::failure::{Failure, Result, fail, miss};
 use super::input::gate::Gate;
 use super::input::macros::Macros;
 use super::input::pending;
 use super::input::pending::Turn;
 use super::input::queue::{Paste, Step};
 use super::input::wait::Wait;
-use super::intent::{Intent, Outcome, focused_edit};
+use super::intent::{Intent, Outcome, focused_edit, on_selection};
 use super::overlay::Context;
 use super::overlay::assist::Used;
 use super::overlay::assist::library::Library;
-use super::overlay::prompt::History;
 use super::overlay::stack::Overlays;
 use super::presence::follow;
 use super::presence::follow::Follow;
 use super::screen::notices::Notices;
 use super::screen::themes::Themes;
-use super::screen::{file_row, status};
 use super::sync::awaited::Awaited;
 use super::sync::earlier_edits::EarlierEdits;
 use super::sync::exit::ExitGuard;
@@ -58,9 +54,9 @@ use super::sync::lead::Lead;
 use super::sync::overdue::Overdue;
 use super::sync::recovery::Recovery;
 use super::sync::startup::Startup;
+use super::target::Target;
 use super::terminal::views::TerminalViews;
 use super::terminal::win;
-use super::tools::gutter;
 use super::vim::Vim;
 use super::vim::keys::Keys;
 use super::windows::media::MediaWindows;
@@ -75,54 +71,65 @@ use crate::input::key::{Code, Key};
 use crate::input::vim::word::{Token, VimInput};
 use crate::input::{Action, Button, Edit, Input, Motion, Mouse, MouseKind};
 
-/// The function of an action.
-pub(super) type Function = fn(&mut Router, &mut Workspace) -> Result;
+const CLICK_MISSED: &str = "the window had moved before the click took effect; click again";
 
-/// Owns the parts. Only the tables of actions and waits name them from outside.
+pub(super) type Work<T> = fn(&mut Router, &mut Workspace) -> Result<T>;
+
+/// The function of an action.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Function {
+    Call(Work<()>),
+    Ask(Work<Option<Intent>>),
+}
+
+/// Owns the parts. The tables of actions and waits name them, and the app reads their reports.
 #[derive(Debug, Default)]
 pub(super) struct Router {
-    pub(super) bindings: Bindings,
     functions: BTreeMap<Action, Function>,
     waits: &'static [Wait<Self>],
     /// Whether the last step that was played may have changed more than a text and its selections.
     must_settle: bool,
 
+    // The way of an input, from its arrival to its window.
+    pub(super) gate: Gate,
     pub(super) macros: Macros,
+    pub(super) bindings: Bindings,
+    pub(super) clicks: Clicks,
+    pub(super) overlays: Overlays,
     pub(super) vim: Vim,
-    pub(super) media: MediaWindows,
+    pub(super) contents: Contents,
+
+    // Editing.
     pub(super) editor: Editor,
     pub(super) pointer: Pointer,
-    pub(super) controls: Controls,
-    find: Find,
-    help: Help,
-    jumps: Jumps,
-    pub(super) completer: Completer,
     pub(super) clipboard: Clipboard,
-    pub(super) overlays: Overlays,
-    history: History,
-    ex_history: History,
+    pub(super) completer: Completer,
+    pub(super) find: Find,
+    pub(super) jumps: Jumps,
+
     pub(super) commands: Commands,
-    pub(super) contents: Contents,
-    notices: Notices,
-    themes: Themes,
-    pub(super) gate: Gate,
     pub(super) running: Running,
-
-    pub(super) startup: Startup,
-    recovery: Recovery,
-    pub(super) panel: Panel,
-
-    pub(super) comparison: Comparison,
-    follow: Follow,
-    recent_files: RecentFiles,
-    obstacles: Obstacles,
-    exit_guard: ExitGuard,
-    pub(super) awaited: Option<Awaited>,
-    earlier_edits: EarlierEdits,
-    lead: Lead,
+    pub(super) help: Help,
     overdue: Overdue,
+
+    // The screen.
+    pub(super) comparison: Comparison,
+    pub(super) media: MediaWindows,
+    pub(super) panel: Panel,
+    pub(super) recent_files: RecentFiles,
+    pub(super) themes: Themes,
+    notices: Notices,
+    follow: Follow,
     auto_scroll: AutoScroll,
     terminal_views: TerminalViews,
+
+    // The session, from attaching to leaving.
+    pub(super) startup: Startup,
+    pub(super) lead: Lead,
+    pub(super) recovery: Recovery,
+    pub(super) awaited: Option<Awaited>,
+    pub(super) exit_guard: ExitGuard,
+    earlier_edits: EarlierEdits,
 }
 
 impl Router {
@@ -140,10 +147,14 @@ impl Router {
             ..Self::default()
         };
         router.overlays.assist.library = Library::new(&opening.snippets);
+        router.bindings.snippet_problems = router.overlays.assist.library.problems.clone();
+        router.bindings.key_note = std::mem::take(&mut opening.key_note);
         router.commands.is_remote = opening.is_remote;
         router.media.is_supported = opening.shows_media;
         router.gate.queue.cause(std::mem::take(&mut opening.inputs));
-        opening.complaint = opening.complaint.or_else(|| router.first_problem());
+        opening.complaint = opening
+            .complaint
+            .or_else(|| router.bindings.first_problem());
         router.vim.set_arguments(&opening);
         router.startup = Startup::new(opening);
         router
@@ -168,7 +179,7 @@ impl Router {
                 }
                 (Task::Edit(_) | Task::Vim(_) | Task::Take(_), None) => Err(Failure::Evident),
                 (Task::Command(invocation, clicked), _) => pending::aim(ws, invocation, clicked)
-                    .map(|it| self.start(ws, Goal::of(ws, &it), it)),
+                    .map(|aimed| self.start(ws, Goal::of(ws, &aimed), aimed)),
                 (Task::Lease(ticket), _) => {
                     self.resume_with_lease(ws, ticket, view);
                     Ok(())
@@ -241,7 +252,7 @@ impl Router {
 
         let is_postponed = bound
             .as_ref()
-            .is_some_and(|it| self.keys().await_end(ws, it));
+            .is_some_and(|bound| self.keys().await_end(ws, bound));
         if is_postponed {
             return Ok(());
         }
@@ -249,7 +260,11 @@ impl Router {
             self.macros.append(ws, step);
         }
         let was_modal = self.overlays.is_modal();
-        let view = ws.focus.filter(|_| !self.overlays.search.is_open());
+        let view = if self.overlays.search.is_open() {
+            None
+        } else {
+            ws.focus
+        };
         let result = self.dispatch(ws, input, bound.clone());
         self.bindings.offer = None;
         let used = self.overlays.assist.used.take();
@@ -319,7 +334,6 @@ impl Router {
     pub(super) const fn calls(&mut self) -> Calls<'_> {
         let keys = Keys {
             vim: &mut self.vim,
-            ex_history: &mut self.ex_history,
             bindings: &mut self.bindings,
             gate: &mut self.gate,
             macros: &mut self.macros,
@@ -335,21 +349,13 @@ impl Router {
         }
     }
 
-    fn help(&mut self) -> (&mut Help, Configuration<'_>) {
-        let config = Configuration {
-            bindings: &self.bindings,
-            snippet_problems: &self.overlays.assist.library.problems,
-            key_note: &self.startup.opening.key_note,
-        };
-        (&mut self.help, config)
-    }
-
-    /// Describes the first line or entry of the user's files that was ignored.
-    pub(super) fn first_problem(&mut self) -> Option<String> {
-        Some(match self.help().1.problems().split_first()? {
-            (first, []) => (*first).into(),
-            (first, rest) => format!("{first} (F1 lists {} more)", rest.len()),
-        })
+    /// Executes the selection or the word at the cursor.
+    pub(super) fn execute(&mut self, ws: &mut Workspace, argument: Option<String>) -> Result {
+        let source = ws.command_view();
+        let intent = on_selection(ws, |view, at| Invocation::Execute { view, at, argument })?;
+        self.route(ws, intent)?;
+        windows::leave_tag(ws, source);
+        Ok(())
     }
 
     /// Offers an input to the overlays, to vim keys and then to the focused window. The keymap has
@@ -357,7 +363,7 @@ impl Router {
     fn dispatch(&mut self, ws: &mut Workspace, raw: &Input, bound: Option<Input>) -> Result {
         if let Some(bound) = &bound {
             // A release must not erase the answer to its own press.
-            if !matches!(bound, Input::Mouse(it) if matches!(it.kind, MouseKind::Up(_))) {
+            if !matches!(bound, Input::Mouse(mouse) if matches!(mouse.kind, MouseKind::Up(_))) {
                 ws.clear_message();
             }
             if bound.kind() == Kind::Paste && self.clipboard.is_stale(ws) {
@@ -381,8 +387,10 @@ impl Router {
             Outcome::Used(intent) => return self.route(ws, intent),
             Outcome::Left(None) => {
                 self.vim.cancel();
-                let command = tools::command_for_unbound(ws, raw);
-                return self.route(ws, command.filter(|_| !self.overlays.dialogs.is_open()));
+                if self.overlays.dialogs.is_open() {
+                    return Ok(());
+                }
+                return self.route(ws, tools::command_for_unbound(ws, raw));
             }
             Outcome::Left(Some(input)) => input,
         };
@@ -416,8 +424,11 @@ impl Router {
             },
             Input::Action(action) => {
                 self.must_settle = true;
-                let function = self.functions.get(&action);
-                function.ok_or_else(|| format!("unknown action {}", action.0))?(self, ws)
+                match self.functions.get(&action) {
+                    Some(Function::Call(call)) => call(self, ws),
+                    Some(Function::Ask(ask)) => ask(self, ws).and_then(|next| self.route(ws, next)),
+                    None => fail(format!("unknown action {}", action.0)),
+                }
             }
             Input::Mouse(mouse) => self.route_mouse(ws, mouse),
             Input::Command(line) => self.route(ws, Some(Intent::command(view, line))),
@@ -450,8 +461,7 @@ impl Router {
         if edit == Edit::Escape {
             self.overlays.search.clear_highlights();
         }
-        let (help, config) = self.help();
-        if help.on_edit(ws, config, &edit)? {
+        if self.help.on_edit(ws, &self.bindings, &edit)? {
             return Ok(None);
         }
         match edit {
@@ -475,60 +485,34 @@ impl Router {
         Ok(None)
     }
 
-    fn route_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Result {
-        if self.pointer.is_idle() && self.contents.terminal.mouse(ws, mouse) {
+    fn route_mouse(&mut self, ws: &mut Workspace, raw: Mouse) -> Result {
+        let hit = raw.is_press().then(|| self.clicks.take(raw));
+        if self.pointer.is_idle() && hit.as_ref().is_some_and(|hit| hit.is_gone(ws, raw)) {
+            let target = Target::file("a window that was clicked", true);
+            let keymap = &self.bindings.keymap;
+            self.gate
+                .refuse_if_typed_ahead(ws, keymap, target, CLICK_MISSED);
+            return miss(CLICK_MISSED);
+        }
+        if self.pointer.is_idle() && self.contents.terminal.mouse(ws, raw) {
             return Ok(());
         }
-        if self.pointer.is_idle() && mouse.is_press() {
-            if let Outcome::Used(intent) = self.comparison.click(ws, mouse) {
-                return self.route(ws, intent);
-            }
-            let rows = &mut self.contents.rows;
-            if let Outcome::Used(intent) = self.controls.click(ws, rows, mouse, &self.bindings)? {
-                self.editor.reset();
-                return self.route(ws, intent);
-            }
-        }
-        let mouse = self.pointer.resolve_ctrl_click(ws, mouse);
+        let mouse = self.pointer.resolve_ctrl_click(ws, raw);
         if mouse.kind == MouseKind::Down(Button::First) {
             self.editor.reset();
         }
         if self.pointer.is_idle()
-            && (tools::pins::click(ws, mouse).is_some() || folding::click(ws, mouse))
+            && let Some(hit) = hit
+            && let Outcome::Used(intent) =
+                self.clicks
+                    .press(ws, &mut self.contents, &self.bindings, hit, mouse)?
         {
-            return Ok(());
-        }
-        if self.pointer.is_idle() && mouse.y == 0 && mouse.is_press() {
-            let line = self.status_line(ws, None);
-            let question = self.overlays.protected.announcement(ws);
-            if question.is_some_and(|it| status::is_at(ws, &line, &it, mouse.x)) {
-                return self.overlays.protected.open_announced(ws);
-            }
-            let kills = mouse.kind == MouseKind::Down(Button::Second) && !ws.session.is_offline();
-            if let Some(kill) = status::kill_at(ws, &line, mouse.x).filter(|_| kills) {
-                return self.route(ws, Some(kill));
-            }
-            if let Some(command) = tools::segments::click_status(ws, &line.status.text, mouse.x) {
-                return self.route(ws, Some(command));
-            }
-            if ws.geometry.top_view().is_none() {
-                let intent = file_row::click(ws, mouse);
-                return self.route(ws, intent);
-            }
-        }
-        if self.pointer.is_idle() {
-            if let Outcome::Used(intent) = self.contents.rows.on_mouse(ws, mouse) {
-                return self.route(ws, intent);
-            }
-            if let Some(commands) = gutter::click(ws, mouse) {
-                let only = self.overlays.dialogs.choose_among(ws, commands);
-                return self.route(ws, only);
-            }
+            self.editor.reset();
+            return self.route(ws, intent);
         }
         let intent = self.pointer.handle(ws, mouse)?;
         if intent.is_none() && self.pointer.is_idle() {
-            let (help, config) = self.help();
-            help.on_mouse(ws, config, mouse)?;
+            self.help.on_mouse(ws, &self.bindings, mouse)?;
         }
         self.jumps.follow(ws);
         if matches!(mouse.kind, MouseKind::Drag | MouseKind::Up(Button::First))
@@ -561,8 +545,7 @@ impl Router {
                 }
             }
             Intent::Run(Invocation::Look { view, at }) if self.help.has_link(view, at.q0) => {
-                let (help, config) = self.help();
-                help.follow(ws, config, view, at.q0)?;
+                self.help.follow(ws, &self.bindings, view, at.q0)?;
             }
             Intent::Run(invocation) => self.run(ws, invocation)?,
             Intent::Approved(invocation) => {
@@ -571,9 +554,13 @@ impl Router {
                 self.commands.engine.approve();
                 self.run(ws, invocation)?;
             }
+            Intent::Choose(commands) => {
+                let only = self.overlays.dialogs.choose_among(ws, commands);
+                self.route(ws, only)?;
+            }
             Intent::Input(input) => self.gate.queue.cause(vec![input]),
             Intent::Submit(line) => {
-                self.history.add(&line);
+                self.overlays.history.add(&line);
                 let kind = line.split_whitespace().next().map(kind_of);
                 if self.awaits_edit() && kind != Some(Kind::Interrupt) {
                     return self.route(ws, Some(Intent::Input(Input::command(line))));
@@ -605,8 +592,18 @@ impl Router {
     fn complete_line(&mut self, ws: &mut Workspace, line: &str, directory: String) -> Result {
         let (start, typed) = last_word(line);
         let mut candidates: Vec<_> = match kind_of(line[..start].trim()) {
-            Kind::Themes => self.themes.list().into_iter().map(|it| it.0).collect(),
-            Kind::Follow => ws.peers.others.iter().map(|it| it.name.clone()).collect(),
+            Kind::Themes => self
+                .themes
+                .list()
+                .into_iter()
+                .map(|theme| theme.0)
+                .collect(),
+            Kind::Follow => ws
+                .peers
+                .others
+                .iter()
+                .map(|peer| peer.name.clone())
+                .collect(),
             _ => {
                 let next = self.completer.complete_line(ws, line, directory)?;
                 return self.route(ws, next);

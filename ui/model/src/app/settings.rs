@@ -4,7 +4,7 @@ use apex_config::settings;
 use apex_core::model::records::Setting;
 
 use super::intent::Intent;
-use crate::app::events::Effect;
+use crate::app::events::{Effect, Opening};
 use crate::app::failure::{Result, fail};
 use crate::app::workspace::Workspace;
 
@@ -59,16 +59,12 @@ pub(crate) fn toggle_vim_keys(ws: &mut Workspace) {
     });
 }
 
-/// Returns the intent that opens `keys.toml`, which is at `path` on the UI's machine.
-pub(crate) fn open_keys(
-    ws: &mut Workspace,
-    path: Option<&str>,
-    is_remote: bool,
-) -> Result<Option<Intent>> {
-    let Some(path) = path else {
+/// Returns the intent that opens `keys.toml`, which is on the UI's machine.
+pub(crate) fn open_keys(ws: &mut Workspace, opening: &Opening) -> Result<Option<Intent>> {
+    let Some(path) = &opening.keys_path else {
         return fail("there is no configuration directory; set HOME and start apex again");
     };
-    if is_remote {
+    if opening.is_remote {
         return fail(format!(
             "a remote session cannot open this machine's keys; edit {path} in a local one"
         ));

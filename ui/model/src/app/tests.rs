@@ -748,6 +748,10 @@ impl World {
     }
 
     fn event(&mut self, ui: usize, event: Event) {
+        if matches!(event, Event::Input(Input::Mouse(_)) | Event::Mouse(..)) {
+            // A click is aimed at the last frame.
+            self.check_frame(ui);
+        }
         self.update(ui, event);
         self.check_frame(ui);
         self.run();

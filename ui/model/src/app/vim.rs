@@ -49,8 +49,7 @@ use super::events::Opening;
 use super::failure::{Failure, Result, miss};
 use super::input::queue::Step;
 use super::input::transcript::Letters;
-use super::overlay::prompt::History;
-use super::overlay::search::Search;
+use super::overlay::stack::Overlays;
 use super::sync::awaited;
 use super::terminal::win;
 use super::windows;
@@ -431,13 +430,12 @@ impl Vim {
     }
 
     /// Reads what earlier UIs have remembered, or stores what this one does.
-    pub(super) fn update_archive(
-        &mut self,
-        ws: &mut Workspace,
-        commands: &mut History,
-        search: &mut Search,
-    ) {
-        self.archive.update(ws, &mut self.memory, commands, search);
+    pub(super) fn update_archive(&mut self, ws: &mut Workspace, overlays: &mut Overlays) {
+        let Overlays {
+            ex_history, search, ..
+        } = overlays;
+        self.archive
+            .update(ws, &mut self.memory, ex_history, search);
     }
 
     /// Follows changes to the text, and to the selections and the focus that no command has made.

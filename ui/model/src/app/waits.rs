@@ -192,7 +192,7 @@ fn overtakes_typing(ui: &Router, ws: &Workspace, input: &Input) -> bool {
 fn lacks_text(ui: &Router, ws: &Workspace, input: &Input) -> bool {
     let is_awaited = |view| {
         // A command that waits for the file precedes the keys.
-        let is_shown = |it| ws.state().buffer_of(view).map(Shard::Buffer) == Some(it);
+        let is_shown = |shard| ws.state().buffer_of(view).map(Shard::Buffer) == Some(shard);
         placeholders::awaited_in(ws, view).is_some()
             || ui.commands.engine.awaited_shards().any(is_shown)
     };
@@ -227,7 +227,7 @@ fn lacks_comparison(ui: &Router, ws: &Workspace, input: &Input) -> bool {
     match ui.peek(ws, input.clone()) {
         Some(
             Input::Action(Action(name)) | Input::Vim(VimInput(Token::Word(Word::Counted(name)))),
-        ) if comparison_keys::ROWS.iter().any(|it| it.action == name) => true,
+        ) if comparison_keys::ROWS.iter().any(|row| row.action == name) => true,
         // A built-in list's command may close it, and the comparison would then arrive alone.
         Some(Input::Tool { tool, .. }) if tool.is_empty() => true,
         _ => sides.views.contains(&ws.command_view()),

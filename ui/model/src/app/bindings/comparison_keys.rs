@@ -84,7 +84,7 @@ impl ComparisonKeys {
         let list = ws
             .comparisons
             .shown()
-            .and_then(|it| it.list(state))
+            .and_then(|open| open.list(state))
             .map(ViewId::Body);
         let is_in_list = list == Some(view);
         if ws.comparisons.side_of(view).is_none() && !is_in_list {
@@ -92,13 +92,16 @@ impl ComparisonKeys {
         }
         let rows = ROWS
             .iter()
-            .filter(|it| it.needs != Needs::List || list.is_some());
+            .filter(|row| row.needs != Needs::List || list.is_some());
         // In the list, these keys close the list as they do any window.
-        for row in rows.filter(|it| !is_in_list || it.action != "close-comparison") {
+        for row in rows.filter(|row| !is_in_list || row.action != "close-comparison") {
             let standard =
-                Sequence::parse(row.key).map(|it| Binding::new(it, Input::action(row.action)));
-            new.standard
-                .extend(standard.ok().filter(|it| !keymap.is_bound_by_user(it)));
+                Sequence::parse(row.key).map(|keys| Binding::new(keys, Input::action(row.action)));
+            new.standard.extend(
+                standard
+                    .ok()
+                    .filter(|binding| !keymap.is_bound_by_user(binding)),
+            );
             let (layer, keys) = match row.vim_keys.strip_prefix('d') {
                 Some(rest) => (&mut new.operator, rest),
                 None => (&mut new.vim, row.vim_keys),
@@ -108,7 +111,10 @@ impl ComparisonKeys {
                 .map(Key::canonical)
                 .collect();
             layer.extend([Binding {
-                source: keymap.action(row.action).map_or("", |it| it.help).into(),
+                source: keymap
+                    .action(row.action)
+                    .map_or("", |action| action.help)
+                    .into(),
                 is_vim: true,
                 ..Binding::new(keys.into(), Token::Word(Word::Counted(row.action)).into())
             }]);
@@ -133,6 +139,6 @@ impl ComparisonKeys {
         layers
             .into_iter()
             .flatten()
-            .filter(|it| it.iter().next().is_some())
+            .filter(|layer| layer.iter().next().is_some())
     }
 }

@@ -30,7 +30,7 @@ impl StrandedKeys {
     pub(super) fn release(&mut self, state: &State) {
         self.stopped.retain(|tool, _| {
             let mut docks = state.buffers().filter_map(|(id, _)| state.dock(id));
-            docks.any(|it| it.tool == tool)
+            docks.any(|dock| dock.tool == tool)
         });
     }
 

@@ -6,7 +6,7 @@ use apex_core::model::console::FIELD_SUFFIX;
 use apex_core::model::entry::{AttachmentKind, BufferKind, MetaOp};
 use apex_core::model::keymap::{self, Scope, VimMode};
 use apex_core::model::preset;
-use apex_core::model::records::{TOOL_KEYMAP, TOOL_TERMINALS};
+use apex_core::model::records::{BUNDLED_TOOL, TOOL_KEYMAP, TOOL_TERMINALS};
 use apex_core::model::state::State;
 use apex_core::protocol::features::Feature;
 use apex_core::protocol::v2::extension::channel::ToTool;
@@ -21,6 +21,7 @@ use crate::app::workspace::kind::WindowKind;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Switch, Target, ToolLayers};
 use crate::input::vim::notation;
+use crate::input::vim::table;
 use crate::input::vim::word::Mode;
 use crate::input::{Action, Input};
 
@@ -61,6 +62,8 @@ pub(crate) struct ToolKeymap {
     pub(crate) layer: Layer,
     /// The part of `layer` whose keys neither type nor erase.
     shortcuts: Layer,
+    /// For a bundled tool's window, the parts that leave vim's motions alone in a text and a list.
+    beside_motions: Option<[Layer; 2]>,
 }
 
 impl ToolKeymaps {
@@ -68,7 +71,9 @@ impl ToolKeymaps {
     pub(crate) fn depend_on(op: &MetaOp) -> bool {
         match op {
             MetaOp::Setting { key, .. } => {
-                key == preset::SETTING || TOOL_KEYMAP.parameter(key).is_some()
+                key == preset::SETTING
+                    || TOOL_KEYMAP.parameter(key).is_some()
+                    || BUNDLED_TOOL.parameter(key).is_some()
             }
             op => matches!(op, MetaOp::Detach { .. }),
         }
@@ -88,10 +93,10 @@ impl ToolKeymaps {
             let scope = &published.scope;
             let layer: Layer = bindings
                 .iter()
-                .filter_map(|it| convert((tool, &attached.name), it, keymap))
-                .flat_map(|it| [with_leader(&it, scope, keymap), Some(it)])
+                .filter_map(|declared| convert((tool, &attached.name), declared, keymap))
+                .flat_map(|binding| [with_leader(&binding, scope, keymap), Some(binding)])
                 .flatten()
-                .filter(|it| is_permitted(it, scope, keymap, &reserved))
+                .filter(|binding| is_permitted(binding, scope, keymap, &reserved))
                 .collect();
             if *scope == Scope::Everywhere {
                 everywhere.insert(attached.name.clone(), layer.iter().cloned().collect());
@@ -99,8 +104,14 @@ impl ToolKeymaps {
                     continue;
                 }
             }
-            let shortcuts = layer.iter().filter(|it| !is_typing_key(it.keys[0]));
+            let shortcuts = layer
+                .iter()
+                .filter(|binding| !is_typing_key(binding.keys[0]));
+            let is_bundled = BUNDLED_TOOL.at(&attached.name).get(state.meta()).is_some();
+            let yields = is_bundled && matches!(scope, Scope::Output(_));
             self.all.push(ToolKeymap {
+                beside_motions: yields
+                    .then(|| [false, true].map(|is_list| without_motions(&layer, is_list))),
                 tool,
                 published,
                 shortcuts: shortcuts.cloned().collect(),
@@ -110,7 +121,7 @@ impl ToolKeymaps {
         self.stranded.update(everywhere);
         // Of two tools, the same one comes first in every session.
         self.all
-            .order_by_key(|it| (it.rank(), &state.meta().attachments[&it.tool].name));
+            .order_by_key(|map| (map.rank(), &state.meta().attachments[&map.tool].name));
         let mode = self.mode.take();
         self.set_mode(mode);
     }
@@ -161,9 +172,9 @@ impl ToolKeymaps {
         self.are_clashes_current = true;
         let all = self.all.iter().enumerate();
         let found: Vec<_> = all
-            .flat_map(|(index, it)| it.clashes(ws, &self.all[index + 1..], keymap))
+            .flat_map(|(index, map)| map.clashes(ws, &self.all[index + 1..], keymap))
             .collect();
-        if let Some(new) = found.iter().find(|it| !self.clashes.contains(it)) {
+        if let Some(new) = found.iter().find(|clash| !self.clashes.contains(clash)) {
             ws.mention(new.clone());
         }
         self.clashes = found;
@@ -179,26 +190,30 @@ impl ToolKeymaps {
             return Vec::new();
         };
         let is_panel = ws.kind(view).is_docked();
-        let comparison = view.window().and_then(|it| ws.state().comparison_of(it));
-        let owner = comparison.as_ref().map(|it| it.description.tool.as_str());
-        let applies = |it: &&ToolKeymap| match &it.published.scope {
-            Scope::Output(_) if owner.is_some_and(|owner| owner != tools::name(ws, it.tool)) => {
+        let comparison = view
+            .window()
+            .and_then(|comparison| ws.state().comparison_of(comparison));
+        let owner = comparison
+            .as_ref()
+            .map(|comparison| comparison.description.tool.as_str());
+        let applies = |map: &&ToolKeymap| match &map.published.scope {
+            Scope::Output(_) if owner.is_some_and(|owner| owner != tools::name(ws, map.tool)) => {
                 false
             }
             Scope::Output(name) if ws.state().is_field(view) => {
                 buffer.name().strip_suffix(FIELD_SUFFIX) == Some(name.as_str())
             }
             Scope::Output(name) => {
-                name == buffer.name() && (is_panel || is_output_of(ws, buffer, it.tool))
+                name == buffer.name() && (is_panel || is_output_of(ws, buffer, map.tool))
             }
-            Scope::Window(_) if self.hung.contains(&it.tool) => false,
-            Scope::Window(window) => view == ViewId::Body(*window) && it.covers(buffer),
-            Scope::Everywhere => is_panel || it.covers(buffer),
-            Scope::Vim(mode) => vim == Some(layer_of(*mode)) && it.covers(buffer),
-            _ => self.mode.as_ref().is_some_and(|mode| it.is_mode(mode)) && it.covers(buffer),
+            Scope::Window(_) if self.hung.contains(&map.tool) => false,
+            Scope::Window(window) => view == ViewId::Body(*window) && map.covers(buffer),
+            Scope::Everywhere => is_panel || map.covers(buffer),
+            Scope::Vim(mode) => vim == Some(layer_of(*mode)) && map.covers(buffer),
+            _ => self.mode.as_ref().is_some_and(|mode| map.is_mode(mode)) && map.covers(buffer),
         };
         let mut found: Vec<_> = self.all.iter().filter(applies).collect();
-        found.retain(|it| tools::is_open_to(ws, view, it.tool));
+        found.retain(|map| tools::is_open_to(ws, view, map.tool));
         found
     }
 
@@ -210,16 +225,15 @@ impl ToolKeymaps {
         vim: Option<Mode>,
         is_mapped: bool,
     ) -> Vec<(&ToolKeymap, &Layer)> {
-        let found = ws
-            .focus
-            .map(|view| self.in_mode(ws, view, vim.filter(|_| is_mapped)));
+        let mapped_mode = if is_mapped { vim } else { None };
+        let found = ws.focus.map(|view| self.in_mode(ws, view, mapped_mode));
         let mut found = found.unwrap_or_default();
-        found.retain(|it| !self.declined.iter().flatten().any(|tool| *tool == it.tool));
-        let is_modal = found.iter().any(|it| it.mode().is_some());
-        let has_commands = vim.is_some_and(|it| it != Mode::Insert);
-        let parts = found.into_iter().filter_map(|it| {
-            let is_hung = self.hung.contains(&it.tool);
-            let has_all_keys = match it.published.scope {
+        found.retain(|map| !self.declined.iter().flatten().any(|tool| *tool == map.tool));
+        let is_modal = found.iter().any(|map| map.mode().is_some());
+        let has_commands = vim.is_some_and(|mode| mode != Mode::Insert);
+        let parts = found.into_iter().filter_map(|map| {
+            let is_hung = self.hung.contains(&map.tool);
+            let has_all_keys = match map.published.scope {
                 Scope::Vim(_) if is_modal => return None,
                 Scope::Vim(_) => has_commands || !is_hung,
                 _ if vim == Some(Mode::Operator) => return None,
@@ -229,17 +243,15 @@ impl ToolKeymaps {
                         && ws.kind(ws.command_view()) != WindowKind::List
                 }
                 _ => {
-                    !(matches!(vim, Some(Mode::Normal | Mode::Visual)) && it.is_for_users_text(ws))
+                    !(matches!(vim, Some(Mode::Normal | Mode::Visual)) && map.is_for_users_text(ws))
                 }
             };
-            Some((
-                it,
-                if has_all_keys {
-                    &it.layer
-                } else {
-                    &it.shortcuts
-                },
-            ))
+            let layer = if has_all_keys {
+                map.keys_in(ws, ws.command_view())
+            } else {
+                &map.shortcuts
+            };
+            Some((map, layer))
         });
         parts.collect()
     }
@@ -252,7 +264,7 @@ impl ToolKeymaps {
     ) -> ToolLayers<'_> {
         let active = self.active(ws, vim, is_mapped);
         ToolLayers {
-            is_modal: active.iter().any(|(it, _)| it.mode().is_some()),
+            is_modal: active.iter().any(|(map, _)| map.mode().is_some()),
             layers: active.into_iter().map(|(_, layer)| layer).collect(),
         }
     }
@@ -276,7 +288,7 @@ impl ToolKeymaps {
         let scope = &owner.published.scope;
         let is_typing = typed.is_empty()
             && is_typing_key(key)
-            && vim.is_none_or(|it| it == Mode::Insert)
+            && vim.is_none_or(|mode| mode == Mode::Insert)
             && (matches!(scope, Scope::Everywhere | Scope::Vim(_)) || owner.is_for_users_text(ws));
         let offer = Offer {
             keys: [notation::as_typed(typed), vec![key]].concat(),
@@ -301,7 +313,7 @@ impl ToolKeymaps {
             let active = self.active(ws, Some(mode), is_mapped);
             active
                 .iter()
-                .any(|(_, layer)| layer.iter().any(|it| it.continues(keys)))
+                .any(|(_, layer)| layer.iter().any(|binding| binding.continues(keys)))
         };
         continues(true) && !continues(false)
     }
@@ -329,10 +341,10 @@ impl ToolKeymaps {
             return None;
         }
         let (term, _) = ws.terminal(ws.focus?)?;
-        let keymap = self.all.iter().find(|it| {
-            let own = TOOL_TERMINALS.at(it.tool).get(ws.state().meta());
-            it.published.scope == Scope::Everywhere
-                && own.is_some_and(|it| it.contains(&term.text()))
+        let keymap = self.all.iter().find(|map| {
+            let own = TOOL_TERMINALS.at(map.tool).get(ws.state().meta());
+            map.published.scope == Scope::Everywhere
+                && own.is_some_and(|own_terms| own_terms.contains(&term.text()))
         })?;
         let input = keymap.layer.lookup(&[key.canonical()])?.into_input()?;
         matches!(input, Input::Tool { .. }).then(|| Lookup::of(input))
@@ -342,8 +354,8 @@ impl ToolKeymaps {
     pub(crate) fn in_place_of_saving(&self, ws: &Workspace, view: ViewId) -> Option<Input> {
         let keys = [Key::parse("Ctrl-S").ok()?];
         let all = self.at(ws, view).into_iter();
-        let mut found = all.filter(|it| it.published.scope != Scope::Everywhere);
-        found.find_map(|it| it.layer.lookup(&keys))?.into_input()
+        let mut found = all.filter(|map| map.published.scope != Scope::Everywhere);
+        found.find_map(|map| map.layer.lookup(&keys))?.into_input()
     }
 }
 
@@ -388,17 +400,19 @@ impl ToolKeymap {
         };
         let rivals = lower
             .iter()
-            .filter(|it| it.published.scope == self.published.scope);
+            .filter(|other| other.published.scope == self.published.scope);
         let others: Vec<_> = rivals
-            .flat_map(|it| {
-                it.layer
+            .flat_map(|map| {
+                map.layer
                     .iter()
-                    .map(move |other| (tools::name(ws, it.tool), other))
+                    .map(move |other| (tools::name(ws, map.tool), other))
             })
             .chain(keymap.built_in(layer_of(mode)).map(|other| ("apex", other)))
             .collect();
         let describe = |own: &Binding| {
-            let (owner, other) = others.iter().find(|(_, it)| own.conflicts_with(&it.keys))?;
+            let (owner, other) = others
+                .iter()
+                .find(|(_, binding)| own.conflicts_with(&binding.keys))?;
             let [own, other] = [&own.keys, &other.keys].map(|keys| notation::label(keys));
             Some(format!(
                 "{}: {own} clashes with {owner}'s {other}",
@@ -410,6 +424,16 @@ impl ToolKeymap {
 
     fn is_mode(&self, (tool, name): &(AttachmentId, String)) -> bool {
         self.tool == *tool && self.mode() == Some(name)
+    }
+
+    /// Returns the bindings that this UI's keys leave to it in a view.
+    pub(crate) fn keys_in(&self, ws: &Workspace, view: ViewId) -> &Layer {
+        match &self.beside_motions {
+            Some(parts) if ws.has_vim_keys() => {
+                &parts[usize::from(ws.kind(view) == WindowKind::List)]
+            }
+            _ => &self.layer,
+        }
     }
 
     /// Returns whether this is the keymap of a window other than output that the tool has written.
@@ -435,7 +459,7 @@ impl ToolKeymap {
 /// is enough that it is not apex's own or another tool's.
 fn is_output_of(ws: &Workspace, buffer: &Buffer, tool: AttachmentId) -> bool {
     let attachments = ws.state().meta().attachments.iter();
-    let mut tools = attachments.filter(|(_, it)| it.kind == AttachmentKind::Tool);
+    let mut tools = attachments.filter(|(_, attachment)| attachment.kind == AttachmentKind::Tool);
     let has_written = |id: AttachmentId| buffer.accepted(id).is_some();
     buffer.kind() == BufferKind::Scratch
         && !is_errors_name(buffer.name())
@@ -459,24 +483,35 @@ fn is_permitted(binding: &Binding, scope: &Scope, keymap: &Keymap, reserved: &[&
         Scope::Vim(mode) if keymap.is_mapped_by_user(layer_of(*mode), binding) => true,
         _ => keymap.is_bound_by_user(binding),
     };
-    let is_lent = |it: &Binding| {
-        *scope == Scope::Everywhere && it.target.inputs == [Input::Action(Action::ALLOW_COPY)]
+    let is_lent = |held: &Binding| {
+        *scope == Scope::Everywhere && held.target.inputs == [Input::Action(Action::ALLOW_COPY)]
     };
     !is_users
         && reserved
             .iter()
-            .all(|it| !binding.takes_keys_of(it) || is_lent(it))
+            .all(|held| !binding.takes_keys_of(held) || is_lent(held))
 }
 
 /// Returns a sequence of vim keys with the user's leader in place of the Space that starts it.
 fn with_leader(binding: &Binding, scope: &Scope, keymap: &Keymap) -> Option<Binding> {
     let rest = binding.keys.strip_prefix(&[Key::new(Code::Char(' '))])?;
     let has_menu = matches!(scope, Scope::Vim(VimMode::Normal | VimMode::Visual));
-    let leader = keymap.leader().filter(|_| has_menu && !rest.is_empty())?;
+    if !has_menu || rest.is_empty() {
+        return None;
+    }
+    let leader = keymap.leader()?;
     Some(Binding {
         keys: [&[leader.canonical()][..], rest].concat().into(),
         ..binding.clone()
     })
+}
+
+fn without_motions(layer: &Layer, is_in_list: bool) -> Layer {
+    let is_free = |binding: &&Binding| {
+        let typed: Option<String> = binding.keys.iter().map(|key| key.text()).collect();
+        typed.is_none_or(|keys| !table::hides_motion(&keys, is_in_list))
+    };
+    layer.iter().filter(is_free).cloned().collect()
 }
 
 pub(crate) const fn is_typing_key(key: Key) -> bool {

@@ -1,6 +1,7 @@
 //! Keeps the table of running commands and the keys that depend on them in step.
 
 mod interacting;
+mod updates;
 
 use apex_core::exec::Effect;
 use apex_core::ids::AttachmentId;
@@ -16,6 +17,7 @@ use super::running::{Goal, Interest, Row, Running};
 use crate::app::input::pending;
 use crate::app::target::Target;
 use crate::app::vim::keys::Keys;
+use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 
 #[derive(Debug)]
@@ -50,14 +52,11 @@ impl Calls<'_> {
                 row.interest = Interest::Following;
             } else {
                 self.keys.overlays.dialogs.on_sent(*request);
-                if let Some(it) = self
-                    .running
-                    .interaction
-                    .as_mut()
-                    .filter(|it| it.request.is_none())
+                if let Some(latest) = &mut self.running.interaction
+                    && latest.request.is_none()
                 {
-                    it.request = Some(*request);
-                    if it.is_motion && row.command.if_hung != IfHung::Wait {
+                    latest.request = Some(*request);
+                    if latest.is_motion && row.command.if_hung != IfHung::Wait {
                         row.command.if_hung = IfHung::Refuse;
                     }
                 }
@@ -68,8 +67,10 @@ impl Calls<'_> {
 
     /// Makes the keys that wait for a tool's command also wait for what its proposal opens.
     pub(crate) fn expect_follow_up(&mut self, ws: &Workspace, follow_up: &FollowUp) {
+        if !self.running.awaits_tool() {
+            return;
+        }
         match follow_up {
-            _ if !self.running.awaits_tool() => {}
             FollowUp::Open { address, .. } if Change::address_beside(address).is_some() => {}
             FollowUp::Open { path, .. } => self.watch(ws, goal_of_opening(ws, path)),
             FollowUp::Look { .. } => self.watch(ws, Goal::Unknown),
@@ -79,7 +80,10 @@ impl Calls<'_> {
 
     /// Does the same for a window that is shown, and for a proposal that another UI has decided on.
     pub(crate) fn expect_move(&mut self, ws: &Workspace) {
-        match ws.causes.next_move().filter(|_| self.running.awaits_tool()) {
+        if !self.running.awaits_tool() {
+            return;
+        }
+        match ws.causes.next_move() {
             Some(Change::Open { address, .. }) if Change::address_beside(address).is_some() => {}
             Some(Change::Open { path, .. }) => self.watch(ws, goal_of_opening(ws, path)),
             Some(_) => self.watch(ws, Goal::Unknown),
@@ -95,15 +99,15 @@ impl Calls<'_> {
             .bindings
             .tools
             .reported
-            .take_if(|it| is_gone(it.0));
+            .take_if(|reported| is_gone(reported.0));
         self.running.openers.retain(|tool, _| !is_gone(*tool));
         let rows = self
             .running
             .calls
             .extract_if(.., |row| is_gone(row.command.tool));
         for row in rows.collect::<Vec<_>>() {
-            if let Some(it) = self.interaction_of(row.command.request) {
-                it.outcome = Outcome::Interrupted;
+            if let Some(latest) = self.interaction_of(row.command.request) {
+                latest.outcome = Outcome::Interrupted;
             }
             if row.is_played {
                 self.keys.gate.queue.unwind();
@@ -121,6 +125,21 @@ impl Calls<'_> {
         }
     }
 
+    /// Ends a macro or a binding, on which no command depends any more.
+    pub(crate) fn stop_playing(&mut self, ws: &mut Workspace) {
+        let keys = &mut self.keys;
+        keys.macros.stop(ws);
+        self.running.release_binding();
+        keys.gate.queue.drop_steps();
+        self.running.on_macro_ended();
+        keys.overlays.assist.is_suspended = false;
+        keys.editor.defers_scrolling = false;
+        keys.editor.end_undo_step();
+        if let Some((view, q)) = ws.focus.zip(keys.vim.after_playing(ws)) {
+            reveal(ws, view, q, Reveal::Cursor);
+        }
+    }
+
     /// Refuses the keys that were meant for something that a command has failed to show.
     pub(crate) fn miss_goal(&mut self, ws: &Workspace, goal: Goal, cause: &str) {
         match goal {
@@ -133,16 +152,14 @@ impl Calls<'_> {
             | Goal::Tool {
                 target,
                 jumps: true,
-            } if ws.session.is_offline() => self.keys.gate.refuse(ws, target, cause),
-            Goal::Move(target)
-            | Goal::Location(target)
-            | Goal::Tool {
-                target,
-                jumps: true,
             } => {
-                self.keys
-                    .gate
-                    .refuse_if_typed_ahead(ws, &self.keys.bindings.keymap, target, cause);
+                let keys = &mut self.keys;
+                if ws.session.is_offline() {
+                    keys.gate.refuse(ws, target, cause);
+                } else {
+                    keys.gate
+                        .refuse_if_typed_ahead(ws, &keys.bindings.keymap, target, cause);
+                }
             }
             Goal::Tool { .. } | Goal::Unknown | Goal::Argument => {}
         }

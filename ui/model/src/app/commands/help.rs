@@ -18,9 +18,10 @@ use apex_core::replica::windows::{Placement, close_window, scratch_window};
 use apex_core::replica::{buffers, rewriting};
 use apex_core::text::Span;
 
-pub(crate) use self::keys::Configuration;
 use self::markdown::{Document, Style};
 use self::topics::{Destination, OVERVIEW};
+use super::key_help;
+use crate::app::bindings::Bindings;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, fail, miss};
 use crate::app::windows;
@@ -76,14 +77,9 @@ struct Place {
 
 impl Help {
     /// Runs `Help TOPIC`.
-    pub(crate) fn show(
-        &mut self,
-        ws: &mut Workspace,
-        config: Configuration<'_>,
-        topic: &str,
-    ) -> Result {
+    pub(crate) fn show(&mut self, ws: &mut Workspace, bindings: &Bindings, topic: &str) -> Result {
         let (topic, section) = topics::split(if topic.is_empty() { OVERVIEW } else { topic });
-        if let Err(nearest) = topics::source(ws, config, topic, 0) {
+        if let Err(nearest) = topics::source(ws, bindings, topic, 0) {
             return fail(format!(
                 "no help for {topic}; try Help {nearest} or Help topics"
             ));
@@ -95,7 +91,7 @@ impl Help {
             self.history
                 .push((shown.inputs.topic.clone(), shown.place(ws)));
         }
-        self.open(ws, config, topic, |document, rows| {
+        self.open(ws, bindings, topic, |document, rows| {
             let mut headings = document.headings.iter();
             let heading = headings.find(|(_, name)| Some(name.as_str()) == section);
             // A cursor below the window would scroll the keys out of sight.
@@ -108,10 +104,13 @@ impl Help {
     }
 
     /// Shows the main keys, or closes the help if it has the focus.
-    pub(crate) fn toggle(&mut self, ws: &mut Workspace, config: Configuration<'_>) -> Result {
+    pub(crate) fn toggle(&mut self, ws: &mut Workspace, bindings: &Bindings) -> Result {
+        if ws.session.is_acme() {
+            return key_help::show(ws, bindings);
+        }
         match focused_window(ws) {
             Some(window) => self.close(ws, window),
-            None => self.show(ws, config, OVERVIEW),
+            None => self.show(ws, bindings, OVERVIEW),
         }
     }
 
@@ -119,7 +118,7 @@ impl Help {
     fn open(
         &mut self,
         ws: &mut Workspace,
-        config: Configuration<'_>,
+        bindings: &Bindings,
         topic: &str,
         choose: impl FnOnce(&Document, usize) -> Place,
     ) -> Result {
@@ -130,7 +129,7 @@ impl Help {
         ws.arrange();
         let area = ws.geometry.text_area(ViewId::Body(window));
         let rows = area.map_or(0, |area| area.height.into());
-        self.shown = Shown::new(ws, config, window, true);
+        self.shown = Shown::new(ws, bindings, window, true);
         if let Some(shown) = &self.shown
             && let Some(document) = &shown.document
         {
@@ -155,7 +154,7 @@ impl Help {
     }
 
     /// Follows changes of a visible help window's width, topic and text, and of the bindings.
-    pub(crate) fn update(&mut self, ws: &mut Workspace, config: Configuration<'_>) {
+    pub(crate) fn update(&mut self, ws: &mut Workspace, bindings: &Bindings) {
         let Some(window) = ws
             .geometry
             .visible_windows()
@@ -163,7 +162,7 @@ impl Help {
         else {
             return;
         };
-        let inputs = Inputs::of(ws, config, window);
+        let inputs = Inputs::of(ws, bindings, window);
         if let Some(shown) = &self.shown
             && Some(&shown.inputs) == inputs.as_ref()
         {
@@ -177,7 +176,7 @@ impl Help {
         let place = old.map(|old| old.place(ws)).unwrap_or_default();
         let body = ws.text(ViewId::Body(window));
         let is_edited = body.is_some_and(|(_, buffer, _)| buffer.undo_group().is_some());
-        self.shown = Shown::new(ws, config, window, !is_edited);
+        self.shown = Shown::new(ws, bindings, window, !is_edited);
         if let Some((shown, before)) = self.shown.as_ref().zip(inputs)
             && shown.inputs.version != before.version
         {
@@ -189,7 +188,7 @@ impl Help {
     pub(crate) fn on_edit(
         &mut self,
         ws: &mut Workspace,
-        config: Configuration<'_>,
+        bindings: &Bindings,
         edit: &Edit,
     ) -> Result<bool> {
         let view = ws.command_view();
@@ -198,18 +197,18 @@ impl Help {
             return Ok(false);
         };
         let at = ws.dot(view).q0;
-        let outdent = config.bindings.keymap.action("outdent").map(|it| &it.input);
+        let outdent = bindings.keymap.action("outdent").map(|it| &it.input);
         let is_back_tab = matches!(outdent, Some(Input::Edit(it)) if it == edit);
         match edit {
             Edit::Escape => self.close(ws, window)?,
-            Edit::Newline if self.has_link(view, at) => self.follow(ws, config, view, at)?,
+            Edit::Newline if self.has_link(view, at) => self.follow(ws, bindings, view, at)?,
             Edit::Newline => self.select_link(ws, view, true),
             Edit::Erase(Erase::Char) => {
                 ws.require_lead()?;
                 let Some((topic, place)) = self.history.pop() else {
                     return miss("this is the first page; Esc closes the help");
                 };
-                self.open(ws, config, &topic, |_, _| place)?;
+                self.open(ws, bindings, &topic, |_, _| place)?;
             }
             _ if is_back_tab || *edit == Edit::Tab => self.select_link(ws, view, !is_back_tab),
             _ if edit.changes_text() => ws.info(READ_ONLY),
@@ -222,7 +221,7 @@ impl Help {
     pub(crate) fn on_mouse(
         &mut self,
         ws: &mut Workspace,
-        config: Configuration<'_>,
+        bindings: &Bindings,
         mouse: Mouse,
     ) -> Result {
         let view = ws.command_view();
@@ -233,7 +232,7 @@ impl Help {
             && area.is_some_and(|area| mouse.is_in(area))
             && !ws.session.is_acme()
         {
-            self.follow(ws, config, view, dot.q0)?;
+            self.follow(ws, bindings, view, dot.q0)?;
         }
         Ok(())
     }
@@ -246,7 +245,7 @@ impl Help {
     pub(crate) fn follow(
         &mut self,
         ws: &mut Workspace,
-        config: Configuration<'_>,
+        bindings: &Bindings,
         view: ViewId,
         at: u64,
     ) -> Result {
@@ -258,7 +257,7 @@ impl Help {
             Some((Destination::Topic(topic), span)) => {
                 ws.set_focus(view);
                 ws.set_dot(view, span);
-                self.show(ws, config, &topic)?;
+                self.show(ws, bindings, &topic)?;
             }
             Some((Destination::Url(url), _)) => {
                 ws.info(format!("opening {url}"));
@@ -300,7 +299,7 @@ impl Help {
 }
 
 impl Inputs {
-    fn of(ws: &Workspace, config: Configuration<'_>, window: WindowId) -> Option<Self> {
+    fn of(ws: &Workspace, bindings: &Bindings, window: WindowId) -> Option<Self> {
         let view = ViewId::Body(window);
         let (id, buffer, _) = ws.text(view)?;
         let area = ws.geometry.text_area(view);
@@ -313,8 +312,8 @@ impl Inputs {
             // The cursor needs a cell after a full line.
             width: width.saturating_sub(1).into(),
             is_led: ws.leads_text(view),
-            bindings: config.bindings.in_editor(ws),
-            local_keys: keys::local_keys(ws, config),
+            bindings: bindings.in_editor(ws),
+            local_keys: keys::local_keys(ws, bindings),
         })
     }
 }
@@ -323,12 +322,12 @@ impl Shown {
     /// Renders a window's topic. Replaces its text if `may_write` and this UI leads it.
     fn new(
         ws: &mut Workspace,
-        config: Configuration<'_>,
+        bindings: &Bindings,
         window: WindowId,
         may_write: bool,
     ) -> Option<Self> {
-        let mut inputs = Inputs::of(ws, config, window)?;
-        let source = topics::source(ws, config, &inputs.topic, inputs.width).ok();
+        let mut inputs = Inputs::of(ws, bindings, window)?;
+        let source = topics::source(ws, bindings, &inputs.topic, inputs.width).ok();
         let can_follow = |link: &str| Destination::parse(link).is_some();
         let document = source.map(|source| Document::render(&source, inputs.width, can_follow));
         if let Some(document) = document.as_ref().filter(|_| may_write && inputs.is_led)

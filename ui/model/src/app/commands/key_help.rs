@@ -1,9 +1,16 @@
 //! `Keys`: all keys, commands and action names as plain text. F1 shows it with the acme preset.
 
 use apex_core::exec;
+use apex_core::ids::ViewId;
+use apex_core::replica::{rewriting, windows};
+use apex_core::text::Span;
 
 use crate::app::bindings::{Bindings, keys_for, tool_layer};
+use crate::app::failure::Result;
+use crate::app::windows::scroll::{Reveal, reveal};
+use crate::app::windows::uncover_rows;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::KEYS_WINDOW;
 use crate::input::keymap::{Binding, Keymap, Layer, Scope};
 use crate::input::vim::table::{Row, TABLE};
 use crate::input::{Definition, Input};
@@ -28,11 +35,34 @@ In a terminal, the program receives every key except these:
 ";
 /// The cells that the names of keys take.
 const KEYS_WIDTH: usize = 21;
+const ROWS_MIN: u16 = 16;
 
-/// Returns the whole help, below the `problems` of the user's files.
-pub(crate) fn text(ws: &Workspace, bindings: &Bindings, problems: &[&str]) -> String {
+/// Runs `Keys`: shows the key bindings and commands in a window.
+pub(crate) fn show(ws: &mut Workspace, bindings: &Bindings) -> Result {
+    ws.require_lead()?;
+    let text = &text(ws, bindings);
+    let known = ws
+        .state()
+        .buffer_named(KEYS_WINDOW)
+        .and_then(|buffer| Some((buffer, windows::window_of_buffer(ws.node(), buffer)?)));
+    let node = ws.node_mut();
+    let window = match known {
+        // The window may be from an earlier UI, with other bindings.
+        Some((buffer, window)) => rewriting::set_scratch_text(node, buffer, text).map(|()| window),
+        None => windows::append_scratch(node, KEYS_WINDOW, text).map(|(_, window)| window),
+    }?;
+    let view = ViewId::Body(window);
+    ws.set_focus(view);
+    ws.set_dot(view, Span::at(0));
+    uncover_rows(ws, window, ROWS_MIN);
+    reveal(ws, view, 0, Reveal::Near);
+    Ok(())
+}
+
+/// Returns the whole help, below the problems of the user's files.
+fn text(ws: &Workspace, bindings: &Bindings) -> String {
     let keymap = &bindings.keymap;
-    let problems = problems.iter().map(|line| format!("{line}\n"));
+    let problems = bindings.all_problems().map(|line| format!("{line}\n"));
     let mut text = section(
         "Ignored in your configuration",
         &problems.collect::<String>(),

@@ -9,8 +9,6 @@ use apex_core::text::name::quote;
 
 use crate::app::overlay::protected::trust::{Command, Need, Question};
 use crate::app::tools::{ToolCommand, view_of};
-
-use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 
 #[derive(Debug)]
@@ -153,10 +151,8 @@ impl Obstacles {
             command,
         }))
     }
-}
 
-impl Part for Obstacles {
-    fn before_input(&mut self, _ws: &Workspace) {
+    pub(crate) fn on_input(&mut self) {
         if let Some(attempt) = &mut self.attempt {
             attempt.is_current = false;
         }

@@ -10,6 +10,7 @@ use apex_core::text::name;
 
 use super::call::{Call, IfHung, Progress};
 use super::interaction::{Interaction, Outcome, Readers};
+use super::obstacles::Obstacles;
 use crate::app::input::pending;
 use crate::app::input::queue::Step;
 use crate::app::intent::opening;
@@ -30,6 +31,7 @@ pub(crate) struct Running {
     pub(crate) openers: SmallMap<AttachmentId, RequestId>,
     pub(crate) interaction: Option<Interaction>,
     pub(crate) readers: Readers,
+    pub(crate) obstacles: Obstacles,
     /// Whether the rest of a binding depends on the latest command.
     pub(crate) is_in_binding: bool,
 }
@@ -148,6 +150,13 @@ impl Running {
         self.calls.retain(|row| !row.is_following());
     }
 
+    /// Returns whether a tool is choosing a destination, perhaps among the visible text.
+    pub(crate) fn awaits_motion(&self) -> bool {
+        self.interaction
+            .as_ref()
+            .is_some_and(|latest| latest.is_motion)
+    }
+
     pub(crate) fn awaits_tool(&self) -> bool {
         self.call().is_some()
     }
@@ -232,6 +241,10 @@ impl Running {
 }
 
 impl Part for Running {
+    fn before_input(&mut self, _ws: &Workspace) {
+        self.obstacles.on_input();
+    }
+
     fn deadline(&self, _now: Millis) -> Option<Millis> {
         self.call()?.deadline()
     }
@@ -311,7 +324,7 @@ pub(crate) fn target_after(ws: &Workspace, mut target: Target, step: &Step) -> T
             }
             Verb::Ex(line) if line.is_empty() => {}
             Verb::Ex(_) | Verb::Act(Act::Play) => {
-                target.secrecy = target.secrecy.max(Secrecy::Private)
+                target.secrecy = target.secrecy.max(Secrecy::Private);
             }
             _ => {}
         },

@@ -5,17 +5,17 @@ use std::rc::Rc;
 use apex_core::exec::Invocation;
 use apex_core::ids::{Seq, Shard, ViewId};
 use apex_core::model::comparison::Comparison;
-use unicode_width::UnicodeWidthStr as _;
 
 use super::actions::NO_DIFFERENCES;
 use crate::app::bindings::comparison_keys::{ComparisonKeys, Needs, ROWS};
 use crate::app::bindings::{Bindings, keys_for};
+use crate::app::screen::hotspots::{Hotspot, Hotspots, width};
 use crate::app::tools;
 use crate::app::windows::sides::Sides;
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 use crate::input::keymap::{Binding, Layer};
 use crate::input::vim::notation;
-use crate::input::{Input, Mouse};
 use crate::layout::Rect;
 use crate::layout::differences::{AFTER, BEFORE, SIDES};
 use crate::layout::wrap::spelled;
@@ -91,11 +91,20 @@ impl Bars {
         }
     }
 
-    /// Returns the input of the button under a press, or `Some(None)` elsewhere on the bars.
-    pub(crate) fn click(&self, ws: &Workspace, mouse: Mouse) -> Option<Option<Input>> {
-        let [_, keys] = areas(ws).filter(|all| all.iter().any(|it| mouse.is_in(*it)))?;
-        let found = self.placed(keys).find(|(_, at)| mouse.is_in(*at));
-        Some(found.map(|(button, _)| button.input.clone()))
+    pub(crate) fn add_hotspots(&self, ws: &Workspace, hotspots: &mut Hotspots) {
+        let Some((sides, [labels, keys])) = Sides::of(ws).zip(areas(ws)) else {
+            return;
+        };
+        hotspots.push(labels, Hotspot::Blank);
+        hotspots.push(keys, Hotspot::Blank);
+        let view = sides.views[sides.side];
+        for (button, area) in self.placed(keys) {
+            let spot = match button.input.clone() {
+                Input::Tool { tool, line } => Hotspot::Tool { view, tool, line },
+                input => Hotspot::Input(input),
+            };
+            hotspots.push(area, spot);
+        }
     }
 
     /// Returns the buttons that fit, each in the first row that has room for it.
@@ -174,7 +183,7 @@ fn local_key(ws: &Workspace, bindings: &Bindings, input: &Input) -> Option<Strin
         .tools
         .at(ws, ws.command_view())
         .into_iter()
-        .map(|it| &it.layer);
+        .map(|keymap| keymap.keys_in(ws, ws.command_view()));
     tools
         .chain(bindings.comparison.layers(ws, None))
         .find_map(|layer| key_in(layer, input))
@@ -273,8 +282,4 @@ fn summary(sides: Sides<'_>) -> String {
         (None, 1) => "1 change".into(),
         (None, count) => format!("{count} changes"),
     }
-}
-
-fn width(text: &str) -> u16 {
-    u16::try_from(text.width()).unwrap_or(u16::MAX)
 }

@@ -11,7 +11,6 @@ use crate::app::failure::{Result, miss};
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
-use crate::layout::Target;
 use crate::layout::folds::{Fold, line_at, line_count, mark_offset, placeholder, range_from};
 
 const NO_RANGE: &str = "nothing to fold here; folds come from the tool for its language";
@@ -47,10 +46,7 @@ pub(crate) fn unfold_all(ws: &mut Workspace) -> Result {
 }
 
 /// Toggles the fold whose mark or placeholder is pressed. Returns whether there is one.
-pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> bool {
-    let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
-        return false;
-    };
+pub(crate) fn click(ws: &mut Workspace, view: ViewId, mouse: Mouse) -> bool {
     ws.follow_decorations();
     let is_press = mouse.kind == MouseKind::Down(Button::First) && !mouse.is_marked;
     let Some(fold) = is_press.then(|| fold_at_cell(ws, view, mouse)).flatten() else {

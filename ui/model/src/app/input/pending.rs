@@ -105,9 +105,9 @@ pub(crate) fn admit_command(
     if ws.session.is_offline() && kind(ws, &invocation).saves() {
         return Ok(Some(invocation));
     }
-    let may_wait = kind(ws, &invocation) != Kind::Interrupt;
-    let Some(source) = tools::view_of(&invocation).filter(|_| may_wait) else {
-        return Ok(Some(invocation));
+    let source = match tools::view_of(&invocation) {
+        Some(view) if kind(ws, &invocation) != Kind::Interrupt => view,
+        _ => return Ok(Some(invocation)),
     };
     let view = ws.window_for(source).map_or(source, ViewId::Body);
     let clicked = target(&mut invocation)
@@ -125,11 +125,13 @@ pub(crate) fn admit_command(
 /// Queues Exit behind a waiting command, such as a Put of a file that is still loading. A second
 /// Exit does not wait.
 fn admit_exit(ws: &mut Workspace, invocation: Invocation) -> Result<Option<Invocation>> {
-    let is_exit = |task: &Task| matches!(task, Task::Command(it, _) if kind(ws, it) == Kind::Exit);
+    let is_exit =
+        |task: &Task| matches!(task, Task::Command(command, _) if kind(ws, command) == Kind::Exit);
     let is_repeated = ws.pending.tasks().any(|(_, task)| is_exit(task));
     let may_wait = ws.session.client.can_lead() && !ws.session.is_offline() && !is_repeated;
-    let Some(view) = command_views(ws).last().filter(|_| may_wait) else {
-        return Ok(Some(invocation));
+    let view = match command_views(ws).last() {
+        Some(view) if may_wait => view,
+        _ => return Ok(Some(invocation)),
     };
     let text = "Exit".into();
     push(
@@ -153,7 +155,7 @@ pub(crate) fn may_move_focus(ws: &Workspace) -> bool {
 
 /// Returns whether a `Putall` is queued in another window, so that keys here would overtake it.
 pub(crate) fn saves_from_elsewhere(ws: &Workspace) -> bool {
-    let saves = |task: &Task| matches!(task, Task::Command(it, _) if kind(ws, it) == Kind::SaveAll);
+    let saves = |task: &Task| matches!(task, Task::Command(command, _) if kind(ws, command) == Kind::SaveAll);
     ws.pending
         .tasks()
         .any(|(view, task)| saves(task) && Some(view) != ws.focused_body())
@@ -172,7 +174,7 @@ pub(crate) fn cancel_focus_moves(ws: &mut Workspace) {
 /// Takes the saves out of the queue, where they would hold back all typing while offline.
 pub(crate) fn take_saves(ws: &mut Workspace) -> Vec<Invocation> {
     let save = |(_, task): (ViewId, &Task)| match task {
-        Task::Command(it, _) if kind(ws, it).saves() => Some(it.clone()),
+        Task::Command(command, _) if kind(ws, command).saves() => Some(command.clone()),
         _ => None,
     };
     let saves: Vec<_> = ws.pending.tasks().map(save).collect();

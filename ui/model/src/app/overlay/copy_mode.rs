@@ -30,11 +30,12 @@ impl CopyMode {
             return miss("copy mode works only in a terminal");
         };
         let line = term.first_line + term.scrollback.len() as u64 + u64::from(term.cursor.0);
-        let start = term
-            .start_of_line(line)
-            .filter(|_| !ws.scrolled_back.contains(&view));
+        let start = match term.start_of_line(line) {
+            Some(start) if !ws.scrolled_back.contains(&view) => start,
+            _ => shown.origin,
+        };
         ws.set_focus(view);
-        ws.set_dot(view, Span::at(start.unwrap_or(shown.origin)));
+        ws.set_dot(view, Span::at(start));
         ws.copying = Some(view);
         *self = Self::default();
         Ok(())

@@ -29,6 +29,7 @@ use crate::app::intent::Intent;
 use crate::app::overlay::prompt::{History, Prompt};
 use crate::app::overlay::{Context, Overlay, Presence, Response, line};
 use crate::app::windows::scroll::{Reveal, reveal, sideways};
+use crate::app::workspace::kind::WindowKind;
 use crate::app::workspace::{NO_FOCUS, Workspace};
 use crate::input::vim::command::Way;
 use crate::input::{Action, Edit, Input};
@@ -159,8 +160,10 @@ impl Search {
     }
 
     fn syntax(&self, ws: &Workspace) -> Syntax {
+        if !self.is_regex {
+            return Syntax::Literal;
+        }
         match Dialect::from_settings(&ws.state().meta().settings) {
-            _ if !self.is_regex => Syntax::Literal,
             Dialect::Sam => Syntax::Sam,
             _ => Syntax::Grep,
         }
@@ -241,7 +244,10 @@ impl Search {
             Ok(Outcome::Keep) => self.bar = Some(bar),
             Ok(Outcome::Close) => {}
             Ok(Outcome::Ended(result)) => {
-                let warning = bar.warning.map(|it| format!("; {it}")).unwrap_or_default();
+                let warning = bar
+                    .warning
+                    .map(|warning| format!("; {warning}"))
+                    .unwrap_or_default();
                 match result {
                     Ok(note) => ws.info(note + warning.as_str()),
                     Err(why) => return Response::Fail(Failure::Miss(format!("{why}{warning}"))),
@@ -331,12 +337,12 @@ impl Search {
         let find_from = |q: u64| pattern.find(text, Span::new(q, q + SCAN_COUNT_MAX));
         let dot = bar.start.0.get(ws.node()).primary().span();
         let is_replace = matches!(bar.stage, Stage::ReplaceWhat);
-        let found = match bar.scope.as_ref().filter(|_| is_replace) {
-            Some(scope) => pattern.all_in(text, &scope.get(ws.node()), 1).pop(),
+        let found = match (&bar.scope, ws.kind(bar.view)) {
+            (Some(scope), _) if is_replace => pattern.all_in(text, &scope.get(ws.node()), 1).pop(),
             // In a terminal, the latest output is the most relevant.
-            None if ws.terminal(bar.view).is_some() => pattern.beside(text, dot, false),
-            None if is_large => find_from(dot.q0),
-            None => find_from(dot.q0).or_else(|| find_from(0)),
+            (_, WindowKind::Terminal) => pattern.beside(text, dot, false),
+            _ if is_large => find_from(dot.q0),
+            _ => find_from(dot.q0).or_else(|| find_from(0)),
         };
         bar.note = match found {
             Some(found) => pattern.position(text, found),
@@ -437,7 +443,7 @@ impl Search {
         if let Some((mut bar, first)) = self.bar.take().zip(matches.first()) {
             self.show(ws, bar.view, *first);
             let replace =
-                Replace::new(ws, bar.view, matches, template).map_err(|it| it.to_string())?;
+                Replace::new(ws, bar.view, matches, template).map_err(|error| error.to_string())?;
             bar.stage = Stage::Confirm(replace.into());
             self.bar = Some(bar);
         }
@@ -470,7 +476,9 @@ impl Search {
         };
         if let Some((count, pattern)) = count.zip(self.pattern.as_ref()) {
             replace.decide(ws, pattern, count)?;
-            if let Some(next) = replace.current(ws).filter(|_| end.is_none()) {
+            if end.is_none()
+                && let Some(next) = replace.current(ws)
+            {
                 self.show(ws, view, next);
                 return Ok(Outcome::Keep);
             }
@@ -492,7 +500,7 @@ impl Search {
         let text = buffer.text();
         let area = ws.geometry.text_area(view)?;
         let has_gaps = sideways::is_possible(ws, view) || !ws.decor(view).hidden.is_empty();
-        if let Some((flow, height)) = ws.flow(view).filter(|_| has_gaps) {
+        if has_gaps && let Some((flow, height)) = ws.flow(view) {
             let spans = flow.visible_spans(text, shown.origin, height.into());
             let all = |span| pattern.all(text, span, usize::MAX);
             return Some((view, spans.into_iter().flat_map(all).collect()));

@@ -7,6 +7,7 @@ use apex_core::ids::{Millis, RequestId};
 use super::assist::Assist;
 use super::copy_mode::CopyMode;
 use super::dialog::Dialogs;
+use super::prompt::{History, Prompt};
 use super::protected::Protected;
 use super::search::Search;
 use super::{Context, Overlay, Presence, Response};
@@ -27,6 +28,9 @@ pub(crate) struct Overlays {
     pub(crate) dialogs: Dialogs,
     pushed: Vec<Box<dyn Overlay>>,
     pub(crate) protected: Protected,
+    /// The lines that were run from the command line, and from that of vim keys.
+    pub(crate) history: History,
+    pub(crate) ex_history: History,
 }
 
 impl Overlays {
@@ -41,6 +45,10 @@ impl Overlays {
 
     pub(crate) fn push(&mut self, overlay: impl Overlay + 'static) {
         self.pushed.push(Box::new(overlay));
+    }
+
+    pub(crate) fn open_command_line(&mut self, text: &str) {
+        self.push(Prompt::with_text(&self.history, text));
     }
 
     pub(crate) fn pop(&mut self) {

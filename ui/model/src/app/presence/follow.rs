@@ -33,22 +33,24 @@ impl Follow {
     pub(crate) fn start(&mut self, ws: &mut Workspace, name: &str) -> Result<bool> {
         let others = &ws.peers.others;
         let mut candidates: Vec<&Participant> = others.iter().collect();
-        if others.iter().any(|it| it.name == name) {
-            candidates.retain(|it| it.name == name);
-        } else if name.is_empty() && others.iter().any(|it| !it.id.is_viewer()) {
-            candidates.retain(|it| !it.id.is_viewer());
+        if others.iter().any(|peer| peer.name == name) {
+            candidates.retain(|peer| peer.name == name);
+        } else if name.is_empty() && others.iter().any(|peer| !peer.id.is_viewer()) {
+            candidates.retain(|peer| !peer.id.is_viewer());
         } else {
-            candidates.retain(|it| it.name.starts_with(name));
+            candidates.retain(|peer| peer.name.starts_with(name));
+        }
+        if others.is_empty() {
+            return fail("no other UI is connected to this session");
         }
         match candidates[..] {
-            _ if others.is_empty() => return fail("no other UI is connected to this session"),
             [only] => {
                 ws.peers.following = Some(only.id);
                 *self = Self::default();
             }
             _ if name.is_empty() => return Ok(false),
             _ => {
-                let all = Vec::from_iter(others.iter().map(|it| it.name.as_str())).join(", ");
+                let all = Vec::from_iter(others.iter().map(|peer| peer.name.as_str())).join(", ");
                 return fail(format!("no UI is named {name}; the others are {all}"));
             }
         }
@@ -72,12 +74,21 @@ impl Part for Follow {
         // When a window is closed, the focus moves without the user.
         let last = self
             .last
-            .filter(|it| ws.state().window(it.window).is_some());
-        let has_left = last.is_some_and(|it| ws.focus != Some(ViewId::Body(it.window)));
-        if has_left || self.before.take().is_some_and(|it| Some(it) != focused(ws)) {
+            .filter(|place| ws.state().window(place.window).is_some());
+        let has_left = last.is_some_and(|last| ws.focus != Some(ViewId::Body(last.window)));
+        if has_left
+            || self
+                .before
+                .take()
+                .is_some_and(|before| Some(before) != focused(ws))
+        {
             ws.peers.following = None;
         } else if let Some(place) = target(ws).filter(|place| Some(*place) != last) {
-            go_to(ws, place, last.is_some_and(|it| it.window == place.window));
+            go_to(
+                ws,
+                place,
+                last.is_some_and(|last| last.window == place.window),
+            );
             self.last = Some(place);
         }
     }
@@ -96,19 +107,19 @@ fn focused(ws: &Workspace) -> Option<View> {
 
 /// Returns the place of the followed UI, or of the one that it follows. A circle has none.
 fn target(ws: &Workspace) -> Option<Place> {
-    let next = |it: &&Participant| ws.peers.get(it.position.following?);
+    let next = |peer: &&Participant| ws.peers.get(peer.position.following?);
     let chain = std::iter::successors(ws.peers.followed(), next);
-    let mut chain = chain.take(ws.peers.others.len()).map(|it| &it.position);
-    let position: &Position = chain.find(|it| it.following.is_none())?;
+    let mut chain = chain.take(ws.peers.others.len()).map(|peer| &peer.position);
+    let position: &Position = chain.find(|position| position.following.is_none())?;
     let window = position.window?;
     let (id, buffer, _) = ws.text(ViewId::Body(window))?;
     let list = position.selections.as_ref();
-    let list = list.filter(|it| (it.buffer, it.version) == (id, buffer.version()));
+    let list = list.filter(|list| (list.buffer, list.version) == (id, buffer.version()));
     let selections = list.and_then(SelectionList::selections);
     let len = buffer.text().len();
     Some(Place {
         window,
-        cursor: selections.map(|it| it.primary().head.min(len)),
+        cursor: selections.map(|list| list.primary().head.min(len)),
         origin: list.and(position.origin).map(|q| q.min(len)),
     })
 }
@@ -124,8 +135,8 @@ fn go_to(ws: &mut Workspace, place: Place, is_same_window: bool) {
     }
     let text = ws.flow(view).zip(ws.text(view));
     // The other UI's rows may break elsewhere.
-    let top =
-        text.and_then(|((flow, _), (_, it, _))| Some(flow.row_start(it.text(), place.origin?)));
+    let top = text
+        .and_then(|((flow, _), (_, buffer, _))| Some(flow.row_start(buffer.text(), place.origin?)));
     match (top, place.cursor) {
         (Some(top), _) => ws.set_origin(view, top),
         (None, Some(q)) => reveal(ws, view, q, Reveal::Cursor),

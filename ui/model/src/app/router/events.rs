@@ -117,18 +117,6 @@ impl Router {
         self.comparison.link.update(ws);
     }
 
-    pub(crate) const fn use_workers(&mut self) {
-        self.commands.has_workers = true;
-    }
-
-    pub(crate) fn on_spooled(&mut self, ws: &mut Workspace) {
-        self.startup.inheritance.release(ws);
-    }
-
-    pub(crate) fn before_flush(&mut self, ws: &mut Workspace) {
-        self.lead.report(ws);
-    }
-
     pub(crate) fn hover(&self, ws: &mut Workspace, report: MouseReport) {
         if ws.session.is_attached() && !self.overlays.has_keyboard() {
             terminal::mouse::hover(ws, report);
@@ -142,7 +130,7 @@ impl Router {
         if is_behind || self.gate.is_refusing() || self.wait(ws, None).is_some() {
             return fail("nothing was done: an earlier command has not finished; try again");
         }
-        let inputs = self.controls.menu.choice(ws, id)?;
+        let inputs = self.clicks.menu.choice(ws, id)?;
         self.lead.note_input();
         ws.unseen = None;
         self.gate.queue.cause(inputs);
@@ -160,7 +148,7 @@ impl Router {
             ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
         }
         self.bindings.load_tools(ws);
-        match self.first_problem() {
+        match self.bindings.first_problem() {
             Some(problem) if !self.bindings.problems.is_empty() => ws.error(&problem),
             _ => ws.info("keys.toml was reloaded"),
         }

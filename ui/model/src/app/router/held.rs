@@ -74,7 +74,8 @@ impl Router {
         for wait in self.waits {
             (wait.cancel)(self, ws);
         }
-        self.stop_playing(ws);
+        self.calls().stop_playing(ws);
+        self.must_settle = true;
         // An `Edit` has said how much of it remains.
         let report = ws.unseen.take().map(|failure| failure.to_string());
         let cause = report
@@ -95,9 +96,7 @@ impl Router {
             Outcome::Used(intent) => return self.route(ws, intent),
             Outcome::Left(input) => input,
         };
-        self.contents
-            .rows
-            .on_arrival(ws, &input, self.gate.is_empty());
+        self.clicks.on_arrival(ws, &input, self.gate.is_empty());
         match self.judge(ws, input) {
             Verdict::Held => ws.causes.keyboard.has_queue = true,
             Verdict::Pass(input) => {

@@ -1,25 +1,21 @@
 //! Routes what the daemon and the tools report to the parts.
 
 use apex_core::exec::Engine;
-use apex_core::ids::{AttachmentId, Shard, ViewId};
+use apex_core::ids::{Shard, ViewId};
 use apex_core::model::entry::{MetaOp, Op};
 use apex_core::protocol::v2::ServerMessage;
 use apex_core::protocol::v2::extension::call::Step;
 use apex_core::protocol::v2::extension::channel::ToUi;
-use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+use apex_core::protocol::v2::extension::overlay::Update;
 use apex_core::replica::client::ClientEvent;
 
 use super::Router;
 use crate::app::bindings::tool_keymaps::ToolKeymaps;
-use crate::app::commands::obstacles::{Failure, Remedy};
 use crate::app::connection;
-use crate::app::connection::Connection;
+use crate::app::editor;
 use crate::app::failure::fail;
 use crate::app::input::pending;
-use crate::app::input::queue;
 use crate::app::intent::Intent;
-use crate::app::overlay::assist::popup::Popup;
-use crate::app::part::Part as _;
 use crate::app::sync::focused::Focused;
 use crate::app::sync::receive::receive;
 use crate::app::sync::recovery;
@@ -28,18 +24,8 @@ use crate::app::tools::questions;
 use crate::app::windows::scroll;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::task::Task;
-use crate::app::{editor, tools};
 
 impl Router {
-    pub(crate) fn before_message(
-        &mut self,
-        ws: &Workspace,
-        connection: &Connection,
-        message: &ServerMessage,
-    ) {
-        self.recovery.before_message(ws, connection, message);
-    }
-
     /// Passes a message to the client, and returns the client's events.
     pub(crate) fn receive(
         &mut self,
@@ -130,7 +116,7 @@ impl Router {
                 }
                 let intent = self
                     .parts()
-                    .find_map(|it| it.on_reply(ws, *request, answer));
+                    .find_map(|part| part.on_reply(ws, *request, answer));
                 self.route_late(ws, intent);
             }
             ClientEvent::Decided {
@@ -150,45 +136,6 @@ impl Router {
         self.call_engine(ws, |engine, env| engine.handle(env, event));
     }
 
-    /// Follows up on the end of a tool's command.
-    fn route_result(&mut self, ws: &mut Workspace, tool: AttachmentId, update: &Update) {
-        let next = match update {
-            Update::CommandFinished(name) => {
-                self.obstacles.on_finished(name);
-                None
-            }
-            Update::CommandBlocked {
-                name,
-                error,
-                obstacle,
-            } => {
-                let failure = Failure {
-                    error: format!("{}: {error}", tools::name(ws, tool)),
-                    obstacle: obstacle.clone(),
-                };
-                if !self.gate.is_empty() {
-                    self.obstacles.before_input(ws);
-                }
-                let remedy = self.obstacles.on_blocked(ws, name, failure);
-                let is_played = self.running.calls.iter().any(|row| row.is_played);
-                if is_played && !matches!(remedy, Some(Remedy::HandOver(_))) {
-                    self.gate.queue.unwind();
-                }
-                match remedy {
-                    Some(Remedy::Ask(question)) => {
-                        return self.overlays.protected.trust.ask(question);
-                    }
-                    Some(Remedy::HandOver(invocation) | Remedy::Report(invocation)) => {
-                        Some(invocation)
-                    }
-                    None => None,
-                }
-            }
-            _ => None,
-        };
-        self.route_late(ws, next.map(Intent::Run));
-    }
-
     pub(crate) fn route_channel(&mut self, ws: &mut Workspace, received: Received) {
         let stopped = match received {
             Received::Refresh => return ws.decorations.clear(),
@@ -201,8 +148,12 @@ impl Router {
             }
             Received::Message(ToUi::ToolStopped(tool)) => Some(tool),
             Received::Message(ToUi::Overlay(tool, update)) => {
-                self.route_result(ws, tool, &update);
-                return self.route_update(ws, tool, update);
+                let next = self.calls().on_result(ws, tool, &update);
+                self.route_late(ws, next.map(Intent::Run));
+                if let Update::Highlighted(request, blocks) = &update {
+                    self.comparison.colours.receive(ws, *request, blocks);
+                }
+                return self.calls().on_update(ws, tool, update);
             }
             Received::Message(ToUi::Opens(tool, command)) => {
                 self.running.openers.insert(tool, command);
@@ -228,16 +179,7 @@ impl Router {
                 return calls.for_each(|row| row.command.on_channel(&message));
             }
         };
-        self.calls().interrupt_calls(ws, stopped);
-        let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
-        ws.segments.retain(|tool, _| !is_gone(*tool));
-        self.overlays
-            .protected
-            .secret
-            .withdraw(|tool, _| is_gone(tool));
-        self.overlays.protected.choice.withdraw(is_gone);
-        self.overlays.assist.disconnect(stopped);
-        self.overlays.dialogs.disconnect(ws, stopped);
+        self.calls().on_stopped(ws, stopped);
     }
 
     fn route_meta(&mut self, ws: &mut Workspace, op: &MetaOp) {
@@ -262,58 +204,6 @@ impl Router {
                     let result = Err(error.clone());
                     self.call_engine(ws, |engine, env| engine.resume(env, ticket, result));
                 }
-            }
-        }
-    }
-
-    fn ask_secret(&mut self, ws: &mut Workspace, tool: AttachmentId, question: SecretQuestion) {
-        let dialogs = &mut self.overlays.dialogs;
-        // A program runs in the background, so later input is not meant for it.
-        let is_busy = !self.gate.is_empty() || self.macros.is_playing() || dialogs.is_open();
-        let has_moved_on = self.bindings.is_in_sequence() || question.program.is_some() && is_busy;
-        let is_awaited =
-            !has_moved_on && dialogs.is_invited(tools::name(ws, tool), question.command);
-        if is_awaited && question.program.is_none() {
-            dialogs.cancel(ws);
-            self.running.move_on(true);
-            self.macros.append(ws, queue::Step::Gap);
-        }
-        self.overlays
-            .protected
-            .secret
-            .ask(ws, tool, question, is_awaited);
-    }
-
-    fn route_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
-        let command = self.running.openers.remove(&tool);
-        let name = tools::name(ws, tool);
-        let is_invited = self.overlays.dialogs.is_invited(name, command);
-        match update {
-            Update::Picker(id, _) | Update::Prompt { id, .. } if !is_invited => {
-                return tools::send(ws, tool, Event::Cancelled(id));
-            }
-            Update::Popup(id, contents) => {
-                let popup = Popup::new(tool, id, contents, is_invited);
-                return self.overlays.assist.show(ws, popup, command.is_some());
-            }
-            Update::Highlighted(request, ref blocks) => {
-                self.comparison.colours.receive(ws, request, blocks);
-            }
-            Update::Secret(question) => return self.ask_secret(ws, tool, question),
-            Update::Close(id) => self
-                .overlays
-                .protected
-                .secret
-                .withdraw(|of, it| (of, it) == (tool, id)),
-            // This names no request, so it counts only with a daemon that sends no steps.
-            Update::CommandFinished(_) if self.running.awaits_tool() => return,
-            _ => {}
-        }
-        if let Some(update) = self.overlays.assist.on_update(ws, tool, update) {
-            let dialogs = &mut self.overlays.dialogs;
-            dialogs.on_update(ws, tool, update, !self.gate.is_empty());
-            if dialogs.is_open() && !dialogs.is_waiting() {
-                self.running.move_on(true);
             }
         }
     }

@@ -18,7 +18,6 @@ macro_rules! parts {
             $($router)+.startup,
             $($router)+.gate,
             $($router)+.running,
-            $($router)+.obstacles,
             $($router)+.overdue,
             $($router)+.macros,
             $($router)+.bindings,
@@ -70,10 +69,8 @@ impl Router {
             self.finish_work(ws);
             self.place_windows(ws);
             self.parts().for_each(|part| part.settle(ws));
-            let (help, config) = self.help();
-            help.update(ws, config);
-            self.vim
-                .update_archive(ws, &mut self.ex_history, &mut self.overlays.search);
+            self.help.update(ws, &self.bindings);
+            self.vim.update_archive(ws, &mut self.overlays);
             if self.startup.is_finished() {
                 self.observe_jumps(ws);
             }

@@ -1,13 +1,13 @@
 //! Plays the steps of macros, and of the commands of vim keys that take several.
 
+use apex_core::exec::{self, Invocation};
+
 use super::Router;
 use crate::app::commands::running::Goal;
 use crate::app::failure::{Result, fail};
 use crate::app::input::queue::Step;
 use crate::app::intent::Intent;
-use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
-use apex_core::exec::{self, Invocation};
 
 impl Router {
     /// Takes caused and played steps for as long as they need nothing but the text. Returns whether
@@ -23,7 +23,10 @@ impl Router {
                     let result = self.play_step(ws, step);
                     self.conclude(ws, result);
                 }
-                None => self.stop_playing(ws),
+                None => {
+                    self.calls().stop_playing(ws);
+                    self.must_settle = true;
+                }
             }
             has_played = true;
         }
@@ -81,7 +84,7 @@ impl Router {
     /// Performs the action with this name, or else runs a command of apex or a tool.
     fn run_named(&mut self, ws: &mut Workspace, name: &str) -> Result {
         let action = self.bindings.keymap.action(name);
-        if let Some(input) = action.map(|it| it.input.clone()) {
+        if let Some(input) = action.map(|action| action.input.clone()) {
             return self.press(ws, &input);
         }
         let view = ws.command_view();
@@ -91,19 +94,5 @@ impl Router {
             None => Invocation::NoShell { view, text },
         };
         self.route(ws, Some(Intent::Run(invocation)))
-    }
-
-    pub(super) fn stop_playing(&mut self, ws: &mut Workspace) {
-        self.macros.stop(ws);
-        self.running.release_binding();
-        self.gate.queue.drop_steps();
-        self.running.on_macro_ended();
-        self.overlays.assist.is_suspended = false;
-        self.editor.defers_scrolling = false;
-        self.editor.end_undo_step();
-        self.must_settle = true;
-        if let Some((view, q)) = ws.focus.zip(self.vim.after_playing(ws)) {
-            reveal(ws, view, q, Reveal::Cursor);
-        }
     }
 }

@@ -4,6 +4,7 @@ use apex_core::exec::{self, Engine, Env, Invocation, Ticket, UiCommand};
 use apex_core::ids::ViewId;
 
 use super::Router;
+use crate::app::commands::key_help;
 use crate::app::commands::running::{Goal, Interest, Row};
 use crate::app::events::Effect;
 use crate::app::failure::{Failure, Result, fail};
@@ -42,7 +43,7 @@ impl Router {
         }
         self.running.is_in_binding = self.gate.queue.has_steps() && !self.macros.is_playing();
         self.bindings.expects_menu_key |= tools::opens_menu(ws, &invocation);
-        let invocation = self.obstacles.admit(ws, invocation);
+        let invocation = self.running.obstacles.admit(ws, invocation);
         self.calls().begin_interaction(ws, &invocation);
         if let Some(picker) = dialog::built_in(ws, &invocation) {
             return self.route_ui_command(ws, ws.command_view(), picker);
@@ -263,11 +264,8 @@ impl Router {
                 self.exit_guard
                     .exit(ws, &mut self.commands.engine, &self.recovery)?;
             }
-            UiCommand::Keys => self.show_keys(ws)?,
-            UiCommand::Help(topic) => {
-                let (help, config) = self.help();
-                help.show(ws, config, &topic)?;
-            }
+            UiCommand::Keys => key_help::show(ws, &self.bindings)?,
+            UiCommand::Help(topic) => self.help.show(ws, &self.bindings, &topic)?,
             UiCommand::Palette => self.overlays.dialogs.show_palette(ws, &self.bindings),
             UiCommand::Windows => self.overlays.dialogs.show_windows(ws),
             UiCommand::Sessions(name) => self.overlays.dialogs.show_sessions(ws, &name),

@@ -7,7 +7,6 @@ use apex_core::text::edit::Bias;
 
 use super::Router;
 use crate::app::bindings::Keyboard;
-use crate::app::commands::call::IfHung;
 use crate::app::commands::running::Interest;
 use crate::app::failure::{Failure, Result, fail};
 use crate::app::intent::Intent;
@@ -37,7 +36,8 @@ impl Router {
         }
         follow::on_window_input(ws, input);
         if let Invocation::Tool { text, .. } | Invocation::Command { text, .. } = &mut invocation
-            && let Some(count) = self.vim.count().filter(|_| is_motion)
+            && is_motion
+            && let Some(count) = self.vim.count()
         {
             *text += &format!(" {count}");
         }
@@ -56,7 +56,9 @@ impl Router {
             ws.causes.keyboard.note_answer();
         }
         let Some((index, step)) = self.running.next_step(ws) else {
-            self.report_hung(ws);
+            if let Some(print) = self.calls().report_hung(ws) {
+                self.call_engine(ws, |engine, env| engine.start(env, print));
+            }
             return false;
         };
         let is_played = self.running.calls[index].is_played;
@@ -126,40 +128,6 @@ impl Router {
             self.editor.enclose(ws, view, group, before);
         }
         true
-    }
-
-    /// Ends the wait for a hung tool with an error.
-    fn report_hung(&mut self, ws: &mut Workspace) {
-        let Some(call) = self.running.take_hung(ws) else {
-            return;
-        };
-        let cause = format!(
-            "{} has not answered {}",
-            call.command.tool,
-            call.command.name()
-        );
-        self.gate.queue.drop_steps();
-
-        match call.if_hung {
-            IfHung::Type(Some(key)) => {
-                ws.error(&format!("{cause}; its keys are off until it does"));
-                self.bindings.tools.hung.push(call.tool);
-                self.gate.queue.cause(vec![key.into()]);
-            }
-            IfHung::Refuse if call.strands_keys(!self.gate.is_empty()) => {
-                self.gate.refuse(ws, call.keys_target.clone(), &cause);
-            }
-            _ => {
-                let text = format!("{cause}; it continues in the background");
-                ws.error(&text);
-                // The keys that have waited can replace the message before it is painted.
-                if !self.gate.is_empty() {
-                    let directory = ws.directory(ws.command_view());
-                    let print = Invocation::Print { directory, text };
-                    self.call_engine(ws, |engine, env| engine.start(env, print));
-                }
-            }
-        }
     }
 
     fn run_action(

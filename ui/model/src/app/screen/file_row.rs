@@ -4,13 +4,11 @@ use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::buffer::is_errors_name;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::intent::Intent;
 use crate::app::terminal::attention;
 use crate::app::tools;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::{Tab, last_component};
 use crate::app::workspace::kind::WindowKind;
-use crate::input::{Button, Mouse, MouseKind};
 use crate::view::file_row::{Part, Segment, shortened};
 use crate::view::metrics::CLOSE_BUTTON;
 use crate::view::{self, Status};
@@ -209,31 +207,13 @@ fn mark(ws: &Workspace, window: WindowId) -> &'static str {
     }
 }
 
-/// Handles a click in the row: B1 shows a file or the session's tag, and B2 closes a file.
-pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<Intent> {
-    let mut end = 0;
-    let segment = ws.geometry.file_row.iter().find(|segment| {
-        end += segment.text.width();
-        usize::from(mouse.x) < end
-    })?;
-    match (segment.part, mouse.kind) {
-        (Part::Window { window, .. }, MouseKind::Down(Button::Second)) => {
-            return Some(Intent::command(ViewId::Body(window), "Del"));
-        }
-        (Part::Window { window, .. }, MouseKind::Down(_)) => {
-            let buffer = |window| listed_buffer(ws, window);
-            let shown = ws
-                .geometry
-                .visible_windows()
-                .find(|id| buffer(*id).is_some() && buffer(*id) == buffer(window));
-            ws.set_focus(ViewId::Body(shown.unwrap_or(window)));
-        }
-        (Part::Project, MouseKind::Down(_)) => ws.set_focus(ViewId::Top),
-        (Part::Tool(tool), MouseKind::Down(_)) => return tools::segments::click(ws, tool),
-        (Part::More, MouseKind::Down(_)) => {
-            return Some(Intent::command(ws.command_view(), "Windows"));
-        }
-        _ => {}
+/// Focuses a tab's window, or a visible one on the same buffer.
+pub(crate) fn show(ws: &mut Workspace, window: WindowId) {
+    let buffer = listed_buffer(ws, window);
+    let is_same = |id: &WindowId| buffer.is_some() && listed_buffer(ws, *id) == buffer;
+    let shown = ws.geometry.visible_windows().find(is_same);
+    let view = ViewId::Body(shown.unwrap_or(window));
+    if ws.text(view).is_some() {
+        ws.set_focus(view);
     }
-    None
 }

@@ -83,8 +83,7 @@ impl Renderer {
     }
 
     /// Records a frame as shown, and returns its grid.
-    pub(crate) fn present(&mut self, ws: &mut Workspace, mut frame: Frame) -> Rc<Grid> {
-        ws.geometry.file_row = std::mem::take(&mut frame.file_row);
+    pub(crate) fn present(&mut self, ws: &Workspace, frame: Frame) -> Rc<Grid> {
         let grid = frame.grid.clone();
         if let Some(state) = &ws.session.client.node().map(Node::shown_state) {
             self.seen.extend(frame.ends(state));

@@ -1,12 +1,10 @@
 //! The status text in the top row.
 
-use apex_core::ids::{SERVER, TermId, ViewId};
+use apex_core::ids::{SERVER, ViewId};
 use apex_core::model::decoration::Kind;
 use apex_core::replica::sharing;
 use apex_core::text::Span;
-use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::intent::Intent;
 use crate::app::terminal::{self, copy, win};
 use crate::app::tools::questions;
 use crate::app::windows::panel::running_commands;
@@ -15,13 +13,6 @@ use crate::view::Status;
 
 /// How long the top row mentions a window that was not given the focus.
 const BACKGROUND_MS: u64 = 10_000;
-
-/// The status, and the part of it that can be clicked.
-pub(crate) struct StatusLine {
-    pub(crate) status: Status,
-    /// The names of the running commands with which the text starts. May be empty.
-    commands: String,
-}
 
 /// Chooses the most important thing to show. `warning` is about the connection or lost text.
 /// `hint` says how to finish for a waiting program, and hides notices that are not alarms.
@@ -33,11 +24,7 @@ pub(crate) fn line(
     progress: Option<String>,
     hint: Option<String>,
     is_block: bool,
-) -> StatusLine {
-    let alone = |status| StatusLine {
-        status,
-        commands: String::new(),
-    };
+) -> Status {
     let place = background_status(ws);
     let has_place = place.is_some();
     let notice = match (place, notice) {
@@ -57,7 +44,7 @@ pub(crate) fn line(
         if let Some(hint) = hint.filter(|_| !status.is_alarm) {
             status.text = format!("{} | {hint}", status.text);
         }
-        return alone(status);
+        return status;
     }
     let notice = notice
         .filter(|it| it.is_alarm || hint.is_none())
@@ -68,14 +55,13 @@ pub(crate) fn line(
         .or_else(|| diagnostic_status(ws))
         .map(plain);
     let commands = running_commands(ws);
-    let status = match (notice, annotation.or_else(|| annotation_status(ws))) {
-        (Some(notice), _) if notice.is_alarm || has_place => return alone(notice),
-        (_, Some(annotation)) => return alone(annotation),
+    match (notice, annotation.or_else(|| annotation_status(ws))) {
+        (Some(notice), _) if notice.is_alarm || has_place => notice,
+        (_, Some(annotation)) => annotation,
         (Some(notice), None) if commands.is_empty() => notice,
         (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),
-        (None, None) => plain(commands.clone()),
-    };
-    StatusLine { status, commands }
+        (None, None) => plain(commands),
+    }
 }
 
 const fn plain(text: String) -> Status {
@@ -195,28 +181,4 @@ fn annotation_status(ws: &Workspace) -> Option<Status> {
         .max_by_key(|(_, note)| note.severity)?;
     let line = worst.message.lines().next().unwrap_or_default();
     Some(plain(line.to_owned()))
-}
-
-/// Returns whether the status starts with a text, and column `x` of the top row is in the status.
-pub(crate) fn is_at(ws: &Workspace, line: &StatusLine, text: &str, x: u16) -> bool {
-    let shown = &line.status.text;
-    shown.starts_with(text)
-        && usize::from(x) + shown.width() + 1 >= usize::from(ws.geometry.size.width)
-}
-
-/// Returns `Kill` if column `x` of the top row is on the name of a running command.
-pub(crate) fn kill_at(ws: &Workspace, line: &StatusLine, x: u16) -> Option<Intent> {
-    let StatusLine { status, commands } = line;
-    // The status is right-aligned and followed by a space.
-    let start = usize::from(ws.geometry.size.width).saturating_sub(status.text.width() + 1);
-    let column = usize::from(x).checked_sub(start)?;
-    let mut end = 0;
-    let path = commands.split_whitespace().find(|name| {
-        end += name.width() + 1;
-        column < end
-    })?;
-    Some(Intent::command(
-        ViewId::Top,
-        format!("Kill {}", path.rsplit('/').next()?),
-    ))
 }

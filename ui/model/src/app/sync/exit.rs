@@ -177,16 +177,6 @@ fn private_warnings(ws: &Workspace, engine: &Engine, recovery: &Recovery) -> Vec
     recovery.warning().into_iter().chain(unsaved).collect()
 }
 
-/// Returns whether any input, edit or save has yet to be confirmed.
-pub(crate) fn has_unconfirmed(ws: &Workspace, engine: &Engine, gate: &Gate) -> bool {
-    let client = &ws.session.client;
-    !ws.pending.is_empty()
-        || !gate.is_empty()
-        || client.is_recovering()
-        || client.unsynced_count() > 0
-        || is_saving(engine)
-}
-
 /// Returns the buffers with edits that the daemon has not stored, and the text that has not reached
 /// a buffer, as buffers of its own. Private text is left out.
 pub(crate) fn unstored_copies(ws: &Workspace, stranded: Option<Stranded>) -> Vec<Buffer> {
@@ -208,64 +198,76 @@ pub(crate) fn unstored_copies(ws: &Workspace, stranded: Option<Stranded>) -> Vec
     copies
 }
 
-fn is_saving(engine: &Engine) -> bool {
-    engine.saving().next().is_some()
-        || engine.deferred_saves().next().is_some()
-        || engine.is_busy_with(Kind::SaveAll)
+/// The places that can have work which the daemon has not confirmed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Unconfirmed<'a> {
+    pub(crate) ws: &'a Workspace,
+    pub(crate) engine: &'a Engine,
+    pub(crate) gate: &'a Gate,
+    pub(crate) recovery: &'a Recovery,
 }
 
-/// Returns whether a front end should ask before it is closed.
-pub(crate) fn is_at_risk(
-    ws: &Workspace,
-    engine: &Engine,
-    gate: &Gate,
-    recovery: &Recovery,
-) -> bool {
-    !private_edits::unconfirmed(ws).is_empty()
-        || recovery.warning().is_some()
-        || is_saving(engine)
-        || ws.session.is_offline()
-            && (has_unconfirmed(ws, engine, gate) || !losses(ws, engine, recovery).is_empty())
-}
+impl Unconfirmed<'_> {
+    /// Returns whether there is any such input, edit or save.
+    pub(crate) fn exists(self) -> bool {
+        let client = &self.ws.session.client;
+        !self.ws.pending.is_empty()
+            || !self.gate.is_empty()
+            || client.is_recovering()
+            || client.unsynced_count() > 0
+            || self.is_saving()
+    }
 
-/// Describes everything unconfirmed, for printing after the UI has exited.
-pub(crate) fn report(
-    ws: &Workspace,
-    engine: &Engine,
-    gate: &Gate,
-    recovery: &Recovery,
-) -> Option<String> {
-    // Their target is unknown, so they could be a secret.
-    let count = gate.len();
-    let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
-    if !ws.session.is_attached() {
-        return held;
+    fn is_saving(self) -> bool {
+        self.engine.saving().next().is_some()
+            || self.engine.deferred_saves().next().is_some()
+            || self.engine.is_busy_with(Kind::SaveAll)
     }
-    let mut lines = Vec::new();
-    let typed = pending::text(ws);
-    if !typed.is_empty() {
-        lines.push(format!("typed but not yet applied:\n{typed}"));
+
+    /// Returns whether a front end should ask before it is closed.
+    pub(crate) fn is_at_risk(self) -> bool {
+        !private_edits::unconfirmed(self.ws).is_empty()
+            || self.recovery.warning().is_some()
+            || self.is_saving()
+            || self.ws.session.is_offline()
+                && (self.exists() || !losses(self.ws, self.engine, self.recovery).is_empty())
     }
-    if pending::has_commands(ws) {
-        lines.push("a queued command was not run; check that your files are saved".into());
+
+    /// Describes all of it, for printing after the UI has exited.
+    pub(crate) fn report(self) -> Option<String> {
+        let ws = self.ws;
+        // Their target is unknown, so they could be a secret.
+        let count = self.gate.len();
+        let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
+        if !ws.session.is_attached() {
+            return held;
+        }
+        let mut lines = Vec::new();
+        let typed = pending::text(ws);
+        if !typed.is_empty() {
+            lines.push(format!("typed but not yet applied:\n{typed}"));
+        }
+        if pending::has_commands(ws) {
+            lines.push("a queued command was not run; check that your files are saved".into());
+        }
+        lines.extend(held);
+        lines.extend(unjournaled_text(ws));
+        lines.extend(unconfirmed_warning(ws));
+        if ws.session.is_offline() {
+            lines.extend(private_warnings(ws, self.engine, self.recovery));
+        }
+        if ws.session.client.is_recovering() {
+            lines.push("edits made before another UI took over have not been recovered yet".into());
+        }
+        for (buffer, _) in self.engine.saving() {
+            let name = ws.state().buffer(buffer).map_or("a file", Buffer::name);
+            lines.push(format!("{name}: apexd has not confirmed the save"));
+        }
+        for name in self.engine.deferred_saves() {
+            lines.push(format!("{name}: not saved, because apexd was disconnected"));
+        }
+        (!lines.is_empty()).then(|| lines.join("\n"))
     }
-    lines.extend(held);
-    lines.extend(unjournaled_text(ws));
-    lines.extend(unconfirmed_warning(ws));
-    if ws.session.is_offline() {
-        lines.extend(private_warnings(ws, engine, recovery));
-    }
-    if ws.session.client.is_recovering() {
-        lines.push("edits made before another UI took over have not been recovered yet".into());
-    }
-    for (buffer, _) in engine.saving() {
-        let name = ws.state().buffer(buffer).map_or("a file", Buffer::name);
-        lines.push(format!("{name}: apexd has not confirmed the save"));
-    }
-    for name in engine.deferred_saves() {
-        lines.push(format!("{name}: not saved, because apexd was disconnected"));
-    }
-    (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
 fn unjournaled_text(ws: &Workspace) -> impl Iterator<Item = String> {

@@ -202,8 +202,8 @@ fn a_held_click_keeps_to_its_row() {
         is_shifted: false,
     };
     let app = &mut world.uis[0].app;
-    let (ws, rows) = (&app.ws, &mut app.router.contents.rows);
-    rows.on_arrival(ws, &Input::Mouse(mouse), true);
+    let clicks = &mut app.router.clicks;
+    clicks.on_arrival(&app.ws, &Input::Mouse(mouse), true);
     tool.edit(&mut world, Span::at(7), "     new\n");
     let app = &mut world.uis[0].app;
     app.router.press(&mut app.ws, &Input::Mouse(mouse)).unwrap();

@@ -459,15 +459,51 @@ fn keys_for_an_open_that_fails_are_recovered_until_the_user_acknowledges() {
 }
 
 #[test]
+fn a_held_click_does_not_land_in_the_file_that_has_replaced_its_own() {
+    for typed in ["", "word"] {
+        let mut world = after_unheard("New g");
+        world.check_frame(0);
+        let (x, y) = world.find(0, "ld");
+        for kind in [MouseKind::Down(Button::First), MouseKind::Up(Button::First)] {
+            let mouse = Mouse {
+                x,
+                y,
+                kind,
+                is_marked: false,
+                is_shifted: false,
+            };
+            world.update(0, Event::Input(Input::Mouse(mouse)));
+        }
+        if !typed.is_empty() {
+            world.press(0, typed);
+        }
+        world.run();
+        let view = world.uis[0].app.ws.command_view();
+        assert_eq!(world.shown(0, view), "|one\ntwo\n");
+        assert_eq!(world.text_of("/t/f").unwrap(), "old");
+        let kept = world.text_of("/t/+Private+Recovered").unwrap_or_default();
+        assert_eq!(
+            kept.contains("word"),
+            !typed.is_empty(),
+            "{}",
+            world.status(0)
+        );
+    }
+}
+
+#[test]
 fn cancelling_and_exit_end_a_wait_and_only_a_possible_password_is_dropped() {
     for (command, is_kept) in [("New g", true), ("New pass.1/key", false), ("Term", false)] {
-        for way_out in ["Shift-F2", "Ctrl-Q Ctrl-Q Shift-F2"] {
+        for (way_out, cause) in [
+            ("Shift-F2", "cancelled"),
+            ("Ctrl-Q Ctrl-Q Shift-F2", "Exit again"),
+        ] {
             let mut world = after_unheard(command);
             world.press(0, "words");
             world.stall(1000);
             world.press(0, way_out);
             assert!(world.uis[0].app.router.gate.is_empty());
-            assert!(world.status(0).contains("cancelled"), "{}", world.status(0));
+            assert!(world.status(0).contains(cause), "{}", world.status(0));
             world.run();
             let recovered = world.text_of("/t/+Recovered").unwrap_or_default();
             assert_eq!(recovered.contains("words"), is_kept, "{command} {way_out}");

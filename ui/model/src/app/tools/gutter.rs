@@ -8,13 +8,9 @@ use apex_core::text::wildcard;
 
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Mouse, MouseKind};
-use crate::layout::Target;
 
 /// Returns the commands for a press beside a line, if tools that may read the file have any.
-pub(crate) fn click(ws: &Workspace, mouse: Mouse) -> Option<Vec<Invocation>> {
-    let Target::Text(view @ ViewId::Body(_)) = ws.geometry.target(mouse.x, mouse.y) else {
-        return None;
-    };
+pub(crate) fn click(ws: &Workspace, view: ViewId, mouse: Mouse) -> Option<Vec<Invocation>> {
     let ((_, buffer, shown), area) = ws.text(view).zip(ws.geometry.text_area(view))?;
     let is_shared_file = buffer.kind() == BufferKind::File && !buffer.is_private();
     if mouse.kind != MouseKind::Down(Button::First) || mouse.x >= area.x || !is_shared_file {

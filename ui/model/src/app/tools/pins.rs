@@ -1,20 +1,17 @@
 //! Clicks on pinned rows.
 
+use apex_core::ids::ViewId;
 use apex_core::text::Span;
 
 use crate::app::windows::scroll::{Reveal, reveal};
 use crate::app::workspace::Workspace;
 use crate::input::Mouse;
-use crate::layout::Target;
 use crate::layout::wrap::Decor;
 
 /// If a button is pressed on a pinned row, moves the cursor to the line that it stands for, and
 /// scrolls that under the pointer.
-pub(crate) fn click(ws: &mut Workspace, mouse: Mouse) -> Option<()> {
-    let Target::Text(view) = ws.geometry.target(mouse.x, mouse.y) else {
-        return None;
-    };
-    let area = ws.geometry.text_area(view).filter(|_| mouse.is_press())?;
+pub(crate) fn click(ws: &mut Workspace, view: ViewId, mouse: Mouse) -> Option<()> {
+    let area = ws.geometry.text_area(view)?;
     let ((flow, height), (_, buffer, shown)) = ws.flow(view).zip(ws.text(view))?;
     let index = mouse
         .y

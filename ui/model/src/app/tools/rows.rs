@@ -2,7 +2,7 @@
 //!
 //! Moving among the rows is local. Everything else runs one of the tool's commands.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use apex_core::ids::{Millis, Version, ViewId};
 use apex_core::model::buffer::Buffer;
@@ -17,16 +17,11 @@ use crate::app::windows::DOUBLE_CLICK_MS;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
-use crate::input::{Button, Edit, Input, Motion, Mouse, MouseKind};
+use crate::input::{Button, Edit, Motion, Mouse, MouseKind};
 use crate::layout::Target;
-
-/// The most clicks that wait for their turn.
-const CLICK_COUNT_MAX: usize = 64;
 
 #[derive(Debug, Default)]
 pub(crate) struct Rows {
-    /// The clicks that have arrived and have not been routed.
-    clicks: VecDeque<Click>,
     /// The last click that ran a command.
     last_click: Option<Click>,
     /// The visible panels at the last update.
@@ -39,7 +34,7 @@ pub(crate) struct Rows {
 
 /// A press on a row. It may be held while the rows change, so its target is found on arrival.
 #[derive(Debug)]
-struct Click {
+pub(crate) struct Click {
     cell: (u16, u16),
     time: Millis,
     view: ViewId,
@@ -57,20 +52,6 @@ struct Shown {
 }
 
 impl Rows {
-    /// Notes the row under a press. `is_first` is whether no earlier input is still held.
-    pub(crate) fn on_arrival(&mut self, ws: &Workspace, input: &Input, is_first: bool) {
-        if is_first {
-            self.clicks.clear();
-        }
-        if let Input::Mouse(mouse) = input
-            && mouse.is_press()
-            && ws.session.is_attached()
-            && self.clicks.len() < CLICK_COUNT_MAX
-        {
-            self.clicks.extend(Click::at(ws, mouse.x, mouse.y));
-        }
-    }
-
     /// Notes whether the user has gone to another row, in a panel or from its comparison.
     fn watch_row(&mut self, ws: &Workspace) {
         let last = self.followed.take();
@@ -106,26 +87,12 @@ impl Rows {
         Some(Intent::tool(ws, view, ws.state().dock_of(view)?.tool, line))
     }
 
-    /// Handles a press in a panel. No button selects or executes the text there.
-    pub(crate) fn on_mouse(&mut self, ws: &mut Workspace, mouse: Mouse) -> Outcome<()> {
-        let MouseKind::Down(button) = mouse.kind else {
-            return Outcome::Left(());
-        };
-        let cell = (mouse.x, mouse.y);
-        let index = self.clicks.iter().position(|click| click.cell == cell);
-        if let Some(click) = index.and_then(|index| self.clicks.drain(..=index).next_back()) {
-            return Outcome::Used(self.click(ws, click, button));
-        }
-        match ws.geometry.target(mouse.x, mouse.y) {
-            Target::Text(view) if ws.kind(view) == WindowKind::List => {
-                ws.set_focus(view);
-                Outcome::Used(None)
-            }
-            _ => Outcome::Left(()),
-        }
-    }
-
-    fn click(&mut self, ws: &mut Workspace, click: Click, button: Button) -> Option<Intent> {
+    pub(crate) fn click(
+        &mut self,
+        ws: &mut Workspace,
+        click: Click,
+        mouse: Mouse,
+    ) -> Option<Intent> {
         let view = click.view;
         let at = click.row.exact(ws.node());
         let Some(at) = at.filter(|at| !at.is_empty()) else {
@@ -149,7 +116,7 @@ impl Rows {
         let row = panel::row_at(text(ws, view)?, at.q0)?;
         ws.set_focus(view);
         go_to(ws, view, row, Reveal::Near);
-        if button != Button::First {
+        if mouse.kind != MouseKind::Down(Button::First) {
             return None;
         }
         let is_toggle = click.is_on_expander;
@@ -176,7 +143,7 @@ impl Part for Rows {
 }
 
 impl Click {
-    fn at(ws: &Workspace, x: u16, y: u16) -> Option<Self> {
+    pub(crate) fn at(ws: &Workspace, Mouse { x, y, .. }: Mouse) -> Option<Self> {
         let Target::Text(view) = ws.geometry.target(x, y) else {
             return None;
         };

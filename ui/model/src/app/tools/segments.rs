@@ -4,7 +4,6 @@ use apex_core::ids::AttachmentId;
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::app::intent::Intent;
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;
 
@@ -33,22 +32,7 @@ pub(crate) fn as_status(ws: &Workspace) -> String {
     text.trim_end().into()
 }
 
-/// Returns the command for a click in column `x`, if the status consists of the segments.
-pub(crate) fn click_status(ws: &Workspace, status: &str, x: u16) -> Option<Intent> {
-    let mut start = usize::from(ws.geometry.size.width);
-    let (tool, _) = shown(ws).into_iter().rfind(|(_, text)| {
-        start = start.saturating_sub(text.width());
-        start <= usize::from(x)
-    })?;
-    click(ws, tool).filter(|_| status == as_status(ws))
-}
-
-pub(crate) fn click(ws: &Workspace, tool: AttachmentId) -> Option<Intent> {
-    let line = &nearest(ws, tool)?.command;
-    (!line.is_empty()).then(|| Intent::tool(ws, ws.command_view(), super::name(ws, tool), line))
-}
-
-fn nearest(ws: &Workspace, tool: AttachmentId) -> Option<&StatusSegment> {
+pub(crate) fn nearest(ws: &Workspace, tool: AttachmentId) -> Option<&StatusSegment> {
     let segments = ws
         .segments
         .get(&tool)

@@ -22,7 +22,7 @@ use crate::app::input::pending;
 use crate::app::input::queue::{Paste, Step};
 use crate::app::intent::is_listing;
 use crate::app::overlay::assist::Used;
-use crate::app::overlay::prompt::{History, Prompt};
+use crate::app::overlay::prompt::Prompt;
 use crate::app::overlay::stack::Overlays;
 use crate::app::terminal::{self, copy};
 use crate::app::workspace::Workspace;
@@ -37,7 +37,6 @@ use crate::input::{Edit, Input};
 #[derive(Debug)]
 pub(crate) struct Keys<'a> {
     pub(crate) vim: &'a mut Vim,
-    pub(crate) ex_history: &'a mut History,
     pub(crate) bindings: &'a mut Bindings,
     pub(crate) gate: &'a mut Gate,
     pub(crate) macros: &'a mut Macros,
@@ -66,14 +65,11 @@ impl Keys<'_> {
             _ if is_plain => None,
             Input::Key(key) if key.may_follow_escape => {
                 let is_busy = !self.vim.is_idle() || self.bindings.is_in_sequence() || has_overlay;
-                let mode = self
-                    .vim
-                    .keyboard(ws)
-                    .filter(|_| !has_overlay)
-                    .map(|it| match it {
-                        Keyboard::Vim(mode) => mode,
-                        _ => Mode::Operator,
-                    });
+                let mode = match self.vim.keyboard(ws) {
+                    Some(Keyboard::Vim(mode)) if !has_overlay => Some(mode),
+                    Some(_) if !has_overlay => Some(Mode::Operator),
+                    _ => None,
+                };
                 let keys = [Key::new(Code::Esc), key.after_escape()].map(Input::Key);
                 self.bindings
                     .keymap
@@ -137,7 +133,12 @@ impl Keys<'_> {
         let is_form = || tools.in_place_of_saving(ws, view).is_some();
         let parsed = match word {
             // A comparison's `do` and `dp` are the only actions that follow an operator.
-            Word::Counted(_) if self.vim.operator().is_some_and(|it| it != Operator::Delete) => {
+            Word::Counted(_)
+                if self
+                    .vim
+                    .operator()
+                    .is_some_and(|operator| operator != Operator::Delete) =>
+            {
                 self.vim.feed(Word::Unknown)
             }
             Word::Counted(name) => {
@@ -255,7 +256,7 @@ impl Keys<'_> {
 
     pub(crate) fn submit_ex(&mut self, ws: &mut Workspace, line: String) -> Result {
         if !self.macros.is_playing() {
-            self.ex_history.add(&line);
+            self.overlays.ex_history.add(&line);
             self.vim.on_line(&line);
         }
         self.admit(ws, Verb::Ex(line).into())
@@ -300,7 +301,9 @@ impl Keys<'_> {
             Next::Nothing => {}
             Next::Play(steps) => self.play(ws, steps)?,
             Next::Capture(line, input) => self.play(ws, vec![Step::Capture(view, line, input)])?,
-            Next::Prompt(text) => self.overlays.push(Prompt::for_vim(self.ex_history, &text)),
+            Next::Prompt(text) => self
+                .overlays
+                .push(Prompt::for_vim(&self.overlays.ex_history, &text)),
         }
         Ok(())
     }
@@ -352,7 +355,11 @@ impl Keys<'_> {
         let is_first = !self.bindings.is_in_sequence()
             && !self.overlays.has_keyboard()
             && self.bindings.tools.reading.is_none();
-        let keyboard = self.vim.keyboard(ws).filter(|_| is_first);
+        let keyboard = if is_first {
+            self.vim.keyboard(ws)
+        } else {
+            None
+        };
         let bound = || self.bindings.peek(ws, key.into(), keyboard?);
         let is_typed = |c| !is_mapped || bound() == Some(Input::typed(c));
         match (keyboard, key.text()) {

@@ -36,7 +36,7 @@ pub(crate) fn is_reading(ws: &Workspace) -> bool {
 pub(crate) fn paint(ws: &Workspace, grid: &mut Rc<Grid>) {
     for view in ws.geometry.visible_bodies() {
         if let Some(id) = awaited_in(ws, view)
-            && let Some(area) = ws.geometry.text_area(view).filter(|it| it.height > 0)
+            && let Some(area) = ws.geometry.text_area(view).filter(|area| area.height > 0)
         {
             let notice = if ws.session.is_offline() {
                 "This file will arrive when the connection returns.".into()

@@ -51,7 +51,7 @@ impl<'a> Sides<'a> {
         self.ws
             .geometry
             .visible_bodies()
-            .any(|it| it == self.views[side])
+            .any(|view| view == self.views[side])
     }
 
     pub(crate) fn list(self) -> Option<ViewId> {
@@ -93,8 +93,8 @@ impl<'a> Sides<'a> {
             };
             let top = flow.top(&texts[side], self.scroll(side).0.start);
             flow.for_screen_rows(&texts[side], top, height, &mut |row, line| {
-                let foreign = line.and_then(|it| it.other_row);
-                let (of, start) = foreign.map_or((side, row.start), |it| (other(side), it));
+                let foreign = line.and_then(|line| line.other_row);
+                let (of, start) = foreign.map_or((side, row.start), |start| (other(side), start));
                 let end = texts[of].line_end(start);
                 match spans[of].last_mut() {
                     Some(last) if start <= last.q1 + 1 => last.q1 = end,

@@ -12,7 +12,11 @@ const HEAD_COUNT: u64 = 8000;
 
 pub(crate) fn is_binary(buffer: &Buffer) -> bool {
     let head = Span::new(0, HEAD_COUNT.min(buffer.text().len()));
-    buffer.kind() == BufferKind::File && buffer.text().chunks_of(head).any(|it| it.contains('\0'))
+    buffer.kind() == BufferKind::File
+        && buffer
+            .text()
+            .chunks_of(head)
+            .any(|chunk| chunk.contains('\0'))
 }
 
 /// The user's answers.

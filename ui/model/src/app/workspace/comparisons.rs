@@ -73,7 +73,7 @@ impl Comparisons {
     pub(crate) fn has(&self, window: WindowId) -> bool {
         self.all
             .iter()
-            .any(|it| it.record.windows.contains(&window))
+            .any(|open| open.record.windows.contains(&window))
     }
 
     pub(crate) fn shown(&self) -> Option<&Open> {
@@ -86,26 +86,38 @@ impl Comparisons {
 
     /// Returns which side of the shown comparison a view is.
     pub(crate) fn side_of(&self, view: ViewId) -> Option<usize> {
-        self.shown()?.views().iter().position(|it| *it == view)
+        self.shown()?.views().iter().position(|side| *side == view)
     }
 
     /// Follows the records and the focus. If the focused side has been replaced, it returns the
     /// window in its place.
     pub(crate) fn update(&mut self, node: &Node, focus: Option<WindowId>) -> Option<WindowId> {
         let state = node.state();
-        let was_inside = self.shown().is_some_and(|it| it.side_of(focus).is_some());
+        let was_inside = self
+            .shown()
+            .is_some_and(|open| open.side_of(focus).is_some());
         let layout = state.applied(Shard::Layout);
-        let mut records = self.all.iter().map(|it| &it.record).chain(&self.foreign);
-        let is_current =
-            records.all(|it| state.comparison_of(it.windows[AFTER]).as_ref() == Some(it));
-        let is_unknown = focus.is_some_and(|it| state.is_side(it)) && !was_inside;
+        let mut records = self
+            .all
+            .iter()
+            .map(|open| &open.record)
+            .chain(&self.foreign);
+        let is_current = records
+            .all(|record| state.comparison_of(record.windows[AFTER]).as_ref() == Some(record));
+        let is_unknown = focus.is_some_and(|window| state.is_side(window)) && !was_inside;
         if self.layout != layout || is_unknown || !is_current {
             self.layout = layout;
             self.load(node, focus, was_inside);
         }
-        let is_replaced = was_inside && focus.is_some_and(|it| !self.has(it));
-        let successor = self.shown().map(Open::window).filter(|_| is_replaced);
-        if let Some(window) = successor.or(focus).filter(|_| !self.all.is_empty()) {
+        let is_replaced = was_inside && focus.is_some_and(|window| !self.has(window));
+        let successor = if is_replaced {
+            self.shown().map(Open::window)
+        } else {
+            None
+        };
+        if !self.all.is_empty()
+            && let Some(window) = successor.or(focus)
+        {
             self.follow_focus(state, window);
         }
         successor
@@ -113,25 +125,26 @@ impl Comparisons {
 
     fn load(&mut self, node: &Node, focus: Option<WindowId>, was_inside: bool) {
         let state = node.state();
-        let document = focus.filter(|it| is_document(state, *it));
-        let was_shown = self.shown().map(|it| it.record.windows);
+        let document = focus.filter(|window| is_document(state, *window));
+        let was_shown = self.shown().map(|open| open.record.windows);
         let mut old = std::mem::take(&mut self.all);
         self.shown = None;
         self.foreign.clear();
         let mut records: Vec<_> = state.comparisons().collect();
         // A new one of this UI's takes the place of another UI's that the user has visited.
-        records.order_by_key(|it| it.ui != node.attachment());
+        records.order_by_key(|record| record.ui != node.attachment());
         for record in records {
             let is_own = record.ui == node.attachment();
-            let is_new = old.iter().all(|it| it.record != record);
-            let is_same = |it: &mut Open| {
-                it.record.description.name == record.description.name
-                    && (it.record.ui == record.ui || is_own && is_new)
+            let is_new = old.iter().all(|open| open.record != record);
+            let is_same = |open: &mut Open| {
+                open.record.description.name == record.description.name
+                    && (open.record.ui == record.ui || is_own && is_new)
             };
             let known = old
                 .extract_if(.., is_same)
-                .max_by_key(|it| Some(it.record.windows) == was_shown);
-            let is_entered = !was_inside && focus.is_some_and(|it| record.windows.contains(&it));
+                .max_by_key(|open| Some(open.record.windows) == was_shown);
+            let is_entered =
+                !was_inside && focus.is_some_and(|window| record.windows.contains(&window));
             if known.is_none() && !is_own && !is_entered {
                 self.foreign.push(record);
                 continue;
@@ -143,7 +156,7 @@ impl Comparisons {
                 self.companion = document;
             } else if known
                 .as_ref()
-                .is_some_and(|it| Some(it.record.windows) == was_shown)
+                .is_some_and(|open| Some(open.record.windows) == was_shown)
             {
                 self.shown.get_or_insert(self.all.len());
             }
@@ -159,7 +172,7 @@ impl Comparisons {
 
     fn follow_focus(&mut self, state: &State, window: WindowId) {
         let has_focus =
-            |it: &Open| it.side_of(Some(window)).is_some() || it.list(state) == Some(window);
+            |open: &Open| open.side_of(Some(window)).is_some() || open.list(state) == Some(window);
         if !self.shown().is_some_and(has_focus) {
             let is_left = is_document(state, window) && self.companion != Some(window);
             let focused = self.all.iter().position(has_focus);
@@ -168,7 +181,8 @@ impl Comparisons {
                 self.companion = None;
             }
         }
-        self.companion.take_if(|it| !is_document(state, *it));
+        self.companion
+            .take_if(|window| !is_document(state, *window));
         if let Some(open) = self.shown_mut() {
             open.side = open.side_of(Some(window)).unwrap_or(open.side);
         }
@@ -176,7 +190,7 @@ impl Comparisons {
 
     /// Brings the differences of the shown comparison up to date.
     pub(crate) fn follow_edits(&mut self, session: &Session) {
-        let has_changed = self.shown_mut().and_then(|it| it.follow_edits(session));
+        let has_changed = self.shown_mut().and_then(|open| open.follow_edits(session));
         self.revision += u64::from(has_changed == Some(true));
     }
 
@@ -196,7 +210,7 @@ impl Comparisons {
             is_cut: open
                 .compared
                 .as_ref()
-                .is_some_and(|(_, it)| it.longest > WRAPPED_COUNT_MAX),
+                .is_some_and(|(_, differences)| differences.longest > WRAPPED_COUNT_MAX),
         })
     }
 
@@ -217,7 +231,8 @@ impl Open {
         let description = &record.description;
         // The rows of a built-in list can be versions of one file, each with its own changes.
         let is_next_row = description.tool.is_empty() && record.mode != Mode::Update;
-        let old = old.filter(|it| it.record.description.path == description.path && !is_next_row);
+        let old =
+            old.filter(|open| open.record.description.path == description.path && !is_next_row);
         let start = match (description.line, &old) {
             _ if is_visited => Start::Cursor,
             (0, Some(old)) => old.start.unwrap_or(Start::Cursor),
@@ -257,12 +272,12 @@ impl Open {
         self.record
             .windows
             .iter()
-            .position(|it| Some(*it) == window)
+            .position(|own| Some(*own) == window)
     }
 
     /// Returns the panel whose rows it steps through.
     pub(crate) fn list(&self, state: &State) -> Option<WindowId> {
-        let name = Some(&self.record.description.panel).filter(|it| !it.is_empty())?;
+        let name = Some(&self.record.description.panel).filter(|panel| !panel.is_empty())?;
         let id = state
             .buffer_named(name)
             .filter(|id| state.dock(*id).is_some())?;
@@ -275,7 +290,7 @@ impl Open {
         let buffers = self.buffers(node.state())?;
         let is_current = |side: usize| {
             // Text that is loaded or arrives late is not an edit.
-            let len = node.shown(buffers[side]).map(|it| it.text().len());
+            let len = node.shown(buffers[side]).map(|buffer| buffer.text().len());
             revisions[side] == node.revision(buffers[side])
                 && len == Some(differences.texts[side].len())
         };
@@ -289,7 +304,7 @@ impl Open {
         let is_loading = buffers.into_iter().any(|id| {
             let is_file = node
                 .shown(id)
-                .is_some_and(|it| it.kind() == BufferKind::File);
+                .is_some_and(|buffer| buffer.kind() == BufferKind::File);
             // A lease that moves later looks the same as a file that is being read.
             let is_read = is_file && self.start.is_some() && is_being_read(&session.client, id);
             is_read || node.state().awaits_text(id)
@@ -300,7 +315,7 @@ impl Open {
         if self.differences(node).is_some() {
             return Some(false);
         }
-        let [before, after] = buffers.map(|id| node.shown(id).map(|it| it.text().clone()));
+        let [before, after] = buffers.map(|id| node.shown(id).map(|buffer| buffer.text().clone()));
         let texts = [before?, after?];
         let old = self
             .compared
@@ -310,8 +325,8 @@ impl Open {
             for side in SIDES {
                 let old = &differences.texts[side];
                 let edit = edit_since(node, revisions[side], old, &texts[side]);
-                let len = edit.iter().fold(old.len(), |len, it| {
-                    (len + it.count()).saturating_sub(it.at.len())
+                let len = edit.iter().fold(old.len(), |len, splice| {
+                    (len + splice.count()).saturating_sub(splice.at.len())
                 });
                 (len == texts[side].len()).then_some(())?;
                 if let Some((first, last)) = edit.first().zip(edit.last()) {

@@ -116,8 +116,9 @@ impl Delivery {
 
     /// Sends queued input, and asks for confirmation when that is due.
     pub(crate) fn flush(&mut self, out: &mut Outgoing<'_>, now: Millis) {
-        let Some(node) = out.client.node().filter(|_| !out.client.is_disconnected()) else {
-            return;
+        let node = match out.client.node() {
+            Some(node) if !out.client.is_disconnected() => node,
+            _ => return,
         };
         let is_running = |term: &TermId| node.state().term(*term).is_some_and(Term::is_running);
         self.streams.retain(|term, _| is_running(term));
@@ -146,7 +147,7 @@ impl Delivery {
         let found = self
             .streams
             .iter_mut()
-            .find(|(_, it)| it.request == request);
+            .find(|(_, sent)| sent.request == request);
         let Some((&term, stream)) = found else {
             return;
         };

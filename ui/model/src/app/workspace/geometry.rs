@@ -16,7 +16,6 @@ use self::panes::Panes;
 use crate::layout::panes::Arrangement;
 use crate::layout::{Rect, Screen, Size, Target};
 use crate::view;
-use crate::view::file_row::Segment;
 use crate::view::metrics::{Layout, Options};
 
 #[derive(Debug, Default)]
@@ -34,8 +33,6 @@ pub(crate) struct Geometry {
     arranged: Arrangement,
     /// The tag in the top row. The file row has that place while neither kind has the focus.
     top: Option<ViewId>,
-    /// The file row in the last frame. It depends on the status, which a click clears.
-    pub(crate) file_row: Vec<Segment>,
     /// A window that is shown even if the layout has no room for it.
     required: Option<WindowId>,
     /// The gutter width of each visible body.
@@ -139,7 +136,7 @@ impl Geometry {
             Target::Text(ViewId::Top) => self.top.map_or(Target::Nothing, Target::Text),
             // A console's status covers this tag.
             Target::Text(ViewId::Tag(window))
-                if self.arranged.docks.fields().any(|it| it == window) =>
+                if self.arranged.docks.fields().any(|field| field == window) =>
             {
                 Target::Nothing
             }
@@ -167,7 +164,11 @@ impl Geometry {
 
     /// Returns the bodies and tags on the screen.
     pub(crate) fn visible_views(&self) -> impl Iterator<Item = ViewId> + '_ {
-        let columns = self.visible.columns.iter().map(|it| ViewId::Column(it.id));
+        let columns = self
+            .visible
+            .columns
+            .iter()
+            .map(|column| ViewId::Column(column.id));
         let both = |window| [ViewId::Body(window), ViewId::Tag(window)];
         let windows = self.visible_windows().flat_map(both);
         windows.chain(columns).chain(self.top)

@@ -34,7 +34,8 @@ pub(crate) fn edit_since(node: &Node, revision: Revision, old: &Text, new: &Text
 
 /// Returns whether an edit both deletes and inserts.
 pub(crate) fn may_move(edit: &[Splice]) -> bool {
-    edit.iter().any(|it| !it.at.is_empty()) && edit.iter().any(|it| !it.text.is_empty())
+    edit.iter().any(|splice| !splice.at.is_empty())
+        && edit.iter().any(|splice| !splice.text.is_empty())
 }
 
 pub(crate) struct MovedLines<'a> {

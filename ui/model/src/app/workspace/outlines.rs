@@ -80,7 +80,9 @@ impl Outlines {
     }
 
     pub(crate) fn closed(&self, view: ViewId) -> &[Fold] {
-        self.views.get(&view).map_or(&[], |it| it.closed.folds())
+        self.views
+            .get(&view)
+            .map_or(&[], |outline| outline.closed.folds())
     }
 
     /// Moves the outlines through new edits, and forgets those of closed views.

@@ -14,9 +14,10 @@ pub(crate) fn top(term: &Term, height: u16) -> u16 {
 /// Returns the first column that a window of this width shows. It moves by half a window, so that
 /// typing does not shift the text with every key.
 pub(crate) fn left(term: &Term, column: u16, width: u16) -> u16 {
-    let Some(beyond) = column.checked_sub(width).filter(|_| width > 0) else {
+    if width == 0 || column < width {
         return 0;
-    };
+    }
+    let beyond = column - width;
     let step = width.div_ceil(2);
     (beyond / step * step + step).min(term.columns.saturating_sub(width))
 }

@@ -39,10 +39,10 @@ impl Peers {
                 request,
                 answer: Ok(answer),
             } if self.subscription == Some(*request) => {
-                let followed = self.followed().map(|it| it.name.clone());
+                let followed = self.followed().map(|peer| peer.name.clone());
                 self.others = payload::decode(answer).ok()?;
                 self.others
-                    .retain(|it| it.id != session.node().attachment());
+                    .retain(|peer| peer.id != session.node().attachment());
                 if self.others.is_empty() {
                     self.reported = Position::default();
                 }
@@ -55,7 +55,7 @@ impl Peers {
 
     /// Moves the positions through new edits.
     pub(crate) fn advance(&mut self, node: &Node) {
-        let others = self.others.iter_mut().map(|it| &mut it.position);
+        let others = self.others.iter_mut().map(|peer| &mut peer.position);
         for position in others.chain([&mut self.reported]) {
             position.advance(node);
         }
@@ -72,7 +72,7 @@ impl Peers {
     }
 
     pub(crate) fn get(&self, id: AttachmentId) -> Option<&Participant> {
-        self.others.iter().find(|it| it.id == id)
+        self.others.iter().find(|peer| peer.id == id)
     }
 
     pub(crate) fn followed(&self) -> Option<&Participant> {
@@ -81,8 +81,8 @@ impl Peers {
 
     /// Returns whether another UI, other than a viewer, has a window on its screen or has not said.
     pub(crate) fn may_show(&self, window: WindowId) -> bool {
-        let editors = self.others.iter().filter(|it| !it.id.is_viewer());
-        let mut screens = editors.map(|it| &it.position.visible);
+        let editors = self.others.iter().filter(|peer| !peer.id.is_viewer());
+        let mut screens = editors.map(|peer| &peer.position.visible);
         self.others.is_empty() || screens.any(|all| all.is_empty() || all.contains(&window))
     }
 }

@@ -101,7 +101,7 @@ impl Session {
 
     /// Returns whether the daemon has admitted this UI only as a viewer.
     pub(crate) fn is_viewer(&self) -> bool {
-        (self.client.welcome()).is_some_and(|it| it.attachment.is_viewer())
+        (self.client.welcome()).is_some_and(|welcome| welcome.attachment.is_viewer())
     }
 
     pub(crate) fn is_offline(&self) -> bool {

@@ -45,7 +45,7 @@ impl Calls<'_> {
         self.running
             .interaction
             .as_mut()
-            .filter(|it| it.request == Some(request))
+            .filter(|latest| latest.request == Some(request))
     }
 }
 
@@ -56,38 +56,42 @@ impl Calls<'_> {
         let row = &mut self.running.calls[index];
         let call = &mut row.command;
         let own = self.running.interaction.as_mut();
-        let Some(it) = own.filter(|it| it.request == Some(call.request)) else {
+        let Some(latest) = own.filter(|latest| latest.request == Some(call.request)) else {
             return Ok(());
         };
         match step {
-            Step::Fail => it.outcome = Outcome::Failed,
-            Step::Missed => it.outcome = Outcome::Interrupted,
-            Step::PassKey => it.outcome = Outcome::Passed,
+            Step::Fail => latest.outcome = Outcome::Failed,
+            Step::Missed => latest.outcome = Outcome::Interrupted,
+            Step::PassKey => latest.outcome = Outcome::Passed,
             Step::Finish | Step::Background => self.keys.bindings.tools.reading = None,
             Step::ReadKey(_, mode) => {
-                it.has_read = true;
-                it.outcome = Outcome::Used;
-                it.offer = None;
+                latest.has_read = true;
+                latest.outcome = Outcome::Used;
+                latest.offer = None;
                 call.if_hung = IfHung::Refuse;
                 row.interest = Interest::Released;
                 self.keys.bindings.tools.reading = Some((call.tool, mode.clone()));
                 self.keys.bindings.expects_menu_key = false;
             }
-            Step::Move(_) if !it.is_motion => {
-                let name = it.command.name();
+            Step::Move(_) if !latest.is_motion => {
+                let name = latest.command.name();
                 return fail(format!(
                     "{name} can move only once, and needs effect = \"motion\""
                 ));
             }
             Step::Move(to) => {
-                let view = call.body.map(|it| it.0).filter(|_| ws.focus == it.focus);
-                let Some((view, q)) = view.and_then(|view| Some((view, locate(ws, view, to)?)))
-                else {
-                    let name = it.command.name();
+                let place = match call.body {
+                    Some((view, _)) if ws.focus == latest.focus => {
+                        Some(view).zip(locate(ws, view, to))
+                    }
+                    _ => None,
+                };
+                let Some((view, q)) = place else {
+                    let name = latest.command.name();
                     return fail(format!("the target of {name} has changed; try again"));
                 };
-                it.is_motion = false;
-                it.offer = None;
+                latest.is_motion = false;
+                latest.offer = None;
                 return self.move_to(ws, view, q, to);
             }
             _ => {}
@@ -118,12 +122,18 @@ impl Calls<'_> {
     /// Gives an input to the command that waits for a key, if it is for that. Any other input
     /// outside a dialog ends the interaction.
     pub(crate) fn give_key(&mut self, ws: &mut Workspace, input: &Input) -> Option<()> {
-        let it = self.running.interaction.as_mut()?;
+        let latest = self.running.interaction.as_mut()?;
         if self.keys.overlays.dialogs.is_open() {
-            it.offer = None;
+            latest.offer = None;
             return None;
         }
-        let reading = self.keys.bindings.tools.reading.as_ref().map(|it| it.0);
+        let reading = self
+            .keys
+            .bindings
+            .tools
+            .reading
+            .as_ref()
+            .map(|reading| reading.0);
         match (reading, input) {
             (Some(_), Input::Key(key)) if key.code == Code::Esc => {
                 self.keys
@@ -138,22 +148,22 @@ impl Calls<'_> {
                 self.keys
                     .macros
                     .append(ws, queue::Step::Input(input.clone()));
-                it.offer = Some(Offer {
+                latest.offer = Some(Offer {
                     keys: vec![key],
                     tools: Vec::new(),
                     is_typing: false,
                 });
                 self.running
                     .readers
-                    .answer(ws, Some(key), |of| Some(of) == it.request);
+                    .answer(ws, Some(key), |of| Some(of) == latest.request);
                 self.keys.bindings.tools.reading = None;
                 self.running.on_answered(tool, ws.now);
                 ws.causes.keyboard.note_answer();
                 Some(())
             }
             _ => {
-                if let Some(offer) = it.offer.as_ref().filter(|it| it.is_typing) {
-                    ws.error(&unanswered(&it.command, offer));
+                if let Some(offer) = latest.offer.as_ref().filter(|offer| offer.is_typing) {
+                    ws.error(&unanswered(&latest.command, offer));
                 }
                 self.abandon_interaction(ws);
                 None
@@ -166,19 +176,19 @@ impl Calls<'_> {
 impl Calls<'_> {
     /// Ends the interaction if later keys no longer depend on it. Returns whether it did.
     pub(crate) fn update_interaction(&mut self, ws: &mut Workspace) -> bool {
-        if let Some(it) = &mut self.running.interaction
+        if let Some(latest) = &mut self.running.interaction
             && let Some((tool, _)) = self.keys.bindings.tools.reading
         {
             let mut calls = self.running.calls.iter().map(|row| &row.command);
             let body = calls
-                .find(|call| Some(call.request) == it.request)
-                .and_then(|it| it.body);
+                .find(|call| Some(call.request) == latest.request)
+                .and_then(|call| call.body);
             let has_keyboard = body.is_some_and(|(view, _)| {
                 ws.focus == Some(view) && tools::is_open_to(ws, view, tool)
             });
             if !has_keyboard || self.keys.overlays.has_keyboard() {
                 self.keys.bindings.tools.reading = None;
-                it.outcome = Outcome::Interrupted;
+                latest.outcome = Outcome::Interrupted;
             }
         }
         let has_keyboard =
@@ -197,22 +207,28 @@ impl Calls<'_> {
         } else {
             None
         };
-        let current = self.running.interaction.as_ref().and_then(|it| it.request);
+        let current = self
+            .running
+            .interaction
+            .as_ref()
+            .and_then(|latest| latest.request);
         self.running
             .readers
             .answer(ws, None, |request| Some(request) != current);
         let is_busy = self.running.interaction.is_some() || self.keys.gate.queue.has_steps();
         self.keys.bindings.tools.report_mode(ws, is_busy);
-        ended.map(|it| self.end_interaction(ws, it)).is_some()
+        ended
+            .map(|latest| self.end_interaction(ws, latest))
+            .is_some()
     }
 
-    fn end_interaction(&mut self, ws: &mut Workspace, it: Interaction) {
-        let name = it.command.name();
-        match (it.outcome, it.offer) {
-            (Outcome::Passed, Some(offer)) if ws.focus == it.focus => {
+    fn end_interaction(&mut self, ws: &mut Workspace, latest: Interaction) {
+        let name = latest.command.name();
+        match (latest.outcome, latest.offer) {
+            (Outcome::Passed, Some(offer)) if ws.focus == latest.focus => {
                 // A macro repeats the key's usual meaning, outside the mode.
                 self.keys.macros.retract();
-                if it.has_read {
+                if latest.has_read {
                     self.keys
                         .macros
                         .append(ws, queue::Step::Input(Key::new(Code::Esc).into()));
@@ -227,8 +243,8 @@ impl Calls<'_> {
                     .conclude(ws, fail(format!("{name} does not apply here")), true);
             }
             // Its usual meaning could come on top of the tool's edit, which may still arrive.
-            (Outcome::Interrupted, Some(offer)) if !it.is_motion && !it.has_read => {
-                let cause = unanswered(&it.command, &offer);
+            (Outcome::Interrupted, Some(offer)) if !latest.is_motion && !latest.has_read => {
+                let cause = unanswered(&latest.command, &offer);
                 if offer.is_typing {
                     self.keys
                         .gate
@@ -239,12 +255,16 @@ impl Calls<'_> {
                     self.keys.gate.conclude(ws, fail(cause), true);
                 }
             }
-            (Outcome::Used, _) if !it.is_motion => {}
+            (Outcome::Used, _) if !latest.is_motion => {}
             // As after any motion that meets the end, typed keys go on.
-            (Outcome::Used, _) if !it.has_read && it.request.is_some() && ws.unseen.is_none() => {
+            (Outcome::Used, _)
+                if !latest.has_read && latest.request.is_some() && ws.unseen.is_none() =>
+            {
                 self.keys.gate.queue.unwind();
             }
-            (outcome, _) if (it.is_motion || it.has_read) && !self.keys.gate.is_refusing() => {
+            (outcome, _)
+                if (latest.is_motion || latest.has_read) && !self.keys.gate.is_refusing() =>
+            {
                 let cause = ws.unseen_error().cloned().unwrap_or_else(|| match outcome {
                     Outcome::Used => format!("{name} found no target"),
                     Outcome::Failed => format!("{name} failed"),
@@ -254,7 +274,7 @@ impl Calls<'_> {
             }
             _ => {}
         }
-        if it.is_motion {
+        if latest.is_motion {
             self.keys.drop_command(ws);
         } else if self.keys.vim.keyboard(ws) != Some(Keyboard::Literal) {
             // After its motion, `ys` still waits for the delimiters.

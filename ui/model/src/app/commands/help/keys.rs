@@ -33,32 +33,14 @@ const MOUSE_TEXT: &str = "\
 | `B3` while `B1` is held | paste |
 ";
 
-/// The user's configuration, which the help describes.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Configuration<'a> {
-    pub(crate) bindings: &'a Bindings,
-    /// The entries of the snippet files that were ignored.
-    pub(crate) snippet_problems: &'a [String],
-    /// Markdown about the front end's own keys.
-    pub(crate) key_note: &'a str,
-}
-
-impl<'a> Configuration<'a> {
-    /// Returns the lines and entries of the user's files that were ignored.
-    pub(crate) fn problems(self) -> Vec<&'a str> {
-        let all = self.bindings.problems.iter().chain(self.snippet_problems);
-        all.map(String::as_str).collect()
-    }
-}
-
 /// Returns the page that F1 shows. It fits 22 rows of 78 columns, below any keys of tools.
-pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) -> String {
-    let active = config.bindings.in_editor(ws);
+pub(super) fn overview(ws: &Workspace, bindings: &Bindings, width: usize) -> String {
+    let active = bindings.in_editor(ws);
     let cells = |(name, help): &(&str, &str)| {
         if ws.has_vim_keys() {
             return Some(format!("| {} | {help} ", code(name)));
         }
-        let action = config.bindings.keymap.action(name);
+        let action = bindings.keymap.action(name);
         let input =
             action.map_or_else(|| Input::command((*name).to_owned()), |it| it.input.clone());
         // Without a key, the palette finds it by name.
@@ -77,7 +59,7 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
         lines.extend(rows.iter().filter_map(cells));
         lines
     });
-    let mut page = local_keys(ws, config);
+    let mut page = local_keys(ws, bindings);
     if width >= SIDE_BY_SIDE_WIDTH {
         for index in 0..left.len().max(right.len()) {
             let [left, right] = [&left, &right].map(|it| it.get(index).map_or("| | ", |it| it));
@@ -86,11 +68,11 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
     } else {
         page += &format!("{}|\n\n{}|\n", left.join("|\n"), right.join("|\n"));
     }
-    if !config.key_note.is_empty() {
-        page += &format!("\n{}\n", config.key_note);
+    if !bindings.key_note.is_empty() {
+        page += &format!("\n{}\n", bindings.key_note);
     }
     let link = |(title, _): &(&str, String)| format!("[{title}](keys.md#{})", anchor(title));
-    let mut sections = sections(ws, config);
+    let mut sections = sections(ws, bindings);
     // The links to the vim keys would not fit beside those to all other keys.
     sections.retain(|(title, _)| {
         !ws.has_vim_keys()
@@ -108,9 +90,9 @@ pub(super) fn overview(ws: &Workspace, config: Configuration<'_>, width: usize) 
 }
 
 /// Returns the page of all keys and commands.
-pub(super) fn all(ws: &Workspace, config: Configuration<'_>) -> String {
+pub(super) fn all(ws: &Workspace, bindings: &Bindings) -> String {
     let section = |(title, body): (&str, String)| format!("## {title}\n\n{body}\n");
-    let sections: String = sections(ws, config).into_iter().map(section).collect();
+    let sections: String = sections(ws, bindings).into_iter().map(section).collect();
     format!(
         "# All keys\n\nKeys with a space between them are pressed one after the other. The palette \
          finds an action by name, and [keys.toml](key-bindings.md#changing-keys) binds it.\n\n\
@@ -119,15 +101,15 @@ pub(super) fn all(ws: &Workspace, config: Configuration<'_>) -> String {
 }
 
 /// Returns the title and Markdown of each section that is not empty.
-fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, String)> {
-    let keymap = &config.bindings.keymap;
-    let active = config.bindings.in_editor(ws);
+fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> {
+    let keymap = &bindings.keymap;
+    let active = bindings.in_editor(ws);
     let no_tools = Layer::default();
     let in_terminal = keymap.bindings(Scope::Terminal, &no_tools);
     let in_terminal: Vec<_> = in_terminal.cloned().collect();
     let item = |problem: &str| format!("- {}\n", escape(problem));
-    let mut sections = vec![(MISTAKES, config.problems().into_iter().map(item).collect())];
-    let clashes = config.bindings.tools.clashes().iter();
+    let mut sections = vec![(MISTAKES, bindings.all_problems().map(item).collect())];
+    let clashes = bindings.tools.clashes().iter();
     sections.push((
         "Vim keys that tools have taken",
         clashes.map(|it| item(it)).collect(),
@@ -162,7 +144,7 @@ fn sections(ws: &Workspace, config: Configuration<'_>) -> Vec<(&'static str, Str
     let own = keymap.help();
     let own = (!own.is_empty()).then(|| format!("~~~~~~\n{own}~~~~~~\n"));
     sections.extend([
-        (TOOLS, tool_keys(ws, &active) + &tool_keymaps(ws, config)),
+        (TOOLS, tool_keys(ws, &active) + &tool_keymaps(ws, bindings)),
         (
             TERMINAL,
             format!(
@@ -205,22 +187,24 @@ fn tool_keys(ws: &Workspace, active: &[Binding]) -> String {
 }
 
 /// Lists the keys of tools that apply in the window from which the user came to the help.
-pub(super) fn local_keys(ws: &Workspace, config: Configuration<'_>) -> String {
+pub(super) fn local_keys(ws: &Workspace, bindings: &Bindings) -> String {
     let window = ws.recent.find(|window| !is_help(ws.state(), window));
-    let keymaps = window.map(|window| config.bindings.tools.at(ws, ViewId::Body(window)));
-    let tables = keymaps.into_iter().flatten().map(|it| keymap_table(ws, it));
-    tables.map(|table| table + "\n").collect()
+    let Some(view) = window.map(ViewId::Body) else {
+        return String::new();
+    };
+    let table = |keymap: &ToolKeymap| keymap_table(ws, keymap, keymap.keys_in(ws, view)) + "\n";
+    bindings.tools.at(ws, view).into_iter().map(table).collect()
 }
 
-fn tool_keymaps(ws: &Workspace, config: Configuration<'_>) -> String {
-    let tables = config.bindings.tools.all().iter();
+fn tool_keymaps(ws: &Workspace, bindings: &Bindings) -> String {
+    let tables = bindings.tools.all().iter();
     tables
-        .map(|keymap| format!("\n{}", keymap_table(ws, keymap)))
+        .map(|keymap| format!("\n{}", keymap_table(ws, keymap, &keymap.layer)))
         .collect()
 }
 
-fn keymap_table(ws: &Workspace, keymap: &ToolKeymap) -> String {
-    let bindings = keymap.layer.iter().filter(|it| !it.target.is_nothing());
+fn keymap_table(ws: &Workspace, keymap: &ToolKeymap, layer: &Layer) -> String {
+    let bindings = layer.iter().filter(|it| !it.target.is_nothing());
     let rows = bindings.map(|binding| {
         let keys: Vec<_> = binding.keys.iter().map(|key| key.label()).collect();
         [code(&keys.join(" ")), escape(&binding.source)]

@@ -3,9 +3,10 @@
 use apex_config::spelling::nearest;
 
 use super::api;
-use super::keys::{self, Configuration};
+use super::keys;
 use super::manual::{self, excerpts};
 use super::markdown::{code, escape};
+use crate::app::bindings::Bindings;
 use crate::app::bindings::keys_for;
 use crate::app::overlay::dialog::command_list::{self, Command};
 use crate::app::workspace::Workspace;
@@ -52,20 +53,20 @@ pub(super) fn split(topic: &str) -> (&str, Option<&str>) {
 /// Returns the Markdown for a topic, or else the most similar topic.
 pub(super) fn source(
     ws: &Workspace,
-    config: Configuration<'_>,
+    bindings: &Bindings,
     topic: &str,
     width: usize,
 ) -> Result<String, String> {
     match topic {
-        OVERVIEW => return Ok(keys::overview(ws, config, width)),
-        ALL_KEYS => return Ok(keys::all(ws, config)),
+        OVERVIEW => return Ok(keys::overview(ws, bindings, width)),
+        ALL_KEYS => return Ok(keys::all(ws, bindings)),
         _ => {}
     }
     if let Some(page) = manual::page(topic) {
         return Ok(page);
     }
-    let all = command_list::commands(ws.state(), &config.bindings.keymap);
-    let active = config.bindings.in_editor(ws);
+    let all = command_list::commands(ws.state(), &bindings.keymap);
+    let active = bindings.in_editor(ws);
     let bound = Sequence::parse(topic).ok().and_then(|keys| {
         let binding = active.iter().find(|binding| binding.keys == keys)?;
         binding.target.inputs.first()

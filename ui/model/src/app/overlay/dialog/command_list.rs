@@ -34,9 +34,11 @@ pub(crate) fn commands(state: &State, keymap: &Keymap) -> Vec<Command> {
         all.extend(names.map(|name| command(name, row.arguments, row.help)));
     }
     let declared = apex_config::commands::offered(state.meta());
-    let hidden: Vec<_> = declared.filter(|(.., it)| it.is_hidden).collect();
+    let hidden: Vec<_> = declared.filter(|(.., command)| command.is_hidden).collect();
     for (name, (tool, summary)) in records::COMMAND.members(state.meta()) {
-        let is_hidden = hidden.iter().any(|it| it.0 == tool && it.1 == name);
+        let is_hidden = hidden
+            .iter()
+            .any(|entry| entry.0 == tool && entry.1 == name);
         if exec::is_tool_command(state, name) && !is_hidden {
             all.push(command(name, "", &format!("{tool}: {summary}")));
         }

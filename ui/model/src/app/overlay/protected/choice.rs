@@ -39,8 +39,8 @@ impl ChoicePrompt {
     /// Replaces a tool's questions.
     pub(crate) fn set(&mut self, tool: AttachmentId, questions: Vec<ToolQuestion>) {
         self.waiting
-            .retain(|it| it.0 != tool || questions.contains(&it.1));
-        for asked in questions.into_iter().map(|it| (tool, it)) {
+            .retain(|asked| asked.0 != tool || questions.contains(&asked.1));
+        for asked in questions.into_iter().map(|question| (tool, question)) {
             if !self.waiting.contains(&asked) {
                 self.waiting.push(asked);
             }
@@ -48,11 +48,14 @@ impl ChoicePrompt {
     }
 
     pub(crate) fn withdraw(&mut self, is_gone: impl Fn(AttachmentId) -> bool) {
-        self.waiting.retain(|it| !is_gone(it.0));
+        self.waiting.retain(|asked| !is_gone(asked.0));
     }
 
     pub(crate) fn announcement(&self, ws: &Workspace) -> Option<String> {
-        let (tool, question) = self.waiting.first().filter(|_| self.open.is_none())?;
+        if self.is_open() {
+            return None;
+        }
+        let (tool, question) = self.waiting.first()?;
         let title = shortened(
             &question.title,
             usize::from(ws.geometry.size.width / 3).max(8),
@@ -99,23 +102,23 @@ impl ChoicePrompt {
     }
 
     fn answer(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
-        if self.open.as_ref().is_some_and(|it| self.has_ended(it)) {
+        if self.open.as_ref().is_some_and(|open| self.has_ended(open)) {
             self.open = None;
             return miss("that question was answered elsewhere or withdrawn");
         }
         ws.require_connection()?;
         ws.require_full_ui()?;
-        let open = self.open.take_if(|it| it.selected.is_some());
-        let Some((choice, open)) = open.and_then(|it| Some((it.selected?, it))) else {
+        let open = self.open.take_if(|open| open.selected.is_some());
+        let Some((choice, open)) = open.and_then(|open| Some((open.selected?, open))) else {
             return miss("choose an answer with Down, or leave it for later with Esc");
         };
         if let Some(commands) = open.commands {
             return Ok(commands
                 .get(choice)
-                .map(|it| Intent::Run(built_in(ws.command_view(), it))));
+                .map(|line| Intent::Run(built_in(ws.command_view(), line))));
         }
         // If the link loses the answer, the question returns with the next subscription.
-        self.waiting.retain(|it| *it != open.asked);
+        self.waiting.retain(|asked| *asked != open.asked);
         let (tool, question) = open.asked;
         channel::send(&mut ws.session, ToTool::Choice(tool, question.id, choice));
         Ok(None)

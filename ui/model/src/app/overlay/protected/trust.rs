@@ -172,11 +172,11 @@ impl Question {
 fn open_questions(ws: &Workspace) -> impl Iterator<Item = Question> {
     let meta = ws.state().meta();
     let code = TRUST_QUESTION.members(meta);
-    let code = code.map(|(_, it)| (it.root, Need::Code(it.reason.into())));
-    let files = FILES_QUESTION.members(meta).map(|((_, tool), it)| {
+    let code = code.map(|(_, asked)| (asked.root, Need::Code(asked.reason.into())));
+    let files = FILES_QUESTION.members(meta).map(|((_, tool), asked)| {
         let tool = tool.into();
-        let may_change = it.may_change;
-        (it.root, Need::Files { tool, may_change })
+        let may_change = asked.may_change;
+        (asked.root, Need::Files { tool, may_change })
     });
     code.chain(files).map(|(root, need)| Question {
         subject: root.into(),
@@ -245,14 +245,17 @@ impl TrustPrompt {
     fn next_question(&self, ws: &Workspace) -> Option<Question> {
         // Another UI may be working in another project.
         let is_relevant = |root: &str| !ws.session.has_company() || questions::is_here(ws, root);
-        open_questions(ws).find(|it| !self.asked.contains(&it.topic()) && is_relevant(&it.subject))
+        open_questions(ws).find(|question| {
+            !self.asked.contains(&question.topic()) && is_relevant(&question.subject)
+        })
     }
 
     /// Picks up the tools' questions, and shows or hides the current one. With `is_busy`, an
     /// overlay has the keyboard or input is held.
     pub(crate) fn advance(&mut self, ws: &Workspace, is_busy: bool) {
         let is_obsolete = |question: &mut Question| {
-            !question.is_expected() && open_questions(ws).all(|it| it.topic() != question.topic())
+            !question.is_expected()
+                && open_questions(ws).all(|other| other.topic() != question.topic())
         };
         if self.question.take_if(is_obsolete).is_some() {
             self.stage = Stage::Hidden;
@@ -374,8 +377,7 @@ impl TrustPrompt {
                 quote(tool)
             ),
         });
-        let command = sent.command.filter(|_| is_yes)?;
-        Some(Intent::Run(command.invocation))
+        is_yes.then_some(Intent::Run(sent.command?.invocation))
     }
 
     pub(super) fn is_shown(&self) -> bool {

@@ -24,7 +24,7 @@ fn near(pattern: &Pattern, text: &Text, q: u64) -> Vec<Span> {
 pub(super) fn at(pattern: &Pattern, text: &Text, q: u64) -> Option<Span> {
     near(pattern, text, q)
         .into_iter()
-        .find(|it| (it.q0..it.q1).contains(&q))
+        .find(|span| (span.q0..span.q1).contains(&q))
 }
 
 /// Returns the nearest match that starts after or before `q`, wrapping around.
@@ -36,17 +36,17 @@ pub(super) fn beside(pattern: &Pattern, text: &Text, q: u64, is_forward: bool) -
         let before = || {
             pattern
                 .last_before(text, start, None)
-                .filter(|it| it.q0 < q)
+                .filter(|span| span.q0 < q)
         };
-        let found = near.into_iter().rfind(|it| it.q0 < q).or_else(before);
+        let found = near.into_iter().rfind(|span| span.q0 < q).or_else(before);
         return found.or_else(|| pattern.last_before(text, text.len(), None));
     }
     // A cursor on the last character stands for a match at the end of the line.
     let from = if q + 1 >= line.q1 { line.q1 + 1 } else { q + 1 };
     let from = near
         .iter()
-        .rfind(|it| it.q0 <= q)
-        .map_or(from, |it| it.q1.max(from));
+        .rfind(|span| span.q0 <= q)
+        .map_or(from, |span| span.q1.max(from));
     let ahead = (from < text.len()).then(|| pattern.find(text, Span::new(from, text.len())));
     ahead
         .flatten()

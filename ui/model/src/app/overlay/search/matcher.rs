@@ -48,7 +48,7 @@ impl Matcher {
             let named = regex
                 .group_info()
                 .all_names()
-                .filter(|(.., name)| name.is_some_and(|it| it.starts_with(mark)));
+                .filter(|(.., name)| name.is_some_and(|name| name.starts_with(mark)));
             named.map(|(_, index, _)| index).collect()
         });
         Ok(Self {
@@ -67,11 +67,12 @@ impl Matcher {
 
     /// Returns the indices of the groups that the user has written.
     fn groups(&self) -> impl Iterator<Item = usize> {
-        (1..self.regex.captures_len()).filter(|it| !self.marks.iter().any(|all| all.contains(it)))
+        (1..self.regex.captures_len())
+            .filter(|group| !self.marks.iter().any(|all| all.contains(group)))
     }
 
     fn is_narrowed(&self) -> bool {
-        self.marks.iter().any(|it| !it.is_empty())
+        self.marks.iter().any(|groups| !groups.is_empty())
     }
 
     /// Returns the text that decides the matches in a span.
@@ -93,8 +94,8 @@ impl Matcher {
             let whole = captures.get_match()?;
             let [start, end] = self.marks.each_ref().map(|all| {
                 all.iter()
-                    .filter_map(|it| captures.get_group(*it))
-                    .map(|it| it.start)
+                    .filter_map(|group| captures.get_group(*group))
+                    .map(|span| span.start)
                     .max()
             });
             let start = start.unwrap_or(whole.start());
@@ -130,15 +131,15 @@ impl Matcher {
             if self.is_narrowed() {
                 let found = candidates
                     .flat_map(|input| self.narrowed(input))
-                    .map(|it| it.0)
+                    .map(|entry| entry.0)
                     .map(span);
                 let found = found
-                    .skip_while(|it| it.q0 < wanted.q0)
-                    .take_while(|it| it.q1 <= wanted.q1);
+                    .skip_while(|span| span.q0 < wanted.q0)
+                    .take_while(|span| span.q1 <= wanted.q1);
                 all.extend(found.take(count));
             } else {
                 let found = candidates.flat_map(|input| self.regex.find_iter(input));
-                all.extend(found.map(|it| it.range()).map(span).take(count));
+                all.extend(found.map(|found| found.range()).map(span).take(count));
             }
             if all.len() == count_max {
                 break;
@@ -156,9 +157,10 @@ impl Matcher {
                 return Some(rest);
             };
             let start = relaxed.search(&rest)?.start();
-            let newline = haystack.copy[start..end].find('\n');
-            let len = newline.filter(|_| !self.is_multiline);
-            Some(rest.range(start..len.map_or(end, |len| start + len)))
+            match haystack.copy[start..end].find('\n') {
+                Some(len) if !self.is_multiline => Some(rest.range(start..start + len)),
+                _ => Some(rest.range(start..end)),
+            }
         };
         successors(part_from(haystack.bytes.start), move |part| {
             part_from(part.end() + 1)
@@ -177,7 +179,7 @@ impl Matcher {
             let same = self
                 .narrowed(haystack.input())
                 .find(|(at, _)| Span::new(position(at.start), position(at.end)) == found);
-            captures = same.map_or(captures, |it| it.1);
+            captures = same.map_or(captures, |entry| entry.1);
         } else {
             let input = haystack.input().anchored(Anchored::Yes);
             self.regex.search_captures(&input, &mut captures);
@@ -233,8 +235,10 @@ impl Haystack {
         } else {
             text.align(span.q1)
         };
-        let before = text.chars_before(span.q0).next();
-        let mut copy = String::from_iter(before.filter(|_| span.q0 > text.content_start()));
+        let mut copy = String::new();
+        if span.q0 > text.content_start() {
+            copy.extend(text.chars_before(span.q0).next());
+        }
         let from = copy.len();
         let mut crlfs = Vec::new();
         // A rope never splits a CRLF between chunks.

@@ -47,7 +47,7 @@ impl Search {
     ) -> Result {
         self.open(ws, false)?;
         if let Some(bar) = &mut self.bar {
-            let from = Some(from).filter(|_| is_shown);
+            let from = is_shown.then_some(from);
             let previous = self.pattern.clone();
             bar.stage = Stage::Motion {
                 way,
@@ -256,7 +256,7 @@ impl Search {
                 self.is_backward = way == Way::Back;
                 if !typed.is_empty() {
                     self.history.add(&typed);
-                    self.offset = accepted.as_ref().map_or(self.offset, |it| it.1);
+                    self.offset = accepted.as_ref().map_or(self.offset, |entry| entry.1);
                 }
                 return Outcome::Searched(accepted.is_ok());
             }
@@ -265,7 +265,9 @@ impl Search {
                 _ => bar.note.clear(),
             },
         }
-        if let Some(from) = from.filter(|_| !bar.line.entry().text.is_empty()) {
+        if !bar.line.entry().text.is_empty()
+            && let Some(from) = from
+        {
             bar.note = self
                 .preview_motion(ws, (bar.view, &bar.line), from, way)
                 .unwrap_or_else(|why| why);
@@ -300,8 +302,10 @@ impl Search {
         let text = ws.text(view).ok_or_else(String::new)?.1.text();
         let found = if text.len() > super::SCAN_COUNT_MAX {
             let ahead = Span::new(from + 1, from + super::SCAN_COUNT_MAX);
-            let found = pattern.find(text, ahead).filter(|_| way == Way::Forward);
-            found.ok_or("Enter searches the whole file")?
+            match pattern.find(text, ahead) {
+                Some(found) if way == Way::Forward => found,
+                _ => return Err("Enter searches the whole file".into()),
+            }
         } else {
             jump::beside(&pattern, text, from, way == Way::Forward).ok_or("no match")?
         };

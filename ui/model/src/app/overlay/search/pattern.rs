@@ -173,7 +173,11 @@ impl Pattern {
             Engine::Sam(regexp) => regexp.borrow().submatches(text, found),
         };
         if let Syntax::Vim(_) = self.syntax {
-            let span = |number: usize| number.checked_sub(1).map_or(Some(found), |it| groups[it]);
+            let span = |number: usize| {
+                number
+                    .checked_sub(1)
+                    .map_or(Some(found), |index| groups[index])
+            };
             return vim::expand(template, |number| {
                 text.slice(span(number).unwrap_or_default())
             });

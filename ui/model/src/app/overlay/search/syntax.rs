@@ -106,7 +106,11 @@ impl Survey {
 
     /// Returns the pattern with the newline subtracted from the classes that must not match it.
     fn confine(&self, source: &str) -> String {
-        let named = self.named.iter().filter(|_| self.has_line_anchor);
+        let named = if self.has_line_anchor {
+            &self.named[..]
+        } else {
+            &[]
+        };
         let mut insertions: Vec<_> = (self.negated.iter().chain(named))
             .flat_map(|at| [(at.start.offset, "["), (at.end.offset, r"--\n]")])
             .collect();

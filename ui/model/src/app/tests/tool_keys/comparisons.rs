@@ -96,6 +96,36 @@ fn the_owners_commands_have_keys_and_buttons() {
 }
 
 #[test]
+fn vims_motions_win_over_the_keys_of_a_bundled_tool_only() {
+    for (is_bundled, in_list, keys, expected) in [
+        (true, true, "n", &[][..]),
+        (true, true, "l", &[]),
+        (true, true, "gg", &[]),
+        (true, true, "b", &["Go b"]),
+        (true, true, "gl", &["Go gl"]),
+        (true, false, "n", &[]),
+        (true, false, "b", &[]),
+        (true, false, "s", &["Go s"]),
+        (false, true, "n", &["Go n"]),
+        (false, false, "b", &["Go b"]),
+    ] {
+        let mut rig = Rig::with_list();
+        rig.world.set("keys", "vim");
+        if is_bundled {
+            rig.set(BUNDLED_TOOL.at("t").set("on"));
+        }
+        let bindings = ["n=Go n", "b=Go b", "l=Go l", "s=Go s", "g l=Go gl"];
+        rig.bind("list", Scope::Output("/t/+list".into()), &bindings);
+        rig.bind("diff", Scope::Output("/t/+Diff".into()), &bindings);
+        if !in_list {
+            rig.world.vim(0, ":other-side<CR>");
+        }
+        rig.world.vim(0, keys);
+        assert_eq!(rig.commands(), expected, "{is_bundled} {in_list} {keys}");
+    }
+}
+
+#[test]
 fn only_bundled_tools_colour_history_and_none_a_private_file() {
     for (is_bundled, is_secret) in [(true, false), (false, false), (true, true)] {
         let mut rig = Rig::new("|b\n");

@@ -9,7 +9,7 @@ const KEYS: &str = include_str!("../../../../../../tests/data/vim/keys-1.toml");
 fn with_mappings(source: &str) -> (World, ViewId) {
     let (mut world, view) = with_file("/t/f", source);
     world.event(0, Event::Keys(KEYS.into()));
-    assert_eq!(world.uis[0].app.router.first_problem(), None);
+    assert_eq!(world.uis[0].app.router.bindings.first_problem(), None);
     (world, view)
 }
 
@@ -125,7 +125,7 @@ fn the_leader_can_be_changed_and_mappings_keep_to_their_mode() {
     let (mut world, view) = with_file("/t/f", "|a\nb\nc\n");
     let keys = include_str!("../../../../../../tests/data/vim/keys-2.toml");
     world.event(0, Event::Keys(keys.into()));
-    assert_eq!(world.uis[0].app.router.first_problem(), None);
+    assert_eq!(world.uis[0].app.router.bindings.first_problem(), None);
     let mut alt_j = notation::parse("<A-j>")[0];
     alt_j.may_follow_escape = true;
     world.input(0, alt_j.into());

@@ -141,7 +141,7 @@ impl Catalog {
         let is_listed =
             (is_output || self.documents.contains(&window)) && !self.unlisted.contains(&window);
         let buffer = state.buffer_of(ViewId::Body(window));
-        let Some(buffer) = buffer.filter(|it| is_listed && !self.buffer_ranks.contains_key(it))
+        let Some(buffer) = buffer.filter(|id| is_listed && !self.buffer_ranks.contains_key(id))
         else {
             return;
         };
@@ -170,14 +170,14 @@ impl Catalog {
             .layout()
             .into_iter()
             .flat_map(Layout::windows)
-            .filter(|it| {
-                let is_docked = state.any_dock_of(ViewId::Body(*it)).is_some();
-                !elsewhere.contains(it)
-                    && !self.unlisted.contains(it)
-                    && !state.is_side(*it)
+            .filter(|window| {
+                let is_docked = state.any_dock_of(ViewId::Body(*window)).is_some();
+                !elsewhere.contains(window)
+                    && !self.unlisted.contains(window)
+                    && !state.is_side(*window)
                     && !is_docked
             });
-        let buffers = listed.filter_map(|it| state.buffer_of(ViewId::Body(it)));
+        let buffers = listed.filter_map(|window| state.buffer_of(ViewId::Body(window)));
         let names: BTreeMap<_, _> = buffers
             .map(|id| (id, last_component(state.shown_name(id))))
             .collect();
@@ -204,7 +204,7 @@ impl Catalog {
 fn placed(state: &State, windows: &BTreeSet<WindowId>) -> BTreeSet<WindowId> {
     let all = state.layout().into_iter().flat_map(Layout::windows);
     let first = windows.first().copied();
-    all.filter(|it| Some(*it) >= first && windows.contains(it))
+    all.filter(|window| Some(*window) >= first && windows.contains(window))
         .collect()
 }
 
@@ -215,7 +215,7 @@ pub(crate) fn last_component(path: &str) -> &str {
 }
 
 pub(crate) fn is_help(state: &State, window: WindowId) -> bool {
-    text_of(state, ViewId::Body(window)).is_some_and(|(_, it)| it.name() == HELP_WINDOW)
+    text_of(state, ViewId::Body(window)).is_some_and(|(_, buffer)| buffer.name() == HELP_WINDOW)
 }
 
 /// Returns the root of the project that has this window as the terminal of its panel.
@@ -226,7 +226,7 @@ pub(crate) fn terminal_project(state: &State, window: WindowId) -> Option<&str> 
 pub(crate) fn is_output_terminal(state: &State, window: WindowId) -> bool {
     state
         .window(window)
-        .is_some_and(|it| OUTPUT_TERMINAL.get(it).is_some())
+        .is_some_and(|buffer| OUTPUT_TERMINAL.get(buffer).is_some())
 }
 
 /// Returns whether a window is one that panes show.

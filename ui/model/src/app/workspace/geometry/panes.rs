@@ -75,8 +75,11 @@ impl Panes {
         }
         if self.scope.update(state, !self.ignores_new) {
             // A rename, or another UI's nested project, must not take a file off the screen.
-            for window in self.shown.panes().into_iter().filter(|_| keeps_panes) {
-                self.adopt(window);
+            if keeps_panes {
+                self.shown
+                    .panes()
+                    .into_iter()
+                    .for_each(|window| self.adopt(window));
             }
         }
         if let Some(window) = focus {
@@ -152,23 +155,25 @@ impl Panes {
         let all = &self.catalog.docked;
         self.docks.retain(|window, _| all.contains(window));
         // The panel of another root, such as a library's tree, replaces its counterpart.
-        let name = |window| body(state, window).map(|it| last_component(it.name()));
-        let focused = focus.filter(|it| all.contains(it)).and_then(name);
+        let name = |window| body(state, window).map(|buffer| last_component(buffer.name()));
+        let focused = focus.filter(|window| all.contains(window)).and_then(name);
         let docked = all
             .iter()
-            .filter(|it| whole(**it) == **it)
+            .filter(|window| whole(**window) == **window)
             .filter_map(|&window| {
                 let is_shown = self.docks.entry(window).or_insert(shows_new);
                 if focused.is_some() && focused == name(window) {
                     *is_shown = focus == Some(window);
                 }
-                let dock = state
-                    .any_dock_of(ViewId::Body(window))
-                    .filter(|_| *is_shown)?;
+                if !*is_shown {
+                    return None;
+                }
+                let dock = state.any_dock_of(ViewId::Body(window))?;
                 let side = dock.side;
                 let size = dock.size;
                 let field = state.console_windows(window).map(|[_, field]| field);
-                let is_done = focus != Some(window) && field.is_some_and(|it| is_closed(state, it));
+                let is_done =
+                    focus != Some(window) && field.is_some_and(|field| is_closed(state, field));
                 (!is_done).then_some(Docked {
                     window,
                     field,
@@ -230,7 +235,7 @@ impl Panes {
     /// Shows a document without covering the focused window.
     pub(crate) fn show_beside(&mut self, window: WindowId, focus: Option<WindowId>) {
         let mut panes = self.active.into_iter().chain(self.shown.panes());
-        match panes.find(|it| Some(*it) != focus) {
+        match panes.find(|pane| Some(*pane) != focus) {
             _ if self.shown.in_pane(window) => {}
             Some(other) => {
                 self.replaced.insert(window, other);
@@ -303,7 +308,7 @@ impl Panes {
 fn is_closed(state: &State, field: WindowId) -> bool {
     let id = state.buffer_of(ViewId::Body(field));
     id.is_some_and(|id| CONSOLE_CLOSED.at(id).get(state.meta()).is_some())
-        && body(state, field).is_some_and(|it| it.text().is_empty())
+        && body(state, field).is_some_and(|buffer| buffer.text().is_empty())
 }
 
 /// Returns how a window wants to be shown beside the active one, if `Zerox` or `Newcol` made it.

@@ -78,8 +78,8 @@ impl<'a> Projects<'a> {
         let mut roots: BTreeSet<_> = visited.keys().copied().gather();
         for kind in [BufferKind::File, BufferKind::Directory] {
             let bodies = state.windows().filter_map(|(id, _)| body(state, id));
-            for buffer in bodies.filter(|it| it.kind() == kind) {
-                if !directories(buffer.name()).any(|it| roots.contains(it)) {
+            for buffer in bodies.filter(|buffer| buffer.kind() == kind) {
+                if !directories(buffer.name()).any(|root| roots.contains(root)) {
                     roots.extend(root_of(buffer));
                 }
             }
@@ -93,13 +93,16 @@ impl<'a> Projects<'a> {
 
     /// Returns the projects that a window belongs to, starting with the one that contains it.
     pub(crate) fn of(&self, window: WindowId) -> Vec<&'a str> {
-        let hosts = self.visited.iter().filter(|(_, it)| it.contains(&window));
+        let hosts = self
+            .visited
+            .iter()
+            .filter(|(_, guests)| guests.contains(&window));
         let hosts: Vec<_> = hosts.map(|(root, _)| *root).collect();
         if !hosts.is_empty() && is_terminal(self.state, window) {
             return hosts;
         }
         let name = locating_name(self.state, window);
-        let root = directories(name).find(|it| self.roots.contains(it));
+        let root = directories(name).find(|root| self.roots.contains(root));
         root.into_iter().chain(hosts).collect()
     }
 
@@ -131,14 +134,15 @@ pub(super) fn directories(path: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the root that the daemon has found for a file. A listing stands for itself.
 pub(super) fn root_of(buffer: &Buffer) -> Option<&str> {
-    let mut candidates = directories(buffer.name()).filter(|it| *it != "/");
+    let mut candidates = directories(buffer.name()).filter(|root| *root != "/");
     if buffer.kind() == BufferKind::Directory {
         return candidates.next();
     }
-    let id = PROJECT_ID
-        .get(buffer)
-        .filter(|_| buffer.kind() == BufferKind::File)?;
-    candidates.find(|it| PathDigest::of(it.trim_end_matches('/')) == id)
+    if buffer.kind() != BufferKind::File {
+        return None;
+    }
+    let id = PROJECT_ID.get(buffer)?;
+    candidates.find(|root| PathDigest::of(root.trim_end_matches('/')) == id)
 }
 
 #[cfg(test)]

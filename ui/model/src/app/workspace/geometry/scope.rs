@@ -59,7 +59,9 @@ impl Scope {
         current: Visit,
     ) -> Option<Visit> {
         let mut left = std::mem::take(&mut self.left);
-        if let Some(old) = self.root.take().filter(|_| self.is_own) {
+        if let Some(old) = self.root.take()
+            && self.is_own
+        {
             left.insert(old, current);
         }
         *self = Self {
@@ -70,7 +72,7 @@ impl Scope {
             ..Self::default()
         };
         let root = root?;
-        let stored = || Some(Visit::stored(state).find(|it| it.0 == root)?.1);
+        let stored = || Some(Visit::stored(state).find(|(stored, _)| *stored == root)?.1);
         let visit = self.left.remove(root).or_else(stored)?;
         self.guests.clone_from(&visit.guests);
         Some(visit)
@@ -80,7 +82,7 @@ impl Scope {
         let left = self
             .left
             .iter()
-            .map(|(root, it)| (&**root, it.guests.all()));
+            .map(|(root, visit)| (&**root, visit.guests.all()));
         let current = self.root.as_deref().map(|root| (root, self.guests.all()));
         Projects::new(state, left.chain(current))
     }
@@ -101,8 +103,9 @@ impl Scope {
     pub(super) fn update(&mut self, state: &State, takes_new: bool) -> bool {
         let top = state.buffer_of(ViewId::Top).map(Shard::Buffer);
         let sources = [Some(Shard::Layout), top].map(|shard| state.applied(shard?));
-        let Some(root) = self.root.clone().filter(|_| sources != self.sources) else {
-            return false;
+        let root = match &self.root {
+            Some(root) if sources != self.sources => root.clone(),
+            _ => return false,
         };
         let mut changed = std::mem::take(&mut self.provisional);
         if sources[1] != self.sources[1] {
@@ -112,7 +115,8 @@ impl Scope {
         changed.extend(state.changed_windows(&mut self.bookmark, known.copied()));
         let mut has_other_roots = false;
         for &window in &changed {
-            let outside = body(state, window).filter(|it| self.container(it.name()).is_none());
+            let outside =
+                body(state, window).filter(|buffer| self.container(buffer.name()).is_none());
             has_other_roots |= self.implied.set(window, outside.and_then(root_of));
         }
         if has_other_roots {
@@ -140,7 +144,8 @@ impl Scope {
 
     /// Reads the visited projects, and adds the windows whose hosts have changed.
     fn read_visits(&mut self, state: &State, root: &Rc<str>, changed: &mut BTreeSet<WindowId>) {
-        let stored = Visit::stored(state).map(|(root, it)| (root.into(), it.guests.into_all()));
+        let stored =
+            Visit::stored(state).map(|(root, visit)| (root.into(), visit.guests.into_all()));
         let mut visited: BTreeMap<Rc<str>, BTreeSet<WindowId>> = stored.gather();
         visited.entry(root.clone()).or_default();
         for (root, visit) in &self.left {
@@ -160,7 +165,7 @@ impl Scope {
 
     /// Returns the innermost visited project that contains a path.
     fn container<'a>(&self, path: &'a str) -> Option<&'a str> {
-        directories(path).find(|it| self.visited.contains_key(*it))
+        directories(path).find(|root| self.visited.contains_key(*root))
     }
 
     /// Makes a window a guest if it should be one. Returns whether it is left out.
@@ -170,8 +175,12 @@ impl Scope {
         }
         let name = locating_name(state, window);
         let is_terminal = is_terminal(state, window);
-        let has_host = self.visited.values().any(|it| it.contains(&window));
-        let container = self.container(name).filter(|_| !(has_host && is_terminal));
+        let has_host = self.visited.values().any(|guests| guests.contains(&window));
+        let container = if has_host && is_terminal {
+            None
+        } else {
+            self.container(name)
+        };
         let is_here = container == self.root.as_deref();
         let is_stray = !has_host && container.is_none();
         if (is_stray && is_new || is_here && is_terminal) && takes_new && self.is_own {
@@ -180,7 +189,8 @@ impl Scope {
         }
         include(&mut self.provisional, window, is_here && is_terminal);
         include(&mut self.strays, window, is_stray);
-        let has_project = !is_stray || directories(name).any(|it| self.implied.counts.get(it) > 0);
+        let has_project =
+            !is_stray || directories(name).any(|root| self.implied.counts.get(root) > 0);
         !is_here && has_project && !is_urgent(state, window)
     }
 
@@ -203,14 +213,14 @@ impl Scope {
 impl ImpliedRoots {
     /// Returns whether a root has appeared or disappeared.
     fn set(&mut self, window: WindowId, root: Option<&str>) -> bool {
-        let has_appeared = root.is_some_and(|it| self.counts.add(it) == 1);
+        let has_appeared = root.is_some_and(|root| self.counts.add(root) == 1);
         let old = self.of.remove(&window);
-        self.of.extend(root.map(|it| (window, Rc::from(it))));
-        old.is_some_and(|it| self.counts.remove(&it) == 0) || has_appeared
+        self.of.extend(root.map(|root| (window, Rc::from(root))));
+        old.is_some_and(|root| self.counts.remove(&root) == 0) || has_appeared
     }
 }
 
 /// Recovered text must not go unnoticed.
 fn is_urgent(state: &State, window: WindowId) -> bool {
-    body(state, window).is_some_and(|it| is_recovered_name(it.name()))
+    body(state, window).is_some_and(|buffer| is_recovered_name(buffer.name()))
 }

@@ -1,0 +1,148 @@
+//! Takes what tools report about their commands, and notices when they report nothing.
+
+use apex_core::exec::Invocation;
+use apex_core::ids::AttachmentId;
+use apex_core::protocol::v2::extension::overlay::{Event, SecretQuestion, Update};
+
+use super::Calls;
+use crate::app::commands::call::IfHung;
+use crate::app::commands::obstacles::{Failure, Remedy};
+use crate::app::input::queue::Step;
+use crate::app::overlay::assist::popup::Popup;
+use crate::app::overlay::stack::Overlays;
+use crate::app::tools;
+use crate::app::workspace::Workspace;
+
+impl Calls<'_> {
+    /// Follows up on the end of a tool's command. Returns the command to run next.
+    pub(crate) fn on_result(
+        &mut self,
+        ws: &mut Workspace,
+        tool: AttachmentId,
+        update: &Update,
+    ) -> Option<Invocation> {
+        let obstacles = &mut self.running.obstacles;
+        if let Update::CommandFinished(name) = update {
+            obstacles.on_finished(name);
+        }
+        let Update::CommandBlocked {
+            name,
+            error,
+            obstacle,
+        } = update
+        else {
+            return None;
+        };
+        let failure = Failure {
+            error: format!("{}: {error}", tools::name(ws, tool)),
+            obstacle: obstacle.clone(),
+        };
+        if !self.keys.gate.is_empty() {
+            obstacles.on_input();
+        }
+        let remedy = obstacles.on_blocked(ws, name, failure);
+        let is_played = self.running.calls.iter().any(|row| row.is_played);
+        if is_played && !matches!(remedy, Some(Remedy::HandOver(_))) {
+            self.keys.gate.queue.unwind();
+        }
+        match remedy? {
+            Remedy::Ask(question) => self.keys.overlays.protected.trust.ask(question),
+            Remedy::HandOver(next) | Remedy::Report(next) => return Some(next),
+        }
+        None
+    }
+
+    pub(crate) fn on_update(&mut self, ws: &mut Workspace, tool: AttachmentId, update: Update) {
+        let Overlays {
+            assist,
+            dialogs,
+            protected,
+            ..
+        } = self.keys.overlays;
+        let command = self.running.openers.remove(&tool);
+        let is_invited = dialogs.is_invited(tools::name(ws, tool), command);
+        match update {
+            Update::Picker(id, _) | Update::Prompt { id, .. } if !is_invited => {
+                return tools::send(ws, tool, Event::Cancelled(id));
+            }
+            Update::Popup(id, contents) => {
+                let popup = Popup::new(tool, id, contents, is_invited);
+                return assist.show(ws, popup, command.is_some());
+            }
+            Update::Secret(question) => return self.ask_secret(ws, tool, question),
+            Update::Close(id) => protected
+                .secret
+                .withdraw(|of, other| of == tool && other == id),
+            // This names no request, so it counts only with a daemon that sends no steps.
+            Update::CommandFinished(_) if self.running.awaits_tool() => return,
+            _ => {}
+        }
+        if let Some(update) = assist.on_update(ws, tool, update) {
+            dialogs.on_update(ws, tool, update, !self.keys.gate.is_empty());
+            if dialogs.is_open() && !dialogs.is_waiting() {
+                self.running.move_on(true);
+            }
+        }
+    }
+
+    fn ask_secret(&mut self, ws: &mut Workspace, tool: AttachmentId, question: SecretQuestion) {
+        let keys = &mut self.keys;
+        let dialogs = &mut keys.overlays.dialogs;
+        // A program runs in the background, so later input is not meant for it.
+        let is_busy = !keys.gate.is_empty() || keys.macros.is_playing() || dialogs.is_open();
+        let has_moved_on = keys.bindings.is_in_sequence() || question.program.is_some() && is_busy;
+        let is_awaited =
+            !has_moved_on && dialogs.is_invited(tools::name(ws, tool), question.command);
+        if is_awaited && question.program.is_none() {
+            dialogs.cancel(ws);
+            self.running.move_on(true);
+            keys.macros.append(ws, Step::Gap);
+        }
+        let prompt = &mut keys.overlays.protected.secret;
+        prompt.ask(ws, tool, question, is_awaited);
+    }
+
+    /// Withdraws all that a tool has shown, or that of every tool if the channel is lost.
+    pub(crate) fn on_stopped(&mut self, ws: &mut Workspace, stopped: Option<AttachmentId>) {
+        self.interrupt_calls(ws, stopped);
+        let is_gone = |tool| stopped.is_none_or(|stopped| stopped == tool);
+        ws.segments.retain(|tool, _| !is_gone(*tool));
+        let overlays = &mut self.keys.overlays;
+        overlays.protected.secret.withdraw(|tool, _| is_gone(tool));
+        overlays.protected.choice.withdraw(is_gone);
+        overlays.assist.disconnect(stopped);
+        overlays.dialogs.disconnect(ws, stopped);
+    }
+
+    /// Ends the wait for a hung tool with an error. Returns a command that keeps it on the screen.
+    pub(crate) fn report_hung(&mut self, ws: &mut Workspace) -> Option<Invocation> {
+        let call = self.running.take_hung(ws)?;
+        let gate = &mut self.keys.gate;
+        let cause = format!(
+            "{} has not answered {}",
+            call.command.tool,
+            call.command.name()
+        );
+        gate.queue.drop_steps();
+        match call.if_hung {
+            IfHung::Type(Some(key)) => {
+                ws.error(&format!("{cause}; its keys are off until it does"));
+                self.keys.bindings.tools.hung.push(call.tool);
+                gate.queue.cause(vec![key.into()]);
+            }
+            IfHung::Refuse if call.strands_keys(!gate.is_empty()) => {
+                gate.refuse(ws, call.keys_target.clone(), &cause);
+            }
+            _ => {
+                let text = format!("{cause}; it continues in the background");
+                ws.error(&text);
+                // The keys that have waited can replace the message before it is painted.
+                if !gate.is_empty() {
+                    let directory = ws.directory(ws.command_view());
+                    return Some(Invocation::Print { directory, text });
+                }
+            }
+        }
+        None
+    }
+}

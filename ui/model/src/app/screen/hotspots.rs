@@ -1,0 +1,131 @@
+//! The regions of a frame that a click can hit.
+
+use apex_core::ids::{AttachmentId, ViewId, WindowId};
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::app::tools::{self, segments};
+use crate::app::windows::panel::running_commands;
+use crate::app::workspace::Workspace;
+use crate::input::{Button, Input, Mouse, MouseKind};
+use crate::layout::Rect;
+use crate::view::file_row::{Part, Segment};
+use crate::view::metrics::close_button;
+
+#[derive(Clone, Debug)]
+pub(crate) enum Hotspot {
+    /// It only covers what is below.
+    Blank,
+    Window(WindowId),
+    /// The label of a window in the row of files.
+    Tab(WindowId),
+    CloseWindow(WindowId),
+    ClosePane(WindowId),
+    Input(Input),
+    Tool {
+        view: ViewId,
+        tool: String,
+        line: String,
+    },
+    /// The name of a running command, which the second button kills.
+    Running(String),
+}
+
+/// Each region covers those before it.
+#[derive(Debug, Default)]
+pub(crate) struct Hotspots(Vec<(Rect, Hotspot)>);
+
+impl Hotspots {
+    pub(crate) fn at(&self, mouse: Mouse) -> Option<&Hotspot> {
+        let is_hit = |(area, spot): &&(Rect, Hotspot)| {
+            let takes_button = match spot {
+                Hotspot::CloseWindow(_) | Hotspot::ClosePane(_) => {
+                    mouse.kind == MouseKind::Down(Button::First) && !mouse.is_marked
+                }
+                Hotspot::Running(_) => mouse.kind == MouseKind::Down(Button::Second),
+                _ => true,
+            };
+            takes_button && mouse.is_in(*area)
+        };
+        self.0.iter().rfind(is_hit).map(|(_, spot)| spot)
+    }
+
+    pub(crate) fn push(&mut self, area: Rect, spot: Hotspot) {
+        self.0.push((area, spot));
+    }
+
+    /// Starts a new frame with its windows and its row of files.
+    pub(crate) fn begin(&mut self, ws: &Workspace, file_row: &[Segment]) {
+        self.0.clear();
+        let has_buttons = ws.geometry.options.has_buttons;
+        for window in ws.geometry.visible.windows() {
+            self.push(window.area, Hotspot::Window(window.id));
+            if has_buttons && ws.has_panes() && ws.geometry.panes.shown.panes() != [window.id] {
+                self.push(close_button(window.tag), Hotspot::ClosePane(window.id));
+            } else if has_buttons {
+                self.push(close_button(window.tag), Hotspot::CloseWindow(window.id));
+            }
+        }
+        let mut rest = ws.geometry.visible.top;
+        for segment in file_row {
+            let area = take(&mut rest, &segment.text);
+            let spot = match segment.part {
+                Part::Project => Hotspot::Input(Input::action("focus-top-row")),
+                Part::More => Hotspot::Input(Input::command("Windows")),
+                Part::Tool(tool) => of_tool(ws, tool),
+                Part::Window { window, .. } => Hotspot::Tab(window),
+            };
+            self.push(area, spot);
+            if has_buttons && let Part::Window { window, .. } = segment.part {
+                self.push(close_button(area), Hotspot::CloseWindow(window));
+            }
+        }
+    }
+
+    /// Adds the parts of the status, which may start with the announcement of a question.
+    pub(crate) fn add_status(&mut self, ws: &Workspace, status: &str, question: Option<String>) {
+        if status.is_empty() {
+            return;
+        }
+        // The status is right-aligned and followed by a space.
+        let row = ws.geometry.visible.top;
+        let mut rest = row.indented(row.width.saturating_sub(width(status)).saturating_sub(1));
+        let commands = running_commands(ws);
+        let first_part = status.split(['|', '[']).next().unwrap_or_default();
+        if question.is_some_and(|question| status.starts_with(&question)) {
+            self.push(rest, Hotspot::Input(Input::action("answer-question")));
+        } else if status == segments::as_status(ws) {
+            for (tool, text) in segments::shown(ws) {
+                self.push(take(&mut rest, &text), of_tool(ws, tool));
+            }
+        } else if status == commands || first_part.trim_end() == commands {
+            for path in commands.split_whitespace() {
+                let name = path.rsplit('/').next().unwrap_or(path);
+                let area = take(&mut rest, &format!("{path} "));
+                self.push(area, Hotspot::Running(name.into()));
+            }
+        }
+    }
+}
+
+fn of_tool(ws: &Workspace, tool: AttachmentId) -> Hotspot {
+    match segments::nearest(ws, tool) {
+        Some(segment) if !segment.command.is_empty() => Hotspot::Tool {
+            view: ws.command_view(),
+            tool: tools::name(ws, tool).into(),
+            line: segment.command.clone(),
+        },
+        _ => Hotspot::Blank,
+    }
+}
+
+/// Takes the cells of a text from the start of a row.
+fn take(row: &mut Rect, text: &str) -> Rect {
+    let width = width(text).min(row.width);
+    let taken = Rect { width, ..*row };
+    *row = row.indented(width);
+    taken
+}
+
+pub(crate) fn width(text: &str) -> u16 {
+    u16::try_from(text.width()).unwrap_or(u16::MAX)
+}
