@@ -205,7 +205,7 @@ impl Keys<'_> {
                 let is_cursor = selections.len() == 1 && selections.primary().is_empty();
                 (is_cursor || self.engine.is_cancellable()).then_some(Edit::Escape)
             }
-            Token::Word(Word::Enter) if is_listing(ws, view) || ws.state().is_field(view) => {
+            Token::Word(Word::Enter) if is_listing(ws, view) || ws.kind(view).takes_enter() => {
                 Some(Edit::Newline)
             }
             _ => None,

@@ -40,6 +40,17 @@ impl WindowKind {
 
     /// Returns whether such a window is at a side of the screen, and not among the files.
     pub(crate) const fn is_docked(self) -> bool {
-        matches!(self, Self::List | Self::Console { .. })
+        match self {
+            Self::List | Self::Console { .. } => true,
+            Self::File | Self::Terminal | Self::Side => false,
+        }
+    }
+
+    /// Returns whether the window gets Enter in vim's Normal mode, where it is otherwise a motion.
+    pub(crate) const fn takes_enter(self) -> bool {
+        match self {
+            Self::Console { is_field } => is_field,
+            Self::File | Self::Terminal | Self::List | Self::Side => false,
+        }
     }
 }
