@@ -98,8 +98,10 @@ fn hostile_overlays_are_refused_or_harmless() {
     editor.ui.wait_for("all refused");
     editor.command("Live\rtrap");
     editor.ui.wait_for("the tool has stopped");
-    editor.ui.keys("more\r\x03!");
+    // The choice was not made, so only Shift-F2 gives the keyboard back.
+    editor.ui.keys("more\r\x03words\x1b[1;2Q!");
     wait_text(&editor.home, &editor.path, "!kept\n");
+    editor.ui.wait_for("words");
 }
 
 #[test]
