@@ -83,6 +83,7 @@ use self::screen::render::{Layers, Renderer};
 use self::screen::{regions, themes};
 use self::sync::awaited;
 use self::sync::excerpt::Excerpt;
+use self::sync::exit::Unconfirmed;
 use self::sync::feed::Feed;
 pub use self::sync::startup::fresh_window;
 use self::terminal::outer::Outer;
@@ -155,7 +156,7 @@ impl App {
 
     /// Leaves long computations to [`Effect::Job`]. By default they run inside [`Self::update`].
     pub const fn use_workers(&mut self) {
-        self.router.commands.has_workers = true;
+        self.router.use_workers();
     }
 
     /// Handles an event.
@@ -212,7 +213,7 @@ impl App {
             let share = Effect::Request(RequestId::default(), Request::Share);
             ws.effects.push(share);
         }
-        self.feed.connect(features, &self.router.startup.opening);
+        self.feed.connect(features, self.router.opening());
         if ws.session.is_attached() {
             let hello = self.rejoin();
             let inventory = self.inventory();
@@ -220,20 +221,19 @@ impl App {
             return self.ws.effects.push(Effect::Send(hello));
         }
         // Files would change the screen that an excerpt shows.
-        if self.router.startup.opening.files.is_empty()
+        if self.router.opening().files.is_empty()
             && let Some((id, request)) = self.excerpt.request(ws)
         {
             ws.effects.push(Effect::Request(id, request));
         }
-        let inventory = self.feed.inventory(ws, &self.router.startup.opening);
+        let inventory = self.feed.inventory(ws, self.router.opening());
         ws.effects.extend(inventory);
         ws.effects.push(Effect::Send(ws.session.client.hello()));
     }
 
     /// Returns the request that precedes one for a snapshot.
     pub(crate) fn inventory(&mut self) -> Option<Effect> {
-        self.feed
-            .inventory(&mut self.ws, &self.router.startup.opening)
+        self.feed.inventory(&mut self.ws, self.router.opening())
     }
 
     /// Takes what the front end must do.
@@ -277,7 +277,7 @@ impl App {
 
     fn route_message(&mut self, message: ServerMessage) {
         let ws = &mut self.ws;
-        let opening = &self.router.startup.opening;
+        let opening = self.router.opening();
         let directory = opening
             .directory
             .as_deref()
@@ -290,9 +290,7 @@ impl App {
         }
         self.feed.observe(&message);
         let was_attached = ws.session.is_attached();
-        self.router
-            .recovery
-            .before_message(ws, &self.connection, &message);
+        self.router.before_message(ws, &self.connection, &message);
         if let Some(error) = self.connection.rejection(&message) {
             if let Some(why) = connection::on_rejected(ws, error) {
                 self.end(why);
@@ -383,11 +381,11 @@ impl App {
     }
 
     pub(crate) const fn awaits_clipboard(&self) -> bool {
-        self.router.clipboard.is_awaited()
+        self.router.awaits_clipboard()
     }
 
     pub(crate) fn holds_input(&self) -> bool {
-        !self.router.gate.is_empty()
+        self.unconfirmed().has_input()
     }
 
     pub(crate) fn is_settled(&self) -> bool {
@@ -395,22 +393,20 @@ impl App {
     }
 
     pub(crate) fn is_at_risk(&self) -> bool {
-        self.ws.session.is_attached() && self.router.unconfirmed(&self.ws).is_at_risk()
+        self.ws.session.is_attached() && self.unconfirmed().is_at_risk()
     }
 
     pub(crate) fn must_ask_before_leaving(&self) -> bool {
-        self.router.exit_guard.must_ask(&self.ws)
+        self.unconfirmed().must_ask()
     }
 
     /// Takes back the request to leave, and tells the user why.
     pub(crate) fn ask_before_leaving(&mut self) {
-        self.router.overlays.dialogs.next_session = None;
-        let warning = self.router.exit_guard.ask(&self.ws, Vec::new());
-        self.ws.error(&warning);
+        self.router.ask_before_leaving(&mut self.ws);
     }
 
     pub(crate) fn embeds(&self, grid: &Grid) -> Vec<Embed> {
-        self.router.media.embeds(&self.ws, grid)
+        self.router.embeds(&self.ws, grid)
     }
 
     /// Takes the changes to the front end's title and mouse mode.
@@ -429,7 +425,7 @@ impl App {
 
     /// Returns whether the predicted terminal echo has changed since the last call.
     pub fn take_expected(&mut self) -> bool {
-        self.router.contents.terminal.echo.take_changed()
+        self.router.take_expected()
     }
 
     /// Returns the session's theme.
@@ -440,7 +436,7 @@ impl App {
 
     /// Returns the loaded theme, once the session is attached.
     pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
-        self.router.themes.scheme()
+        self.router.scheme()
     }
 
     /// Returns whether keys go to a program in a terminal window.
@@ -489,11 +485,10 @@ impl App {
         self.run_deferred();
         if let Some(frame) = self.renderer.last_frame() {
             self.viewports
-                .report(&mut self.ws, frame, self.router.running.awaits_motion());
+                .report(&mut self.ws, frame, self.router.awaits_motion());
             presence::report(&mut self.ws, frame);
         }
-        self.router.lead.report(&mut self.ws);
-        self.feed.report(&mut self.ws, &self.router.commands.engine);
+        self.router.before_flush(&mut self.ws, &mut self.feed);
         self.connection.flush(&mut self.ws.session)
     }
 
@@ -543,20 +538,17 @@ impl App {
     /// Returns whether the UI should wait for the daemon to confirm edits or saves before exiting.
     #[must_use]
     pub fn is_owing(&self) -> bool {
-        let session = &self.ws.session;
-        self.router.vim.archive.delays_exit
-            || session.is_attached()
-                && !session.is_offline()
-                && (session.client.is_inheriting() || self.router.unconfirmed(&self.ws).exists())
+        self.unconfirmed().delays_exit()
     }
 
     /// Describes the edits and saves that are not confirmed.
     #[must_use]
     pub fn owed(&self) -> Option<String> {
-        let router = &self.router;
-        let report = router.unconfirmed(&self.ws).report()?;
-        let typed = self.excerpt.report(&router.gate, &router.bindings.keymap);
-        Some(Vec::from_iter([report].into_iter().chain(typed)).join("\n"))
+        self.unconfirmed().report(&self.excerpt)
+    }
+
+    const fn unconfirmed(&self) -> Unconfirmed<'_> {
+        self.router.unconfirmed(&self.ws)
     }
 
     /// Returns the queued text by buffer, except private text.
@@ -572,16 +564,16 @@ impl App {
 
     /// Notes that the spool has everything that the daemon has not stored.
     pub(crate) fn on_spooled(&mut self) {
-        self.router.startup.inheritance.release(&mut self.ws);
+        self.router.on_spooled(&mut self.ws);
     }
 
     /// Returns the session that the user chose to switch to.
     pub(crate) fn next_session(&self) -> Option<String> {
-        self.router.overlays.dialogs.next_session.clone()
+        self.router.next_session()
     }
 
     pub(crate) fn sole_copies(&self) -> Vec<Buffer> {
-        self.router.recovery.sole_copies()
+        self.unconfirmed().recovery.sole_copies()
     }
 
     pub(crate) fn unstored_copies(&self) -> Vec<Buffer> {

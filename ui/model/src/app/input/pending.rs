@@ -155,7 +155,10 @@ pub(crate) fn may_move_focus(ws: &Workspace) -> bool {
 
 /// Returns whether a `Putall` is queued in another window, so that keys here would overtake it.
 pub(crate) fn saves_from_elsewhere(ws: &Workspace) -> bool {
-    let saves = |task: &Task| matches!(task, Task::Command(command, _) if kind(ws, command) == Kind::SaveAll);
+    let saves = |task: &Task| match task {
+        Task::Command(command, _) => kind(ws, command) == Kind::SaveAll,
+        _ => false,
+    };
     ws.pending
         .tasks()
         .any(|(view, task)| saves(task) && Some(view) != ws.focused_body())

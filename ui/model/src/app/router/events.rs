@@ -16,6 +16,20 @@ use crate::browser::BrowserEvent;
 use crate::input::{Edit, Input, MouseReport};
 
 impl Router {
+    pub(crate) const fn use_workers(&mut self) {
+        self.commands.has_workers = true;
+    }
+
+    pub(crate) fn on_spooled(&mut self, ws: &mut Workspace) {
+        self.startup.inheritance.release(ws);
+    }
+
+    pub(crate) fn ask_before_leaving(&mut self, ws: &mut Workspace) {
+        self.overlays.dialogs.next_session = None;
+        let warning = self.exit_guard.ask(ws, Vec::new());
+        ws.error(&warning);
+    }
+
     /// Handles an event that is not about the connection.
     pub(crate) fn handle(&mut self, ws: &mut Workspace, event: Event) {
         match event {

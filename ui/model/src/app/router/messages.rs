@@ -11,11 +11,12 @@ use apex_core::replica::client::ClientEvent;
 
 use super::Router;
 use crate::app::bindings::tool_keymaps::ToolKeymaps;
-use crate::app::connection;
+use crate::app::connection::{self, Connection};
 use crate::app::editor;
 use crate::app::failure::fail;
 use crate::app::input::pending;
 use crate::app::intent::Intent;
+use crate::app::sync::feed::Feed;
 use crate::app::sync::focused::Focused;
 use crate::app::sync::receive::receive;
 use crate::app::sync::recovery;
@@ -26,6 +27,21 @@ use crate::app::workspace::Workspace;
 use crate::app::workspace::task::Task;
 
 impl Router {
+    pub(crate) fn before_message(
+        &mut self,
+        ws: &Workspace,
+        connection: &Connection,
+        message: &ServerMessage,
+    ) {
+        self.recovery.before_message(ws, connection, message);
+    }
+
+    /// Has the parts add their messages for the daemon.
+    pub(crate) fn before_flush(&mut self, ws: &mut Workspace, feed: &mut Feed) {
+        self.lead.report(ws);
+        feed.report(ws, &self.commands.engine);
+    }
+
     /// Passes a message to the client, and returns the client's events.
     pub(crate) fn receive(
         &mut self,

@@ -1,11 +1,13 @@
 //! Reports the state of the parts for frames and for exiting.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use apex_core::editing::clip::Shape;
 use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
+use crate::app::events::Opening;
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::wait::Manner;
 use crate::app::presence;
@@ -14,10 +16,12 @@ use crate::app::screen::status;
 use crate::app::sync::awaited;
 use crate::app::sync::exit::Unconfirmed;
 use crate::app::terminal::attention;
+use crate::app::windows::media::Embed;
 use crate::app::windows::placeholders;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::binary;
 use crate::app::{terminal, tools};
+use crate::theme::scheme::Scheme;
 use crate::view::floating::message;
 use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
@@ -157,6 +161,37 @@ impl Router {
             engine: &self.commands.engine,
             gate: &self.gate,
             recovery: &self.recovery,
+            guard: &self.exit_guard,
+            keymap: &self.bindings.keymap,
+            is_archiving: self.vim.archive.delays_exit,
         }
+    }
+
+    pub(crate) const fn opening(&self) -> &Opening {
+        &self.startup.opening
+    }
+
+    pub(crate) const fn awaits_clipboard(&self) -> bool {
+        self.clipboard.is_awaited()
+    }
+
+    pub(crate) fn awaits_motion(&self) -> bool {
+        self.running.awaits_motion()
+    }
+
+    pub(crate) fn embeds(&self, ws: &Workspace, grid: &Grid) -> Vec<Embed> {
+        self.media.embeds(ws, grid)
+    }
+
+    pub(crate) fn scheme(&self) -> Option<&Arc<Scheme>> {
+        self.themes.scheme()
+    }
+
+    pub(crate) fn take_expected(&mut self) -> bool {
+        self.contents.terminal.echo.take_changed()
+    }
+
+    pub(crate) fn next_session(&self) -> Option<String> {
+        self.overlays.dialogs.next_session.clone()
     }
 }

@@ -8,6 +8,7 @@ use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
 use apex_core::text::name::list;
 
+use super::excerpt::Excerpt;
 use super::recovery::Recovery;
 use super::{awaited, private_edits};
 use crate::app::failure::{Result, fail};
@@ -15,6 +16,7 @@ use crate::app::input::gate::Gate;
 use crate::app::input::pending;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
+use crate::input::keymap::Keymap;
 use crate::spool::Stranded;
 
 #[derive(Debug, Default)]
@@ -205,17 +207,36 @@ pub(crate) struct Unconfirmed<'a> {
     pub(crate) engine: &'a Engine,
     pub(crate) gate: &'a Gate,
     pub(crate) recovery: &'a Recovery,
+    pub(crate) guard: &'a ExitGuard,
+    /// Interprets the held keys.
+    pub(crate) keymap: &'a Keymap,
+    /// Whether vim's registers and marks are still being stored.
+    pub(crate) is_archiving: bool,
 }
 
 impl Unconfirmed<'_> {
     /// Returns whether there is any such input, edit or save.
-    pub(crate) fn exists(self) -> bool {
+    fn exists(self) -> bool {
         let client = &self.ws.session.client;
         !self.ws.pending.is_empty()
-            || !self.gate.is_empty()
+            || self.has_input()
             || client.is_recovering()
             || client.unsynced_count() > 0
             || self.is_saving()
+    }
+
+    pub(crate) fn has_input(self) -> bool {
+        !self.gate.is_empty()
+    }
+
+    pub(crate) fn delays_exit(self) -> bool {
+        let session = &self.ws.session;
+        let is_online = session.is_attached() && !session.is_offline();
+        self.is_archiving || is_online && (session.client.is_inheriting() || self.exists())
+    }
+
+    pub(crate) fn must_ask(self) -> bool {
+        self.guard.must_ask(self.ws)
     }
 
     fn is_saving(self) -> bool {
@@ -234,13 +255,14 @@ impl Unconfirmed<'_> {
     }
 
     /// Describes all of it, for printing after the UI has exited.
-    pub(crate) fn report(self) -> Option<String> {
+    pub(crate) fn report(self, excerpt: &Excerpt) -> Option<String> {
         let ws = self.ws;
         // Their target is unknown, so they could be a secret.
         let count = self.gate.len();
         let held = (count > 0).then(|| format!("the last {count} keys were not applied"));
         if !ws.session.is_attached() {
-            return held;
+            let typed = excerpt.report(self.gate, self.keymap);
+            return Some(Vec::from_iter([held?].into_iter().chain(typed)).join("\n"));
         }
         let mut lines = Vec::new();
         let typed = pending::text(ws);
