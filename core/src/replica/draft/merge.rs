@@ -84,17 +84,19 @@ pub(in crate::replica) fn merge(
 ) -> Merged {
     let base = &patch.base;
     let edited = patch.edited();
-    let sides = Sides {
-        base,
-        ours: stroke::hunks(&patch.strokes).splices(&edited),
-        theirs: match known {
-            Some(changes) => changes
-                .into_iter()
-                .flat_map(|it| narrow(base, it))
-                .collect(),
-            None => cautious::splices(base, now),
-        },
+    let ours = stroke::hunks(&patch.strokes).splices(&edited);
+    let theirs = match (known, timing) {
+        (Some(changes), _) => changes
+            .into_iter()
+            .flat_map(|change| narrow(base, change))
+            .collect(),
+        (None, Timing::Late) => cautious::splices(base, now),
+        (None, Timing::Live) => cautious::splices(base, now)
+            .into_iter()
+            .flat_map(|change| split_growth(base, change, &ours))
+            .collect(),
     };
+    let sides = Sides { base, ours, theirs };
     let clashes = (timing == Timing::Late && kind == BufferKind::File).then(|| Clashes {
         ours: Side::new(base, &sides.ours, &edited),
         theirs: Side::new(base, &sides.theirs, now),
@@ -312,6 +314,24 @@ fn narrow(base: &Text, change: Splice) -> Vec<Splice> {
         *at = Span::new(at.q0 + change.at.q0, at.q1 + change.at.q0);
     }
     parts
+}
+
+/// Reduces a change to insertions, if it is no more than that and we only add at its end. A diff
+/// takes a short word that has grown at both ends for a replaced one, which would part our typing
+/// from the text that it continues.
+fn split_growth(base: &Text, change: Splice, ours: &[Splice]) -> Vec<Splice> {
+    if !matches!(&ours[touching(ours, change.at)], [hunk] if hunk.at == Span::at(change.at.q1)) {
+        return vec![change];
+    }
+    let new = Text::from(change.text.as_str());
+    let parts = cautious::finest(&base.piece(change.at).as_str().into(), &new);
+    if parts.iter().any(|part| !part.old.is_empty()) {
+        return vec![change];
+    }
+    let insertions = parts
+        .into_iter()
+        .map(|part| Splice::new(Span::at(change.at.q0 + part.old.q0), new.slice(part.new)));
+    insertions.collect()
 }
 
 /// Describes lines of a text that the user had as `yours`.

@@ -239,6 +239,21 @@ fn people_who_type_together_may_share_a_word() {
 }
 
 #[test]
+fn live_typing_stays_with_a_short_word_that_others_have_added_to() {
+    for (ours, now, expected) in [
+        ("<cy[|;x]>", "<ccyn>", "<ccy;xn>"),
+        ("a y[|z] b", "a cyn b", "a cyzn b"),
+        ("a cat[|z] b", "a chan b", "a chanz b"),
+    ] {
+        let mut patch = parse(ours);
+        patch.strokes[0].joining.is_continued = true;
+        let base = Text::from(now);
+        let strokes = merge(&patch, &base, None, "/f", BufferKind::File, Timing::Live).strokes;
+        assert_eq!(Patch { base, strokes }.edited().to_string(), expected);
+    }
+}
+
+#[test]
 fn a_stretch_is_found_only_where_it_certainly_is() {
     let lines = |numbers: core::ops::Range<u32>| {
         Vec::from_iter(numbers.map(|it| format!("line {it}\n"))).concat()

@@ -44,6 +44,11 @@ fn overtaken_typing_survives_a_second_reclaim() {
     [276, 611].into_iter().for_each(type_words);
 }
 
+#[test]
+fn overtaken_typing_stays_whole_beside_a_proposal_that_its_leader_had_applied() {
+    type_words(53);
+}
+
 fn type_words(seed: u64) {
     let mut dice = Dice(seed);
     let mut room = room(&mut dice, "<|>");
