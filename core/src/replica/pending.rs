@@ -222,9 +222,7 @@ impl<T: Task> Pending<T> {
         &'a self,
         client: &'a Client,
     ) -> impl Iterator<Item = (BufferId, &'a str)> {
-        let recoveries = client.recoveries().chain(&self.diverted);
-        let public = recoveries.filter(|it| !it.is_private);
-        let recovered = public.flat_map(|recovery| {
+        let recovered = self.public_recoveries(client).flat_map(|recovery| {
             // The spool names the buffer, which may only be beside the intended place.
             let name = client
                 .node()
@@ -240,6 +238,26 @@ impl<T: Task> Pending<T> {
             .into_iter()
             .flat_map(|node| self.queued_texts(node));
         recovered.chain(queued)
+    }
+
+    /// Internal: returns the last piece of that text, without its heading.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn last_unplaced_text(&self, client: &Client) -> String {
+        let queued = client
+            .node()
+            .into_iter()
+            .flat_map(|node| self.queued_texts(node));
+        let queued: String = queued.map(|(_, text)| text).collect();
+        match self.public_recoveries(client).last() {
+            Some(recovery) if queued.is_empty() => recovery.text.clone(),
+            _ => queued,
+        }
+    }
+
+    fn public_recoveries<'a>(&'a self, client: &'a Client) -> impl Iterator<Item = &'a Recovery> {
+        let recoveries = client.recoveries().chain(&self.diverted);
+        recoveries.filter(|recovery| !recovery.is_private)
     }
 
     fn queued_texts<'a>(&'a self, node: &'a Node) -> impl Iterator<Item = (BufferId, &'a str)> {

@@ -343,7 +343,8 @@ impl App {
                 is_alarm: false,
             };
         }
-        let offline = self.connection.status(|| pending::text(&self.ws));
+        let queued = || self.ws.pending.last_unplaced_text(&self.ws.session.client);
+        let offline = self.connection.status(queued);
         self.router.status(&self.ws, offline)
     }
 

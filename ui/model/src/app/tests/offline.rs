@@ -169,6 +169,18 @@ fn what_needs_the_daemon_says_so_and_changes_nothing() {
 }
 
 #[test]
+fn the_offline_status_quotes_stranded_text_without_its_heading() {
+    let (mut world, _) = on("text|");
+    world.cut(0);
+    world.act(
+        0,
+        "key F8\ntype New g\nkey Enter\ntype words\nkey Shift-F2\nkey Left",
+    );
+    let expected = "offline; you typed \"words\", which is queued";
+    assert_eq!(world.status(0), expected);
+}
+
+#[test]
 fn a_put_that_was_under_way_is_repeated_after_reconnecting() {
     let (mut world, view) = on("text|");
     world.press_unheard(0, "Ctrl-S");
