@@ -82,7 +82,7 @@ pub(super) enum Function {
     Ask(Work<Option<Intent>>),
 }
 
-/// Owns the parts. The tables of actions and waits name them, and the app reads their reports.
+/// Owns the parts. Only the tables of actions and waits name them from outside.
 #[derive(Debug, Default)]
 pub(super) struct Router {
     functions: BTreeMap<Action, Function>,

@@ -82,8 +82,8 @@ pub(super) fn csi(parameters: &str, last: u8) -> Option<KeyEvent> {
     Some(KeyEvent::new(code, held))
 }
 
-/// Decodes a key of xterm's modifyOtherKeys. The traditional aliases, such as Ctrl-[ for Esc, mean
-/// what they mean without that mode.
+/// Decodes a key of xterm's modifyOtherKeys. The traditional aliases, such as Ctrl-[ for Esc, keep
+/// their usual meanings.
 fn xterm_key(c: char, held: KeyModifiers) -> Option<KeyEvent> {
     let has_ctrl = held.contains(KeyModifiers::CONTROL);
     let alt = held & KeyModifiers::ALT;

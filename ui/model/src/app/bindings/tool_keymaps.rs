@@ -192,7 +192,7 @@ impl ToolKeymaps {
         let is_panel = ws.kind(view).is_docked();
         let comparison = view
             .window()
-            .and_then(|comparison| ws.state().comparison_of(comparison));
+            .and_then(|window| ws.state().comparison_of(window));
         let owner = comparison
             .as_ref()
             .map(|comparison| comparison.description.tool.as_str());

@@ -64,7 +64,7 @@ pub(crate) struct Gate {
     quiet_ms: u64,
 }
 
-/// Holding.
+/// Input during a wait.
 impl Gate {
     /// Returns the number of typed inputs that are held.
     pub(crate) fn len(&self) -> usize {
@@ -188,7 +188,7 @@ impl Gate {
     }
 }
 
-/// Refusing.
+/// Input after a target was not reached.
 impl Gate {
     /// Takes the result of some work. A failure is shown, and drops the steps that awaited it.
     pub(crate) fn conclude(&mut self, ws: &mut Workspace, result: Result, is_awaited: bool) {

@@ -27,7 +27,7 @@ pub(crate) struct Transcript {
     has_gap: bool,
 }
 
-/// What typing keys mean.
+/// The meaning of printable keys: text or vim commands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Letters {
     #[default]

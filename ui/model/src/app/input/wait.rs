@@ -20,7 +20,7 @@ pub(crate) struct Wait<T> {
     pub(crate) manner: Manner,
 }
 
-/// What the user and the focus may do during a wait.
+/// The effect of clicks, Esc and changes of focus during a wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Manner {
     Plain,

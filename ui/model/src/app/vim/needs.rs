@@ -1,4 +1,4 @@
-//! What an input needs before it can mean the same at any speed.
+//! Identifies the inputs that must wait until the whole file has been read.
 
 use crate::app::vim::ex;
 use crate::app::windows::placeholders;

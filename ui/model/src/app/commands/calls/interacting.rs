@@ -23,7 +23,7 @@ use crate::input::key::{Code, Key};
 use crate::input::vim::command::Move;
 use crate::input::vim::word::{Mode, Token, Word};
 
-/// Beginning.
+/// The start of an interaction.
 impl Calls<'_> {
     pub(crate) fn begin_interaction(&mut self, ws: &Workspace, invocation: &Invocation) {
         let Some(command) = ToolCommand::of(ws, invocation) else {
@@ -172,7 +172,7 @@ impl Calls<'_> {
     }
 }
 
-/// Ending.
+/// The end of an interaction.
 impl Calls<'_> {
     /// Ends the interaction if later keys no longer depend on it. Returns whether it did.
     pub(crate) fn update_interaction(&mut self, ws: &mut Workspace) -> bool {

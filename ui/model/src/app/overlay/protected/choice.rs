@@ -186,7 +186,7 @@ impl Open {
     }
 }
 
-/// Showing.
+/// Painting the open question.
 impl ChoicePrompt {
     pub(crate) const fn is_open(&self) -> bool {
         self.open.is_some()

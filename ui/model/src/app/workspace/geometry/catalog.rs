@@ -226,7 +226,7 @@ pub(crate) fn terminal_project(state: &State, window: WindowId) -> Option<&str> 
 pub(crate) fn is_output_terminal(state: &State, window: WindowId) -> bool {
     state
         .window(window)
-        .is_some_and(|buffer| OUTPUT_TERMINAL.get(buffer).is_some())
+        .is_some_and(|window| OUTPUT_TERMINAL.get(window).is_some())
 }
 
 /// Returns whether a window is one that panes show.
