@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 use self::requests::{ask, counted, send};
 use self::restore::{Options, Target};
 use crate::exec::call::Call;
-use crate::exec::context::Context;
+use crate::exec::context::{Context, Then};
 use crate::exec::effect::Effect;
 use crate::exec::error::{Error, Result};
 use crate::exec::path::resolve;
@@ -27,10 +27,22 @@ use crate::text::name;
 pub(crate) fn history(cx: &mut Context<'_>, call: &Call) -> Result {
     cx.env.require_lead()?;
     let view = call.view;
-    let (verb, rest) = call
-        .argument
-        .split_once(' ')
-        .unwrap_or((&call.argument, ""));
+    let argument = call.argument.clone();
+    let path = file(cx, view, &argument).unwrap_or_default();
+    after_first_version(cx, &path, move |cx| dispatch(cx, view, &argument))
+}
+
+/// Continues once an open file has been read to its end, which is when the history stores it.
+fn after_first_version(cx: &mut Context<'_>, path: &str, then: impl Then) -> Result {
+    let open = cx.env.state().buffer_named(path);
+    match open.filter(|buffer| cx.env.is_loading(*buffer)) {
+        Some(buffer) => cx.after_load(buffer, then),
+        None => then(cx),
+    }
+}
+
+fn dispatch(cx: &mut Context<'_>, view: ViewId, argument: &str) -> Result {
+    let (verb, rest) = argument.split_once(' ').unwrap_or((argument, ""));
     match (verb, rest.trim()) {
         ("since", "") => panels::list_moments(cx),
         ("since", moment) => panels::list_changes(cx, name::unquote(moment).into()),
@@ -47,7 +59,7 @@ pub(crate) fn history(cx: &mut Context<'_>, call: &Call) -> Result {
         ("-enter", "") => panels::compare_row(cx, view, Mode::Focus),
         ("-moment", "") => panels::choose_moment(cx, view),
         _ => {
-            let path = file(cx, view, &call.argument)?;
+            let path = file(cx, view, argument)?;
             panels::list_versions(cx, path)
         }
     }
@@ -55,10 +67,10 @@ pub(crate) fn history(cx: &mut Context<'_>, call: &Call) -> Result {
 
 /// Runs `Changes FILE`. A script gets diffs, and the user the list of versions.
 pub(super) fn changes_of(cx: &mut Context<'_>, path: String) -> Result {
-    match cx.task().script {
+    after_first_version(cx, &path.clone(), |cx| match cx.task().script {
         Some(_) => diffs::print(cx, path),
         None => panels::list_versions(cx, path),
-    }
+    })
 }
 
 /// Returns the named file, or else the one that a view is about.
