@@ -1,6 +1,7 @@
 //! Finds files and text in a project, and applies edits to the matching lines.
 
 mod apply;
+mod filters;
 mod lines;
 mod listing;
 mod pattern;

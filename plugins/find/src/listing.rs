@@ -24,7 +24,7 @@ impl Listings {
             return Ok(Progress::Pending);
         }
         let options = Picker {
-            title: "Files".into(),
+            title: "Open file".into(),
             query: call.arguments().into(),
             directory: root.clone(),
             live: false,

@@ -6,14 +6,21 @@ use apex_sdk::files::Query;
 use apex_sdk::{Error, Result};
 use regex::{Captures, Regex, RegexBuilder};
 
+use crate::filters::{Case, Filters};
+
 /// The most lines that a search reports.
 pub const MATCH_COUNT_MAX: u32 = 10_000;
+/// The same if lines will be dropped for their paths. It is the most that apex allows.
+const UNFILTERED_COUNT_MAX: u32 = 100_000;
 
 #[derive(Clone)]
 pub struct Pattern {
     regex: Regex,
     /// The search for the lines that it matches.
     pub query: Query,
+    /// Whether what the user typed is not a regular expression.
+    pub is_plain: bool,
+    pub filters: Filters,
 }
 
 /// A replacement whose groups all exist in its pattern.
@@ -26,24 +33,22 @@ enum Piece {
 
 impl Pattern {
     /// Reads a regular expression, or plain text if it is not one.
-    pub fn new(text: &str) -> Result<Self> {
-        let pattern = Self::build(text, true).or_else(|_| Self::build(text, false));
-        pattern.map_err(|_| Error::failed("the pattern is too long; shorten it"))
-    }
-
-    fn build(text: &str, is_regex: bool) -> std::result::Result<Self, regex::Error> {
-        let source = if is_regex { text } else { &regex::escape(text) };
-        let ignores_case = ignores_case(source);
-        let regex = RegexBuilder::new(source)
-            .case_insensitive(ignores_case)
-            .build()?;
-        let query = Query {
-            pattern: text.into(),
-            regex: is_regex,
-            case_mode: if ignores_case { 2 } else { 1 },
-            limit: MATCH_COUNT_MAX,
-        };
-        Ok(Self { regex, query })
+    pub fn new(text: &str, filters: Filters) -> Result<Self> {
+        let is_plain = Regex::new(text).is_err();
+        let mut query = query(text, !is_plain, &filters);
+        if filters.case == Case::Smart {
+            query.case_mode = 1 + u32::from(ignores_case(&source(text, !is_plain)));
+        }
+        let regex = RegexBuilder::new(&source(&query.pattern, query.regex))
+            .case_insensitive(query.case_mode == 2)
+            .build()
+            .map_err(|_| Error::failed("the pattern is too long; shorten it"))?;
+        Ok(Self {
+            regex,
+            query,
+            is_plain,
+            filters,
+        })
     }
 
     /// Returns the bytes of each match.
@@ -58,7 +63,14 @@ impl Pattern {
         template: &Template,
     ) -> impl Iterator<Item = (Range<usize>, String)> {
         let all = self.regex.captures_iter(line);
-        all.map(|groups| (groups.get_match().range(), template.expand(&groups)))
+        all.map(|groups| {
+            let old = groups.get_match();
+            let new = template.expand(&groups);
+            match self.filters.case {
+                Case::Kept => (old.range(), with_case_of(old.as_str(), &new)),
+                Case::Smart | Case::Matched | Case::Ignored => (old.range(), new),
+            }
+        })
     }
 
     /// Reads a replacement, with the escapes of the search bar unless the pattern is plain text.
@@ -67,7 +79,7 @@ impl Pattern {
         let mut chars = text.chars().peekable();
         while let Some(c) = chars.next() {
             let is_escape = |next: &char| {
-                self.query.regex && c == '\\' && matches!(next, '\\' | 'n' | 't' | '0'..='9')
+                !self.is_plain && c == '\\' && matches!(next, '\\' | 'n' | 't' | '0'..='9')
             };
             pieces.push(match chars.next_if(is_escape) {
                 None | Some('\\') => Piece::Char(c),
@@ -108,6 +120,52 @@ impl Template {
     }
 }
 
+/// Returns the search for the lines that a pattern matches.
+pub fn query(text: &str, is_regex: bool, filters: &Filters) -> Query {
+    let mut query = Query {
+        pattern: text.into(),
+        regex: is_regex,
+        case_mode: match filters.case {
+            Case::Smart => 0,
+            Case::Matched => 1,
+            Case::Ignored | Case::Kept => 2,
+        },
+        limit: MATCH_COUNT_MAX,
+    };
+    if filters.has_paths() {
+        query.limit = UNFILTERED_COUNT_MAX;
+    }
+    if filters.is_whole_word {
+        let source = source(text, is_regex && Regex::new(text).is_ok());
+        // Unlike `\b`, these also hold beside punctuation at the pattern's ends.
+        query.pattern = format!(r"\b{{start-half}}(?:{source})\b{{end-half}}");
+        query.regex = true;
+    }
+    query
+}
+
+fn source(text: &str, is_regex: bool) -> String {
+    if is_regex {
+        text.into()
+    } else {
+        regex::escape(text)
+    }
+}
+
+/// Gives a text the capitals of another: all, only the first, or not the first.
+fn with_case_of(old: &str, new: &str) -> String {
+    let letters = || old.chars().filter(|c| c.is_uppercase() || c.is_lowercase());
+    let mut rest = new.chars();
+    match (letters().next(), rest.next()) {
+        (None, _) | (_, None) => new.into(),
+        _ if letters().count() > 1 && letters().all(char::is_uppercase) => new.to_uppercase(),
+        (Some(old), Some(first)) if old.is_uppercase() => {
+            first.to_uppercase().chain(rest).collect()
+        }
+        (_, Some(first)) => first.to_lowercase().chain(rest).collect(),
+    }
+}
+
 /// Returns whether a regular expression has small letters and no capitals, apart from its escapes.
 fn ignores_case(source: &str) -> bool {
     let mut has_small = false;
@@ -135,7 +193,8 @@ mod tests {
     use super::*;
 
     fn replace(pattern: &str, template: &str, line: &str) -> Vec<String> {
-        let pattern = Pattern::new(pattern).unwrap();
+        let (text, filters) = Filters::split(pattern).unwrap();
+        let pattern = Pattern::new(text, filters).unwrap();
         let template = pattern.template(template).unwrap();
         pattern
             .replacements(line, &template)
@@ -153,6 +212,24 @@ mod tests {
             ["ba$1\\n\n\\d\\"]
         );
         assert_eq!(replace("f(", r"\1\n", "f(x)"), [r"\1\n"]);
-        assert!(Pattern::new("(a)").unwrap().template(r"\2").is_err());
+        let pattern = Pattern::new("(a)", Filters::default()).unwrap();
+        assert!(pattern.template(r"\2").is_err());
+    }
+
+    #[test]
+    fn filters_choose_words_and_case() {
+        let line = "foo Foo FOO food f(x) éfoo";
+        for (pattern, template, expected) in [
+            ("foo is:word", r"\0", "foo Foo FOO"),
+            ("foo case:yes", r"\0", "foo foo foo"),
+            ("FOO case:no is:word", r"\0", "foo Foo FOO"),
+            ("fo|foo is:word case:yes", r"\0", "foo"),
+            ("f(x is:word", r"\0", r"\0"),
+            ("foo case:keep is:word", "barBaz", "barBaz BarBaz BARBAZ"),
+            ("Foo case:keep is:word", "Émile", "émile Émile ÉMILE"),
+        ] {
+            let found = replace(pattern, template, line).join(" ");
+            assert_eq!(found, expected, "{pattern}");
+        }
     }
 }

@@ -9,8 +9,9 @@ use apex_sdk::{
     Call, Error, ErrorKind, Level, LineMatch, OverlayEvent, Progress, RequestEvent, Result, log,
 };
 
+use crate::filters::{Filters, USAGE};
 use crate::listing::{check_complete, finish_picker};
-use crate::pattern::{MATCH_COUNT_MAX, Pattern};
+use crate::pattern::{self, Pattern};
 use crate::results::{Results, label};
 use crate::roots::Roots;
 use crate::windows::Windows;
@@ -23,6 +24,9 @@ enum Target {
 
 struct Search {
     root: String,
+    /// The pattern as it was typed, without its filters.
+    text: String,
+    filters: Filters,
     query: Query,
     target: Target,
     matches: Vec<LineMatch>,
@@ -43,7 +47,7 @@ impl Searches {
         let (pattern, is_edit) = (call.arguments().to_owned(), call.name() == "GrepEdit");
         if call.is_interactive() && (!is_edit || pattern.is_empty()) {
             let options = Picker {
-                title: "Grep".into(),
+                title: "Search project".into(),
                 query: pattern.clone(),
                 directory: root.clone(),
                 live: true,
@@ -51,7 +55,7 @@ impl Searches {
             };
             let id = overlays::pick(call.call, &options)?;
             self.pickers.insert(id, root.clone());
-            self.search(root, pattern, Target::Picker { id, generation: 0 })?;
+            self.search(root, &pattern, Target::Picker { id, generation: 0 })?;
             return Ok(Progress::Done);
         }
         let target = if is_edit {
@@ -59,7 +63,7 @@ impl Searches {
         } else {
             Target::Script(call)
         };
-        self.search(root, pattern, target)
+        self.search(root, &pattern, target)
             .map(|()| Progress::Pending)
     }
 
@@ -77,7 +81,7 @@ impl Searches {
                 self.pickers.insert(picker, root.clone());
                 self.search(
                     root,
-                    query,
+                    &query,
                     Target::Picker {
                         id: picker,
                         generation,
@@ -85,34 +89,53 @@ impl Searches {
                 )
             }
             OverlayEvent::Picked(choice) if choice.alternate => {
-                self.search(root, choice.query, Target::Window(None))
+                self.search(root, &choice.query, Target::Window(None))
             }
             _ => Ok(()),
         }
     }
 
-    fn search(&mut self, root: String, pattern: String, target: Target) -> Result {
-        let query = Query {
-            pattern,
-            regex: true,
-            case_mode: 0,
-            limit: MATCH_COUNT_MAX,
+    fn search(&mut self, root: String, query: &str, target: Target) -> Result {
+        // A script's pattern is all of its argument.
+        let is_scripted = matches!(&target, Target::Script(call) | Target::Window(Some(call))
+            if !call.is_interactive());
+        let (split, problem) = match Filters::split(query) {
+            _ if is_scripted => (None, None),
+            Ok(split) => (Some(split), None),
+            Err(error) => (None, Some(error)),
         };
-        self.run(Search {
+        let (text, filters) = split.unwrap_or((query, Filters::default()));
+        let search = Search {
             root,
-            query,
+            query: pattern::query(text, true, &filters),
+            text: text.into(),
+            filters,
             target,
             matches: Vec::new(),
             notice: None,
-        })
+        };
+        match problem {
+            Some(error) => search.finish(Err(error)),
+            None => self.run(search),
+        }
     }
 
     fn run(&mut self, search: Search) -> Result {
-        if search.query.pattern.is_empty() {
+        if search.text.is_empty() {
             return match search.target {
-                Target::Picker { .. } => search.finish(Ok(())),
+                Target::Picker { id, .. } => {
+                    search.finish(Ok(()))?;
+                    overlays::set_status(id, USAGE)
+                }
                 _ => search.finish(Err(Error::failed("type a pattern to search for"))),
             };
+        }
+        if let Target::Picker { id, .. } = search.target {
+            let parts = search.filters.describe().into_iter();
+            let parts = Vec::from_iter(parts.chain(search.notice.clone()));
+            if !parts.is_empty() {
+                overlays::set_status(id, &parts.join("; "))?;
+            }
         }
         match files::search(&search.root, &search.query) {
             Ok(request) => drop(self.running.insert(request, search)),
@@ -141,12 +164,9 @@ impl Searches {
         };
         match result {
             // Code such as `main(` is not a regular expression.
-            Err(error) if error.kind() == ErrorKind::OutOfRange && search.query.regex => {
-                search.query.regex = false;
+            Err(error) if error.kind() == ErrorKind::OutOfRange && search.notice.is_none() => {
+                search.query = pattern::query(&search.text, false, &search.filters);
                 let notice = format!("searched literally, as plain text ({})", error.message);
-                if let Target::Picker { id, .. } = search.target {
-                    overlays::set_status(id, &notice)?;
-                }
                 search.notice = Some(notice);
                 self.run(search)
             }
@@ -159,7 +179,8 @@ impl Searches {
 }
 
 impl Search {
-    fn add(&mut self, matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
+    fn add(&mut self, mut matches: Vec<LineMatch>, roots: &mut Roots) -> Result {
+        matches.retain(|found| self.filters.admits(&found.path));
         let Target::Picker { id, generation } = self.target else {
             self.matches.extend(matches);
             return Ok(());
@@ -195,8 +216,9 @@ impl Search {
         match &self.target {
             Target::Picker { .. } => {}
             _ if matches.is_empty() => {
-                let parts = [format!("no match for {}", self.query.pattern)];
-                let parts = Vec::from_iter(parts.into_iter().chain(omission));
+                let parts = [format!("no match for {}", self.text)];
+                let parts = parts.into_iter().chain(self.filters.describe());
+                let parts = Vec::from_iter(parts.chain(omission));
                 return Err(Error::failed(parts.join("; ")));
             }
             Target::Script(call) => matches
@@ -205,7 +227,8 @@ impl Search {
             Target::Window(_) => {
                 let notice = self.notice.as_deref();
                 let (results, text) = Results::new(&self.root, matches, notice, omission);
-                let marks = results.marks(&text, &Pattern::new(&self.query.pattern)?);
+                let pattern = Pattern::new(&self.text, self.filters.clone())?;
+                let marks = results.marks(&text, &pattern);
                 windows.open(results, text, marks)?;
             }
         }

@@ -8,9 +8,12 @@ use apex_sdk::{
 
 use super::plan::Plan;
 use crate::apply::FILE_COUNT_MAX;
+use crate::filters::Filters;
 use crate::lines::{content, current_text};
 use crate::listing::check_complete;
 use crate::pattern::{Pattern, Template};
+
+const PATTERN_TITLE: &str = "Replace in project (TEXT in:*.EXT not:FOLDER is:word case:yes|keep)";
 
 pub struct Inquiry {
     pub call: Call,
@@ -52,8 +55,12 @@ impl Inquiry {
         let stage = match call.arguments() {
             "" => {
                 let selected = regex::escape(&selected_text(&call).unwrap_or_default());
-                let prompt =
-                    overlays::prompt(call.call, "Replace in the project (pattern)", &selected)?;
+                // The end of the selection must not be read as a filter.
+                let selected = match Filters::split(&selected) {
+                    Ok((text, _)) if text == selected => selected,
+                    _ => selected.replace(':', r"\:"),
+                };
+                let prompt = overlays::prompt(call.call, PATTERN_TITLE, &selected)?;
                 Stage::Pattern { prompt }
             }
             pattern => ask_for_replacement(&call, pattern)?,
@@ -81,10 +88,18 @@ impl Inquiry {
                 };
             }
             (
-                Stage::Search { request, lines, .. },
+                Stage::Search {
+                    request,
+                    lines,
+                    pattern,
+                    ..
+                },
                 Event::Request(id, RequestEvent::Matched(more)),
             ) if id == request => {
-                lines.extend_from_slice(more);
+                let admitted = more
+                    .iter()
+                    .filter(|found| pattern.filters.admits(&found.path));
+                lines.extend(admitted.cloned());
             }
             (
                 Stage::Search {
@@ -143,13 +158,16 @@ fn ask_for_replacement(call: &Call, text: &str) -> Result<Stage> {
     if text.is_empty() {
         return Err(Error::failed("type a pattern to search for"));
     }
-    let pattern = Pattern::new(text)?;
-    let kind = if pattern.query.regex {
-        ""
-    } else {
+    let (text, filters) = Filters::split(text)?;
+    let scope = filters.describe().map(|words| format!(" ({words})"));
+    let pattern = Pattern::new(text, filters)?;
+    let kind = if pattern.is_plain {
         "the plain text "
+    } else {
+        ""
     };
-    let prompt = overlays::prompt(call.call, &format!("Replace {kind}{text} with"), "")?;
+    let title = format!("Replace {kind}{text}{} with", scope.unwrap_or_default());
+    let prompt = overlays::prompt(call.call, &title, "")?;
     Ok(Stage::Replacement { prompt, pattern })
 }
 
