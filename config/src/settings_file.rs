@@ -182,9 +182,61 @@ pub fn template() -> String {
     TEMPLATE_HEAD.to_owned() + &entries.collect::<String>()
 }
 
+/// Internal: returns a file's text with one line changed or added, so that a top-level key has a
+/// value. Returns `None` if that would change anything else.
+#[doc(hidden)]
+#[must_use]
+pub fn with_value(text: &str, key: &str, value: &str) -> Option<String> {
+    let old = SettingsFile::parse(text);
+    let body = text.trim_start_matches('\u{feff}');
+    let ending = if body.contains("\r\n") { "\r\n" } else { "\n" };
+    let mut lines: Vec<_> = body.split_inclusive('\n').map(String::from).collect();
+    let assignment = format!("{key} = {}", Value::from(value));
+    match old.lines.get(key) {
+        Some(number) => {
+            let line = lines.get_mut(number - 1)?;
+            // The statement ends at the first `#` before which it is complete.
+            let is_complete = |end: &usize| line[..*end].parse::<toml::Table>().is_ok();
+            let comment = line.match_indices('#').map(|(at, _)| at).find(is_complete);
+            let end = line[..comment.unwrap_or(line.len())].trim_end().len();
+            line.replace_range(..end, &assignment);
+        }
+        None => {
+            // Below a header, the key would join that table.
+            let heading = lines.iter().take_while(|line| line.starts_with('#'));
+            let index = heading.take_while(|line| line.ends_with('\n')).count();
+            lines.insert(index, assignment + ending);
+        }
+    }
+    let changed = text[..text.len() - body.len()].to_owned() + &lines.concat();
+    let new = SettingsFile::parse(&changed);
+    let mut expected = old.values;
+    expected.insert(key.into(), value.into());
+    (new.values == expected && new.errors.len() == old.errors.len()).then_some(changed)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_value_is_written_without_touching_the_rest() {
+        for (old, new) in [
+            ("", Some("theme = \"b\"\n")),
+            ("# mine", Some("theme = \"b\"\n# mine")),
+            (
+                "# mine\r\n[tool]\r\n",
+                Some("# mine\r\ntheme = \"b\"\r\n[tool]\r\n"),
+            ),
+            (
+                "\u{feff}theme='a#' # why\nwrap = 'o",
+                Some("\u{feff}theme = \"b\" # why\nwrap = 'o"),
+            ),
+            ("theme = '''\na'''\n", None),
+        ] {
+            assert_eq!(with_value(old, "theme", "b").as_deref(), new, "{old:?}");
+        }
+    }
 
     #[test]
     fn a_mistake_costs_only_its_own_line() {

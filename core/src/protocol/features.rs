@@ -108,10 +108,16 @@ pub enum Feature {
     /// Internal: the daemon lists and installs the tools of catalogues.
     #[doc(hidden)]
     Catalogue,
+    /// Internal: the daemon writes a chosen theme to the settings file.
+    #[doc(hidden)]
+    KeepTheme,
+    /// Internal: a UI that asks the daemon to run a tool's command gets its output.
+    #[doc(hidden)]
+    OutputForUis,
 }
 
 /// The names on the wire, which never change. Add a row for each new feature.
-const NAMES: [(Feature, &str); 35] = [
+const NAMES: [(Feature, &str); 37] = [
     (Feature::Extensions, "extensions"),
     (Feature::PrivateBuffers, "private-buffers"),
     (Feature::Encodings, "encodings"),
@@ -147,6 +153,8 @@ const NAMES: [(Feature, &str); 35] = [
     (Feature::Consoles, "consoles"),
     (Feature::ToolTerminals, "tool-terminals"),
     (Feature::Catalogue, "catalogue"),
+    (Feature::KeepTheme, "keep-theme"),
+    (Feature::OutputForUis, "output-for-uis"),
 ];
 
 /// The features of a peer. The default is none, as in the first release.

@@ -133,6 +133,9 @@ pub enum DaemonRequest {
     /// Internal: lists or installs the tools of catalogues.
     #[doc(hidden)]
     Catalogue(CatalogueRequest),
+    /// Internal: writes the name of a theme to the user's settings file.
+    #[doc(hidden)]
+    KeepTheme(String),
 }
 
 /// A read-only request to a session.

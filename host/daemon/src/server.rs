@@ -4,6 +4,8 @@
 
 mod catalogue;
 
+mod settings_file;
+
 pub mod socket;
 
 pub mod gate;

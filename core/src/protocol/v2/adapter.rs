@@ -134,6 +134,7 @@ fn from_extension(request: extension::Request) -> Request {
             Request::Daemon(DaemonRequest::SetFileAccess { tool, action, directory, is_explicit })
         }
 E::Catalogue(request) => Request::Daemon(DaemonRequest::Catalogue(request)),
+        E::KeepTheme(name) => Request::Daemon(DaemonRequest::KeepTheme(name)),
         E::SettingsFile => Request::Daemon(DaemonRequest::SettingsFile),
         E::ResolvePaths(paths) => Request::Daemon(DaemonRequest::ResolvePaths(paths)),
         E::UnsavedPrivate(id) => {

@@ -171,6 +171,9 @@ pub enum Request {
     /// Internal: lists or installs the tools of catalogues.
     #[doc(hidden)]
     Catalogue(catalogue::CatalogueRequest),
+    /// Internal: writes the name of a theme to the user's settings file.
+    #[doc(hidden)]
+    KeepTheme(String),
 }
 
 impl Request {
@@ -224,6 +227,7 @@ impl Request {
             Self::Comparison(_) => Feature::Comparisons,
             Self::Versions(_) => Feature::Versions,
             Self::Catalogue(_) => Feature::Catalogue,
+            Self::KeepTheme(_) => Feature::KeepTheme,
             _ => Feature::Extensions,
         }
     }

@@ -217,7 +217,11 @@ impl Authority {
                 Change::Board { name, .. } => {
                     self.announce_to_all(cause, &Subject::Rewrite(name.clone()), out);
                 }
-                _ => {}
+                other => {
+                    if let Some(docking) = other.docking() {
+                        self.announce_to_all(cause, &Subject::Rewrite(docking.name.into()), out);
+                    }
+                }
             }
             if leader != cause.ui && moves_focus(change) {
                 self.announce(cause.ui, cause, Subject::Missed(change.clone()), out);

@@ -148,6 +148,7 @@ fn from_extension(request: &Request) -> Option<ViewerRequest> {
         | R::Excerpt { .. }
         | R::Diagnostics
         | R::SettingsFile
+        | R::KeepTheme(_)
         | R::Catalogue(_)
         | R::WatchTerminals
         | R::RestartShell(_)

@@ -12,7 +12,6 @@ use apex_core::protocol::request::DaemonRequest;
 use apex_core::protocol::v2::{Answer, ErrorCode, ErrorMessage, Figures, SessionName, extension};
 use apex_core::replica::authority::Authority;
 use apex_core::sort::Sort;
-use apex_sys::private;
 use tokio::sync::mpsc;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep_until, timeout};
@@ -23,6 +22,7 @@ use super::connection::{self, BUILD};
 use super::gate::Gate;
 use super::import;
 use super::sessions::Sessions;
+use super::settings_file;
 use super::socket::{Accepted, Listener};
 use crate::channels::daemon::{DaemonHandle, Found, IfMissing, Input};
 use crate::channels::reply::{Reply, Response};
@@ -286,7 +286,11 @@ impl Daemon {
             DaemonRequest::ImportSession(path, label) => self.import(reply.clone(), path, label)?,
             DaemonRequest::Status => reply.send(Ok(Answer::Lines(self.status()))),
             DaemonRequest::SettingsFile => {
-                answer_later(reply, settings_file(self.config.paths.settings()));
+                answer_later(reply, settings_file::create(self.config.paths.settings()));
+            }
+            DaemonRequest::KeepTheme(name) => {
+                let path = self.config.paths.settings();
+                answer_later(reply, settings_file::keep_theme(path, name));
             }
             DaemonRequest::Statistics => answer_later(reply, self.statistics()),
             DaemonRequest::ListTools => {
@@ -570,20 +574,6 @@ fn stop(
 }
 
 /// Creates the settings file unless it exists, and answers with its path.
-async fn settings_file(path: PathBuf) -> Response {
-    let name = files::name_of(&path);
-    let template = apex_config::settings_file::template();
-    let created =
-        tasks::run_blocking(move || private::create_missing(&path, template.as_bytes())).await;
-    match created.unwrap_or_else(|error| Err(error.into())) {
-        Ok(()) => Ok(Answer::Lines(vec![name])),
-        Err(error) => {
-            let message = format!("cannot create {name}: {error}");
-            Err(ErrorMessage::new(ErrorCode::System, message))
-        }
-    }
-}
-
 fn answer_later(reply: &Reply, answer: impl Future<Output = Response> + Send + 'static) {
     let reply = reply.clone();
     tasks::spawn(async move { reply.send(answer.await) });

@@ -10,7 +10,7 @@ use apex_core::exec::{is_tool_command, sets_variables};
 use apex_core::ids::{AttachmentId, ConnectionId, ExecId, Millis, SERVER, ViewId};
 use apex_core::limits;
 use apex_core::model::buffer::Buffer;
-use apex_core::model::entry::{Exec, MetaOp};
+use apex_core::model::entry::{AttachmentKind, Exec, MetaOp};
 use apex_core::model::proposal::Change;
 use apex_core::model::role::Role;
 use apex_core::protocol::event::{Event, Topic};
@@ -136,11 +136,13 @@ impl Router {
         call: Call,
         cause: Option<Cause>,
     ) -> Result<(), ErrorMessage> {
-        let id = log(
-            ctx.authority.node_mut(),
-            call.script.attachment,
-            &call.submission,
-        )?;
+        // A tool shows its results to a UI that calls it, but this one has asked for a report.
+        let caller = ctx.state().meta().attachments.get(&call.script.attachment);
+        let asked_by = match caller.map(|caller| caller.kind) {
+            Some(AttachmentKind::Ui) => call.tool,
+            _ => call.script.attachment,
+        };
+        let id = log(ctx.authority.node_mut(), asked_by, &call.submission)?;
         ctx.authority.note_command(id, cause);
         self.tools.calls.insert(id, call);
         ctx.settle();

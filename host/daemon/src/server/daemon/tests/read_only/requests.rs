@@ -140,6 +140,7 @@ fn denied_extensions(editor: &Editor) -> Vec<Request> {
         R::Diagnostics,
         R::SettingsFile,
         R::Catalogue(CatalogueRequest::Install("jump".into())),
+        R::KeepTheme("dark".into()),
         R::WatchTerminals,
         R::RestartShell(TERM),
         R::SetFileAccess { tool: "tree".into(), action, directory: root(), is_explicit: true },
