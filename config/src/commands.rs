@@ -11,6 +11,8 @@ use apex_core::model::records::TOOL_COMMANDS;
 use apex_core::protocol::v2::ErrorCode;
 use toml::{Table, Value};
 
+use crate::actions::{self, Row};
+
 /// The bundled tools whose names and commands users could give to their own in earlier releases.
 pub const LATECOMERS: [&str; 3] = ["agent", "debug", "test"];
 
@@ -55,6 +57,7 @@ struct Bundled {
     tool: &'static str,
     commands: Declarations,
     keys: Table,
+    rows: Vec<Row>,
 }
 
 static BUNDLED: LazyLock<[Bundled; 9]> = LazyLock::new(|| {
@@ -72,8 +75,10 @@ static BUNDLED: LazyLock<[Bundled; 9]> = LazyLock::new(|| {
     .map(|(tool, manifest)| {
         let manifest: Table = manifest.parse().expect("a test reads it");
         let table = |name| manifest.get(name).and_then(Value::as_table).cloned();
+        let rows = manifest.get("actions").and_then(Value::as_array);
         Bundled {
             tool,
+            rows: actions::parse(rows.map_or(&[], Vec::as_slice)).expect("a test reads it"),
             commands: parse(&table("commands").unwrap_or_default()).expect("a test reads it"),
             keys: table("keys").unwrap_or_default(),
         }
@@ -241,6 +246,13 @@ pub fn absent_tool<'a>(meta: &'a Meta, line: &str) -> Option<&'a str> {
 pub fn bundled_tool(name: &str) -> Option<&'static str> {
     let found = BUNDLED.iter().find(|it| it.commands.contains_key(name));
     found.map(|it| it.tool)
+}
+
+/// Returns the rows of the bundled tools, each with its tool.
+pub fn bundled_rows() -> impl Iterator<Item = (&'static str, &'static Row)> {
+    BUNDLED
+        .iter()
+        .flat_map(|bundled| bundled.rows.iter().map(|row| (bundled.tool, row)))
 }
 
 /// Returns the default keys of the bundled tools, with their commands.

@@ -34,11 +34,11 @@ pub const SHORTCUTS: &str = "\
     Alt-Z Alt-` Alt-{ Alt-} Ctrl-/ Ctrl-A Ctrl-Alt-Down Ctrl-Alt-Shift-Down Ctrl-Alt-Shift-Left \
     Ctrl-Alt-Shift-Right Ctrl-Alt-Shift-Up Ctrl-Alt-Up Ctrl-B Ctrl-Backspace Ctrl-C Ctrl-D \
     Ctrl-Delete Ctrl-Down Ctrl-E Ctrl-End Ctrl-Enter Ctrl-F Ctrl-G Ctrl-H Ctrl-Home Ctrl-I Ctrl-J \
-    Ctrl-L Ctrl-Left Ctrl-N Ctrl-O Ctrl-PageDown Ctrl-PageUp Ctrl-Q Ctrl-R Ctrl-Right Ctrl-S \
-    Ctrl-Shift-Down Ctrl-Shift-End Ctrl-Shift-Enter Ctrl-Shift-Home Ctrl-Shift-K Ctrl-Shift-L \
-    Ctrl-Shift-Left Ctrl-Shift-P Ctrl-Shift-Right Ctrl-Shift-Up Ctrl-Space Ctrl-Tab Ctrl-U Ctrl-Up \
-    Ctrl-V Ctrl-W Ctrl-X Ctrl-Y Ctrl-Z Ctrl-\\ Ctrl-] Ctrl-^ Ctrl-` F1 F2 F3 F4 F5 F6 F7 F8 F9 \
-    Shift-F3 Shift-F6";
+    Ctrl-K Ctrl-L Ctrl-Left Ctrl-N Ctrl-O Ctrl-PageDown Ctrl-PageUp Ctrl-Q Ctrl-R Ctrl-Right \
+    Ctrl-S Ctrl-Shift-Down Ctrl-Shift-End Ctrl-Shift-Enter Ctrl-Shift-Home Ctrl-Shift-K \
+    Ctrl-Shift-L Ctrl-Shift-Left Ctrl-Shift-P Ctrl-Shift-Right Ctrl-Shift-Up Ctrl-Space Ctrl-Tab \
+    Ctrl-U Ctrl-Up Ctrl-V Ctrl-W Ctrl-X Ctrl-Y Ctrl-Z Ctrl-\\ Ctrl-] Ctrl-^ Ctrl-` F1 F2 F3 F4 F5 \
+    F6 F7 F8 F9 Shift-F3 Shift-F6";
 
 /// The actions that a tool may run or bind, separated by spaces.
 pub const TOOL_ACTIONS: &str = "matching-bracket newline tab delete-back delete-forward \

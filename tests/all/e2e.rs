@@ -21,6 +21,7 @@ mod hashes;
 mod install;
 mod keys;
 mod layout;
+mod menu;
 mod offline;
 mod private;
 mod programs;

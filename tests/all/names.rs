@@ -35,7 +35,7 @@ fn any_name_can_be_completed_opened_edited_and_saved() {
             let typed = format!("{command} {}", char::from(bytes[0]));
             ui.keys(&format!("{PROMPT}{typed}\t"));
             ui.wait("the completed name", |screen| {
-                let row = screen.row(0);
+                let row = screen.text().lines().last()?.to_owned();
                 ["'", "./"]
                     .iter()
                     .any(|start| row.contains(&format!("{command} {start}")))

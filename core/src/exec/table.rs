@@ -53,6 +53,9 @@ pub struct Command {
     pub arguments: &'static str,
     /// A one-line description.
     pub help: &'static str,
+    /// Internal: its name on the screen. It is empty if an action stands for the command.
+    #[doc(hidden)]
+    pub label: &'static str,
     /// How its arguments are completed.
     pub completion: Completion,
     /// The capability that a tool needs to execute it.
@@ -73,6 +76,7 @@ impl Command {
             aliases: &[],
             arguments: "",
             help: "",
+            label: "",
             completion: Completion::None,
             tool_access: ToolAccess::Denied,
             kind: Kind::Other,
@@ -85,6 +89,10 @@ impl Command {
 
     const fn help(self, help: &'static str) -> Self {
         Self { help, ..self }
+    }
+
+    const fn label(self, label: &'static str) -> Self {
+        Self { label, ..self }
     }
 
     const fn taking(self, arguments: &'static str, completion: Completion) -> Self {
@@ -157,10 +165,12 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::OwnText])
         .kind(Kind::Focus),
     Command::new("Delcol", windows::delcol)
+        .label("Close the column")
         .help("close the column (warns once about unsaved changes)")
         .risks(&[Risk::AnyText])
         .kind(Kind::Focus),
     Command::new("Delete", windows::delete)
+        .label("Discard changes and close")
         .help("close the window and discard unsaved changes")
         .risks(&[Risk::OwnText])
         .kind(Kind::Focus),
@@ -168,23 +178,28 @@ const COMMANDS: &[Command] = &[
         .help("close the other files that are saved")
         .kind(Kind::Focus),
     Command::new("Deny", permissions::deny)
+        .label("Deny a tool")
         .help("deny the permissions that a tool requests")
         .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
     Command::new("Distrust", permissions::distrust)
+        .label("Distrust this project")
         .help("refuse to let tools run the project's code")
         .risks(&[Risk::Permits])
         .taking("[DIR]", Completion::Directories),
     Command::new("Dump", dump::dump)
+        .label("Save the layout")
         .help("save the layout in acme's format (default ~/acme.dump)")
         .risks(&[Risk::Overwrites])
         .taking("[FILE]", Completion::Files),
     Command::new("Edit", edit::edit)
+        .label("Run a sam script")
         .help("run editing commands, such as ,s/old/new/g")
         .moving_cursor()
         .risks(&[Risk::AnyText, Risk::Program])
         .taking("SCRIPT", Completion::Shell),
     Command::new("Encoding", settings::encoding)
+        .label("Change the encoding")
         .help("show or set the file's encoding, such as latin1")
         .taking(
             "[NAME]",
@@ -201,6 +216,7 @@ const COMMANDS: &[Command] = &[
         )
         .for_tools(ToolAccess::Propose),
     Command::new("Eol", settings::eol)
+        .label("Change line endings")
         .help("show or convert the file's line endings")
         .taking("[lf|crlf]", Completion::Words(&["lf", "crlf"]))
         .for_tools(ToolAccess::Propose),
@@ -211,11 +227,13 @@ const COMMANDS: &[Command] = &[
     Command::new("Follow", |cx, call| {
         cx.in_ui(call.view, UiCommand::Follow(call.argument.clone()))
     })
+    .label("Follow another UI")
     .help("go wherever another UI goes, until you move")
     .taking("[NAME]", Completion::None)
     .immediate()
     .kind(Kind::Follow),
     Command::new("FormatOnSave", permissions::format_on_save)
+        .label("Format on save")
         .help("format and tidy each file when you save it")
         .risks(&[Risk::Permits])
         .taking("[on|off]", Completion::Words(&["on", "off"])),
@@ -225,32 +243,39 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::OwnText])
         .taking("[FILE]", Completion::Files),
     Command::new("Grant", permissions::grant)
+        .label("Grant a tool its permissions")
         .help("grant the permissions that a tool requests")
         .risks(&[Risk::Permits])
         .taking("TOOL", Completion::Tools),
     Command::new("Grants", |cx, call| cx.in_ui(call.view, UiCommand::Grants))
+        .label("Permission requests")
         .help("show permission requests from tools")
         .kind(Kind::Focus)
         .immediate(),
     Command::new("Help", |cx, call| {
         cx.in_ui(call.view, UiCommand::Help(call.argument.clone()))
     })
+    .label("Help on a topic")
     .help("show the main keys, a page of the manual, or TOPIC")
     .kind(Kind::Focus)
     .taking("[TOPIC]", Completion::None)
     .immediate(),
     Command::new("History", versions::history)
+        .label("Versions of a named file")
         .help("restore earlier versions (also since WHEN, mark, forget)")
         .risks(&[Risk::AnyText])
         .kind(Kind::Focus)
         .taking("[FILE]", Completion::Files),
     Command::new("ID", settings::id)
+        .label("Print the window's ids")
         .help("print the window and buffer ids, for scripts")
         .for_tools(ToolAccess::Read),
     Command::new("Incl", settings::include)
+        .label("Include directories")
         .help("add or list directories searched for include files")
         .taking("[DIR...]", Completion::Directories),
     Command::new("Indent", settings::indent)
+        .label("Change indentation")
         .help("auto-indent on or off, or indent by tabs or N spaces")
         .taking(
             "[HOW]",
@@ -261,34 +286,41 @@ const COMMANDS: &[Command] = &[
         "" => cx.in_ui(call.view, UiCommand::Keys),
         topic => cx.in_ui(call.view, UiCommand::Help(topic.into())),
     })
+    .label("List all keys")
     .help("list all keys and commands, or explain TOPIC")
     .kind(Kind::Focus)
     .taking("[TOPIC]", Completion::None)
     .immediate(),
     Command::new("Kill", shell::kill)
+        .label("Stop a command")
         .help("stop the named command (also Edit), or the latest one")
         .taking("[NAME]", Completion::Processes)
         .immediate()
         .kind(Kind::Interrupt),
     Command::new("Language", settings::language)
+        .label("Change the language")
         .help("show or set the language of the buffer")
         .taking("[NAME]", Completion::None),
     Command::new("Load", dump::load)
+        .label("Load a layout")
         .help("restore a layout saved by Dump or by acme")
         .risks(&[Risk::AnyText, Risk::Program])
         .taking("[FILE]", Completion::Files)
         .kind(Kind::Layout),
     Command::new("Local", local::local)
+        .label("Set a variable")
         .help("set a variable for the session's new programs")
         .risks(&[Risk::Program])
         .taking("NAME=VALUE", Completion::Shell)
         .kind(Kind::Variables),
     Command::new("Look", look::look)
+        .label("Find the selection")
         .help("find the next occurrence of TEXT or of the selection")
         .kind(Kind::Focus)
         .taking("[TEXT]", Completion::None)
         .for_tools(ToolAccess::Propose),
     Command::new("Merge", changes::merge)
+        .label("Merge with the file on disk")
         .help("combine unsaved edits with the changed file on disk"),
     Command::new("New", windows::new)
         .help("open files, or an empty window")
@@ -323,9 +355,11 @@ const COMMANDS: &[Command] = &[
     Command::new("Preview", |cx, call| {
         cx.in_ui(call.view, UiCommand::Preview)
     })
+    .label("Preview Markdown")
     .help("in a browser, show Markdown or a picture beside its source")
     .kind(Kind::Focus),
     Command::new("Private", settings::private)
+        .label("Make the file private")
         .help("keep the buffer out of the journal and away from tools")
         .risks(&[Risk::Permits]),
     Command::new("Put", files::put)
@@ -334,6 +368,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Save)
         .for_tools(ToolAccess::Put),
     Command::new("Put!", files::force_put)
+        .label("Save and overwrite")
         .help("save even if the file changed on disk")
         .risks(&[Risk::Overwrites])
         .taking("[FILE]", Completion::Files)
@@ -343,6 +378,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::SaveAll)
         .for_tools(ToolAccess::PutAll),
     Command::new("Reapply", reapply::reapply)
+        .label("Reapply recovered text")
         .help("put your side of a conflict in +Recovered into its file")
         .kind(Kind::Focus),
     Command::new("Redo", history::redo)
@@ -350,10 +386,12 @@ const COMMANDS: &[Command] = &[
         .risks(&[Risk::OwnText])
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Revert", changes::revert)
+        .label("Take back an edit")
         .help("take back one edit from Changes, keeping later ones")
         .risks(&[Risk::AnyText])
         .taking("[ID]", Completion::None),
     Command::new("Send", clipboard::send)
+        .label("Send to the program")
         .help("send TEXT or the selection to the window's program")
         .taking("[TEXT]", Completion::Shell),
     Command::new("Sessions", |cx, call| {
@@ -370,13 +408,16 @@ const COMMANDS: &[Command] = &[
         .help("copy the selection to the clipboard")
         .kind(Kind::Copy),
     Command::new("Sort", windows::sort)
+        .label("Sort the windows")
         .help("sort the column's windows by name")
         .for_tools(ToolAccess::ProposeAll),
     Command::new("Tab", settings::tab)
+        .label("Change the tab width")
         .help("set or print the buffer's tab width (1 to 64)")
         .taking("[WIDTH]", Completion::None)
         .for_tools(ToolAccess::Propose),
     Command::new("Term", shell::term)
+        .label("New terminal")
         .help("open a terminal that runs COMMAND or a shell")
         .risks(&[Risk::Program])
         .taking("[COMMAND]", Completion::Shell)
@@ -394,6 +435,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Focus)
         .taking("[WORD...]", Completion::None),
     Command::new("Trust", permissions::trust)
+        .label("Trust this project")
         .help("let tools run the project's code (--files, --list, --revoke)")
         .risks(&[Risk::Permits])
         .taking("[DIR]", Completion::Directories),
@@ -412,6 +454,7 @@ const COMMANDS: &[Command] = &[
         .kind(Kind::Focus)
         .for_tools(ToolAccess::Propose),
     Command::new("win", shell::win)
+        .label("Shell in an editable window")
         .help("run COMMAND or a shell in an editable window")
         .risks(&[Risk::Program])
         .kind(Kind::Terminal)

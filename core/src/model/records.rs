@@ -88,6 +88,12 @@ registry! {
     /// Internal: the `[commands]` table in a tool's manifest.
     #[doc(hidden)]
     TOOL_COMMANDS: Family<str, str> = "tool-commands.*", Session, Daemon, Mirror;
+    /// Internal: the `actions` in a tool's manifest.
+    #[doc(hidden)]
+    TOOL_ACTIONS: Family<str, str> = "tool-actions.*", Session, Daemon, Mirror;
+    /// Internal: the `[titles]` in a tool's manifest, as pairs of a window's name and its title.
+    #[doc(hidden)]
+    TOOL_TITLES: Family<str, KeyBindings> = "tool-titles.*", Session, Daemon, Mirror;
     /// Internal: exists for each granted tool that ships with the daemon.
     #[doc(hidden)]
     BUNDLED_TOOL: Family<str, str> = "tool-bundled.*", Session, Daemon, Mirror;

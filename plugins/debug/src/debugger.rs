@@ -70,16 +70,16 @@ impl Debugger {
 
     /// Returns the state, and the keys that are of use in it.
     pub fn status(&self) -> (String, &'static str) {
-        let steps = "F5 run  F10 step  F7 panels  Shift-F5 stop  Shift-F7 console";
+        let steps = "F5 run  F10 step  Ctrl-K u more";
         match &self.run {
             Some(run) if run.stack.is_some() => match run.place() {
                 Some(place) => (format!("stopped at {}", place.label()), steps),
                 None => ("stopped".into(), steps),
             },
-            Some(run) if !run.is_starting() => ("running".into(), "F6 pause  Shift-F5 stop"),
+            Some(run) if !run.is_starting() => ("running".into(), "F6 pause  Ctrl-K u more"),
             None if !self.is_preparing() => (
                 self.outcome.clone().unwrap_or("idle".into()),
-                "Shift-F5 close  Ctrl-Shift-F5 run again",
+                "Shift-F5 close  Ctrl-K u more",
             ),
             _ => ("starting".into(), "Shift-F5 stop"),
         }

@@ -32,7 +32,11 @@ const KEYS: [(&str, &str); 14] = [
     ("Shift-F10", "StepOver"),
     ("Ctrl-F11", "StepIn"),
 ];
-const PANEL_KEYS: [(&str, &str); 3] = [
+const PANEL_KEYS: [(&str, &str); 7] = [
+    ("c", "Continue"),
+    ("s", "StepOver"),
+    ("i", "StepIn"),
+    ("o", "StepOut"),
     ("a", "DebugWatch"),
     ("d", "DebugRow delete"),
     ("Delete", "DebugRow delete"),

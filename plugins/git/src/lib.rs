@@ -66,8 +66,6 @@ mod workflow;
 
 mod editing;
 
-mod menu;
-
 mod tool;
 
 apex_sdk::export_tool!(tool::Git);

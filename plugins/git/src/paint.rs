@@ -89,7 +89,7 @@ pub fn conflicts(conflicts: &[Conflict]) -> Layer {
         layer.style(end, "info");
         layer.end_of_line(start, "ui.virtual", "ours".into());
         layer.end_of_line(end, "ui.virtual", "theirs".into());
-        let hint = "Alt-Shift-M: Ours, Theirs or Both";
+        let hint = "the git menu keeps ours, theirs or both";
         layer.end_of_line(separator, "ui.virtual", hint.into());
     }
     layer

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use apex_sdk::panels::{self, Row};
 use apex_sdk::{Call, Error, Event, Result, positions, session};
 
-use crate::keys;
 use crate::path::Path;
 use crate::repository::Repository;
 use crate::status::{Item, Section, Status};
@@ -18,8 +17,6 @@ use crate::windows::Kind;
 /// The most repositories that keep their panel. A tool can have only a few.
 const VIEW_COUNT_MAX: usize = 6;
 const SECTION_ROW_COUNT_MAX: usize = 1000;
-/// With more rows than this above them, the keys may be off the screen.
-const SHORT_ROW_COUNT_MAX: usize = 12;
 
 /// The files that a row stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -320,14 +317,6 @@ fn rows(status: &Status, collapsed: &BTreeSet<Section>) -> Vec<Row> {
     if status.items.is_empty() {
         rows.push(note("clean", 0, "No changes"));
     }
-    if rows.len() > SHORT_ROW_COUNT_MAX {
-        rows.insert(1, note("more keys", 0, "End shows the keys"));
-    }
-    rows.push(note("space", 0, ""));
-    if !status.section(Section::Conflicts).is_empty() {
-        rows.push(note("sides", 0, "o ours      t theirs"));
-    }
-    rows.extend(keys::rows(keys::STATUS, 2));
     rows
 }
 

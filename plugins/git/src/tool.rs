@@ -1,10 +1,11 @@
 //! Routes events, and commands by the window in which they are run.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use apex_sdk::{
-    BufferInfo, Call, Error, Event, Progress, Result, Selector, Span, Tool, files, panels, session,
+    Call, Error, Event, Progress, Result, Selector, Span, Tool, files, panels, session,
 };
 
 use crate::browser::{self, Browser};
@@ -17,12 +18,11 @@ use crate::panel::Selection;
 use crate::path::Path;
 use crate::repository::Direction::{Stage, Unstage};
 use crate::repository::Repository;
-
+use crate::staging;
 use crate::status::Section;
 use crate::tasks::Task;
 use crate::windows::Kind;
 use crate::workflow::{self, Context, MessageWindow, Outcome, Stop, Workflow};
-use crate::{menu, staging};
 
 #[derive(Default)]
 pub struct Git {
@@ -48,7 +48,7 @@ impl Tool for Git {
         ("Both", "resolves the conflict with both sides"),
         ("Commit", "commits the staged changes"),
         ("Diff", "shows the file's unstaged changes"),
-        ("Git", "lists the keys of git's commands"),
+        ("Git", "opens the menu of git's commands, or runs one"),
         ("GitOpen", "opens the file at the cursor in git's windows"),
         ("InlineDiff", "shows or hides the removed lines in place"),
         ("Log", "lists the file's commits"),
@@ -123,15 +123,12 @@ impl Tool for Git {
 impl State {
     async fn run(&self, call: &Call) -> Result {
         let window = browser::window_of(call);
-        let is_text = |it: BufferInfo| it.is_file() || MessageWindow::of(&it).is_some();
-        let has_menu = window.is_some() || call.body().is_ok_and(is_text);
         match (call.name(), window.map(|it| it.0)) {
             ("Ours", _) => self.resolve(call, Choice::Ours).await,
             ("Theirs", _) => self.resolve(call, Choice::Theirs).await,
             ("Both", _) => self.resolve(call, Choice::Both).await,
             ("Commit", _) => self.run_workflow(call).await,
             ("Git", _) if !call.arguments().is_empty() => self.run_subcommand(call).await,
-            ("Git", _) if call.is_interactive() && has_menu => menu::open(call),
             ("Status", Some(Kind::Status)) if call.is_interactive() => {
                 self.route(call, "back").await
             }
@@ -159,6 +156,13 @@ impl State {
                 self.route(call, line).await?;
                 workflow::reload(&at).await;
                 Ok(())
+            }
+            ("changed", "") => {
+                let items = at.status().await?.items;
+                let present = items.iter().filter(|item| item.letter != 'D');
+                let paths = BTreeSet::from_iter(present.map(|item| &item.path));
+                let lines = paths.iter().map(|path| format!("{}/{path}\n", at.root));
+                call.print(&String::from_iter(lines))
             }
             ("review", range) => visit.review(range.trim()).await,
             ("show", revision) => visit.show_commit(revision.trim(), None).await,

@@ -38,7 +38,7 @@ impl Tool for Tests {
 
     fn command(&mut self, call: Call) -> Result<Progress> {
         if call.name() == "Test" && call.arguments().is_empty() {
-            return keys::open_menu(&call).map(|()| Progress::Done);
+            return Err(keys::usage());
         }
         let name = call.body().map(|it| it.name).unwrap_or_default();
         let own = name

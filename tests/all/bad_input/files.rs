@@ -131,7 +131,7 @@ fn a_put_over_a_file_that_changed_is_refused_and_put_with_a_bang_writes_over_it(
     assert!(peer.buffer(&path).unwrap().1.is_modified());
     // The panel shows the error or the differences, whichever came last.
     pty.wait("the panel", |screen| {
-        (screen.find("+Errors Del")).or_else(|| screen.find("+Diff Del"))
+        (screen.find("Output  Del")).or_else(|| screen.find("a.txt diff"))
     });
     let (x, y) = pty.wait_for(&tag_of(&path));
     let end = pty.wait("the tag's end", |screen| {

@@ -7,7 +7,7 @@ use apex_host::tools::packages::manifest::{Manifest, ManifestError};
 use apex_host::tools::permissions::prompt::describe;
 use apex_tests::harness::home::program;
 use apex_tests::harness::{Ended, Home};
-use apex_ui_model::default_keymap;
+use apex_ui_model::{default_keymap, menu_reference};
 
 use super::{check_current, read};
 
@@ -74,6 +74,8 @@ fn commands_and_keys_are_current() {
     let commands = table(["Command", "Action"], rows.map(definition));
     check_sections("docs/commands.md", &[("commands", commands)]);
     check_sections("docs/key-bindings.md", &[("keys", keys())]);
+    let menu = menu_reference(&default_keymap());
+    check_sections("docs/menu.md", &[("menu", menu)]);
 }
 
 #[test]

@@ -26,7 +26,7 @@ fn a_file_gets_the_screen_and_grants_get_one_line() {
     numbered(&home, "a");
     home.install("plumb");
     let mut ui = start(&home, &["a"], 80, 24);
-    for expected in ["1 tool needs permission", "22 a-22.", " 1:1"] {
+    for expected in ["1 tool needs permission", "21 a-21.", " 1:1"] {
         ui.wait_for(expected);
     }
     ui.click(Button::B1, ui.wait_for("-20."));
@@ -53,14 +53,14 @@ fn paths_are_relative_to_the_repository_and_panes_survive_a_reattach() {
     };
     let mut ui = start_in_src(&["a"]);
     ui.wait_for("□ src/a Del");
-    ui.wait_for("F1: help");
+    ui.wait_for("Ctrl-K menu");
     ui.keys("\x1b3");
     run(&mut ui, "New b");
     assert_eq!(ui.wait_for("□ src/b Del"), (50, 1));
     run(&mut ui, "no-such-program");
-    assert_eq!(ui.wait_for("not found").1, 0, "a short error is a message");
+    assert_eq!(ui.wait_for("not found").1, 23, "a short error is a message");
     run(&mut ui, "echo $((6*7))!");
-    ui.wait_for("□ src/+Errors Del");
+    ui.wait_for("□ Output  Del");
     ui.wait_for("│ 42!");
     ui.keys("\x11");
     ui.end();

@@ -108,7 +108,7 @@ fn a_program_gets_the_keys_of_sequences_and_modes_unless_they_are_reserved() {
     ui.keys("\x1bxTerm sh -c 'echo re''ady; cat'\r");
     ui.wait_for("ready");
     ui.keys("\x1bhq\x02");
-    ui.wait_for("Tab completes");
+    ui.wait_for("x Command line");
     ui.keys("yz");
     ui.wait_for("^[hqz");
 }

@@ -53,7 +53,7 @@ fn rows(screen: &Screen, path: &Path) -> Option<Vec<String>> {
     let all = screen.text();
     let body = all.lines().skip(usize::from(y) + 1);
     let mut rows: Vec<String> = body
-        .take_while(|row| !row.starts_with('□'))
+        .take_while(|row| row.starts_with(['│', '█']))
         .map(|row| row.chars().skip(6).collect::<String>())
         .map(|row| row.split("  ").next().unwrap().to_owned())
         .collect();

@@ -74,7 +74,7 @@ fn control_c_interrupts_even_after_the_first_key_of_a_sequence() {
     let mut pty = start(&home, "trap 'echo caught' INT; echo begin; cat");
     pty.wait_for("begin");
     pty.keys("\x1bh");
-    pty.wait_for("Esc cancels");
+    pty.wait_for("Esc closes");
     pty.keys("\x03");
     pty.wait_for("caught");
 }

@@ -119,7 +119,7 @@ fn a_tool_in_c_uses_decorations_and_the_picker() {
     editor.ui.keys("!");
     wait_text(&editor.home, &editor.path, "one hit\nmiss\né !hit two\n");
     editor.ui.keys("\x1bpoccur");
-    editor.ui.wait_for("occur-c: list the lines");
+    editor.ui.wait_for("List the lines");
 }
 
 #[test]

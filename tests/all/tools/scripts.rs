@@ -407,3 +407,17 @@ fn the_sdk_reaches_services_http_storage_and_saves() {
     author.exec("Put").unwrap();
     assert_eq!(fs::read(author.home.files().join("a.txt")).unwrap(), b"b\n");
 }
+
+#[test]
+fn the_stored_manifest_puts_its_actions_in_the_menu_and_the_palette() {
+    let author = Author::new("one\n");
+    let stored = include_str!("../../data/manifest-actions-1.js");
+    fs::write(&author.script, stored).unwrap();
+    author.start("Note");
+    let mut ui = Pty::apex(&author.home, &[]);
+    ui.wait_for("a.txt Del");
+    ui.keys("\x0b memo");
+    ui.wait_for("Add a note");
+    ui.keys("\x03\x0bNa");
+    ui.wait_for("noted: add");
+}

@@ -212,7 +212,7 @@ impl Pty {
     /// Waits until the UI has received everything that the daemon has logged so far. Use it before
     /// reading the screen, and before keys for a UI behind a proxy or ssh.
     ///
-    /// It waits for a notice, so the top row must not be showing a message.
+    /// It waits for a notice, so the UI must not be showing a message.
     #[track_caller]
     pub fn catch_up(&self, home: &Home) {
         static COUNT: AtomicUsize = AtomicUsize::new(0);

@@ -9,8 +9,8 @@ pub mod keymap;
 mod mouse;
 pub(crate) mod vim;
 
-pub(crate) use action::ToolUse;
 pub use action::{Action, Definition, Direction, Input};
+pub(crate) use action::{Listing, ToolUse};
 pub(crate) use edit::ViFunction;
 pub use edit::{Edit, Erase, Motion, TextFunction};
 pub use mouse::{Button, Buttons, Mouse, MouseKind, MouseReport};

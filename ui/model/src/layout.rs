@@ -43,6 +43,13 @@ pub struct Rect {
 }
 
 impl Size {
+    pub(crate) fn without_last_row(self, is_taken: bool) -> Self {
+        Self {
+            height: self.height.saturating_sub(is_taken.into()),
+            ..self
+        }
+    }
+
     /// Returns whole rows of a screen of this size.
     pub(crate) const fn rows(self, y: u16, height: u16) -> Rect {
         Rect {

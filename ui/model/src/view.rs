@@ -35,8 +35,11 @@ mod tags;
 mod text;
 
 pub use expected::Expected;
+pub(crate) use file_row::clipped;
 pub use frame::Frame;
 use grid::Grid;
+pub(crate) use indicators::position;
+pub(crate) use margins::sign;
 use metrics::Options;
 pub use metrics::{TAB_DEFAULT, shape};
 pub(crate) use panes::{below_top_row, lay_out_panes, pane_areas};

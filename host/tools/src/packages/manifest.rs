@@ -97,6 +97,10 @@ struct File {
     keys: BTreeMap<String, String>,
     #[serde(default)]
     commands: toml::Table,
+    #[serde(default)]
+    actions: Vec<toml::Value>,
+    #[serde(default)]
+    titles: toml::Table,
     start: Option<Triggers>,
 }
 
@@ -134,6 +138,8 @@ impl Manifest {
         check_id(&file.id)?;
         super::keys::check(&file.keys).map_err(ManifestError::Toml)?;
         apex_config::commands::parse(&file.commands).map_err(ManifestError::Toml)?;
+        apex_config::actions::parse(&file.actions).map_err(ManifestError::Toml)?;
+        apex_config::actions::parse_titles(&file.titles).map_err(ManifestError::Toml)?;
         check_text("version", &file.version)?;
         check_text("summary", &file.summary)?;
         if file.want.len() > limits::WANT_COUNT_MAX {

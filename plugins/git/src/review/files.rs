@@ -17,7 +17,7 @@ use crate::review::source::{Listing, Source, Target};
 use crate::tasks::Task;
 use crate::watcher::Watcher;
 use crate::windows::Kind;
-use crate::{keys, panel};
+use crate::panel;
 
 const ROW_COUNT_MAX: usize = 5000;
 const MESSAGE: &str = "message";
@@ -199,7 +199,6 @@ impl Review {
         let count = self.listing.changes.len();
         let seen_count = self.listed().len() - unseen.len();
         let mut rows = vec![Row::new("title", 0).text(&self.source.title, "keyword")];
-        rows.extend(keys::rows(keys::REVIEW, 2));
         rows.push(note("count", format!("{seen_count} of {count} seen")));
         if self.listing.message.is_some() {
             rows.push(Row::new(MESSAGE, 0).text("Commit message", ""));

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use apex_sdk::panels::{self, Row};
 use apex_sdk::{Call, Error, Event, Result};
 
-use crate::keys;
 use crate::path::Path;
 use crate::repository::{self, Repository};
 use crate::tasks::Task;
@@ -117,12 +116,8 @@ impl Logs {
 
 impl Log {
     fn rows(&self) -> Vec<Row> {
-        let title = format!("Log of {}  ", title(self.path.as_ref()));
-        let mut heading = Row::new("title", 0).text(title, "keyword");
-        let keys = keys::rows(keys::LOG, keys::LOG.len());
-        heading
-            .segments
-            .extend(keys.into_iter().flat_map(|it| it.segments));
+        let title = format!("Log of {}", title(self.path.as_ref()));
+        let heading = Row::new("title", 0).text(title, "keyword");
         std::iter::once(heading)
             .chain(self.entries.iter().map(Entry::row))
             .collect()

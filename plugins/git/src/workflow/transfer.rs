@@ -19,7 +19,7 @@ pub async fn run(ctx: Context<'_>, activity: &str, git: Program<'_>) -> Outcome<
     let top_row = &ctx.shared.top_row;
     let show = |text: String| top_row.borrow_mut().set_progress(ctx.at, Some(text));
     show(activity.into());
-    let hint = Some("Alt-Shift-M k cancels").filter(|_| ctx.call.is_interactive());
+    let hint = Some("k in the git menu cancels").filter(|_| ctx.call.is_interactive());
     top_row.borrow_mut().notify(hint);
     let output = process.wait(|stderr| {
         if let Some(percent) = last_percentage(&String::from_utf8_lossy(stderr)) {

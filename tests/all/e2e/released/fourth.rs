@@ -110,7 +110,7 @@ fn a_vim_leader_and_a_history_setting_take_effect() {
     let mut ui = screen(&home, &home.file("a.txt", b"one\n"));
     ui.wait_for("NORMAL");
     ui.keys(",h");
-    ui.wait_for("a.txt+History");
+    ui.wait_for("a.txt history");
     let log = home.file("a.log", b"one\n");
     home.ok(&["open", text(&log)]);
     let refusal = home.run(&["history", "list", text(&log)]).stderr;

@@ -121,8 +121,8 @@ fn wait_shows_the_disk_and_sets_abandoned_text_aside() {
     ] {
         write(&home, "todo", &format!("{list}\r\n"));
         let mut ui = terminal(&home, "exec apex --wait todo");
-        ui.wait_for("Alt-H X aborts");
-        // It has neither a tab nor a window here, but the top row says where the other UI is.
+        ui.wait_for("Ctrl-K F x aborts");
+        // It has neither a tab nor a window here, but the status says where the other UI is.
         ui.wait_gone(" unrelated ");
         assert_eq!(home.ok(&["cat", "todo"]), format!("{list}\r\n"));
         ui.keys(&format!("é{keys}"));

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Peer, Proxy};
 
 use super::{BREAK, CONSOLE, CONTINUE, DEBUG, ESCAPE, INTO, OUT, OVER, Project, STOP, TO_CURSOR};
@@ -33,11 +34,12 @@ pub(super) fn run(mut project: Project) {
     project.read("+Variables", "b = 21");
 
     proxy.cut();
-    let first = project.attach(None);
+    let mut first = project.attach(None);
     project.see_stop(" call");
     project.keys(&[CONSOLE, INTO, "n * 1000\r"]);
     project.read("+Stack", "twice");
     project.read("+Debug", "> n * 1000\n");
+    first.click(Button::B1, first.wait_for("Debug console"));
     first.wait_for("> n * 1000");
 
     project.editor.ui = first;

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use apex_tests::harness::home::text;
 use apex_tests::harness::{Editor, Home, Peer};
 
 use crate::tools::workspace::Workspace;
@@ -124,4 +125,21 @@ fn anchors_plain_text_and_odd_line_breaks_are_replaced_in_place() {
     editor.command(r"GrepReplace z\n");
     editor.ui.keys("\r");
     editor.ui.wait_for("invalid pattern");
+}
+
+#[test]
+fn filters_choose_the_files_and_words_and_keep_the_case() {
+    let home = Home::new();
+    let old = "cart Cart CART carts\n";
+    let paths = ["a.py", "b.py", "c.md"].map(|name| home.file(name, old.as_bytes()));
+    let mut editor = Editor::open(home, "find", &paths[0]);
+    for path in &paths[1..] {
+        editor.home.ok(&["open", text(path)]);
+    }
+    editor
+        .ui
+        .keys("\x0bRcart in:*.py not:b.py is:word case:keep");
+    editor.ui.wait_for("not:b.py");
+    editor.ui.keys("\rbag\ra");
+    wait_texts(&editor.home, &paths, &["bag Bag BAG carts\n", old, old]);
 }

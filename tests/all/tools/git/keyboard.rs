@@ -3,6 +3,7 @@
 use std::fs;
 
 use apex_tests::harness::home::Patience;
+use apex_tests::harness::pty::Button;
 use apex_tests::harness::{Editor, Peer};
 
 use super::staging::{set_identity, write_hook};
@@ -13,14 +14,14 @@ use crate::e2e::{PUT, TO_END};
 #[track_caller]
 pub(super) fn menu(editor: &mut Editor, key: &str) {
     editor.ui.keys("\x1bM");
-    editor.ui.wait_for("revert hunk");
+    editor.ui.wait_for("Stage file");
     editor.ui.keys(key);
-    editor.ui.wait_gone("revert hunk");
+    editor.ui.wait_gone("Stage file");
 }
 
 /// Closes the panel, without which the comparison does not follow its file.
 fn freeze_diff(editor: &Editor) {
-    // The top row says this once the comparison has the keyboard.
+    // The status says this once the comparison has the keyboard.
     editor.ui.wait_for("[read-only]");
     let panel = editor.home.window_id("+Status");
     editor.home.ok(&["window", "-w", &panel, "exec", "Del"]);
@@ -159,4 +160,17 @@ fn the_menu_works_in_the_panel_and_a_diff_of_an_older_file_stages_nothing() {
     wait_status(&editor, " M a.txt\n");
     menu(&mut editor, "S");
     wait_status(&editor, "M  a.txt\n");
+}
+
+#[test]
+fn the_first_screen_lists_the_changed_files_and_prints_nothing() {
+    let mut editor = open_trusted("a.txt", "old\n", "new\n");
+    editor.command("New .");
+    editor.ui.wait_for("Del Snarf Get");
+    let file = editor.home.window_id("a.txt");
+    editor.home.ok(&["window", "-w", &file, "del"]);
+    let (x, y) = editor.ui.wait_for("Changed files");
+    assert!(!editor.home.ok(&["ls", "--json"]).contains("+Errors"));
+    editor.ui.click(Button::B1, (x, y + 1));
+    editor.ui.wait_for("1 new");
 }

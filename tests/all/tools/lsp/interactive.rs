@@ -40,7 +40,7 @@ fn diagnostics_and_hover_survive_disruptions() {
         editor.ui.wait_for("misspelled");
         let text = format!("documentation {round}");
         on(&editor.home, HOVER, &json!({"result": {"contents": text}}));
-        editor.ui.keys("\x0b");
+        editor.ui.keys("\x0bk");
         editor.ui.wait_for(&text);
         assert!(!editor.ui.text().contains("via lsp"));
     });
@@ -57,7 +57,7 @@ fn syntax_colours_the_code_in_a_hover() {
         HOVER,
         &json!({"result": {"contents": contents}}),
     );
-    editor.ui.keys("\x0b");
+    editor.ui.keys("\x0bk");
     editor.ui.wait("colours in the code alone", |screen| {
         let [before, keyword, string, after] =
             ["Return", "lambda", "quoted", "while"].map(|word| screen.colour_of(word));

@@ -114,7 +114,7 @@ fn a_server_shows_files_and_sources_that_are_not_files() {
         &json!({"result": {"contents": "a sequence"}}),
     );
     editor.command(&format!("New '{}'", file.display()));
-    editor.ui.keys("\x1b[24~\x0b");
+    editor.ui.keys("\x1b[24~\x0bk");
     editor.ui.wait_for("interface List");
     editor.ui.wait_for("a sequence");
     let expected = format!(r#"{{"character":10,"line":1}},"textDocument":{{"uri":"{class}""#);

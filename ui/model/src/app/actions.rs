@@ -1,5 +1,5 @@
-//! The table of actions. The default keys, the names in `keys.toml`, the palette, the help and the
-//! manual all follow from it.
+//! The table of actions. The default keys and the names in `keys.toml` follow from it, and so do
+//! apex's own rows in [`super::table`], which the menu, the palette and the help show.
 //!
 //! To add an action, add a row. It names one of:
 //!
@@ -9,16 +9,16 @@
 //! - a command line;
 //! - a function of the UI, which runs at once. With `ask`, it returns an intent for another part.
 
-use std::borrow::Cow;
+mod row;
 
+use apex_config::actions::Place::{self, ContextMenu, Help, Palette, TabMenu};
 use apex_core::editing::motion::{Target, go};
 use apex_core::editing::typing::{self, Extent};
-use apex_core::editing::{
-    Context, Plan, PlanError, Selections, case, comment, cursors, lines, pairs, reflow,
-};
+use apex_core::editing::{case, comment, cursors, lines, pairs, reflow};
 use apex_core::exec::Invocation;
 use apex_core::ids::ViewId;
 
+use self::row::{Row, ask, call, change, command, edit, extend, motion, select, submenu, text};
 use super::connection;
 use super::settings;
 use super::sync::awaited;
@@ -30,70 +30,136 @@ use crate::app::editor::folding;
 use crate::app::events::Effect;
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, built_in, on_selection};
-use crate::app::router::{Function, Router, Work};
+use crate::app::overlay::popup::KeyList;
+use crate::app::router::{Function, Router};
+use crate::app::screen::hints;
 use crate::app::terminal;
 use crate::app::windows::{self, panes, scroll};
 use crate::app::workspace::Workspace;
 use crate::input::keymap::Keymap;
-use crate::input::{
-    Action, Button, Definition, Direction, Edit, Erase, Input, Motion, TextFunction, ToolUse,
-};
+use crate::input::{Action, Button, Definition, Direction, Edit, Erase, Motion};
 use crate::layout::tree::Axis;
+
+const MAIN: &[Place] = &[Palette, Help];
+const CONTEXT: &[Place] = &[Palette, ContextMenu];
+const TAB: &[Place] = &[Palette, TabMenu];
+const MAIN_TAB: &[Place] = &[Palette, Help, TabMenu];
+const BOTH_MENUS: &[Place] = &[Palette, ContextMenu, TabMenu];
+const COMPARING: &str = "comparison|comparison:list";
 
 /// The groups, and the rows in each, are in the order of their use to a newcomer.
 #[rustfmt::skip]
 const TABLE: &[(&str, &[Row])] = &[
     ("Essentials", &[
+        call("menu", "Ctrl-K", "open the menu", |ui, ws| { ui.open_menu(ws, Vec::new()); Ok(()) })
+            .in_acme("").in_terminal("Ctrl-]")
+            .label("Menu", "leader, which key, command menu").listed(MAIN),
         command("palette", "Alt-P, Ctrl-Shift-P", "find a command or action by name", "Palette")
-            .in_acme("Alt-P").in_terminal("Alt-Shift-P, Ctrl-Shift-P").reserved(),
+            .in_acme("Alt-P").in_terminal("Alt-Shift-P, Ctrl-Shift-P").reserved()
+            .label("All commands", "command palette, find action, show all commands, picker")
+            .menu("Space | ?", "More").listed(&[Palette, Help, ContextMenu]),
         call("command-line", "F8, Alt-X", "type a command; Tab completes, Up recalls",
-            |ui, _| { ui.overlays.open_command_line(""); Ok(()) }).reserved(),
+            |ui, _| { ui.overlays.open_command_line(""); Ok(()) }).reserved()
+            .label("Command line", "run command, ex, prompt").menu(":", "More"),
         call("help", "F1", "show or close the main keys",
-            |ui, ws| ui.help.toggle(ws, &ui.bindings)).reserved(),
-        command("save", "Ctrl-S", "save the file", "Put"),
-        command("quit", "Ctrl-Q", "exit the UI", "Exit").reserved(),
-        command("undo", "Ctrl-Z", "undo the last change", "Undo"),
-        command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo"),
-        edit("cut", "Ctrl-X", "cut the selection, or the line", Edit::Cut),
-        edit("copy", "Ctrl-C", "copy the selection, or the line", Edit::Copy),
+            |ui, ws| ui.help.toggle(ws, &ui.bindings)).reserved()
+            .label("Help", "manual, documentation, cheat sheet").menu("h", "Show").listed(MAIN),
+        call("show-keys", "", "list the keys of the panel or comparison", show_keys)
+            .label("Keys here", "").menu(".", "Show").when("panel|comparison"),
+        command("save", "Ctrl-S", "save the file", "Put")
+            .label("Save", "write").menu("F s", "Save").listed(MAIN_TAB).when("text"),
+        command("quit", "Ctrl-Q", "exit the UI", "Exit").reserved()
+            .label("Quit", "exit, close editor").menu("q", "More").listed(MAIN),
+        command("undo", "Ctrl-Z", "undo the last change", "Undo")
+            .label("Undo", "").menu("E u", "Change").listed(MAIN).when("text"),
+        command("redo", "Ctrl-Y, Alt-Z", "redo the last undone change", "Redo")
+            .label("Redo", "").menu("E U", "Change").when("text"),
+        edit("cut", "Ctrl-X", "cut the selection, or the line", Edit::Cut)
+            .label("Cut", "").menu("E x", "Clipboard").listed(CONTEXT).when("text"),
+        edit("copy", "Ctrl-C", "copy the selection, or the line", Edit::Copy)
+            .label("Copy", "yank").menu("E y", "Clipboard").listed(CONTEXT)
+            .when("text|terminal|comparison"),
         edit("paste", "Ctrl-V", "paste the clipboard", Edit::Paste { selects: false })
-            .in_terminal("Alt-Shift-V"),
+            .in_terminal("Alt-Shift-V")
+            .label("Paste", "").menu("E p", "Clipboard").listed(CONTEXT).when("text|terminal"),
         edit("escape", "Esc", "cancel or deselect; in a tag, select the typed text", Edit::Escape)
-            .reserved(),
+            .reserved()
+            .label("Cancel or deselect", ""),
         call("execute", "F5, Alt-Enter, Alt-E", "execute the selection or word (B2)",
-            |ui, ws| ui.execute(ws, None)),
+            |ui, ws| ui.execute(ws, None))
+            .label("Run text as command", "").menu("E ! | x", "Repeat and run"),
         ask("look", "F6, Alt-L", "open or search for the selection or word (B3)",
-            |_, ws| on_selection(ws, |view, at| Invocation::Look { view, at })),
+            |_, ws| on_selection(ws, |view, at| Invocation::Look { view, at }))
+            .label("Open or find", "go to file under cursor, open link").menu("l f", "Place")
+            .listed(CONTEXT).when("text|terminal|comparison"),
+        ask("answer-yes", "", "answer yes to the question that the menu has just replaced",
+            |ui, ws| ui.overlays.protected.answer_from_menu(ws))
+            .label("Answer yes", "").menu("Y", "").listed(&[]),
+    ]),
+    ("Files", &[
+        submenu("file-menu", "open the menu for files", "File", "F", "More"),
+        call("save-as", "", "save the file under another name",
+            |ui, ws| ui.overlays.dialogs.ask_to_save_as(ws))
+            .label("Save as…", "write as, rename buffer").menu("F a", "Save").when("file"),
+        command("save-all", "", "save all modified files", "Putall")
+            .label("Save all", "write all").menu("F A", "Save"),
+        command("reload", "", "read the file again", "Get")
+            .label("Reload from disk", "revert file").menu("F r", "Disk").when("file"),
+        command("compare", "", "compare the file with the one on disk", "Compare")
+            .label("Compare with disk", "diff, compare files, compare with saved")
+            .menu("F d", "Disk").when("file"),
     ]),
     ("Searching and jumping", &[
-        ask("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", find),
+        submenu("go-menu", "open the menu for going to places", "Go to", "l", "Code"),
+        ask("find", "Ctrl-F", "search as you type; Enter accepts, Esc cancels", find)
+            .label("Find in file", "search").menu("E f", "Find").listed(MAIN),
         call("next-match", "Ctrl-N, F3", "go to the next match",
-            |ui, ws| ui.overlays.search.step(ws, true).map(|note| ws.info(note))).in_acme("Ctrl-N"),
+            |ui, ws| ui.overlays.search.step(ws, true).map(|note| ws.info(note))).in_acme("Ctrl-N")
+            .label("Next match", "find next"),
         call("previous-match", "Ctrl-B, Shift-F3", "go to the previous match",
-            |ui, ws| ui.overlays.search.step(ws, false).map(|note| ws.info(note))),
+            |ui, ws| ui.overlays.search.step(ws, false).map(|note| ws.info(note)))
+            .label("Previous match", "find previous"),
         call("replace", "Ctrl-R, Ctrl-H", "replace, asking at each match",
-            |ui, ws| ui.overlays.search.open(ws, true)).in_acme("Ctrl-R"),
+            |ui, ws| ui.overlays.search.open(ws, true)).in_acme("Ctrl-R")
+            .label("Replace in file", "find and replace, substitute").menu("E r", "Find")
+            .listed(MAIN).when("text"),
         call("toggle-regex", "", "switch searches between text and regular expressions",
-            |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) }),
+            |ui, ws| { ui.overlays.search.toggle_regex(ws); Ok(()) })
+            .label("Toggle regex search", "regular expression"),
         ask("look-back", "Shift-F6", "search backwards for the selection or word",
-            |_, ws| on_selection(ws, |view, at| Invocation::LookBack { view, at })),
+            |_, ws| on_selection(ws, |view, at| Invocation::LookBack { view, at }))
+            .label("Find word backwards", ""),
         call("go-to-line", "Ctrl-G", "go to a line",
-            |ui, _| { ui.overlays.open_command_line(":"); Ok(()) }),
-        text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket),
+            |ui, _| { ui.overlays.open_command_line(":"); Ok(()) })
+            .label("Go to line", "line number").menu("l l", "Place"),
+        text("matching-bracket", "Ctrl-]", "go to the matching bracket", Edit::MatchingBracket)
+            .label("Matching bracket", "go to bracket, matching brace").menu("l m", "Place"),
         ask("jump-back", "Ctrl-O", "go back to before the last jump",
-            |ui, ws| ui.jumps.go(ws, true)),
+            |ui, ws| ui.jumps.go(ws, true))
+            .label("Go back", "navigate back, jump back, previous location").menu("l b", "Place")
+            .listed(MAIN),
         ask("jump-forward", "Alt-I", "go forward in the jump history",
-            |ui, ws| ui.jumps.go(ws, false)),
+            |ui, ws| ui.jumps.go(ws, false))
+            .label("Go forward", "navigate forward, next location").menu("l B", "Place"),
         call("trust-question", "Alt-Shift-Y, Alt-Shift-N", "show the question about trust again",
-            |ui, ws| ui.overlays.protected.trust.reopen(ws)).reserved(),
+            |ui, ws| ui.overlays.protected.trust.reopen(ws)).reserved()
+            .label("Ask about trust again", "workspace trust"),
         call("answer-question", "", "open the question of a tool or a program",
-            |ui, ws| ui.overlays.protected.open_announced(ws)),
-        command("build", "Alt-B", "build the project", "Build"),
-        command("next-error", "Alt-.", "go to the next error or location", "NextError"),
-        command("previous-error", "Alt-,", "go to the previous error or location", "PrevError"),
+            |ui, ws| ui.overlays.protected.open_announced(ws))
+            .label("Answer a question", "").menu(", q", "Tools"),
+        command("build", "Alt-B", "build the project", "Build")
+            .label("Build", "make, compile, run build task, build project").menu("m", "Code"),
+        command("next-error", "Alt-.", "go to the next error or location", "NextError")
+            .label("Next problem", "next error, next diagnostic, quickfix next")
+            .menu("l n", "List"),
+        command("previous-error", "Alt-,", "go to the previous error or location", "PrevError")
+            .label("Previous problem", "previous error, previous diagnostic").menu("l p", "List"),
     ]),
     ("Editing", &[
-        call("complete", "Ctrl-Space, Insert", "complete a word or file name", complete),
+        submenu("edit-menu", "open the menu for editing", "Edit", "E", "More"),
+        call("complete", "Ctrl-Space, Insert", "complete a word or file name", complete)
+            .label("Complete", "autocomplete, trigger suggest, intellisense, snippet")
+            .when("text"),
         text("newline", "Enter, Shift-Enter, Ctrl-J", "insert a line break", Edit::Newline),
         text("tab", "Tab, Ctrl-I", "indent at the cursor, or indent the selected lines", Edit::Tab),
         text("delete-back", "Backspace, Shift-Backspace", "delete the previous character",
@@ -106,53 +172,75 @@ const TABLE: &[(&str, &[Row])] = &[
         text("delete-to-line-start", "Ctrl-U", "delete to the start of the line",
             Edit::Erase(Erase::Line)),
         change("upper-case", "Alt-H U", "change to upper case",
-            |cx| Ok(case::change(cx, str::to_uppercase))),
+            |cx| Ok(case::change(cx, str::to_uppercase)))
+            .label("Upper case", "transform to uppercase"),
         change("lower-case", "Alt-H Shift-U", "change to lower case",
-            |cx| Ok(case::change(cx, str::to_lowercase))),
+            |cx| Ok(case::change(cx, str::to_lowercase)))
+            .label("Lower case", "transform to lowercase"),
         change("title-case", "Alt-H T", "change to title case",
-            |cx| Ok(case::change(cx, case::to_titlecase))),
-        change("reflow", "Alt-H W", "reflow (rewrap) the text", reflow::reflow),
+            |cx| Ok(case::change(cx, case::to_titlecase)))
+            .label("Title case", "capitalize"),
+        change("reflow", "Alt-H W", "reflow (rewrap) the text", reflow::reflow)
+            .label("Reflow text", "rewrap, fill paragraph, hard wrap").menu("E w", "Change"),
     ]),
     ("Repeating", &[
         call("repeat-edit", "Alt-', Alt-H .", "repeat the last edit",
-            |ui, ws| ui.macros.repeat_edit(ws, &mut ui.gate.queue)),
+            |ui, ws| ui.macros.repeat_edit(ws, &mut ui.gate.queue))
+            .label("Repeat last edit", "").menu("E .", "Repeat and run").when("text"),
         call("record-macro", "Alt-H Q", "record a macro, or stop",
-            |ui, ws| { ui.macros.toggle_recording(ws); Ok(()) }),
+            |ui, ws| { ui.macros.toggle_recording(ws); Ok(()) })
+            .label("Record macro", "").menu("E q", "Repeat and run"),
         call("play-macro", "Alt-H P", "play the macro",
-            |ui, ws| ui.macros.play(ws, &mut ui.gate.queue)),
+            |ui, ws| ui.macros.play(ws, &mut ui.gate.queue))
+            .label("Play macro", "replay macro").menu("E Q", "Repeat and run"),
     ]),
     ("Lines", &[
         change("toggle-comment", "Ctrl-/, Alt-;", "comment or uncomment the lines",
-            comment::toggle),
+            comment::toggle)
+            .label("Toggle comment", "comment line, uncomment").menu("E c", "Change").listed(MAIN),
         change("indent", "", "indent the lines", |cx| Ok(lines::indent(cx))),
         change("outdent", "Shift-Tab, Alt-Tab", "unindent the lines",
-            |cx| Ok(typing::back_tab(cx))),
+            |cx| Ok(typing::back_tab(cx)))
+            .label("Unindent the lines", "dedent"),
         change("move-line-up", "Ctrl-Up", "move the lines up", |cx| Ok(lines::shift(cx, true))),
         change("move-line-down", "Ctrl-Down", "move the lines down",
             |cx| Ok(lines::shift(cx, false))),
-        change("duplicate-line", "Alt-Y", "duplicate the lines", |cx| Ok(lines::duplicate(cx))),
+        change("duplicate-line", "Alt-Y", "duplicate the lines", |cx| Ok(lines::duplicate(cx)))
+            .label("Duplicate lines", "copy line down").menu("E d", "Change"),
         change("delete-line", "Alt-H K, Ctrl-Shift-K", "delete the lines",
-            |cx| Ok(lines::delete(cx))),
+            |cx| Ok(lines::delete(cx)))
+            .label("Delete lines", "").menu("E k", "Change"),
         change("open-line-below", "Alt-H O, Ctrl-Enter", "start a new line below",
             |cx| Ok(typing::open_below(cx))),
         change("open-line-above", "Alt-H Shift-O, Ctrl-Shift-Enter", "start a new line above",
             |cx| Ok(typing::open_above(cx))),
-        change("join-lines", "Alt-H J", "join the lines", |cx| Ok(lines::join(cx))),
+        change("join-lines", "Alt-H J", "join the lines", |cx| Ok(lines::join(cx)))
+            .label("Join lines", "").menu("E j", "Change"),
         change("sort-lines", "Alt-H Shift-S", "sort the lines, or the file",
-            |cx| Ok(lines::sort(cx))),
+            |cx| Ok(lines::sort(cx)))
+            .label("Sort lines", "").menu("E s", "Change"),
     ]),
     ("Selections", &[
-        text("select-all", "Ctrl-A, Alt-A", "select all", Edit::SelectAll).in_acme("Alt-A"),
+        text("select-all", "Ctrl-A, Alt-A", "select all", Edit::SelectAll).in_acme("Alt-A")
+            .label("Select all", "").menu("E a", "Select").listed(CONTEXT),
         select("select-line", "Alt-H L", "select the line, or one more",
-            |cx| Ok(lines::select(cx))),
+            |cx| Ok(lines::select(cx)))
+            .label("Select line", "").menu("E l", "Select"),
         select("select-next", "Ctrl-D", "select the word, then add its next occurrence",
-            cursors::add_next_occurrence),
+            cursors::add_next_occurrence)
+           
+            .label("Add next occurrence",
+                "multi cursor, multiple cursors, add selection to next find match")
+            .menu("E n", "Select"),
         select("skip-occurrence", "Alt-H D", "skip this occurrence",
             cursors::skip_occurrence),
         select("select-all-occurrences", "Alt-H A, Ctrl-Shift-L",
-            "select all occurrences", cursors::select_occurrences),
+            "select all occurrences", cursors::select_occurrences)
+            .label("All occurrences", "select all occurrences, change all occurrences")
+            .menu("E N", "Select"),
         select("split-into-lines", "Alt-H I, Alt-Shift-I", "split into lines",
-            cursors::split_into_lines),
+            cursors::split_into_lines)
+            .label("Cursor on each line", "add cursors to line ends, column selection"),
         select("add-cursor-above", "Ctrl-Alt-Up, Ctrl-Shift-Up, Alt-H Up", "add a cursor above",
             |cx| cursors::add_on_next_line(cx, true)),
         select("add-cursor-below", "Ctrl-Alt-Down, Ctrl-Shift-Down, Alt-H Down",
@@ -168,172 +256,297 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("Brackets and quotes", &[
         change("surround-parentheses", "Alt-H S (", "surround with, or change the pair to, ( )",
-            |cx| pairs::surround(cx, '(')),
+            |cx| pairs::surround(cx, '('))
+            .label("Surround with ( )", ""),
         change("surround-brackets", "Alt-H S [", "surround with, or change the pair to, [ ]",
-            |cx| pairs::surround(cx, '[')),
+            |cx| pairs::surround(cx, '['))
+            .label("Surround with [ ]", ""),
         change("surround-braces", "Alt-H S {", "surround with, or change the pair to, { }",
-            |cx| pairs::surround(cx, '{')),
+            |cx| pairs::surround(cx, '{'))
+            .label("Surround with { }", ""),
         change("surround-double-quotes", "Alt-H S \"",
-            "surround with, or change the pair to, double quotes", |cx| pairs::surround(cx, '"')),
+            "surround with, or change the pair to, double quotes", |cx| pairs::surround(cx, '"'))
+            .label("Surround with double quotes", ""),
         change("surround-single-quotes", "Alt-H S '",
-            "surround with, or change the pair to, single quotes", |cx| pairs::surround(cx, '\'')),
+            "surround with, or change the pair to, single quotes", |cx| pairs::surround(cx, '\''))
+            .label("Surround with single quotes", ""),
         change("surround-backticks", "Alt-H S `",
-            "surround with, or change the pair to, backticks", |cx| pairs::surround(cx, '`')),
+            "surround with, or change the pair to, backticks", |cx| pairs::surround(cx, '`'))
+            .label("Surround with backticks", ""),
         change("remove-surround", "Alt-H S D", "remove the enclosing brackets or quotes",
-            pairs::unwrap),
+            pairs::unwrap)
+            .label("Remove brackets or quotes", "unwrap, delete surround"),
     ]),
     ("Folding", &[
         call("toggle-fold", "Alt-Shift-H, Alt-H F F", "fold or unfold the block",
-            |_, ws| folding::toggle(ws)),
-        call("fold", "Alt-H F Left", "fold the block, then its parent", |_, ws| folding::fold(ws)),
-        call("unfold", "Alt-H F Right", "unfold the block", |_, ws| folding::unfold(ws)),
-        call("fold-all", "Alt-H F A", "fold all blocks", |_, ws| folding::fold_all(ws)),
-        call("unfold-all", "Alt-H F U", "unfold all blocks", |_, ws| folding::unfold_all(ws)),
+            |_, ws| folding::toggle(ws))
+            .label("Toggle fold", "collapse, expand").menu("E z", "Change").when("text"),
+        call("fold", "Alt-H F Left", "fold the block, then its parent", |_, ws| folding::fold(ws))
+            .label("Fold", "collapse"),
+        call("unfold", "Alt-H F Right", "unfold the block", |_, ws| folding::unfold(ws))
+            .label("Unfold", ""),
+        call("fold-all", "Alt-H F A", "fold all blocks", |_, ws| folding::fold_all(ws))
+            .label("Fold all", "collapse all"),
+        call("unfold-all", "Alt-H F U", "unfold all blocks", |_, ws| folding::unfold_all(ws))
+            .label("Unfold all", "expand all"),
     ]),
     ("Windows", &[
+        submenu("window-menu", "open the menu for panes", "Window", "w", "More"),
         command("windows", "Alt-W", "switch to an open window", "Windows")
-            .in_terminal("Alt-Shift-W"),
+            .in_terminal("Alt-Shift-W")
+            .label("Switch file", "buffers, buffer picker, open editors, tabs, switcher")
+            .menu("b", "Find").listed(MAIN),
         call("previous-file", "Alt-Shift-L, Ctrl-^, Ctrl-Tab", "return to the last used file",
-            |_, ws| windows::show_previous(ws)).in_terminal("Alt-Shift-L"),
-        call("recent-files", "Alt-Shift-R", "reopen a recent file", show_recent_files),
+            |_, ws| windows::show_previous(ws)).in_terminal("Alt-Shift-L")
+            .label("Last used file", "alternate file").menu("F l", "Open"),
+        call("recent-files", "Alt-Shift-R", "reopen a recent file", show_recent_files)
+            .label("Recent files", "open recent, oldfiles, reopen closed file").menu("o", "Find"),
         call("projects", "Alt-H R", "switch to another project, or any open file",
-            |ui, ws| { ui.overlays.dialogs.show_projects(ws); Ok(()) }),
+            |ui, ws| { ui.overlays.dialogs.show_projects(ws); Ok(()) })
+            .label("Switch project", "open folder, open project, workspace, change directory, cd")
+            .menu("P", "Find"),
         call("next-window", "Ctrl-PageDown", "go to the next open file",
-            |_, ws| windows::step(ws, true)),
+            |_, ws| windows::step(ws, true))
+            .label("Next file", "next tab, next buffer, next editor").menu("F ]", "Open"),
         call("previous-window", "Ctrl-PageUp", "go to the previous open file",
-            |_, ws| windows::step(ws, false)),
-        command("new-window", "Alt-N", "open an empty window", "New"),
-        command("close-window", "Alt-D", "close the window", "Del"),
-        command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers"),
+            |_, ws| windows::step(ws, false))
+            .label("Previous file", "previous tab, previous buffer, previous editor")
+            .menu("F [", "Open"),
+        command("new-window", "Alt-N", "open an empty window", "New")
+            .label("New file", "new buffer, scratch, untitled").menu("F n", "Open"),
+        command("close-window", "Alt-D", "close the window", "Del")
+            .label("Close", "close file, close tab, close editor, close buffer")
+            .menu("c | F c", "More").listed(MAIN_TAB),
+        command("close-others", "Alt-Shift-D", "close the other files that are saved", "Delothers")
+            .label("Close others", "close other editors, close other tabs")
+            .menu("F C | C", "Close").listed(TAB),
         call("abort-wait", "Alt-H X", "make the program that waits for the file fail",
-            |_, ws| awaited::abort_focused(ws)),
+            |_, ws| awaited::abort_focused(ws))
+            .label("Abort waiting program", "").menu("F x", ""),
         call("toggle-panel", "Alt-Shift-E", "show or hide the output panel",
-            |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E"),
+            |ui, ws| ui.panel.toggle(ws)).in_terminal("Alt-Shift-E")
+            .label("Output", "toggle panel, show output").menu("j", "Show"),
+        call("next-panel", "", "show the next panel of this side (Tab in a panel)",
+            |_, ws| panes::next_panel(ws))
+            .label("Next panel", "next view").menu("w n", "Go to").when("panel|terminal|split"),
         ask("split-right", "Alt-3, Ctrl-\\", "split the pane side by side",
-            |_, ws| panes::split(ws, Axis::Right)).in_terminal("Alt-|"),
+            |_, ws| panes::split(ws, Axis::Right)).in_terminal("Alt-|")
+            .label("Split right", "vertical split, vsplit, split editor, split screen")
+            .menu("w v", "Split").listed(MAIN_TAB),
         ask("split-down", "Alt-2", "split the pane top and bottom",
-            |_, ws| panes::split(ws, Axis::Down)),
-        call("next-pane", "", "go to the next pane", |_, ws| { windows::focus_next(ws); Ok(()) }),
+            |_, ws| panes::split(ws, Axis::Down))
+            .label("Split down", "horizontal split, hsplit, split screen").menu("w s", "Split"),
+        call("next-pane", "", "go to the next pane", |_, ws| { windows::focus_next(ws); Ok(()) })
+            .label("Next pane", "focus next group, other window").menu("w w", "Go to")
+            .when("split"),
         call("previous-pane", "", "return to the last used pane",
-            |_, ws| windows::focus_previous(ws)),
-        ask("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws)),
-        call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws)),
+            |_, ws| windows::focus_previous(ws))
+            .label("Last used pane", "").menu("w p", "Go to").when("split"),
+        ask("close-pane", "Alt-0", "close the pane, but not its file", |_, ws| panes::close(ws))
+            .label("Close pane", "unsplit, close panel, close group").menu("w c | w q", "Split")
+            .when("split"),
+        call("close-other-panes", "Alt-1", "keep only this pane", |_, ws| panes::close_others(ws))
+            .label("Only this pane", "unsplit all").menu("w o", "Split").when("split"),
         call("zoom-window", "Alt-F", "fill the screen with the pane, or stop (B3 on its box)",
-            |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F"),
+            |_, ws| windows::grow_focused(ws, Button::Third)).in_terminal("Alt-Shift-F")
+            .label("Zoom", "maximize, full screen, zen mode").menu("w z", "Size").when("split"),
         call("wider", "Alt->", "make the pane wider",
-            |_, ws| panes::resize_focused(ws, Axis::Right, true)),
+            |_, ws| panes::resize_focused(ws, Axis::Right, true))
+            .label("Wider", "resize pane").menu("w >", "Size").when("split"),
         call("narrower", "Alt-<", "make the pane narrower",
-            |_, ws| panes::resize_focused(ws, Axis::Right, false)),
+            |_, ws| panes::resize_focused(ws, Axis::Right, false))
+            .label("Narrower", "resize pane").menu("w <", "Size").when("split"),
         call("grow-window", "Alt-G, Alt-+", "make the pane taller (B1 on its box)",
-            |_, ws| windows::grow_focused(ws, Button::First)),
+            |_, ws| windows::grow_focused(ws, Button::First))
+            .label("Taller", "resize pane").menu("w +", "Size").when("split"),
         call("shrink-window", "Alt-Shift-G, Alt--", "make the pane shorter",
-            |_, ws| panes::resize_focused(ws, Axis::Down, false)),
+            |_, ws| panes::resize_focused(ws, Axis::Down, false))
+            .label("Shorter", "resize pane").menu("w -", "Size").when("split"),
         call("maximize-window", "Alt-M", "maximize the window (B2 on its box)",
-            |_, ws| windows::grow_focused(ws, Button::Second)),
-        command("split-window", "", "open a second window on the buffer", "Zerox"),
-        command("new-column", "Alt-C", "add a column, or an empty pane on the right", "Newcol"),
+            |_, ws| windows::grow_focused(ws, Button::Second))
+            .label("Maximize window", ""),
+        command("split-window", "", "open a second window on the buffer", "Zerox")
+            .label("Second window on file", ""),
+        command("new-column", "Alt-C", "add a column, or an empty pane on the right", "Newcol")
+            .label("New column", ""),
         call("focus-tag", "F4, Alt-T", "switch between tag and body",
-            |_, ws| { windows::tag_or_body(ws); Ok(()) }),
+            |_, ws| { windows::tag_or_body(ws); Ok(()) })
+            .label("Go to the tag", "").menu("w t", "Go to"),
         call("focus-column-tag", "Alt-K", "go to the column's tag",
             |_, ws| { windows::focus_column_tag(ws); Ok(()) }),
         call("focus-top-row", "Alt-O", "go to the session's tag",
             |_, ws| { ws.set_focus(ViewId::Top); Ok(()) }),
         call("focus-up", "Alt-Up", "go to the pane above",
-            |_, ws| windows::focus_towards(ws, Direction::Up)),
+            |_, ws| windows::focus_towards(ws, Direction::Up))
+            .label("Pane above", "focus").menu("w k", "Go to").when("split"),
         call("focus-down", "Alt-Down", "go to the pane below",
-            |_, ws| windows::focus_towards(ws, Direction::Down)),
+            |_, ws| windows::focus_towards(ws, Direction::Down))
+            .label("Pane below", "focus").menu("w j", "Go to").when("split"),
         call("focus-left", "Alt-Left", "go to the pane or file on the left",
-            |_, ws| windows::focus_towards(ws, Direction::Left)),
+            |_, ws| windows::focus_towards(ws, Direction::Left))
+            .label("Pane on the left", "focus").menu("w h", "Go to").when("split"),
         call("focus-right", "Alt-Right", "go to the pane or file on the right",
-            |_, ws| windows::focus_towards(ws, Direction::Right)),
+            |_, ws| windows::focus_towards(ws, Direction::Right))
+            .label("Pane on the right", "focus").menu("w l", "Go to").when("split"),
         call("move-window-up", "Alt-Shift-Up", "move the window up",
-            |_, ws| windows::move_focused(ws, Direction::Up)),
+            |_, ws| windows::move_focused(ws, Direction::Up))
+            .label("Move pane up", "").menu("w K", "Move").when("split"),
         call("move-window-down", "Alt-Shift-Down", "move the window down",
-            |_, ws| windows::move_focused(ws, Direction::Down)),
+            |_, ws| windows::move_focused(ws, Direction::Down))
+            .label("Move pane down", "").menu("w J", "Move").when("split"),
         call("move-window-left", "Alt-Shift-Left", "move the window left",
-            |_, ws| windows::move_focused(ws, Direction::Left)),
+            |_, ws| windows::move_focused(ws, Direction::Left))
+            .label("Move pane left", "").menu("w H", "Move").when("split"),
         call("move-window-right", "Alt-Shift-Right", "move the window right",
-            |_, ws| windows::move_focused(ws, Direction::Right)),
+            |_, ws| windows::move_focused(ws, Direction::Right))
+            .label("Move pane right", "").menu("w L", "Move").when("split"),
     ]),
     ("Comparisons", &[
+        submenu("comparison-menu", "open the menu for comparisons", "Comparison", "v", "Code"),
         call("next-change", "", "go to the next change of a comparison",
-            |ui, ws| ui.comparison.step_to_change(ws, true)),
+            |ui, ws| ui.comparison.step_to_change(ws, true))
+            .label("Next change", "next difference").menu("v n", "Go to").when(COMPARING)
+            .hint("next").in_comparison("Alt-J", "]c"),
         call("previous-change", "", "go to the previous change of a comparison",
-            |ui, ws| ui.comparison.step_to_change(ws, false)),
+            |ui, ws| ui.comparison.step_to_change(ws, false))
+            .label("Previous change", "previous difference").menu("v p", "Go to").when(COMPARING)
+            .in_comparison("Alt-Shift-J", "[c"),
         call("take-change", "", "take the change from the other side",
-            |ui, ws| take_changes(ws, &mut ui.editor, Taking::Selected)),
+            |ui, ws| take_changes(ws, &mut ui.editor, Taking::Selected))
+            .label("Take change", "diffget").menu("v t", "Change").when("comparison:editable")
+            .hint("take").in_comparison("Alt-T", "do"),
         call("give-change", "", "give the change to the other side",
-            |ui, ws| take_changes(ws, &mut ui.editor, Taking::Give)),
+            |ui, ws| take_changes(ws, &mut ui.editor, Taking::Give))
+            .label("Give change", "diffput").menu("v g", "Change")
+            .when("comparison:both-editable").hint("give").in_comparison("Alt-G", "dp"),
         call("take-all-changes", "", "take all changes from the other side",
-            |ui, ws| take_changes(ws, &mut ui.editor, Taking::All)),
-        call("other-side", "", "go to the other side", |_, ws| comparison::switch_side(ws)),
+            |ui, ws| take_changes(ws, &mut ui.editor, Taking::All))
+            .label("Take all changes", "").menu("v T", "Change").when("comparison:editable")
+            .in_comparison("Alt-Shift-T", "dO"),
+        call("other-side", "", "go to the other side", |_, ws| comparison::switch_side(ws))
+            .label("Other side", "").menu("v o", "Go to").when(COMPARING).hint("other side")
+            .in_comparison("Alt-O", "<C-w>w"),
         call("next-compared-file", "", "compare the next row of the list",
-            |_, ws| comparison::step_file(ws, true)),
+            |_, ws| comparison::step_file(ws, true))
+            .label("Next compared file", "").menu("v ]", "Go to").when("comparison:list")
+            .hint("next file").in_comparison("Alt-.", "]f"),
         call("previous-compared-file", "", "compare the previous row of the list",
-            |_, ws| comparison::step_file(ws, false)),
+            |_, ws| comparison::step_file(ws, false))
+            .label("Previous compared file", "").menu("v [", "Go to").when("comparison:list")
+            .in_comparison("Alt-,", "[f"),
         call("toggle-inline", "", "compare inline or side by side",
-            |_, ws| comparison::toggle_inline(ws)),
-        ask("close-comparison", "", "close the comparison", |_, ws| comparison::close(ws)),
+            |_, ws| comparison::toggle_inline(ws))
+            .label("Inline or side by side", "unified diff, split diff").menu("v i", "View")
+            .when(COMPARING).in_comparison("Alt-C", "<Space>i"),
+        ask("close-comparison", "", "close the comparison", |_, ws| comparison::close(ws))
+            .label("Close comparison", "diffoff").menu("v c", "View").when(COMPARING)
+            .hint("close").in_comparison("Alt-D", "<Space>c"),
     ]),
     ("File history", &[
+        submenu("history-menu", "open the menu for the history", "History", "H", "More"),
         ask("file-history", "Alt-H H", "list the file's earlier versions",
-            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History"))))),
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History")))))
+           
+            .label("File's versions", "local history, timeline, restore earlier version, undo tree")
+            .menu("H h", "History").when("file"),
         ask("project-history", "Alt-H Shift-H", "list changed and deleted files",
-            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History since"))))),
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History since")))))
+            .label("Project's changes", "deleted files, restore project").menu("H p", "History"),
         call("mark-history", "Alt-H M", "name this moment",
-            |ui, _| { ui.overlays.open_command_line("History mark "); Ok(()) }),
+            |ui, _| { ui.overlays.open_command_line("History mark "); Ok(()) })
+            .label("Name this moment", "put label, checkpoint").menu("H m", "History"),
         ask("forget-history", "", "erase the file's earlier versions",
-            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History forget"))))),
+            |_, ws| Ok(Some(Intent::Run(built_in(ws.command_view(), "History forget")))))
+            .label("Erase file's versions", "").when("file"),
+        command("list-changes", "", "list recent edits by author", "Changes")
+            .label("Edits by author", "").menu("H a", "History"),
+    ]),
+    ("Settings and tools", &[
+        submenu("settings-menu", "open the menu for settings", "Settings", ",", "More"),
+        command("choose-theme", "", "choose a colour theme", "Theme")
+           
+            .label("Change theme", "color theme, colour scheme, colorscheme, dark mode, light mode")
+            .menu(", c", "View"),
+        command("open-settings", "", "open settings.toml", "Settings")
+            .label("Edit settings", "preferences, configuration, options, config")
+            .menu(", s", "Files"),
+        command("manage-tools", "", "find, install and remove tools", "Tools")
+            .label("Install tools", "extensions, plugins, packages, marketplace, catalogue")
+            .menu(", t", "Tools"),
+        submenu("tools-menu", "open the menu of installed tools", "Other tools", "X", "More"),
     ]),
     ("Sessions and messages", &[
         command("sessions", "Alt-S", "switch to another session", "Sessions")
-            .in_terminal("Alt-Shift-S"),
+            .in_terminal("Alt-Shift-S")
+            .label("Switch session", "").menu("F S", "Open"),
         call("take-over", "", "take over the session from another UI (a watcher's F2)",
-            |_, ws| connection::take_over(ws)).in_acme("F2"),
+            |_, ws| connection::take_over(ws)).in_acme("F2")
+            .label("Take over the session", ""),
         command("notices", "Alt-!", "list messages from tools and apexd", "Notices")
-            .in_acme("F3").in_terminal("Alt-!"),
+            .in_acme("F3").in_terminal("Alt-!")
+            .label("Notices", "notifications, messages, event log").menu("n", "Show"),
         call("cancel-wait", "", "cancel what keys wait for, or resume typing (Shift-F2)",
-            |_, _| miss("no keys are waiting")),
+            |_, _| miss("no keys are waiting"))
+            .label("Cancel waiting", ""),
         call("execute-with-argument", "F7", "execute, passing the last selection (2-1 chord)",
-            |ui, ws| ui.execute(ws, Some(ws.last_selection()))),
+            |ui, ws| ui.execute(ws, Some(ws.last_selection())))
+            .label("Run text with last selection", ""),
         call("allow-copy", "", "allow a program's request to set the clipboard",
             |ui, ws| ui.clipboard.accept_offer(ws))
-            .in_acme("F9").in_terminal("Shift-F9").reserved(),
+            .in_acme("F9").in_terminal("Shift-F9").reserved()
+            .label("Allow a program to copy", ""),
         call("toggle-wrap", "Alt-H Z", "wrap long lines, or cut them and scroll sideways",
-            |_, ws| scroll::sideways::toggle(ws)),
+            |_, ws| scroll::sideways::toggle(ws))
+            .label("Toggle word wrap", "soft wrap, line wrap").menu(", w", "View"),
         call("toggle-vim-keys", "", "switch vim keys on or off in this UI",
-            |_, ws| { settings::toggle_vim_keys(ws); Ok(()) }),
+            |_, ws| { settings::toggle_vim_keys(ws); Ok(()) })
+            .label("Toggle vim keys", "vim mode, modal editing").menu(", v", "View"),
         ask("open-keys", "", "open keys.toml to change key bindings",
-            |ui, ws| settings::open_keys(ws, &ui.startup.opening)),
+            |ui, ws| settings::open_keys(ws, &ui.startup.opening))
+           
+            .label("Change keys",
+                "keyboard shortcuts, key bindings, keybindings, keymap, bind a key, remap")
+            .menu(", k", "Files"),
         call("context-menu", "", "open the context menu in a browser",
-            |ui, ws| ui.clicks.menu.open(ws, &ui.bindings, Subject::Contents, None)),
-        call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws)),
-        call("download", "", "download the file in a browser", |_, ws| transfer::download(ws)),
+            |ui, ws| ui.clicks.menu.open(ws, &ui.bindings, Subject::Contents, None))
+            .label("Context menu", "").when("browser"),
+        call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws))
+            .label("Upload files…", "").when("browser").listed(BOTH_MENUS),
+        call("download", "", "download the file in a browser", |_, ws| transfer::download(ws))
+            .label("Download", "").when("browser file").listed(BOTH_MENUS),
         call("suspend", "", "stop the UI and return to the shell, until fg",
-            |_, ws| { ws.effects.push(Effect::Suspend); Ok(()) }),
+            |_, ws| { ws.effects.push(Effect::Suspend); Ok(()) })
+            .label("Suspend", ""),
         call("redraw", "Ctrl-L", "redraw the screen",
             |_, ws| { ws.effects.push(Effect::Redraw); Ok(()) }),
     ]),
     ("Terminals", &[
         ask("toggle-terminal", "Alt-$, Ctrl-`, Alt-`", "show or hide the project's terminal",
             |_, ws| terminal::project::toggle(ws))
-            .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`"),
+            .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`")
+            .label("Terminal", "toggle terminal, shell, console, leave terminal")
+            .menu("t", "Show").listed(MAIN),
         call("copy-mode", "", "search and copy a terminal's output",
-            |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C"),
+            |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")
+            .label("Search output", "copy mode, scrollback").menu("V", "Code").when("terminal"),
         call("scroll-page-up", "", "scroll up a page",
             |_, ws| { scroll::scroll_page(ws, ws.command_view(), false); Ok(()) })
-            .in_terminal("Shift-PageUp"),
+            .in_terminal("Shift-PageUp")
+            .label("Scroll up a page", ""),
         call("scroll-page-down", "", "scroll down a page",
             |_, ws| { scroll::scroll_page(ws, ws.command_view(), true); Ok(()) })
             .in_terminal("Shift-PageDown"),
         call("previous-prompt", "", "scroll to the previous shell prompt",
             |_, ws| terminal::go_to_prompt(ws, ws.command_view(), false))
-            .in_terminal("Ctrl-Shift-Up"),
+            .in_terminal("Ctrl-Shift-Up")
+            .label("Previous shell prompt", "").when("terminal"),
         call("next-prompt", "", "scroll to the next shell prompt",
             |_, ws| terminal::go_to_prompt(ws, ws.command_view(), true))
-            .in_terminal("Ctrl-Shift-Down"),
+            .in_terminal("Ctrl-Shift-Down")
+            .label("Next shell prompt", "").when("terminal"),
         call("send-next-key", "", "send the next key to the program",
-            |ui, ws| { ui.bindings.quote_next_key(ws); Ok(()) }).in_terminal("Shift-F12"),
+            |ui, ws| { ui.bindings.quote_next_key(ws); Ok(()) }).in_terminal("Shift-F12")
+            .label("Send next key", "").menu("K", "Code").when("terminal"),
     ]),
     ("Moving the cursor", &[
         motion("cursor-left", "Left", "move left", Motion::Left),
@@ -406,100 +619,17 @@ fn complete(ui: &mut Router, ws: &mut Workspace) -> Result {
     Ok(())
 }
 
+fn show_keys(ui: &mut Router, ws: &mut Workspace) -> Result {
+    let list = hints::list(ws, &ui.bindings);
+    if list.hints.is_empty() {
+        return miss("this window has no keys of its own; the menu has the usual ones");
+    }
+    ui.overlays.push(KeyList(list));
+    Ok(())
+}
+
 fn show_recent_files(ui: &mut Router, ws: &mut Workspace) -> Result {
     let items = ui.recent_files.items(ws);
     ui.overlays.dialogs.show_recent_files(ws, items);
     Ok(())
-}
-
-struct Row {
-    definition: Definition,
-    function: Option<Function>,
-}
-
-type Str = &'static str;
-type Pure<T> = fn(&Context<'_>) -> Result<T, PlanError>;
-
-impl Row {
-    const fn new(name: Str, keys: Str, help: Str, input: Input) -> Self {
-        let definition = Definition {
-            name,
-            group: "",
-            help,
-            keys,
-            acme_keys: keys,
-            terminal_keys: "",
-            input,
-            tools: ToolUse::Denied,
-        };
-        Self {
-            definition,
-            function: None,
-        }
-    }
-
-    /// Gives the action other keys with the acme preset.
-    const fn in_acme(mut self, keys: Str) -> Self {
-        self.definition.acme_keys = keys;
-        self
-    }
-
-    /// Adds keys that perform the action while a program in a terminal has the focus.
-    const fn in_terminal(mut self, keys: Str) -> Self {
-        self.definition.terminal_keys = keys;
-        self
-    }
-
-    /// Keeps tools from binding the action's keys, whichever the user has chosen.
-    const fn reserved(mut self) -> Self {
-        self.definition.tools = ToolUse::Reserved;
-        self
-    }
-}
-
-const fn edit(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
-    Row::new(name, keys, help, Input::Edit(edit))
-}
-
-/// An edit that only moves, selects or changes text.
-const fn text(name: Str, keys: Str, help: Str, edit: Edit) -> Row {
-    let mut row = Row::new(name, keys, help, Input::Edit(edit));
-    row.definition.tools = ToolUse::Allowed;
-    row
-}
-
-const fn change(name: Str, keys: Str, help: Str, function: Pure<Plan>) -> Row {
-    let function = TextFunction::new(name, function);
-    text(name, keys, help, Edit::Change(function))
-}
-
-const fn select(name: Str, keys: Str, help: Str, function: Pure<Selections>) -> Row {
-    let function = TextFunction::new(name, function);
-    text(name, keys, help, Edit::Select(function))
-}
-
-const fn motion(name: Str, keys: Str, help: Str, motion: Motion) -> Row {
-    text(name, keys, help, Edit::Move(motion))
-}
-
-const fn extend(name: Str, keys: Str, help: Str, motion: Motion) -> Row {
-    text(name, keys, help, Edit::Extend(motion))
-}
-
-const fn command(name: Str, keys: Str, help: Str, line: Str) -> Row {
-    Row::new(name, keys, help, Input::Command(Cow::Borrowed(line)))
-}
-
-const fn call(name: Str, keys: Str, help: Str, function: Work<()>) -> Row {
-    action(name, keys, help, Function::Call(function))
-}
-
-const fn ask(name: Str, keys: Str, help: Str, function: Work<Option<Intent>>) -> Row {
-    action(name, keys, help, Function::Ask(function))
-}
-
-const fn action(name: Str, keys: Str, help: Str, function: Function) -> Row {
-    let mut row = Row::new(name, keys, help, Input::Action(Action(name)));
-    row.function = Some(function);
-    row
 }

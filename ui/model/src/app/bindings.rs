@@ -1,34 +1,38 @@
 //! Decides what a key does, given the focus, the mode, the keys before it and the running tools.
 
-pub(super) mod comparison_keys;
-pub(super) mod next_keys;
+pub(super) mod menu;
 mod stranded;
 pub(crate) mod tool_keymaps;
+pub(super) mod window_keys;
+
+use std::cell::OnceCell;
 
 use apex_config::presets::STANDARD_KEYS;
 use apex_core::editing::BufferSettings;
 use apex_core::exec::{self, Kind};
 use apex_core::ids::{Millis, ViewId};
+use apex_core::model::entry::MetaOp;
 use apex_core::model::state::State;
 use apex_core::model::{preset, records};
 use apex_core::sort::Sort;
 
-use self::comparison_keys::ComparisonKeys;
-use self::next_keys::NextKeys;
 use self::tool_keymaps::{Offer, ToolKeymaps};
+use self::window_keys::WindowKeys;
 use super::input::gate::CANCEL_KEY;
 use super::intent::is_listing;
+use super::table::{Row, Table, capitalized};
 use super::workspace::geometry::catalog::is_help;
 use crate::app::part::Part;
 use crate::app::terminal::{self, win};
 use crate::app::tools;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::names::words_of;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Scope, Switch, ToolLayers};
 use crate::input::vim::notation;
 use crate::input::vim::word::{Mode, Token, VimInput, Word};
-use crate::input::{Action, Definition, Edit, Input, MouseKind};
-use crate::view::floating::keys::Hint;
+use crate::input::{Action, Edit, Input, MouseKind};
+use crate::view::floating::keys::{Hint, KeyHints};
 
 /// How long a sequence of vim keys waits before its popup appears, or before it is no longer taken
 /// for the start of a mapping.
@@ -44,7 +48,11 @@ pub(crate) struct Bindings {
     /// Markdown about the front end's own keys.
     pub(crate) key_note: String,
     pub(crate) tools: ToolKeymaps,
-    pub(crate) comparison: ComparisonKeys,
+    pub(crate) window: WindowKeys,
+    /// It is built when it is first needed, because each command that a tool offers changes it.
+    table: OnceCell<Table>,
+    /// The keys that have led to the open part of the menu.
+    menu: Option<Vec<char>>,
     mode: Option<String>,
     /// The start of a sequence that waits for its next key.
     typed: Sequence,
@@ -87,7 +95,7 @@ pub(crate) enum Press {
     /// It stands for one input, or is unbound. Lists may still give the key their own meaning.
     Single(Option<Input>),
     /// It starts or continues a sequence, whose popup may come later.
-    Prefix(Option<NextKeys>),
+    Prefix(Option<KeyHints<Key>>),
     /// It is used up, and stands for these inputs.
     Used(Vec<Input>),
     /// It is bound by a tool that cannot be asked, and has its usual meaning.
@@ -148,13 +156,112 @@ impl Bindings {
         }
     }
 
+    pub(crate) fn table(&self, ws: &Workspace) -> &Table {
+        self.table
+            .get_or_init(|| Table::new(ws.state(), self.keymap.actions()))
+    }
+
+    /// Drops the table after a change to the session, unless that is known not to affect it.
+    pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) {
+        let families = [&records::TOOL_ACTIONS, &records::TOOL_COMMANDS];
+        let is_affected = match change {
+            Some(MetaOp::Setting { key, .. }) => {
+                records::COMMAND.parameter(key).is_some()
+                    || families
+                        .iter()
+                        .any(|family| family.parameter(key).is_some())
+            }
+            Some(op) => matches!(op, MetaOp::Detach { .. }),
+            None => true,
+        };
+        if is_affected {
+            self.table.take();
+        }
+    }
+
+    /// Opens a part of the menu, and returns its popup.
+    pub(crate) fn open_menu(&mut self, ws: &Workspace, path: Vec<char>) -> KeyHints<Key> {
+        self.cancel_sequence();
+        self.menu = Some(path);
+        self.next_keys(ws, Keyboard::Window)
+    }
+
+    /// Names the key that opens the menu from the focused window, if there is one.
+    pub(crate) fn menu_key(&self, ws: &Workspace) -> Option<String> {
+        let in_terminal = terminal::has_focus(ws);
+        if ws.has_vim_keys() && !in_terminal {
+            return Some("Space".into());
+        }
+        let scope = if in_terminal {
+            Scope::Terminal
+        } else {
+            Scope::Editor(None)
+        };
+        let menu = Input::Action(Action::MENU);
+        if let Some(binding) = self.keymap.first_binding(scope, &menu) {
+            return Some(binding.label());
+        }
+        // The user's own sequences may start with the default key.
+        let default = Key::parse(self.keymap.action(Action::MENU.0)?.keys).ok()?;
+        let found = self.keymap.lookup(scope, &[], default, |_| None);
+        let is_shared =
+            matches!(found, Some(Lookup::Prefix(keys)) if self.keymap.opens_menu(&keys));
+        is_shared.then(|| default.to_string())
+    }
+
+    /// Names one way to perform an input: the menu's, or else a key. It is cheap enough for every
+    /// frame.
+    pub(crate) fn key_for(&self, ws: &Workspace, input: &Input) -> Option<String> {
+        let path = self
+            .table(ws)
+            .row_for(ws, input)
+            .and_then(|row| row.listing.menu.first());
+        let in_menu = self
+            .menu_key(ws)
+            .zip(path)
+            .map(|(root, path)| menu::label(&root, path));
+        let bound = || {
+            Some(
+                self.keymap
+                    .first_binding(Scope::Editor(None), input)?
+                    .label(),
+            )
+        };
+        in_menu.or_else(bound)
+    }
+
+    /// Returns the names of a row's keys. Those that every terminal can send come first.
+    pub(crate) fn keys_of(&self, ws: &Workspace, active: &[Binding], row: &Row) -> Vec<String> {
+        let bound = active
+            .iter()
+            .filter(|binding| matches!(&binding.target.inputs[..], [only] if row.is_for(only)));
+        let (mut plain, mut other) = (Vec::new(), Vec::new());
+        for binding in bound {
+            match binding.keys.iter().all(|key| is_plain(*key)) {
+                true => plain.push(binding.label()),
+                false => other.push(binding.label()),
+            }
+        }
+        let root = self.menu_key(ws);
+        if row.input == Input::Action(Action::MENU) {
+            return Vec::from_iter(root);
+        }
+        let path = row.listing.menu.first();
+        let in_menu = root.zip(path).map(|(root, path)| menu::label(&root, path));
+        if terminal::has_focus(ws) {
+            // The program gets the editor's keys.
+            plain.clear();
+        }
+        plain.into_iter().chain(in_menu).chain(other).collect()
+    }
+
     /// Returns the mode to show: a tool's if it applies in the focused view, or else the user's.
     pub(crate) fn mode(&self, ws: &Workspace) -> Option<String> {
         self.tools.mode_label(ws).or_else(|| self.mode.clone())
     }
 
     pub(crate) fn is_in_sequence(&self) -> bool {
-        !self.typed.is_empty()
+        !self.typed.is_empty() || self.menu.is_some()
     }
 
     /// Returns the start of the sequence that waits for its next key.
@@ -165,6 +272,7 @@ impl Bindings {
     pub(crate) fn cancel_sequence(&mut self) {
         self.tools.declined = None;
         self.typed = Sequence::default();
+        self.menu = None;
         self.paused_at = None;
     }
 
@@ -193,7 +301,11 @@ impl Bindings {
         let Input::Key(key) = input else {
             return Some(input);
         };
-        self.lookup(ws, key, to, true)?.into_input()
+        match self.step_in_menu(ws, key, to, true) {
+            Some(menu::Step::Chosen(inputs)) => inputs.into_iter().next(),
+            Some(menu::Step::Submenu(_) | menu::Step::Nothing) => None,
+            None => self.lookup(ws, key, to, true)?.into_input(),
+        }
     }
 
     /// Applies the keymap to an input, which may continue a sequence or change the mode.
@@ -221,15 +333,22 @@ impl Bindings {
         self.paused_at = None;
         self.tool_key = None;
         let is_for_menu = std::mem::take(&mut self.expects_menu_key);
+        let clicked = self.clicked_key(ws, input, to).map(Input::Key);
+        let input = clicked.as_ref().unwrap_or(input);
         let &Input::Key(key) = input else {
             if matches!(to, Keyboard::Vim(Mode::Insert))
                 && self.keymap.is_ambiguous(Mode::Insert, &self.typed)
-                && self.is_in_sequence()
+                && !self.typed.is_empty()
             {
                 let typed = unmapped(&std::mem::take(&mut self.typed));
                 return Press::Used([typed, vec![input.clone()]].concat());
             }
             let was_in_sequence = self.is_in_sequence();
+            // The release of the click that has opened the popup must not close it.
+            if was_in_sequence && matches!(input.mouse_kind(), Some(MouseKind::Up(_))) {
+                return Press::Prefix(Some(self.next_keys(ws, to)));
+            }
+            self.menu = None;
             self.typed = Sequence::default();
             self.is_quoting = false;
             // A click must not reach text that the popup covers.
@@ -254,14 +373,115 @@ impl Bindings {
             ));
             return Press::Used(Vec::new());
         }
+        match self.step_in_menu(ws, key, to, is_mapped) {
+            Some(step) => self.follow_menu(ws, key, to, step),
+            None => self.follow_keymap(ws, key, to, is_mapped),
+        }
+    }
+
+    /// Returns the key of the row in the popup that an input clicks on.
+    fn clicked_key(&self, ws: &Workspace, input: &Input, to: Keyboard) -> Option<Key> {
+        let Input::Mouse(mouse) = input else {
+            return None;
+        };
+        if !self.is_in_sequence() || !mouse.is_press() {
+            return None;
+        }
+        let size = ws.geometry.inner_size();
+        self.next_keys(ws, to).key_at(size, mouse.x, mouse.y)
+    }
+
+    /// Returns what a key does in the menu, unless it is closed or a keymap has a use for the key.
+    fn step_in_menu(
+        &self,
+        ws: &Workspace,
+        key: Key,
+        to: Keyboard,
+        is_mapped: bool,
+    ) -> Option<menu::Step> {
+        let path = self.menu.as_ref()?;
+        let step = menu::step(self.table(ws), path, key, terminal::has_focus(ws));
+        let own = (!self.typed.is_empty()).then(|| self.lookup(ws, key, to, is_mapped));
+        let is_taken = match own.flatten() {
+            Some(Lookup::Bound(target)) => !target.is_nothing(),
+            Some(Lookup::Prefix(_)) => !matches!(step, menu::Step::Submenu(_)),
+            None => false,
+        };
+        (!is_taken).then_some(step)
+    }
+
+    fn follow_menu(
+        &mut self,
+        ws: &mut Workspace,
+        key: Key,
+        to: Keyboard,
+        step: menu::Step,
+    ) -> Press {
+        let old = self.menu.take().unwrap_or_default();
+        let mut typed = std::mem::take(&mut self.typed).to_vec();
+        match step {
+            menu::Step::Submenu(path) => {
+                if path.len() < old.len() {
+                    typed.pop();
+                } else if path.len() > old.len() && !typed.is_empty() {
+                    typed.push(key.canonical());
+                }
+                self.typed = typed.into();
+                self.menu = Some(path);
+                Press::Prefix(Some(self.next_keys(ws, to)))
+            }
+            menu::Step::Chosen(inputs) => Press::Used(inputs),
+            menu::Step::Nothing => {
+                if key.code != Code::Esc {
+                    ws.info(format!("{} is not in that menu", key.label()));
+                }
+                // It ends a count, and a macro.
+                let has_commands = to.vim_mode().is_some_and(|mode| mode != Mode::Insert);
+                let unknown = has_commands.then(|| Token::Word(Word::Unknown).into());
+                Press::Used(Vec::from_iter(unknown))
+            }
+        }
+    }
+
+    /// Returns whether the first key of a sequence opens the menu.
+    fn starts_menu(&self, keys: &[Key], found: Option<&Lookup>, to: Keyboard) -> bool {
+        let is_leader = keys[0].text() == Some(' ')
+            || self.keymap.leader().map(Key::canonical) == Some(keys[0]);
+        let has_leader = matches!(
+            to.vim_mode(),
+            Some(Mode::Normal | Mode::Visual | Mode::Panel)
+        );
+        match found {
+            _ if matches!(to, Keyboard::Overlay | Keyboard::Literal) => false,
+            Some(Lookup::Bound(target)) => target.inputs == [Input::Action(Action::MENU)],
+            Some(Lookup::Prefix(_)) => self.keymap.opens_menu(keys) || is_leader && has_leader,
+            None => false,
+        }
+    }
+
+    fn follow_keymap(
+        &mut self,
+        ws: &mut Workspace,
+        key: Key,
+        to: Keyboard,
+        is_mapped: bool,
+    ) -> Press {
         let found = self.lookup(ws, key, to, is_mapped);
+        let was_in_menu = self.menu.take().is_some();
         let typed = std::mem::take(&mut self.typed);
         self.is_quoting = false;
+        let first = [key.canonical()];
+        if typed.is_empty() && self.starts_menu(&first, found.as_ref(), to) {
+            ws.clear_message();
+            self.typed = first.to_vec().into();
+            self.menu = Some(Vec::new());
+            return Press::Prefix(Some(self.next_keys(ws, to)));
+        }
         let mut target = match found {
             Some(Lookup::Bound(target)) if typed.is_empty() || !target.is_nothing() => target,
             Some(Lookup::Prefix(keys)) => {
                 ws.clear_message();
-                let is_prompt = keys[0].alt || keys[0].text() == Some(' ');
+                let is_prompt = was_in_menu || keys[0].alt || keys[0].text() == Some(' ');
                 let waits = matches!(to, Keyboard::Vim(mode) if !is_prompt || mode == Mode::Insert);
                 self.typed = keys;
                 self.paused_at = waits.then(|| ws.now.after(PAUSE_MS));
@@ -347,7 +567,23 @@ impl Bindings {
         Press::Used(Vec::new())
     }
 
-    fn next_keys(&self, ws: &Workspace, to: Keyboard) -> NextKeys {
+    fn next_keys(&self, ws: &Workspace, to: Keyboard) -> KeyHints<Key> {
+        let own = self.continuations(ws, to);
+        let Some(path) = &self.menu else {
+            let title = match to {
+                Keyboard::Vim(_) => notation::label(&self.typed),
+                _ => self.typed.to_string(),
+            };
+            return KeyHints::new(title, own);
+        };
+        menu::popup(ws, self.table(ws), path, own)
+    }
+
+    /// Lists the keys that the keymaps have after the typed ones.
+    fn continuations(&self, ws: &Workspace, to: Keyboard) -> Vec<Hint<Key>> {
+        if self.typed.is_empty() {
+            return Vec::new();
+        }
         let layers = self.tool_layers(ws, to, true);
         let scope = self.scope(ws, to, &layers, true);
         let mut tools = Layer::default();
@@ -359,60 +595,53 @@ impl Bindings {
             .continuations(scope, &tools, &self.typed)
             .filter(|binding| !binding.is_vim || !binding.source.is_empty())
             .collect();
-        let mut hints: Vec<Hint> = Vec::new();
+        let mut hints: Vec<Hint<Key>> = Vec::new();
         for binding in &bindings {
             let (keys, rest) = binding.keys.split_at(self.typed.len() + 1);
-            let key = match (to, keys[self.typed.len()]) {
-                (Keyboard::Vim(_), key) => notation::label(&[key]),
-                (_, key) => key.label(),
-            };
-            if hints.iter().all(|hint| hint.key != key) {
-                let help = match rest {
-                    [] if matches!(to, Keyboard::Vim(_)) && !binding.source.is_empty() => {
-                        binding.source.clone()
-                    }
-                    [] => self.describe(binding).into(),
-                    _ => self.describe_prefix(&bindings, keys),
-                };
-                hints.push(Hint { key, help });
+            let key = keys[self.typed.len()];
+            if hints.iter().any(|hint| hint.key == Some(key)) {
+                continue;
             }
+            let label = match rest {
+                [] => self.describe(ws, binding),
+                _ => self.describe_prefix(&bindings, keys),
+            };
+            let name = match to {
+                Keyboard::Vim(_) if self.menu.is_none() => notation::label(&[key]),
+                _ => menu::key_name(key),
+            };
+            hints.push(Hint::new(name, label, Some(key)));
         }
-        NextKeys {
-            typed: match to {
-                Keyboard::Vim(_) => notation::label(&self.typed),
-                _ => self.typed.to_string(),
-            },
-            hints,
-        }
+        hints
     }
 
-    fn describe<'a>(&'a self, binding: &'a Binding) -> &'a str {
-        match (self.action_of(binding), &binding.target.inputs[..]) {
-            (Some(action), _) => action.help,
-            (None, [Input::Command(line)]) if binding.target.switch.is_none() => line,
-            (None, _) => &binding.source,
+    pub(crate) fn describe(&self, ws: &Workspace, binding: &Binding) -> String {
+        let row = match &binding.target.inputs[..] {
+            [only] if binding.target.switch.is_none() => self.table(ws).row_for(ws, only),
+            _ => None,
+        };
+        match (row, &binding.target.inputs[..]) {
+            (Some(row), _) => row.label().into(),
+            (None, [Input::Tool { line, .. }]) => capitalized(&words_of(line).to_lowercase()),
+            _ if binding.is_vim => capitalized(&binding.source),
+            _ => binding.source.clone(),
         }
     }
 
     /// Names the group of the actions whose keys start with `keys`, if they are all in one.
     fn describe_prefix(&self, bindings: &[&Binding], keys: &[Key]) -> String {
+        let group = |binding: &&Binding| {
+            let mut actions = self.keymap.actions().iter();
+            let inputs = &binding.target.inputs;
+            let action = actions.find(|action| *inputs == std::slice::from_ref(&action.input));
+            action.map(|action| action.group)
+        };
         let longer = bindings.iter().filter(|binding| binding.continues(keys));
-        let mut groups = longer.map(|binding| Some(self.action_of(binding)?.group));
+        let mut groups = longer.map(group);
         match groups.next().flatten() {
-            Some(first) if groups.all(|group| group == Some(first)) => {
-                format!("{}…", first.to_lowercase())
-            }
-            _ => "more keys…".into(),
+            Some(first) if groups.all(|group| group == Some(first)) => format!("{first}…"),
+            _ => "More keys…".into(),
         }
-    }
-
-    fn action_of(&self, binding: &Binding) -> Option<&Definition> {
-        let mut actions = self.keymap.actions().iter();
-        let target = &binding.target;
-        if target.switch.is_some() {
-            return None;
-        }
-        actions.find(|action| target.inputs == std::slice::from_ref(&action.input))
     }
 
     fn scope<'a>(
@@ -447,7 +676,7 @@ impl Bindings {
     fn tool_layers(&self, ws: &Workspace, to: Keyboard, is_mapped: bool) -> ToolLayers<'_> {
         let mode = to.vim_mode();
         let mut found = self.tools.layers(ws, mode, is_mapped);
-        found.layers.extend(self.comparison.layers(ws, mode));
+        found.layers.extend(self.window.layers(ws, mode));
         found
     }
 
@@ -540,6 +769,13 @@ impl Part for Bindings {
     fn deadline(&self, _now: Millis) -> Option<Millis> {
         self.paused_at
     }
+}
+
+/// Returns whether a key needs neither Alt nor an F key, and is one that every terminal sends.
+pub(crate) const fn is_plain(key: Key) -> bool {
+    let is_symbol = matches!(key.code, Code::Char(c) if !c.is_ascii_alphabetic());
+    let is_special = key.alt || matches!(key.code, Code::F(_)) || key.legacy_form().is_some();
+    !(is_special || key.ctrl && is_symbol)
 }
 
 /// Returns the inputs for keys that have turned out not to be a mapping. Only the first is certain

@@ -1,13 +1,12 @@
 //! The comparison view. Its sides are ordinary windows, which these modules keep in step.
 
 pub(super) mod actions;
-pub(super) mod bars;
 pub(super) mod colours;
+pub(super) mod labels;
 pub(super) mod link;
 
 use apex_core::ids::ViewId;
 
-use self::bars::Bars;
 use self::colours::Colours;
 use self::link::Link;
 use super::editor::Editor;
@@ -19,7 +18,6 @@ use super::workspace::task::{Take, Task};
 #[derive(Debug, Default)]
 pub(super) struct Comparison {
     pub(super) link: Link,
-    pub(super) bars: Bars,
     pub(super) colours: Colours,
 }
 

@@ -5,24 +5,25 @@ mod copy_mode;
 pub(super) mod dialog;
 pub(super) mod fuzzy;
 pub(super) mod line;
-mod popup;
+pub(super) mod popup;
 pub(super) mod prompt;
 pub(super) mod protected;
 pub(super) mod search;
 pub(super) mod stack;
+pub(super) mod start;
 
 use std::fmt::Debug;
 
 use apex_core::ids::Millis;
 
-use super::bindings::next_keys::NextKeys;
 use super::editor::Editor;
 use super::editor::clipboard::Clipboard;
 use super::failure::Failure;
 use super::intent::Intent;
 use super::workspace::Workspace;
 use crate::input::Input;
-use crate::view::floating::keys;
+use crate::input::key::Key;
+use crate::view::floating::keys::KeyHints;
 use crate::view::grid::Grid;
 
 /// What an overlay can act on.
@@ -107,12 +108,13 @@ pub(super) const fn list_motion(input: &Input) -> Option<isize> {
     }
 }
 
-impl Overlay for NextKeys {
+/// It only shows the keys. The keymap reads the next one, before any overlay.
+impl Overlay for KeyHints<Key> {
     fn handle(&mut self, _cx: &mut Context<'_>, _raw: &Input, _bound: Option<&Input>) -> Response {
         Response::Dismiss
     }
 
     fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
-        keys::paint(grid, &self.typed, &self.hints);
+        Self::paint(self, grid);
     }
 }

@@ -16,6 +16,7 @@ use super::workspace::geometry::catalog::last_component;
 use super::workspace::kind::WindowKind;
 use crate::app::terminal::attention;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::names;
 use crate::view::Frame;
 use crate::view::cursors::Peer;
 use crate::view::file_row::shortened;
@@ -138,5 +139,6 @@ fn place(ws: &Workspace, other: &Participant) -> Option<String> {
         "" => "(unnamed)".into(),
         name => name.into(),
     };
-    Some(attention::title(ws, window).unwrap_or_else(name))
+    let title = attention::title(ws, window).or_else(|| names::title(ws.state(), window));
+    Some(title.unwrap_or_else(name))
 }

@@ -45,6 +45,7 @@ use super::overlay::assist::library::Library;
 use super::overlay::stack::Overlays;
 use super::presence::follow;
 use super::presence::follow::Follow;
+use super::screen::hints::Hints;
 use super::screen::notices::Notices;
 use super::screen::themes::Themes;
 use super::sync::awaited::Awaited;
@@ -118,6 +119,7 @@ pub(super) struct Router {
     pub(super) panel: Panel,
     pub(super) recent_files: RecentFiles,
     pub(super) themes: Themes,
+    hints: Hints,
     notices: Notices,
     follow: Follow,
     auto_scroll: AutoScroll,
@@ -318,6 +320,12 @@ impl Router {
         Ok(false)
     }
 
+    /// Opens the part of the menu that these keys lead to.
+    pub(super) fn open_menu(&mut self, ws: &Workspace, path: Vec<char>) {
+        let popup = self.bindings.open_menu(ws, path);
+        self.overlays.push(popup);
+    }
+
     fn continue_sequence(&mut self, press: Press) {
         match press {
             Press::Prefix(Some(popup)) => self.overlays.push(popup),
@@ -325,6 +333,12 @@ impl Router {
             Press::Used(inputs) => self.gate.queue.cause(inputs),
             Press::Single(_) | Press::Prefix(None) => {}
         }
+    }
+
+    /// Opens the part of the menu that an input stands for. Returns whether there is one.
+    fn opens_submenu(&mut self, ws: &Workspace, input: &Input) -> bool {
+        let path = self.bindings.table(ws).submenu_for(input).map(Vec::from);
+        path.map(|path| self.open_menu(ws, path)).is_some()
     }
 
     pub(super) const fn keys(&mut self) -> Keys<'_> {
@@ -424,11 +438,7 @@ impl Router {
             },
             Input::Action(action) => {
                 self.must_settle = true;
-                match self.functions.get(&action) {
-                    Some(Function::Call(call)) => call(self, ws),
-                    Some(Function::Ask(ask)) => ask(self, ws).and_then(|next| self.route(ws, next)),
-                    None => fail(format!("unknown action {}", action.0)),
-                }
+                self.perform(ws, action)
             }
             Input::Mouse(mouse) => self.route_mouse(ws, mouse),
             Input::Command(line) => self.route(ws, Some(Intent::command(view, line))),
@@ -444,6 +454,15 @@ impl Router {
             self.keys().note_step(ws, &step);
         }
         result
+    }
+
+    fn perform(&mut self, ws: &mut Workspace, action: Action) -> Result {
+        match self.functions.get(&action).copied() {
+            Some(Function::Call(call)) => call(self, ws),
+            Some(Function::Ask(ask)) => ask(self, ws).and_then(|next| self.route(ws, next)),
+            None if self.opens_submenu(ws, &Input::Action(action)) => Ok(()),
+            None => fail(format!("unknown action {}", action.0)),
+        }
     }
 
     /// Updates the jump history. A whole search is one jump, and so is a file with an address.

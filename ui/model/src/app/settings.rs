@@ -9,9 +9,10 @@ use crate::app::failure::{Result, fail};
 use crate::app::workspace::Workspace;
 
 const KEYS_TEMPLATE: &str = r#"# Your key bindings. Saving this file takes effect at once.
-# The palette shows the names of actions, and `Help key-bindings` explains this file.
+# The palette shows each name at the right, and `Help key-bindings` explains this file.
 
 [actions]
+# "Ctrl-B" = "Tree"
 # "Alt-4" = "previous-match"
 # "Ctrl-K Ctrl-C" = "toggle-comment"
 # "F10" = ["save", "build"]

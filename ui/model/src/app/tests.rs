@@ -25,6 +25,7 @@ mod lessons;
 mod line_endings;
 mod macros;
 mod media;
+mod menu;
 mod mouse;
 mod notices;
 mod offline;

@@ -187,6 +187,11 @@ impl ToolCommand {
         self.line.split_whitespace().next().unwrap_or_default()
     }
 
+    pub(super) fn into_input(self) -> Input {
+        let Self { tool, line } = self;
+        Input::Tool { tool, line }
+    }
+
     pub(super) fn is_offered(&self, ws: &Workspace) -> bool {
         ws.state().meta().offers(&self.tool, self.name())
     }

@@ -6,7 +6,6 @@
 use apex_core::exec::Engine;
 use apex_core::ids::Shard;
 
-use super::bindings::comparison_keys;
 use super::commands::running::{Awaited, Goal};
 use super::input::pending;
 use super::input::wait::{Manner, Wait};
@@ -224,10 +223,14 @@ fn lacks_comparison(ui: &Router, ws: &Workspace, input: &Input) -> bool {
     if !is_behind || ws.session.is_offline() || ui.overlays.has_keyboard() {
         return false;
     }
+    let is_for_comparison = |name| {
+        let action = ui.bindings.keymap.action(name);
+        action.is_some_and(|action| action.listing.comparison_keys.is_some())
+    };
     match ui.peek(ws, input.clone()) {
         Some(
             Input::Action(Action(name)) | Input::Vim(VimInput(Token::Word(Word::Counted(name)))),
-        ) if comparison_keys::ROWS.iter().any(|row| row.action == name) => true,
+        ) if is_for_comparison(name) => true,
         // A built-in list's command may close it, and the comparison would then arrive alone.
         Some(Input::Tool { tool, .. }) if tool.is_empty() => true,
         _ => sides.views.contains(&ws.command_view()),

@@ -19,6 +19,7 @@ use self::scroll::{Reveal, reveal};
 use super::workspace::{NO_FOCUS, Workspace};
 
 use super::failure::{Result, miss};
+use super::intent::Intent;
 use crate::input::{Button, Direction};
 use crate::layout::tree::Axis;
 
@@ -49,6 +50,14 @@ pub(super) fn show_project(ws: &mut Workspace, root: &str) {
             show(ws, window);
         }
     }
+}
+
+/// Makes a folder this UI's project. Returns the intent that lists it, unless it has windows.
+pub(super) fn open_project(ws: &mut Workspace, folder: &str) -> Option<Intent> {
+    let root = home::as_directory(folder);
+    show_project(ws, &root);
+    let is_empty = home::projects(ws).windows(&root).next().is_none();
+    is_empty.then(|| Intent::open(root.to_string(), String::new()))
 }
 
 /// Shows a window that the user has picked, in its own project.

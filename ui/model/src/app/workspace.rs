@@ -15,6 +15,7 @@ pub(super) mod peers;
 pub(super) mod placement;
 pub(super) mod session;
 pub(super) mod task;
+pub(super) mod titles;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -86,7 +87,7 @@ pub(super) struct Workspace {
     pub(super) placement: History,
     pub(super) recent: RecentWindows,
     pub(super) decorations: Store,
-    /// Each tool's texts for the top row.
+    /// Each tool's texts for the status row.
     pub(super) segments: SmallMap<AttachmentId, Vec<StatusSegment>>,
     pub(super) outlines: Outlines,
     pub(super) comparisons: Comparisons,
@@ -118,7 +119,7 @@ pub(super) struct Workspace {
     /// Whether the user has given up editing them.
     pub(super) is_aborted: bool,
 
-    /// Shown in the top row until the next input. Only painting may read it.
+    /// Shown until the next input. Only painting may read it.
     pub(super) message: Status,
     /// The state whose end outdates the message.
     pub(super) topic: Option<Topic>,
@@ -721,6 +722,10 @@ impl Workspace {
         if let Some(window) = window {
             self.recent.touch(window);
         }
+        options.hinted = self.hinted_windows(state);
+        if options.has_status_row {
+            options.titles = titles::shown(state, &self.geometry.panes, self.focus);
+        }
         // Only the leader can change the session's columns to make room, and others see that.
         let is_local = has_panes
             || self.geometry.panes.is_isolated
@@ -733,6 +738,17 @@ impl Workspace {
             self.pending
                 .views
                 .set_visible(self.session.node(), &visible);
+        }
+    }
+
+    /// Returns the focused list, or both sides of the focused comparison.
+    fn hinted_windows(&self, state: &State) -> Vec<WindowId> {
+        let Some(view @ ViewId::Body(window)) = self.focus else {
+            return Vec::new();
+        };
+        match self.comparisons.shown() {
+            Some(open) if open.views().contains(&view) => open.record.windows.into(),
+            _ => Vec::from_iter(state.dock_of(view).map(|_| window)),
         }
     }
 

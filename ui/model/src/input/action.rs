@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use apex_config::actions::Place;
 use apex_core::exec::{Kind, kind_of};
 
 use super::edit::Edit;
@@ -143,6 +144,7 @@ impl Action {
     pub(crate) const COMPLETE: Self = Self("complete");
     pub(crate) const FIND: Self = Self("find");
     pub(crate) const HELP: Self = Self("help");
+    pub(crate) const MENU: Self = Self("menu");
     pub(crate) const NEXT_MATCH: Self = Self("next-match");
     pub(crate) const PREVIOUS_MATCH: Self = Self("previous-match");
     pub(crate) const REDRAW: Self = Self("redraw");
@@ -169,6 +171,23 @@ pub struct Definition {
     pub input: Input,
     pub(crate) acme_keys: &'static str,
     pub(crate) tools: ToolUse,
+    pub(crate) listing: Listing,
+}
+
+/// How the table of what a user can do shows an action. The texts are those of a tool's manifest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Listing {
+    /// If this is empty, the action's help serves as its label.
+    pub(crate) label: &'static str,
+    pub(crate) words: &'static str,
+    pub(crate) menu: &'static str,
+    /// Its heading in the menu.
+    pub(crate) heading: &'static str,
+    pub(crate) when: &'static str,
+    pub(crate) hint: &'static str,
+    pub(crate) places: &'static [Place],
+    /// The key that it has only in a comparison, and the same in vim's notation.
+    pub(crate) comparison_keys: Option<[&'static str; 2]>,
 }
 
 /// The rights of tools to an action and to its keys.

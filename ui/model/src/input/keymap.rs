@@ -13,7 +13,7 @@ use apex_core::exec::Kind;
 pub use self::file::Problem;
 use self::layer::Mode;
 pub(crate) use self::layer::{Binding, Layer, Lookup, Switch, Target};
-use super::action::{Definition, Input, ToolUse};
+use super::action::{Action, Definition, Input, ToolUse};
 use super::key::{Code, Key, Sequence};
 use super::vim::word::{self, Token, Word};
 
@@ -270,6 +270,27 @@ impl Keymap {
         };
         self.lookup(Scope::Editor(None), &[], key, |_| None)?
             .into_input()
+    }
+
+    /// Returns the first keys that perform an input. Unlike [`Self::bindings`], it is cheap enough
+    /// for every frame.
+    pub(crate) fn first_binding<'a>(
+        &'a self,
+        scope: Scope<'a>,
+        input: &Input,
+    ) -> Option<&'a Binding> {
+        let layers = || self.layers(scope, self.defaults());
+        layers().enumerate().find_map(|(depth, layer)| {
+            layer.iter().find(|binding| {
+                binding.target.inputs == std::slice::from_ref(input)
+                    && !layers().take(depth).any(|above| above.hides(binding))
+            })
+        })
+    }
+
+    /// Returns whether keys open the menu by default, whatever sequences have been added to them.
+    pub(crate) fn opens_menu(&self, keys: &[Key]) -> bool {
+        self.defaults().editor.lookup(keys) == Some(Lookup::of(Input::Action(Action::MENU)))
     }
 
     /// Returns the bindings that no higher layer hides, the highest first.

@@ -27,7 +27,7 @@ pub(crate) struct Docked {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Docks {
-    /// In the order of their opening.
+    /// Those in front, in the order of their opening.
     pub(crate) panels: Vec<Docked>,
     /// The widths that the user has given the left and the right side, or 0.
     widths: [u16; 2],
@@ -67,11 +67,11 @@ impl Docks {
         self.panels.iter().filter(move |it| it.side == side)
     }
 
-    /// Returns the rows that the panels at the bottom want, with their tags.
+    /// Returns the rows that the panels at the bottom want, with their tags and hints.
     pub(crate) fn height(&self) -> u16 {
         let heights = self.at(Side::Bottom).map(|it| match it.size {
             0 => HEIGHT_DEFAULT,
-            size => size.saturating_add(1),
+            size => size.saturating_add(1 + u16::from(it.field.is_none())),
         });
         heights.max().unwrap_or(0)
     }

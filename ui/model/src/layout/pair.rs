@@ -1,5 +1,4 @@
-//! The places of a comparison's sides. Each has a row for its label below its tag, and they share
-//! the rows for keys at the bottom.
+//! The places of a comparison's sides. Each has a row for its label below its tag.
 
 use apex_core::ids::WindowId;
 
@@ -8,8 +7,6 @@ use super::{Rect, WindowArea};
 
 /// A narrower comparison is shown inline, unless the user has chosen.
 const SPLIT_WIDTH_MIN: u16 = 100;
-/// The keys take at most this part of the height.
-const KEYS_PART: u16 = 5;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Pair {
@@ -20,8 +17,6 @@ pub(crate) struct Pair {
     pub(crate) is_inline: Option<bool>,
     /// The document that stays visible above it.
     pub(crate) companion: Option<WindowId>,
-    /// The cells that its keys take in one row.
-    pub(crate) keys_width: u16,
 }
 
 impl Pair {
@@ -44,14 +39,11 @@ impl Pair {
 
     /// Divides the areas of the visible sides. Their bodies get the same size, so that equal lines
     /// wrap alike.
-    pub(crate) fn divide(self, sides: &mut [&mut WindowArea]) {
-        let widths = sides.iter().map(|it| it.area.width);
-        let key_rows = self.keys_width.div_ceil(widths.clone().sum::<u16>().max(1));
-        let width = widths.min().unwrap_or(0);
+    pub(crate) fn divide(sides: &mut [&mut WindowArea]) {
+        let width = sides.iter().map(|side| side.area.width).min().unwrap_or(0);
         for side in sides {
-            let rest = Rect { width, ..side.area }.lowered(2);
             side.tag = side.area.first_rows(1);
-            side.body = rest.first_rows(rest.height - key_rows.min(rest.height / KEYS_PART));
+            side.body = Rect { width, ..side.area }.lowered(2);
         }
     }
 }

@@ -108,7 +108,7 @@ impl Arrangement {
         areas
     }
 
-    /// Returns the windows below the panes, from the left: tools' panels, then the output.
+    /// Returns the windows below the panes, from the left: a group of tools' panels, or the output.
     pub(crate) fn strip(&self) -> Vec<WindowId> {
         let docked = self.docks.at(Side::Bottom).map(|it| it.window);
         docked.chain(self.panel).collect()

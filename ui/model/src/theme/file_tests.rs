@@ -381,3 +381,18 @@ mod help {
 fn a_dark_tint_becomes_grey_with_256_colours() {
     assert_eq!(rgb::nearest([0x00, 0x2b, 0x36]), 234);
 }
+
+#[test]
+fn changed_rows_are_legible_in_the_dark_theme_with_256_colours() {
+    let scheme = load("dark", false, Files::NONE).unwrap();
+    for side in ["diff.plus", "diff.minus"] {
+        for token in [None, Some("comment"), Some("keyword"), Some("string")] {
+            let names = [side, "ui.row"].into_iter().chain(token);
+            let names = Vec::from_iter(names.map(Rc::from));
+            let style = scheme.style(Role::default(), &names, Depth::Indexed);
+            let shown = |colour| Depth::Indexed.shown(to_rgb(colour).unwrap());
+            let contrast = rgb::contrast(shown(style.ink), shown(style.ground));
+            assert!(contrast >= 6.5, "{names:?}: {contrast}");
+        }
+    }
+}

@@ -7,6 +7,7 @@ pub(crate) mod keys;
 pub(crate) mod message;
 pub(crate) mod question;
 pub(crate) mod secret;
+pub(crate) mod start;
 
 use apex_core::protocol::v2::extension::highlight::StyledSpan;
 use unicode_segmentation::UnicodeSegmentation as _;

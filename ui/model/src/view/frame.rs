@@ -24,6 +24,7 @@ pub struct Frame {
     /// The grid.
     pub grid: Rc<Grid>,
     pub(crate) file_row: Vec<Segment>,
+    pub(crate) status_row: Vec<Segment>,
     inputs: Inputs,
     painted: Vec<Painted>,
 }
@@ -71,6 +72,7 @@ impl Frame {
         );
         (grid.cursor, grid.cursor_shape) = (None, 0);
         grid.looks = scene.looks.clone();
+        grid.has_status_row = extras.options.has_status_row;
         let mut painter = Painter {
             grid,
             scene,
@@ -82,6 +84,7 @@ impl Frame {
         Self {
             grid: Rc::new(painter.grid),
             file_row: extras.file_row.clone().unwrap_or_default(),
+            status_row: extras.status_row.clone(),
             inputs,
             painted: painter.painted,
         }

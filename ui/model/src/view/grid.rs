@@ -65,6 +65,8 @@ pub struct Grid {
     pub cursor_shape: u8,
     /// The looks of its cells.
     pub looks: Looks,
+    /// Whether the last row is for apex's messages and questions, in place of the first.
+    pub(crate) has_status_row: bool,
 }
 
 impl Grid {
@@ -76,6 +78,22 @@ impl Grid {
             size,
             cells: vec![Cell::new(' ', Role::default()); count],
             ..Self::default()
+        }
+    }
+
+    /// Returns the size without the status row.
+    pub(crate) fn inner_size(&self) -> Size {
+        self.size.without_last_row(self.has_status_row)
+    }
+
+    /// Returns the row of messages, or the one at a distance from it towards the other edge.
+    pub(crate) fn message_row(&self, distance: u16) -> Rect {
+        let height = u16::from(distance < self.size.height);
+        if self.has_status_row {
+            let y = self.size.height.saturating_sub(distance.saturating_add(1));
+            self.size.rows(y, height)
+        } else {
+            self.size.rows(distance, height)
         }
     }
 

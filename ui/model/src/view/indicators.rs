@@ -4,7 +4,7 @@ use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::decoration::Severity;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::state::State;
-use apex_core::text::Span;
+use apex_core::text::{Span, Text};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::grid::Grid;
@@ -13,12 +13,7 @@ use super::{margins, metrics};
 use crate::layout::{ColumnArea, Rect};
 use crate::theme::{Role, Surface};
 
-/// The hints for beginners, of which the first that fits is shown.
-const HINTS: [&str; 3] = [
-    "F1: help   New here? Run apex tutor   Vim keys: Alt-P vim ",
-    "F1: help   Run apex tutor   Vim keys: Alt-P vim ",
-    "F1: help   New here? Run apex tutor ",
-];
+const BEGINNERS_HINT: &str = "Ctrl-K: menu   New here? Run apex tutor ";
 
 /// Paints a scroll bar for a text of `len` code points, with a thumb if `shown` is given.
 pub(super) fn scroll_bar(grid: &mut Grid, bar: Rect, shown: Option<Span>, len: u64) {
@@ -53,6 +48,9 @@ pub(super) fn window(
     let view = ViewId::Body(window);
     let modal = extras.modal_in(view);
     grid.fill(free, role);
+    if extras.options.has_status_row {
+        return;
+    }
     if let Some(modal) = modal {
         mode(grid, &mut free, modal, role);
     }
@@ -61,12 +59,8 @@ pub(super) fn window(
         return;
     };
     if extras.options.has_trim && role.surface == Surface::TagFocused {
-        let text = file.text();
         let q = modal.map_or(view_of(scene, file, view).dot.q0, |it| it.caret.at);
-        let line = text.line_of(q);
-        let start = text.line_start(line).max(text.content_start());
-        let position = format!("{}:{} ", line + 1, q.saturating_sub(start) + 1);
-        right_align(grid, &mut free, &position, role);
+        right_align(grid, &mut free, &(position(file.text(), q) + " "), role);
     }
     for severity in [Severity::Error, Severity::Warning] {
         let count = extras
@@ -86,6 +80,13 @@ pub(super) fn window(
     }
 }
 
+/// Returns the line and the column of a position, both from 1.
+pub(crate) fn position(text: &Text, q: u64) -> String {
+    let line = text.line_of(q);
+    let start = text.line_start(line).max(text.content_start());
+    format!("{}:{}", line + 1, q.saturating_sub(start) + 1)
+}
+
 /// Paints the mode of vim keys, and the keys of an incomplete command. The mode covers the end of a
 /// tag that leaves no room for it.
 fn mode(grid: &mut Grid, free: &mut Rect, modal: &Modal, role: Role) {
@@ -98,13 +99,7 @@ fn mode(grid: &mut Grid, free: &mut Rect, modal: &Modal, role: Role) {
 }
 
 /// Paints the number of hidden windows, or the hint for beginners, into a column's tag.
-pub(super) fn column(
-    grid: &mut Grid,
-    state: &State,
-    extras: &Extras<'_>,
-    column: &ColumnArea,
-    mut free: Rect,
-) {
+pub(super) fn column(grid: &mut Grid, state: &State, column: &ColumnArea, mut free: Rect) {
     let all = state.layout().and_then(|layout| layout.column(column.id));
     let hidden = all
         .map_or(0, |all| all.windows.len())
@@ -114,19 +109,19 @@ pub(super) fn column(
     if hidden > 0 {
         right_align(grid, &mut free, &format!("{hidden} more (Alt-W) "), role);
     } else {
-        hint(grid, state, extras, free);
+        hint(grid, state, free);
     }
 }
 
 /// Paints the hint for beginners at the end of `free`, until the user has started working.
-pub(super) fn hint(grid: &mut Grid, state: &State, extras: &Extras<'_>, mut free: Rect) {
-    let fits = |hint: &&str| hint.len() <= free.width.into();
-    let hint = HINTS
-        .into_iter()
-        .skip(if extras.modal.is_some() { 2 } else { 0 })
-        .find(fits);
-    if let Some(hint) = hint.filter(|_| is_untouched(state) && state.meta().label != "tutor") {
-        right_align(grid, &mut free, hint, Role::plain(Surface::Status));
+fn hint(grid: &mut Grid, state: &State, mut free: Rect) {
+    if is_untouched(state) && state.meta().label != "tutor" {
+        right_align(
+            grid,
+            &mut free,
+            BEGINNERS_HINT,
+            Role::plain(Surface::Status),
+        );
     }
 }
 

@@ -73,7 +73,7 @@ pub(super) fn add_row(
     });
 }
 
-pub(super) const fn sign(severity: Severity) -> char {
+pub(crate) const fn sign(severity: Severity) -> char {
     match severity {
         Severity::Error => '●',
         Severity::Warning => '▲',

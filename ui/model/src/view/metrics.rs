@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use apex_core::editing::{BufferSettings, indent};
-use apex_core::ids::{BufferId, ViewId};
+use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
 use apex_core::model::entry::BufferKind;
 use apex_core::model::preset;
@@ -12,11 +12,12 @@ use apex_core::replica::tag_text::tag_name;
 use apex_core::text::Span;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
+use super::file_row::Segment;
 use super::preferences::{Numbers, Preferences};
 use super::project::project;
 use super::tags;
-use crate::layout::Rect;
 use crate::layout::wrap::{Decor, Flow, Shape, Wrap};
+use crate::layout::{Rect, Size};
 
 /// Cells between tab stops where no setting says otherwise; acme's.
 pub const TAB_DEFAULT: u16 = 4;
@@ -79,6 +80,21 @@ pub(crate) struct Options {
     /// The root that paths are relative to, in place of the session's.
     pub(crate) project: Option<Rc<str>>,
     pub(crate) compared: Option<ComparedViews>,
+    /// Whether the last row has the status. Otherwise that shares the top row.
+    pub(crate) has_status_row: bool,
+    /// The windows whose last row has hints.
+    pub(crate) hinted: Vec<WindowId>,
+    pub(crate) titles: Vec<Title>,
+}
+
+/// The words that take the place of the name in a window's tag.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Title {
+    pub(crate) window: WindowId,
+    /// Its own name, among those of the panels that share its side.
+    pub(crate) tabs: Vec<Segment>,
+    /// Whether the rest of the tag has nothing to offer.
+    pub(crate) covers_tag: bool,
 }
 
 /// The sides of the shown comparison, which are laid out alike.
@@ -101,6 +117,34 @@ impl Options {
             unabridged: None,
             project: None,
             compared: None,
+            has_status_row: has_trim && Layout::of(state) == Layout::Panes,
+            hinted: Vec::new(),
+            titles: Vec::new(),
+        }
+    }
+
+    /// Returns the size of a screen without its status row.
+    pub(crate) fn inner_size(&self, size: Size) -> Size {
+        size.without_last_row(self.has_status_row)
+    }
+
+    pub(crate) fn title(&self, view: ViewId) -> Option<&Title> {
+        let mut titles = self.titles.iter();
+        titles.find(|title| ViewId::Tag(title.window) == view)
+    }
+
+    /// Returns the cells of a title. It covers the commands of a tag that would not fit beside it.
+    fn title_width(state: &State, title: &Title, width: u16) -> u16 {
+        let own: usize = title.tabs.iter().map(|tab| tab.text.width()).sum();
+        let tag = text_of(state, ViewId::Tag(title.window)).map(|(_, tag)| tag_text(tag));
+        let tag = tag.unwrap_or_default();
+        let omitted = tags::omitted(state, title.window, &tag).map(Span::len);
+        let omitted = usize::try_from(omitted.iter().sum::<u64>()).unwrap_or(0);
+        let commands = tag[tag_name(&tag).len()..].width().saturating_sub(omitted);
+        if title.covers_tag || own + commands >= width.into() {
+            width
+        } else {
+            u16::try_from(own).unwrap_or(width)
         }
     }
 
@@ -138,6 +182,9 @@ impl Options {
 
     /// Returns the cells between a view's box or scroll bar and its text, out of `width`.
     pub(crate) fn gutter(&self, state: &State, view: ViewId, width: u16) -> u16 {
+        if let Some(title) = self.title(view) {
+            return Self::title_width(state, title, width);
+        }
         let numbered = |it: &Buffer| {
             u16::try_from(it.text().line_count().ilog10() + 1)
                 .unwrap_or(0)
@@ -181,7 +228,13 @@ impl Options {
                 if self.unabridged != Some(view) {
                     omitted = tags::omitted(state, window, &tag);
                 }
-                elided(&tag, root, area.width, is_file)
+                match self.title(view) {
+                    Some(_) => (
+                        u16::try_from(tag_name(&tag).chars().count()).unwrap_or(0),
+                        false,
+                    ),
+                    None => elided(&tag, root, area.width, is_file),
+                }
             }
             _ => (0, false),
         };
@@ -211,13 +264,18 @@ impl Options {
 
     /// Returns the height of a window's tag, given the cells beside its box.
     pub(super) fn tag_rows(&self, state: &State, view: ViewId, width: u16) -> Option<u16> {
+        if self.title(view).is_some() {
+            return Some(1);
+        }
         let width = width - self.gutter(state, view, width);
         let flow = self.flow(state, view, Rect::row(0, 0, width))?;
         let tag = state.buffer(state.buffer_of(view)?)?;
         let mut rows = flow.rows(tag.text(), 0, TAG_ROWS_MAX.into());
         rows.retain(|row| !row.glyphs.is_empty());
         let is_crowded = width.saturating_sub(rows.last()?.column_of(u64::MAX)) < POSITION_WIDTH;
-        let has_position = self.has_trim && file(state, ViewId::Body(view.window()?)).is_some();
+        let has_position = self.has_trim
+            && !self.has_status_row
+            && file(state, ViewId::Body(view.window()?)).is_some();
         let count = u16::try_from(rows.len()).ok()? + u16::from(has_position && is_crowded);
         Some(count.min(TAG_ROWS_MAX))
     }

@@ -4,13 +4,14 @@ use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::grid::Grid;
 use super::scene::Entry;
-use crate::layout::Rect;
 use crate::layout::wrap::spelled;
 use crate::theme::{Role, Surface};
 
-/// Paints a line of input in the top row, scrolled to its cursor. Returns the cursor's cell.
+/// Paints a line of input in the row of messages, scrolled to its cursor, whose cell it returns.
 pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
-    let area = row(grid, 0).after_first_column();
+    let row = grid.message_row(0);
+    grid.fill(row, Role::plain(Surface::Tag));
+    let area = row.after_first_column();
     let role = Role::plain(Surface::Status);
     grid.fill(area, role);
     let (before, after) = entry.text.split_at(entry.at);
@@ -29,7 +30,7 @@ pub(crate) fn prompt(grid: &mut Grid, entry: &Entry) -> Option<(u16, u16)> {
     let dim = grid.looks.over(role, "ui.status.hint");
     grid.words(rest, &spelled(&entry.hint), dim);
     let x = area.x + u16::try_from(shown.width()).unwrap_or(0);
-    area.contains(x, 0).then_some((x, 0))
+    area.contains(x, area.y).then_some((x, area.y))
 }
 
 /// Shows a text that ends at the cursor as selected, but not before the column `left`.
@@ -41,13 +42,15 @@ pub(crate) fn select_before_cursor(grid: &mut Grid, text: &str, left: u16) {
     }
 }
 
-/// Paints items in columns below the top row, on at most half of the screen.
+/// Paints items in columns beside the row of messages, on at most half of the screen.
 pub(crate) fn list(grid: &mut Grid, items: &[String]) {
     let role = Role::plain(Surface::Status);
     let items: Vec<String> = items.iter().map(|item| spelled(item)).collect();
     let width = items.iter().map(|item| item.width()).max().unwrap_or(0) + 2;
     let columns = (usize::from(grid.size.width) / width).max(1);
     let (last, mut remaining) = (grid.size.height / 2, items.len());
+    let row_count =
+        u16::try_from(items.len().div_ceil(columns)).map_or(last, |count| count.min(last));
     for (y, line) in (1..=last).zip(items.chunks(columns)) {
         let text = if y == last && remaining > line.len() {
             format!("and {remaining} more")
@@ -57,12 +60,13 @@ pub(crate) fn list(grid: &mut Grid, items: &[String]) {
                 .collect()
         };
         remaining -= line.len();
-        let area = row(grid, y);
+        let distance = if grid.has_status_row {
+            row_count + 1 - y
+        } else {
+            y
+        };
+        let area = grid.message_row(distance);
         grid.fill(area, role);
         grid.words(area.after_first_column(), &text, role);
     }
-}
-
-fn row(grid: &Grid, y: u16) -> Rect {
-    grid.size.rows(y, grid.size.height.min(1))
 }

@@ -1,4 +1,4 @@
-//! Paints the top row, the columns and their windows, skipping views that have not changed.
+//! Paints the windows and the rows around them, skipping views that have not changed.
 
 use apex_core::ids::ViewId;
 use apex_core::model::entry::BufferKind;
@@ -36,14 +36,15 @@ impl Painter<'_> {
         }
         let status = self.scene.status;
         if let Some(row) = &self.extras.file_row {
-            let free = file_row::paint(&mut self.grid, area, row);
-            if status.text.is_empty() {
-                indicators::hint(&mut self.grid, self.scene.state, self.extras, free);
-            }
+            file_row::paint(&mut self.grid, area, row, Role::plain(Surface::Tag));
         } else {
             self.text(self.extras.top.unwrap_or(ViewId::Top), area, Surface::Tag);
         }
-        if !status.text.is_empty() {
+        if self.extras.options.has_status_row {
+            let row = self.grid.message_row(0);
+            let plain = Role::plain(Surface::Tag);
+            file_row::paint(&mut self.grid, row, &self.extras.status_row, plain);
+        } else if !status.text.is_empty() {
             let surface = if status.is_alarm {
                 Surface::Alarm
             } else {
@@ -67,13 +68,7 @@ impl Painter<'_> {
         );
         let tag = self.text(ViewId::Column(column.id), column.tag, Surface::Tag);
         if let Some(tag) = tag.filter(|_| has_trim) {
-            indicators::column(
-                &mut self.grid,
-                self.scene.state,
-                self.extras,
-                column,
-                tag.free,
-            );
+            indicators::column(&mut self.grid, self.scene.state, column, tag.free);
         }
         for window in column
             .windows
@@ -106,8 +101,7 @@ impl Painter<'_> {
             self.grid.fill(row, role);
             let free = floating::write(&mut self.grid, row, &status, role, &[]);
             indicators::window(&mut self.grid, scene, self.extras, window.id, free, role);
-        } else if let Some(tag) = self.text(ViewId::Tag(window.id), window.tag, role.surface) {
-            let mut free = tag.free;
+        } else if let Some(mut free) = self.tag(window, role) {
             if self.extras.options.has_buttons {
                 let button = close_button(window.tag);
                 self.grid.words(button, CLOSE_BUTTON, role);
@@ -133,6 +127,21 @@ impl Painter<'_> {
             self.grid
                 .words(last, "▼", Role::plain(Surface::HandleModified));
         }
+    }
+
+    /// Paints a window's tag, after any title. Returns the cells that are left.
+    fn tag(&mut self, window: &WindowArea, role: Role) -> Option<Rect> {
+        let view = ViewId::Tag(window.id);
+        let options = &self.extras.options;
+        let Some(title) = options.title(view) else {
+            return Some(self.text(view, window.tag, role.surface)?.free);
+        };
+        let row = window.tag.after_first_column();
+        let width = options.gutter(self.scene.state, view, row.width);
+        let commands = (width < row.width).then(|| self.text(view, window.tag, role.surface));
+        let tabs = file_row::fit_tabs(&title.tabs, width);
+        let rest = file_row::paint(&mut self.grid, Rect { width, ..row }, &tabs, role);
+        Some(commands.flatten().map_or(rest, |painted| painted.free))
     }
 
     /// Paints a view. `area` includes its box or scroll bar.

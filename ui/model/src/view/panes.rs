@@ -51,7 +51,7 @@ pub(crate) fn lay_out_panes(
     screen.columns = areas.into_iter().filter_map(column).collect();
     if let Some(pair) = shown.pair {
         let windows = screen.columns.iter_mut().flat_map(|it| &mut it.windows);
-        pair.divide(&mut Vec::from_iter(
+        Pair::divide(&mut Vec::from_iter(
             windows.filter(|it| pair.windows.contains(&it.id)),
         ));
     }

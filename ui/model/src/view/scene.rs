@@ -108,6 +108,7 @@ pub(crate) struct Extras<'a> {
     pub(crate) options: Options,
     /// The file row, which takes the place of the session's tag.
     pub(crate) file_row: Option<Vec<Segment>>,
+    pub(crate) status_row: Vec<Segment>,
     /// The tag in the top row, if it is not the session's.
     pub(crate) top: Option<ViewId>,
     pub(crate) decorations: Option<&'a Store>,

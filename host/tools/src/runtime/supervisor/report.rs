@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use apex_config::keys::KeyName;
+use apex_config::{actions, commands};
 use apex_core::model::meta::Grant;
 use apex_core::model::records;
 use apex_core::protocol::v2::{ToolInfo, ToolLoad};
@@ -53,13 +54,15 @@ impl<'a> Report<'a> {
         let Some(package) = self.current().filter(|_| self.is_enabled()) else {
             return Vec::new();
         };
-        let keys = keys::setting(&self.slot.name, &package.manifest_text);
-        let commands = apex_config::commands::record(&self.slot.name, &package.manifest_text);
-        let record = records::BUNDLED_TOOL.at(&self.slot.name);
-        let bundled = package
-            .is_bundled(&self.slot.path)
-            .then(|| record.entry("on"));
-        keys.into_iter().chain(commands).chain(bundled).collect()
+        let name = &*self.slot.name;
+        let manifest = &package.manifest_text;
+        let is_bundled = package.is_bundled(&self.slot.path);
+        let is_built_in = is_bundled && commands::bundled_rows().any(|(tool, _)| tool == name);
+        let mut all = actions::records(name, manifest, is_built_in);
+        all.extend(keys::setting(name, manifest));
+        all.extend(commands::record(name, manifest));
+        all.extend(is_bundled.then(|| records::BUNDLED_TOOL.at(name).entry("on")));
+        all
     }
 
     fn is_enabled(&self) -> bool {

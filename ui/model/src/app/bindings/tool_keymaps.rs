@@ -17,6 +17,7 @@ use super::stranded::{Layers, StrandedKeys};
 use crate::app::tools::{self, channel};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::last_component;
+use crate::app::workspace::geometry::names;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::key::{Code, Key, Sequence};
 use crate::input::keymap::{Binding, Keymap, Layer, Lookup, Switch, Target, ToolLayers};
@@ -362,18 +363,25 @@ impl ToolKeymaps {
 impl ToolKeymap {
     /// Says whose keys these are and where they apply, as in "git in +git".
     pub(crate) fn title(&self, ws: &Workspace) -> String {
+        let title = |name| {
+            let name = last_component(name);
+            names::of_name(name).unwrap_or_else(|| name.into())
+        };
         let place = match &self.published.scope {
-            Scope::Output(name) => last_component(name).into(),
+            Scope::Output(name) => title(name),
             Scope::Window(window) => {
                 let body = ws.text(ViewId::Body(*window));
-                last_component(body.map_or("a closed window", |(_, buffer, _)| buffer.name()))
-                    .into()
+                title(body.map_or("a closed window", |(_, buffer, _)| buffer.name()))
             }
             Scope::Everywhere => "every window".into(),
             Scope::Vim(mode) => format!("vim's {} mode", mode.name()),
             _ => format!("the mode {}", self.mode().unwrap_or_default()),
         };
         format!("{} in {place}", tools::name(ws, self.tool))
+    }
+
+    pub(crate) const fn scope(&self) -> &Scope {
+        &self.published.scope
     }
 
     pub(crate) fn mode(&self) -> Option<&str> {

@@ -508,7 +508,7 @@ impl Overlay for Assist {
         let Some((x, y)) = cell.or_else(|| panel_corner(ws)) else {
             return;
         };
-        let mut space = Space::around(grid.size, x, y);
+        let mut space = Space::around(grid.inner_size(), x, y);
         let menu = self.menu.as_ref().filter(|menu| menu.is_visible());
         let painted =
             menu.map(|menu| (menu, menu.paint(ws, grid, &mut space, self.is_tab_free(ws))));

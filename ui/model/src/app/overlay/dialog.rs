@@ -3,12 +3,13 @@
 //! Keys typed ahead of a dialog, or of its items, wait at the input gate, so their effect does
 //! not depend on how fast the tool or the connection is.
 
-pub(crate) mod command_list;
 mod list;
+mod palette;
 mod picker;
 mod preview;
 mod query;
 mod sources;
+mod terms;
 mod unlisted;
 mod waiting;
 
@@ -21,11 +22,12 @@ use apex_core::protocol::v2::{Answer, Query};
 use apex_core::replica::viewer::READ_ONLY;
 use apex_core::replica::windows::tags;
 
-use self::picker::{Picker, Step};
+use self::palette::Palette;
+use self::picker::{Picker, Step, Unlisted};
 use self::sources::{Entries, Target};
 use super::{Context, Overlay, Presence, Response, list_motion};
 use crate::app::bindings::Bindings;
-use crate::app::failure::{Failure, Result, fail};
+use crate::app::failure::{Failure, Result, fail, miss};
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::pending;
 use crate::app::input::queue::{self, Queue};
@@ -37,6 +39,7 @@ use crate::app::target::{self, Secrecy};
 use crate::app::tools::{self, ToolCommand};
 use crate::app::windows;
 use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::catalog::last_component;
 use crate::app::workspace::task::Task;
 use crate::input::key::Code;
 use crate::input::keymap::Keymap;
@@ -48,6 +51,8 @@ use crate::view::grid::Grid;
 #[derive(Debug)]
 enum Owner {
     BuiltIn(Vec<Target>),
+    /// A window whose file needs a new name.
+    SaveAs(ViewId),
     /// The daemon, which has been asked for its sessions, and the name that the user gave.
     Sessions(RequestId, String),
     /// The recent files, each of which has a location.
@@ -84,6 +89,7 @@ struct Dialog {
 #[derive(Debug, Default)]
 pub(crate) struct Dialogs {
     open: Option<Dialog>,
+    palette: Palette,
     /// The tool that has been sent the answer to its dialog, until the router has seen that.
     pub(crate) answered: Option<AttachmentId>,
     /// The tool that the user's last input went to, and the id of that command once it is sent.
@@ -124,9 +130,10 @@ impl Dialogs {
     }
 
     pub(crate) fn show_palette(&mut self, ws: &mut Workspace, bindings: &Bindings) {
-        let dialog = self.show(ws, "Commands", Shape::List, Owner::Lost);
+        let entries = self.palette.open(ws, bindings);
+        let dialog = self.show(ws, "Commands", Shape::List, Owner::BuiltIn(Vec::new()));
         dialog.picker.options.alternate = "add arguments".into();
-        dialog.fill(sources::commands(ws, bindings));
+        dialog.add_to_palette(entries);
     }
 
     pub(crate) fn show_windows(&mut self, ws: &mut Workspace) {
@@ -137,8 +144,17 @@ impl Dialogs {
 
     pub(crate) fn show_projects(&mut self, ws: &mut Workspace) {
         let entries = sources::projects(ws);
-        self.show(ws, "Projects", Shape::List, Owner::Lost)
-            .fill(entries);
+        // A bare name is that of a folder beside this project.
+        let beside = ws.project().map(|root| exec::path::join(root, ".."));
+        let dialog = self.show(
+            ws,
+            "Projects (or type a folder's path)",
+            Shape::List,
+            Owner::Lost,
+        );
+        dialog.picker.unlisted = Unlisted::Folder;
+        dialog.picker.options.directory = beside.unwrap_or_else(|| "/".into());
+        dialog.fill(entries);
     }
 
     /// Returns the only command for a gutter click, or else lets the user pick one.
@@ -209,7 +225,9 @@ impl Dialogs {
         let request = ws.session.query(Query::Sessions);
         let options = options("Sessions", name);
         let mut picker = Picker::new(options, Shape::List, ws.now);
-        picker.creates = (!ws.session.is_watcher).then_some("create this session");
+        if !ws.session.is_watcher {
+            picker.unlisted = Unlisted::New("create this session");
+        }
         self.replace(ws, picker, Owner::Sessions(request, name.into()));
     }
 
@@ -249,6 +267,23 @@ impl Dialogs {
             );
         }
         is_needed
+    }
+
+    pub(crate) fn ask_to_save_as(&mut self, ws: &mut Workspace) -> Result {
+        let view = ws.focused_body();
+        let file = view.and_then(|view| ws.buffer(view));
+        let Some((view, file)) = view.zip(file.filter(|file| file.kind() == BufferKind::File))
+        else {
+            return miss("this window has no file; the command Put NAME writes its text to one");
+        };
+        let directory = ws.relative(&ws.directory(view));
+        let options = options(
+            &format!("Save as (in {directory})"),
+            last_component(file.name()),
+        );
+        let picker = Picker::new(options, Shape::Line, ws.now);
+        self.replace(ws, picker, Owner::SaveAs(view));
+        Ok(())
     }
 
     /// Prepares for the dialog that a command may open. Returns the command if it can run now.
@@ -302,6 +337,7 @@ impl Dialogs {
                 None
             }
             Owner::Sessions(..) | Owner::Themes | Owner::Arguments(_) | Owner::Setting(_) => None,
+            Owner::SaveAs(_) => Some(queue::Step::Gap),
             // The answer to a prompt may be a password.
             Owner::Lost => Some(queue::Step::Gap),
             _ if picker.is_prompt || matches!(input, Input::Mouse(_)) => Some(queue::Step::Gap),
@@ -405,6 +441,10 @@ impl Dialogs {
         }
         let was_accepted = dialog.picker.is_accepted();
         let choice = dialog.picker.advance(ws);
+        let Picker { list, options, .. } = &dialog.picker;
+        if !list.terms.is_empty() && choice.is_none() && held.typed_count() == 0 {
+            self.palette.search_catalogue(ws, &options.query, list);
+        }
         let is_lost = matches!(dialog.owner, Owner::Lost) && dialog.picker.location().is_none();
         // Without typed-ahead keys, the user can still correct a query that matches nothing.
         let is_missed = is_lost || choice.is_none() && held.typed_count() > 0;
@@ -417,14 +457,39 @@ impl Dialogs {
             return Ok(None);
         };
         let Dialog { picker, owner, .. } = self.open.take().ok_or(Failure::Evident)?;
+        self.conclude(ws, picker, owner, choice)
+    }
+
+    /// Acts on the user's choice in a dialog that has just closed.
+    fn conclude(
+        &mut self,
+        ws: &mut Workspace,
+        picker: Picker,
+        owner: Owner,
+        choice: Choice,
+    ) -> Result<Option<Intent>> {
         let location = picker.location().filter(|_| !choice.is_alternate);
         match owner {
             // Attaching to a session creates it.
-            Owner::BuiltIn(_) if picker.creates.is_some() && choice.index.is_none() => {
+            Owner::BuiltIn(_)
+                if matches!(picker.unlisted, Unlisted::New(_)) && choice.index.is_none() =>
+            {
                 ws.require_connection()?;
                 self.switch_to(ws, choice.query.trim());
             }
-            Owner::BuiltIn(targets) => return self.choose(ws, &targets, &choice),
+            Owner::BuiltIn(_) if picker.unlisted == Unlisted::Folder && choice.index.is_none() => {
+                let folder = picker.list.selected_label();
+                return Ok(folder.and_then(|folder| windows::open_project(ws, folder)));
+            }
+            Owner::BuiltIn(targets) => {
+                if let Some(label) = picker.list.selected_label()
+                    && !picker.list.terms.is_empty()
+                {
+                    self.palette.remember(label);
+                }
+                return self.choose(ws, &targets, &choice);
+            }
+            Owner::SaveAs(view) => return save_as(ws, view, choice.query.trim()),
             Owner::Setting(key) => settings::set(ws, key, choice.query.trim())?,
             Owner::Themes => {
                 let line = picker.list.selected_label().map(|it| format!("Theme {it}"));
@@ -474,7 +539,7 @@ impl Dialogs {
             }
             Some(Target::Input { input, .. }) => return Ok(Some(Intent::Input(input.clone()))),
             Some(Target::Setting(setting)) => {
-                match setting.next_choice(sources::value_of(ws, setting)) {
+                match setting.next_choice(palette::value_of(ws, setting)) {
                     Some(next) if !choice.is_alternate => settings::set(ws, setting.key, next)?,
                     _ => self.ask_for_setting(ws, setting),
                 }
@@ -505,6 +570,9 @@ impl Dialogs {
     pub(crate) fn on_reply(&mut self, ws: &mut Workspace, request: RequestId, answer: &Reply) {
         let Some(dialog) = &mut self.open else { return };
         dialog.picker.on_reply(request, answer);
+        if !dialog.picker.list.terms.is_empty() {
+            dialog.add_to_palette(self.palette.on_reply(request, answer));
+        }
         if let Owner::Expected {
             command,
             unsent: Some(_),
@@ -691,9 +759,22 @@ impl Dialog {
         self.owner = Owner::BuiltIn(targets);
     }
 
+    fn add_to_palette(&mut self, entries: Vec<palette::Entry>) {
+        let Owner::BuiltIn(targets) = &mut self.owner else {
+            return;
+        };
+        let mut items = Vec::new();
+        for (item, terms, target) in entries {
+            items.push(item);
+            self.picker.list.terms.push(terms);
+            targets.push(target);
+        }
+        self.picker.add(0, items, true);
+    }
+
     fn abandon(&mut self, why: &str) {
         self.picker.abandon(why);
-        self.picker.creates = None;
+        self.picker.unlisted = Unlisted::File;
         self.owner = Owner::Lost;
     }
 
@@ -733,12 +814,28 @@ pub(crate) fn built_in(ws: &Workspace, invocation: &Invocation) -> Option<UiComm
     match kind_of(text) {
         _ if exec::is_tool_command(ws.state(), text) => None,
         _ if kind_of(word) == Kind::Follow => Some(UiCommand::Follow(rest.trim().into())),
+        _ if kind_of(word) == Kind::Themes => Some(UiCommand::Theme(rest.trim().into())),
         Kind::Palette => Some(UiCommand::Palette),
         Kind::Windows => Some(UiCommand::Windows),
-        Kind::Themes => Some(UiCommand::Theme(String::new())),
         Kind::Sessions => Some(UiCommand::Sessions(String::new())),
         _ => None,
     }
+}
+
+fn save_as(ws: &Workspace, view: ViewId, name: &str) -> Result<Option<Intent>> {
+    if name.is_empty() {
+        return miss("nothing was saved, because the name was empty");
+    }
+    let path = exec::path::resolve(ws.state(), &ws.directory(view), name);
+    if ws.buffer(view).is_some_and(|file| file.name() == path) {
+        return Ok(Some(Intent::command(view, "Put")));
+    }
+    let is_forced = false;
+    Ok(Some(Intent::Run(Invocation::SaveAs {
+        view,
+        path,
+        is_forced,
+    })))
 }
 
 fn is_enter(input: &Input) -> bool {

@@ -36,7 +36,7 @@ pub(crate) fn admit<'a>(ws: &Workspace, bound: Option<&'a Input>) -> Option<&'a 
     bound.filter(|input| input.kind() != Kind::Cut || ws.session.is_acme())
 }
 
-/// Paints a line in place of the top row. The `selected` text ends at the cursor.
+/// Paints a line in the row of messages. The `selected` text ends at the cursor.
 pub(crate) fn paint(entry: &Entry, selected: &str, grid: &mut Grid) {
     grid.cursor = overlays::prompt(grid, entry);
     grid.cursor_shape = 0;

@@ -1,11 +1,14 @@
-//! A read-only list below the top row. Any input closes it.
+//! Read-only lists that any input closes.
 
-use super::{Context, Overlay, Response};
+use super::{Context, Overlay, Presence, Response};
 use crate::app::workspace::Workspace;
+use crate::input::key::Key;
 use crate::input::{Edit, Input};
+use crate::view::floating::keys::KeyHints;
 use crate::view::grid::Grid;
 use crate::view::overlays;
 
+/// The completions of a line of input.
 #[derive(Debug)]
 pub(super) struct Popup {
     pub(super) items: Vec<String>,
@@ -22,5 +25,30 @@ impl Overlay for Popup {
 
     fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
         overlays::list(grid, &self.items);
+    }
+}
+
+/// The keys of the focused window. It leaves the keyboard to that window, so that they work.
+#[derive(Debug)]
+pub(crate) struct KeyList(pub(crate) KeyHints<Key>);
+
+impl Overlay for KeyList {
+    fn presence(&self) -> Presence {
+        Presence::Passive
+    }
+
+    fn handle(&mut self, _cx: &mut Context<'_>, raw: &Input, bound: Option<&Input>) -> Response {
+        match raw {
+            Input::Mouse(mouse) if !mouse.is_press() => Response::Keep(None),
+            Input::Mouse(_) => Response::Close(None),
+            _ if raw.is_key("Esc") || bound == Some(&Input::action("show-keys")) => {
+                Response::Close(None)
+            }
+            _ => Response::Dismiss,
+        }
+    }
+
+    fn paint(&self, _ws: &Workspace, grid: &mut Grid) {
+        self.0.paint(grid);
     }
 }

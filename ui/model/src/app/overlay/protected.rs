@@ -92,11 +92,20 @@ impl Protected {
         if may_be_two || !self.trust.on_arrival(ws, &input) {
             return Ok(Outcome::Left(input));
         }
+        Ok(Outcome::Used(self.take_approved()))
+    }
+
+    pub(crate) fn answer_from_menu(&mut self, ws: &mut Workspace) -> Result<Option<Intent>> {
+        self.trust.answer_from_menu(ws)?;
+        Ok(self.take_approved())
+    }
+
+    fn take_approved(&mut self) -> Option<Intent> {
         let approved = self.trust.take_approved();
         if let Some(Invocation::SudoSave(save)) = &approved {
             self.secret.on_sudo_started(save.clone());
         }
-        Ok(Outcome::Used(approved.map(Intent::Approved)))
+        approved.map(Intent::Approved)
     }
 
     /// Gives the held keys to an open question for a password, unless they are behind a paste.

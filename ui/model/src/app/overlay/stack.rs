@@ -10,6 +10,7 @@ use super::dialog::Dialogs;
 use super::prompt::{History, Prompt};
 use super::protected::Protected;
 use super::search::Search;
+use super::start::Start;
 use super::{Context, Overlay, Presence, Response};
 use crate::app::failure::Result;
 use crate::app::intent::{Intent, Outcome};
@@ -22,6 +23,7 @@ use crate::view::grid::Grid;
 /// the last query, and so are never removed.
 #[derive(Debug, Default)]
 pub(crate) struct Overlays {
+    pub(crate) start: Start,
     pub(crate) copy_mode: CopyMode,
     pub(crate) assist: Assist,
     pub(crate) search: Search,
@@ -35,7 +37,13 @@ pub(crate) struct Overlays {
 
 impl Overlays {
     fn layers(&self) -> impl Iterator<Item = &dyn Overlay> {
-        let fixed: [&dyn Overlay; _] = [&self.copy_mode, &self.assist, &self.search, &self.dialogs];
+        let fixed: [&dyn Overlay; _] = [
+            &self.start,
+            &self.copy_mode,
+            &self.assist,
+            &self.search,
+            &self.dialogs,
+        ];
         let pushed = self.pushed.iter().map(|overlay| &**overlay as &dyn Overlay);
         fixed
             .into_iter()
@@ -89,6 +97,7 @@ impl Overlays {
             return Err(failure);
         }
         let fixed: [&mut dyn Overlay; _] = [
+            &mut self.start,
             &mut self.copy_mode,
             &mut self.assist,
             &mut self.search,
@@ -141,6 +150,7 @@ impl Part for Overlays {
 
     fn on_reply(&mut self, ws: &mut Workspace, id: RequestId, answer: &Reply) -> Option<Intent> {
         self.dialogs.on_reply(ws, id, answer);
+        self.start.on_reply(ws, id, answer);
         self.protected.trust.on_reply(ws, id, answer)
     }
 }

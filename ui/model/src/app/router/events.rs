@@ -5,10 +5,10 @@ use apex_core::protocol::v2::ServerMessage;
 
 use super::Router;
 use crate::app::browser::transfer;
-use crate::app::comparison::bars::Bars;
 use crate::app::events::Event;
 use crate::app::failure::{Result, fail};
 use crate::app::input::pending::Turn;
+use crate::app::screen::hints::Hints;
 use crate::app::sync::recovery;
 use crate::app::workspace::{Topic, Workspace};
 use crate::app::{editor, terminal};
@@ -139,9 +139,7 @@ impl Router {
 
     /// A choice never waits: it would overtake held keys, and the focus could move meanwhile.
     fn choose_from_menu(&mut self, ws: &mut Workspace, id: usize) -> Result {
-        let is_behind =
-            !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing();
-        if is_behind || self.gate.is_refusing() || self.wait(ws, None).is_some() {
+        if self.has_earlier_input() || self.gate.is_refusing() || self.wait(ws, None).is_some() {
             return fail("nothing was done: an earlier command has not finished; try again");
         }
         let inputs = self.clicks.menu.choice(ws, id)?;
@@ -157,7 +155,8 @@ impl Router {
         }
         let chosen = self.bindings.keymap.has_vim_keys();
         self.bindings.reload(file);
-        self.comparison.bars = Bars::default();
+        self.hints = Hints::default();
+        self.overlays.start.outdate();
         if self.bindings.keymap.has_vim_keys() != chosen {
             ws.own_vim_keys = self.bindings.keymap.has_vim_keys();
         }

@@ -48,6 +48,11 @@ impl Router {
             .into_stranded()
     }
 
+    /// Returns whether a new input would have to wait its turn.
+    pub(super) fn has_earlier_input(&self) -> bool {
+        !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing()
+    }
+
     pub(crate) fn awaits_edit(&self) -> bool {
         self.running.wait(&self.commands.engine) == Some(Awaited::Edit)
     }
@@ -140,9 +145,7 @@ impl Router {
             return self.gate.admit_refused(ws, keymap, input);
         }
         let wait = self.wait(ws, Some(&input)).map(|wait| wait.manner);
-        let is_behind =
-            !self.gate.is_empty() || self.gate.queue.has_steps() || self.macros.is_playing();
-        if wait.is_none() && !is_behind {
+        if wait.is_none() && !self.has_earlier_input() {
             return Verdict::Pass(input);
         }
         // A command such as `:e` is played like a macro, but Esc is typed ahead of its file.

@@ -110,12 +110,14 @@ impl Router {
                     self.notices.load(ws.state().meta());
                     questions::update_all(ws);
                     self.bindings.load_tools(ws);
+                    self.bindings.outdate_table(None);
                 }
             }
             ClientEvent::Entries(records) => {
                 let mut has_keymaps = false;
                 for record in records {
                     if let Op::Meta(op) = &record.entry.op {
+                        self.bindings.outdate_table(Some(op));
                         self.route_meta(ws, op);
                         has_keymaps |= ToolKeymaps::depend_on(op);
                     }

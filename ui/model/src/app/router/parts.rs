@@ -128,7 +128,8 @@ impl Router {
         self.panel
             .update(ws, &printed, self.overlays.dialogs.awaits_tool());
         panes::update(ws);
-        self.comparison.bars.update(ws, &mut self.bindings);
+        self.hints.update(ws, &mut self.bindings);
+        self.overlays.start.update(ws, &self.bindings);
         if !self.overlays.has_keyboard() {
             self.vim.update(ws, &mut self.editor);
         }

@@ -7,10 +7,12 @@ use apex_core::editing::clip::Shape;
 use apex_core::model::records::UNWRITABLE;
 
 use super::Router;
+use crate::app::comparison::labels;
 use crate::app::events::Opening;
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::input::wait::Manner;
 use crate::app::presence;
+use crate::app::screen::hotspots::{self, Hotspot};
 use crate::app::screen::render::Layers;
 use crate::app::screen::status;
 use crate::app::sync::awaited;
@@ -27,7 +29,7 @@ use crate::view::grid::Grid;
 use crate::view::{Frame, Status};
 
 impl Router {
-    /// Returns the text for the top row. `offline` describes a lost connection.
+    /// Returns the text for the row of messages. `offline` describes a lost connection.
     pub(crate) fn status(&self, ws: &Workspace, offline: Option<String>) -> Status {
         if let Some(text) = self.gate.refusal() {
             let parts = Vec::from_iter([text].into_iter().chain(offline));
@@ -85,7 +87,15 @@ impl Router {
             Some(_) => None,
             None => self.notices.status(ws, &self.bindings),
         };
-        let mut line = status::line(ws, notice, warning, progress, hint, is_block);
+        let mut line = status::line(
+            ws,
+            &self.bindings,
+            notice,
+            warning,
+            progress,
+            hint,
+            is_block,
+        );
         let file = ws.focused_body().and_then(|view| ws.buffer(view));
         let is_fixed = ws.focus.is_some_and(|view| {
             ws.comparisons.side_of(view).is_some() && ws.require_writable(view).is_err()
@@ -121,12 +131,16 @@ impl Router {
         paint: impl FnOnce(&Layers<'_>) -> Frame,
     ) -> Frame {
         let matches = self.overlays.search.matches(ws);
+        let modal = self.vim.modal(ws, self.bindings.typed());
+        // In Insert mode, Space types.
+        let has_menu = ws.session.is_attached() && !self.vim.is_inserting();
         paint(&Layers {
+            menu_key: has_menu.then(|| self.bindings.menu_key(ws)).flatten(),
             matches: matches.as_ref().map(|(view, spans)| (*view, &spans[..])),
             status,
             sweep: self.pointer.sweep(),
             echo: self.contents.terminal.echo.shown(),
-            modal: self.vim.modal(ws, self.bindings.typed()),
+            modal,
             is_in_tool_mode: self.bindings.tools.mode_label(ws).is_some(),
         })
     }
@@ -134,11 +148,15 @@ impl Router {
     /// Paints what covers the windows' text.
     pub(crate) fn paint_over(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
         self.media.paint(ws, grid);
-        self.comparison.bars.paint(ws, grid);
+        labels::paint(ws, grid);
+        self.hints.paint(ws, grid);
+        self.overlays.start.paint_page(ws, grid);
         placeholders::paint(ws, grid);
         let has_message = !ws.message.text.is_empty() || self.gate.is_refusing();
         if has_message && !ws.session.is_acme() && !self.overlays.has_keyboard() {
-            message::paint(Rc::make_mut(grid), &self.status(ws, None));
+            let mode = self.vim.modal(ws, self.bindings.typed());
+            let taken = mode.map_or(0, |mode| hotspots::width(mode.name) + 2);
+            message::paint(Rc::make_mut(grid), &self.status(ws, None), taken);
         }
         self.overlays.paint(ws, grid);
     }
@@ -146,9 +164,12 @@ impl Router {
     /// Notes the regions of the frame that is about to be shown.
     pub(crate) fn note_hotspots(&mut self, ws: &Workspace, frame: &Frame, status: &str) {
         let hotspots = &mut self.clicks.hotspots;
-        hotspots.begin(ws, &frame.file_row);
-        hotspots.add_status(ws, status, self.overlays.protected.announcement(ws));
-        self.comparison.bars.add_hotspots(ws, hotspots);
+        hotspots.begin(ws, frame);
+        hotspots.add_status(ws, frame, status, self.overlays.protected.announcement(ws));
+        if let Some(area) = labels::area(ws) {
+            hotspots.push(area, Hotspot::Blank);
+        }
+        self.hints.add_hotspots(ws, hotspots);
     }
 
     pub(crate) fn has_program(&self, ws: &Workspace) -> bool {

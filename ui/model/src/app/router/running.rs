@@ -14,7 +14,7 @@ use crate::app::intent::Intent;
 use crate::app::overlay::dialog;
 use crate::app::overlay::protected::trust::Question;
 use crate::app::target::Target;
-use crate::app::tools::{self, questions};
+use crate::app::tools::{self, ToolCommand, questions};
 use crate::app::windows::panes;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::task::Task;
@@ -31,6 +31,12 @@ impl Router {
             }
         }
         self.must_settle = true;
+        if let Some(command) = ToolCommand::of(ws, &invocation)
+            && command.line == command.name()
+            && self.opens_submenu(ws, &command.into_input())
+        {
+            return Ok(());
+        }
         if editor::jumps::go_offline(ws, &invocation).is_some() {
             self.editor.on_command(ws);
             return Ok(());
@@ -46,7 +52,11 @@ impl Router {
         let invocation = self.running.obstacles.admit(ws, invocation);
         self.calls().begin_interaction(ws, &invocation);
         if let Some(picker) = dialog::built_in(ws, &invocation) {
-            return self.route_ui_command(ws, ws.command_view(), picker);
+            return match picker {
+                // A script's choice is only for its session.
+                UiCommand::Theme(name) if !name.is_empty() => self.themes.keep(ws, &name),
+                picker => self.route_ui_command(ws, ws.command_view(), picker),
+            };
         }
         let Some(invocation) = self.overlays.dialogs.admit(ws, invocation)? else {
             return Ok(());

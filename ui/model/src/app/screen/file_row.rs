@@ -1,4 +1,4 @@
-//! The top row of `layout = "panes"`: the project and the open files, beside the status.
+//! The top row of `layout = "panes"`: the project and the open files.
 
 use apex_core::ids::{BufferId, ViewId, WindowId};
 use apex_core::model::buffer::is_errors_name;
@@ -8,15 +8,14 @@ use crate::app::terminal::attention;
 use crate::app::tools;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::{Tab, last_component};
+use crate::app::workspace::geometry::names;
 use crate::app::workspace::kind::WindowKind;
-use crate::view::file_row::{Part, Segment, shortened};
+use crate::view::file_row::{Part, Segment, fit, shortened};
 use crate::view::metrics::CLOSE_BUTTON;
 use crate::view::{self, Status};
 
 const LABEL_WIDTH_MAX: usize = 28;
 const PROJECT_WIDTH_MAX: usize = 20;
-/// The cells kept at each end for the number of files that do not fit.
-const COUNT_WIDTH: usize = 4;
 const DEFAULT_SESSION: &str = "main";
 
 /// Returns the row, unless a tag takes its place. Only the files that fit are looked at.
@@ -27,13 +26,15 @@ pub(crate) fn segments(ws: &Workspace, status: &Status) -> Option<Vec<Segment>> 
     let project = Segment::new(Part::Project, format!(" {} ", project(ws)));
     let compared = comparisons(ws);
     let widths = compared.iter().chain([&project]).map(|it| it.text.width());
-    let taken = widths.sum::<usize>() + view::status_width(status);
-    let mut room = usize::from(ws.geometry.size.width).saturating_sub(taken);
+    let mut room = usize::from(ws.geometry.size.width).saturating_sub(widths.sum());
     let mut start = vec![project];
-    for (tool, text) in tools::segments::shown(ws) {
-        if let Some(rest) = room.checked_sub(text.width()) {
-            room = rest;
-            start.push(Segment::new(Part::Tool(tool), text));
+    if !ws.geometry.options.has_status_row {
+        room = room.saturating_sub(view::status_width(status));
+        for (tool, text) in tools::segments::shown(ws) {
+            if let Some(rest) = room.checked_sub(text.width()) {
+                room = rest;
+                start.push(Segment::new(Part::Tool(tool), text));
+            }
         }
     }
     let catalog = &ws.geometry.panes.catalog;
@@ -97,17 +98,20 @@ fn comparisons(ws: &Workspace) -> Vec<Segment> {
             is_focused: ws.focused_window() == Some(window),
             is_visible: ws.geometry.visible.window(window).is_some(),
         };
-        let name = shortened(
-            last_component(&open.record.description.name),
-            LABEL_WIDTH_MAX,
-        );
+        let name = last_component(&open.record.description.name);
+        let title = names::of_name(name).filter(|_title| ws.geometry.options.has_status_row);
+        let name = shortened(title.as_deref().unwrap_or(name), LABEL_WIDTH_MAX);
         Segment::new(part, format!(" {name} {button}"))
     });
     segments.collect()
 }
 
-/// Returns whether an output window is in the panel, or may hold something unseen.
+/// Returns whether the row names an output window. Where the panel has tabs, only one that needs
+/// the user's attention.
 fn is_listed(ws: &Workspace, window: WindowId) -> bool {
+    if ws.geometry.options.has_status_row {
+        return !mark(ws, window).is_empty();
+    }
     ws.geometry.panes.shown.panel == Some(window)
         || !mark(ws, window).is_empty()
         || ws.kind(ViewId::Body(window)) == WindowKind::Terminal
@@ -132,44 +136,6 @@ fn mark_hidden(row: &mut [Segment], marked: WindowId, is_before: bool, mark: &st
     }
 }
 
-/// Returns the segments around `anchor` that fit, and the numbers of those that do not.
-fn fit(
-    count: usize,
-    anchor: usize,
-    room: usize,
-    segment: &dyn Fn(usize) -> Segment,
-) -> Vec<Segment> {
-    let mut shown = Vec::new();
-    let mut range = anchor..anchor;
-    let mut used = 0;
-    // The next file comes before the earlier ones, so that the user sees where a step leads.
-    let ahead = anchor..count.min(anchor + 2);
-    let before = (0..anchor).rev().take(room);
-    let after = (ahead.end..count).take(room);
-    for index in ahead.chain(before).chain(after) {
-        let start = range.start.min(index);
-        let end = range.end.max(index + 1);
-        if end - start != range.len() + 1 {
-            continue;
-        }
-        let segment = segment(index);
-        let counts = [start > 0, end < count];
-        let reserved = COUNT_WIDTH * counts.into_iter().filter(|has| *has).count();
-        if used + segment.text.width() + reserved <= room {
-            used += segment.text.width();
-            shown.insert(if index < anchor { 0 } else { shown.len() }, segment);
-            range = start..end;
-        }
-    }
-    if range.start > 0 && !shown.is_empty() {
-        shown.insert(0, Segment::new(Part::More, format!("‹{} ", range.start)));
-    }
-    if range.end < count && !shown.is_empty() {
-        shown.push(Segment::new(Part::More, format!(" {}›", count - range.end)));
-    }
-    shown
-}
-
 /// Returns the name of the project, and of the session if that tells the user more.
 fn project(ws: &Workspace) -> String {
     let session = ws.state().meta().label.as_str();
@@ -186,6 +152,11 @@ fn project(ws: &Workspace) -> String {
 fn label(ws: &Workspace, tab: &Tab) -> String {
     if let Some(title) = attention::title(ws, tab.window) {
         return title;
+    }
+    if let Some(title) = names::title(ws.state(), tab.window)
+        && ws.geometry.options.has_status_row
+    {
+        return shortened(&title, LABEL_WIDTH_MAX);
     }
     let buffer = ws.state().buffer_of(ViewId::Body(tab.window));
     let path = ws.relative(buffer.map_or("", |id| ws.state().shown_name(id)));
@@ -212,7 +183,8 @@ pub(crate) fn show(ws: &mut Workspace, window: WindowId) {
     let buffer = listed_buffer(ws, window);
     let is_same = |id: &WindowId| buffer.is_some() && listed_buffer(ws, *id) == buffer;
     let shown = ws.geometry.visible_windows().find(is_same);
-    let view = ViewId::Body(shown.unwrap_or(window));
+    let field = ws.state().console_windows(window).map(|[_, field]| field);
+    let view = ViewId::Body(field.or(shown).unwrap_or(window));
     if ws.text(view).is_some() {
         ws.set_focus(view);
     }

@@ -8,7 +8,8 @@ use crate::app::windows::panel::running_commands;
 use crate::app::workspace::Workspace;
 use crate::input::{Button, Input, Mouse, MouseKind};
 use crate::layout::Rect;
-use crate::view::file_row::{Part, Segment};
+use crate::view::Frame;
+use crate::view::file_row::{Part, Segment, fit_tabs};
 use crate::view::metrics::close_button;
 
 #[derive(Clone, Debug)]
@@ -16,7 +17,7 @@ pub(crate) enum Hotspot {
     /// It only covers what is below.
     Blank,
     Window(WindowId),
-    /// The label of a window in the row of files.
+    /// The label of a window in the row of files, or in a title.
     Tab(WindowId),
     CloseWindow(WindowId),
     ClosePane(WindowId),
@@ -54,25 +55,42 @@ impl Hotspots {
     }
 
     /// Starts a new frame with its windows and its row of files.
-    pub(crate) fn begin(&mut self, ws: &Workspace, file_row: &[Segment]) {
+    pub(crate) fn begin(&mut self, ws: &Workspace, frame: &Frame) {
         self.0.clear();
         let has_buttons = ws.geometry.options.has_buttons;
         for window in ws.geometry.visible.windows() {
             self.push(window.area, Hotspot::Window(window.id));
+            let tag = ViewId::Tag(window.id);
+            if let Some(title) = ws.geometry.options.title(tag) {
+                let row = window.tag.after_first_column();
+                let width = ws.geometry.options.gutter(ws.state(), tag, row.width);
+                let area = Rect { width, ..row };
+                self.push(area, Hotspot::Tab(window.id));
+                self.add_row(ws, area, &fit_tabs(&title.tabs, width), false);
+            }
             if has_buttons && ws.has_panes() && ws.geometry.panes.shown.panes() != [window.id] {
                 self.push(close_button(window.tag), Hotspot::ClosePane(window.id));
             } else if has_buttons {
                 self.push(close_button(window.tag), Hotspot::CloseWindow(window.id));
             }
         }
-        let mut rest = ws.geometry.visible.top;
-        for segment in file_row {
+        self.add_row(ws, ws.geometry.visible.top, &frame.file_row, has_buttons);
+        if ws.geometry.options.has_status_row {
+            self.add_row(ws, frame.grid.message_row(0), &frame.status_row, false);
+        }
+    }
+
+    fn add_row(&mut self, ws: &Workspace, mut rest: Rect, row: &[Segment], has_buttons: bool) {
+        for segment in row {
             let area = take(&mut rest, &segment.text);
             let spot = match segment.part {
                 Part::Project => Hotspot::Input(Input::action("focus-top-row")),
                 Part::More => Hotspot::Input(Input::command("Windows")),
                 Part::Tool(tool) => of_tool(ws, tool),
                 Part::Window { window, .. } => Hotspot::Tab(window),
+                Part::MenuKey => Hotspot::Input(Input::action("menu")),
+                Part::Count(_) => Hotspot::Input(Input::command("NextError diagnostics")),
+                Part::Mode | Part::Message { .. } | Part::Plain => Hotspot::Blank,
             };
             self.push(area, spot);
             if has_buttons && let Part::Window { window, .. } = segment.part {
@@ -82,13 +100,28 @@ impl Hotspots {
     }
 
     /// Adds the parts of the status, which may start with the announcement of a question.
-    pub(crate) fn add_status(&mut self, ws: &Workspace, status: &str, question: Option<String>) {
+    pub(crate) fn add_status(
+        &mut self,
+        ws: &Workspace,
+        frame: &Frame,
+        status: &str,
+        question: Option<String>,
+    ) {
         if status.is_empty() {
             return;
         }
-        // The status is right-aligned and followed by a space.
-        let row = ws.geometry.visible.top;
-        let mut rest = row.indented(row.width.saturating_sub(width(status)).saturating_sub(1));
+        let row = frame.grid.message_row(0);
+        let is_message = |segment: &Segment| matches!(segment.part, Part::Message { .. });
+        // The status has a space on each side. In the top row, it is right-aligned.
+        let start = match frame.status_row.iter().position(is_message) {
+            Some(index) => {
+                let before = frame.status_row[..index].iter();
+                before.map(|segment| width(&segment.text)).sum::<u16>() + 1
+            }
+            None => row.width.saturating_sub(width(status)).saturating_sub(1),
+        };
+        let mut rest = row.indented(start);
+        rest.width = rest.width.min(width(status) + 1);
         let commands = running_commands(ws);
         let first_part = status.split(['|', '[']).next().unwrap_or_default();
         if question.is_some_and(|question| status.starts_with(&question)) {

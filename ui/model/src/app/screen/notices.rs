@@ -1,4 +1,4 @@
-//! Notices from tools and the daemon. The top row shows the newest for a while, and `+Notices`
+//! Notices from tools and the daemon. The status shows the newest for a while, and `+Notices`
 //! lists them all. Among several UIs, only the daemon's warnings are announced in each.
 //! Notices are copied here because the session drops a notice when its sender detaches.
 
@@ -14,7 +14,7 @@ use apex_core::replica::windows::{Placement, scratch_window, window_of_buffer};
 use apex_core::small_map::SmallMap;
 use apex_core::text::Span;
 
-use crate::app::bindings::{Bindings, keys_for};
+use crate::app::bindings::Bindings;
 use crate::app::failure::Result;
 use crate::app::part::Part;
 
@@ -26,7 +26,7 @@ use crate::view::Status;
 
 /// Notices from this level up are alarms. Those of level 0 are only listed.
 pub(crate) const WARNING_LEVEL: u8 = 2;
-/// Cells of the top row reserved for its commands and the hint.
+/// Cells of the row reserved for its other parts and the hint.
 const RESERVED_WIDTH: u16 = 44;
 const INFORMATION_MS: u64 = 10_000;
 const WARNING_MS: u64 = 30_000;
@@ -46,7 +46,7 @@ struct Notice {
     stay: Stay,
 }
 
-/// How long the top row shows an unread notice.
+/// How long the status shows an unread notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stay {
     /// It has just arrived, and gets this many milliseconds.
@@ -93,15 +93,15 @@ impl Notices {
             .map(|(_, notice)| notice)
     }
 
-    /// Summarizes the unread notices for the top row.
+    /// Summarizes the unread notices for the status.
     pub(crate) fn status(&self, ws: &Workspace, bindings: &Bindings) -> Option<Status> {
         let newest = self.unread().next_back()?;
         let width = ws.geometry.size.width;
         let is_alarm = self.unread().any(|notice| notice.level >= WARNING_LEVEL);
-        let reserved = if is_alarm {
-            RESERVED_WIDTH
-        } else {
-            RESERVED_WIDTH / 2
+        let reserved = match (is_alarm, ws.geometry.options.has_status_row) {
+            (true, false) => RESERVED_WIDTH,
+            (false, false) | (true, true) => RESERVED_WIDTH / 2,
+            (false, true) => RESERVED_WIDTH / 4,
         };
         let line = newest.text.lines().next().unwrap_or_default();
         let mut text: String = line
@@ -117,8 +117,8 @@ impl Notices {
         if !is_alarm {
             return Some(Status { text, is_alarm });
         }
-        let keys = keys_for(&bindings.in_editor(ws), &Input::command("Notices"));
-        let key = keys.first().map(|it| format!("{it}: ")).unwrap_or_default();
+        let key = bindings.key_for(ws, &Input::command("Notices"));
+        let key = key.map(|key| format!("{key}: ")).unwrap_or_default();
         let text = match self.unread().count() {
             1 => format!("{text} ({key}Notices)"),
             count => format!("{text} ({key}{count} Notices)"),

@@ -10,7 +10,7 @@ use apex_core::replica::node::Node;
 use apex_core::sort::Gather;
 use apex_core::text::Span;
 
-use super::file_row;
+use super::{file_row, status_row};
 use crate::app::presence;
 use crate::app::workspace::Workspace;
 use crate::layout::wrap::Decor;
@@ -25,6 +25,7 @@ pub(crate) struct Layers<'a> {
     pub(crate) sweep: Option<Sweep>,
     pub(crate) echo: Option<Expected<'a>>,
     pub(crate) modal: Option<Modal>,
+    pub(crate) menu_key: Option<String>,
     pub(crate) is_in_tool_mode: bool,
 }
 
@@ -62,7 +63,14 @@ impl Renderer {
             seen: &self.seen,
             selections: None,
         };
+        let mut status_row = Vec::new();
+        if ws.geometry.options.has_status_row {
+            let modal = layers.modal.as_ref();
+            status_row =
+                status_row::segments(ws, &layers.status, modal, layers.menu_key.as_deref());
+        }
         let extras = Extras {
+            status_row,
             options: ws.geometry.options.clone(),
             file_row: file_row::segments(ws, &layers.status),
             top: ws.geometry.top_view(),

@@ -1,17 +1,19 @@
-//! The status text in the top row.
+//! Chooses the text for the row of messages.
 
 use apex_core::ids::{SERVER, ViewId};
 use apex_core::model::decoration::Kind;
 use apex_core::replica::sharing;
 use apex_core::text::Span;
 
+use crate::app::bindings::Bindings;
 use crate::app::terminal::{self, copy, win};
 use crate::app::tools::questions;
 use crate::app::windows::panel::running_commands;
 use crate::app::workspace::Workspace;
+use crate::input::Input;
 use crate::view::Status;
 
-/// How long the top row mentions a window that was not given the focus.
+/// How long the status mentions a window that was not given the focus.
 const BACKGROUND_MS: u64 = 10_000;
 
 /// Chooses the most important thing to show. `warning` is about the connection or lost text.
@@ -19,6 +21,7 @@ const BACKGROUND_MS: u64 = 10_000;
 /// `is_block` is whether the selections are the lines of one block.
 pub(crate) fn line(
     ws: &Workspace,
+    bindings: &Bindings,
     notice: Option<Status>,
     warning: Option<String>,
     progress: Option<String>,
@@ -49,7 +52,8 @@ pub(crate) fn line(
     let notice = notice
         .filter(|it| it.is_alarm || hint.is_none())
         .or(hint.map(plain));
-    let notice = notice.or_else(|| questions::reminder(ws).map(plain));
+    let key = || command_key(ws, bindings);
+    let notice = notice.or_else(|| questions::reminder(ws, &key).map(plain));
     let annotation = selection_count(ws)
         .filter(|_| !is_block)
         .or_else(|| diagnostic_status(ws))
@@ -62,6 +66,15 @@ pub(crate) fn line(
         (Some(notice), None) => plain(format!("{commands} | {}", notice.text)),
         (None, None) => plain(commands),
     }
+}
+
+/// Returns what the user types before the name of a command.
+fn command_key(ws: &Workspace, bindings: &Bindings) -> String {
+    if ws.has_vim_keys() {
+        return ":".into();
+    }
+    let key = bindings.key_for(ws, &Input::action("command-line"));
+    key.map(|key| key + " ").unwrap_or_default()
 }
 
 const fn plain(text: String) -> Status {
@@ -124,7 +137,7 @@ fn background_status(ws: &Workspace) -> Option<String> {
     let name = ws.relative(ws.state().shown_name(ws.text(view)?.0));
     match place.line {
         Some(line) => Some(format!(
-            "did not go to {name}:{line}, because you had moved on"
+            "did not go to {name}:{line} while you were busy here; ask again to go there"
         )),
         None if ws.focus == Some(view) => None,
         None => Some(format!("{name} is open in the background")),

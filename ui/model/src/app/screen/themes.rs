@@ -5,6 +5,8 @@ use std::sync::Arc;
 use apex_config::settings::THEME;
 use apex_core::ids::RequestId;
 use apex_core::model::records;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::Request;
 
 use crate::app::failure::{Result, fail};
 use crate::app::workspace::Workspace;
@@ -107,7 +109,7 @@ impl Themes {
         ws.info(match (&scheme.warning, self.required()) {
             (Some(warning), _) => format!("skipped {warning}"),
             (None, Some(_)) => format!("theme {name} needs a terminal with 256 colours"),
-            (None, None) => format!("to keep it, add theme = {name:?} to Settings"),
+            (None, None) => format!("the theme of this session is {name}"),
         });
         self.name.take_if(|current| current == name);
         self.preview = Some(Preview {
@@ -115,6 +117,19 @@ impl Themes {
             scheme: Ok(Arc::new(scheme)),
             request: store(ws, THEME, name),
         });
+        Ok(())
+    }
+
+    /// Like [`Self::choose`], and also makes it the theme in the user's settings.
+    pub(crate) fn keep(&mut self, ws: &mut Workspace, name: &str) -> Result {
+        self.choose(ws, name)?;
+        if ws.session.client.daemon_features().has(Feature::KeepTheme) {
+            let request = ws.session.ask(Request::KeepTheme(name.into()));
+            ws.session.checked.insert(request);
+            if self.required().is_none() && self.scheme().is_some_and(|own| own.warning.is_none()) {
+                ws.info(format!("theme {name} is saved in your settings"));
+            }
+        }
         Ok(())
     }
 

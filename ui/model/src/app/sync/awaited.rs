@@ -6,11 +6,12 @@ use apex_core::model::buffer::Buffer;
 use apex_core::model::records::{AWAITED, UNSAVED_BEFORE_WAIT};
 use apex_core::protocol::v2::extension::comparison::name_for;
 
-use crate::app::bindings::{Bindings, keys_for};
+use crate::app::bindings::Bindings;
 use crate::app::events::{Exit, Opening};
 use crate::app::failure::{Result, miss};
 use crate::app::workspace::Workspace;
 use crate::input::Input;
+use crate::input::keymap::{Binding, Scope};
 
 const ABORTED: &str = "the edit was aborted";
 
@@ -157,12 +158,14 @@ pub(crate) fn hint(ws: &Workspace, bindings: &Bindings) -> Option<String> {
     if ws.has_vim_keys() {
         return Some(":wq finishes; :cq aborts".into());
     }
-    let bound = bindings.in_editor(ws);
     let key = |name: &'static str, input: fn(&'static str) -> Input| {
-        let mut keys = keys_for(&bound, &input(name)).into_iter();
-        keys.next().unwrap_or_else(|| name.into())
+        let key = bindings.key_for(ws, &input(name));
+        key.unwrap_or_else(|| name.into())
     };
-    let save = key("Put", Input::command);
+    let save = bindings
+        .keymap
+        .first_binding(Scope::Editor(None), &Input::command("Put"));
+    let save = save.map_or_else(|| key("Put", Input::command), Binding::label);
     let close = key("Del", Input::command);
     let abort = key("abort-wait", Input::action);
     Some(format!("{save} then {close} finishes; {abort} aborts"))

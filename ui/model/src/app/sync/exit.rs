@@ -2,7 +2,7 @@
 
 use apex_core::exec::{Engine, Kind};
 use apex_core::ids::BufferId;
-use apex_core::model::buffer::Buffer;
+use apex_core::model::buffer::{Buffer, is_recovered_name};
 use apex_core::model::entry::{ApplyLimits, BufferKind, BufferOp};
 use apex_core::replica::anchor::Revision;
 use apex_core::replica::sharing;
@@ -77,9 +77,15 @@ impl ExitGuard {
             let holder = ws.session.leader_of(id);
             let is_others = holder != ws.node().attachment() && sharing::shares(ws.state(), holder);
             if !is_saving && (ws.session.client.can_lead() && !is_others || buffer.is_private()) {
+                let other = name_elsewhere(ws, id);
+                // Such a text is no work in progress. It stays, and the farewell names it.
+                if is_recovered_name(buffer.name()) && !buffer.is_private() && other.is_some() {
+                    elsewhere.extend(other);
+                    continue;
+                }
                 count += 1;
                 is_new |= engine.warn_once(id, buffer.version());
-                match name_elsewhere(ws, id) {
+                match other {
                     _ if buffer.is_private() => {}
                     // The end of the list may be cut off, and the row of files does not show these.
                     Some(name) => {

@@ -14,33 +14,33 @@ fn the_command_line_executes_completes_and_remembers() {
         .disk
         .insert("/t/".into(), "a.txt\nab.txt\nsub/\n".into());
     world.open("/t/f", "x|");
-    let top = |world: &World| {
+    let line = |world: &World| {
         world.uis[0]
             .app
             .grid()
             .to_text()
             .lines()
-            .next()
+            .next_back()
             .unwrap()
             .to_owned()
     };
     world.act(0, "key F8\ntype make b\nkey Left\ntype a");
-    assert_eq!(top(&world), " make ab");
+    assert_eq!(line(&world), " make ab");
     world.act(0, "type \\n");
     assert_eq!(world.ran, [("/t/".to_owned(), "make ab".to_owned())]);
     world.act(0, "key F8\nkey Up");
-    assert_eq!(top(&world), " make ab");
+    assert_eq!(line(&world), " make ab");
     world.act(0, "key Ctrl-W\ntype a\\t");
-    assert_eq!(top(&world), " make a   a.txt ab.txt");
+    assert_eq!(line(&world), " make a   a.txt ab.txt");
     world.act(0, "type b\\t\ntype \\n");
     assert_eq!(world.ran[1].1, "make ab.txt");
     world.act(0, "key F8\ntype Zer\\t");
-    assert_eq!(top(&world), " Zerox");
+    assert_eq!(line(&world), " Zerox");
     world.act(0, "key Esc\ntype y");
     let window = world.uis[0].app.ws.focus.unwrap();
     assert_eq!(world.shown(0, window), "xy|");
     world.act(0, "key F8\nkey Up\nkey Up\nkey Down\nkey Down\ntype z");
-    assert_eq!(top(&world), " z");
+    assert_eq!(line(&world), " z");
     world.check_hashes();
 }
 

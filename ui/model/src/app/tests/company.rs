@@ -8,11 +8,11 @@ use super::*;
 
 /// Returns a session whose two UIs show the same window, on a file of 100 numbered lines.
 fn together() -> (World, ViewId) {
-    let mut world = project(80, 24, &["other"]);
+    let mut world = project(80, 25, &["other"]);
     let lines: Vec<_> = (1..=100).map(|n| format!("line {n}\n")).collect();
     world.disk.insert("/t/f".into(), lines.concat());
     run(&mut world, 0, "New /t/f");
-    world.join_sharing(80, 24);
+    world.join_sharing(80, 25);
     let view = world.uis[0].app.ws.focus.unwrap();
     (world, view)
 }
@@ -146,9 +146,9 @@ fn a_notice_is_announced_by_the_leading_ui_and_a_warning_by_all() {
 
 #[test]
 fn a_notice_reaches_a_new_ui_while_the_leading_one_is_slow_to_answer() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     world.uis[0].is_frozen = true;
-    world.join_sharing(80, 24);
+    world.join_sharing(80, 25);
     world.notify(1, "done");
     assert!(!world.uis[1].app.client().is_leading());
     world.uis[0].is_frozen = false;
@@ -158,9 +158,9 @@ fn a_notice_reaches_a_new_ui_while_the_leading_one_is_slow_to_answer() {
 
 #[test]
 fn cleaning_up_spares_what_another_ui_shows() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     world.act(0, "key Alt-3");
-    world.join_sharing(80, 24);
+    world.join_sharing(80, 25);
     let (before, count) = (visible(&world, 1), window_count(&world));
     take_turn(&mut world, 0, "key Alt-0");
     assert_eq!((visible(&world, 1), window_count(&world)), (before, count));
@@ -202,11 +202,11 @@ fn each_ui_has_its_own_project() {
 
 #[test]
 fn with_columns_the_lead_changes_no_heights() {
-    let mut world = World::in_columns(80, 24);
+    let mut world = World::in_columns(80, 25);
     for name in ["a", "b", "c", "d", "e"] {
         world.open(&format!("/t/{name}"), &"text\n".repeat(40));
     }
-    world.join_sharing(80, 24);
+    world.join_sharing(80, 25);
     take_turn(&mut world, 0, "key Alt-Down\nkey Alt-Down\nkey Alt-G");
     let before = [0, 1].map(|ui| visible(&world, ui));
     for ui in [1, 0, 1] {
@@ -218,7 +218,7 @@ fn with_columns_the_lead_changes_no_heights() {
 #[test]
 fn a_tag_that_wraps_does_not_scroll_another_ui_back_to_its_cursor() {
     let (mut world, view) = together();
-    let (width, height) = (34, 24);
+    let (width, height) = (28, 24);
     world.event(0, Event::Resize(Size { width, height }));
     take_turn(&mut world, 0, "wheel 30 line 9");
     let area = |world: &World| world.uis[0].app.ws.geometry.text_area(view);

@@ -114,7 +114,7 @@ fn rows_are_aligned_and_words_are_marked() {
         "- old ▸+ new change 1 of 2\n1 a │ 1 a\n- 2 let count = 1; │+ 2 let counter = 1;",
     );
     world.expect_text("3 b │ 3 b\n- 4 gone │\n5 c │ 4 c");
-    world.expect_text("Alt-J next Alt-Shift-J previous Alt-T take");
+    world.expect_text("Ctrl-K v n next Ctrl-K v t take");
     assert_eq!(world.text_in_style("ui.changed"), "counter");
     world.keys("Alt-C");
     world.expect_text("1 a\n- 2 let count = 1;\n+ 2 let counter = 1;\n3 b\n- 4 gone\n4 c");
@@ -173,7 +173,7 @@ fn removed_lines_can_be_selected_inline_but_not_changed() {
     );
     world.act(0, "b1 kept\ntype x\nb1 lost");
     assert_eq!(world.shown(0, views[BEFORE]), "a\ngone\n|lost\nkept\n");
-    world.act(0, "b1 Alt-T take");
+    world.act(0, "b1 v t take");
     world.expect_text("no differences");
     world.keys("Ctrl-Z");
     assert_eq!(world.text_of("/t/f").unwrap(), "a\nxkept\n");
@@ -223,7 +223,7 @@ fn a_document_covers_the_comparison_until_it_closes() {
     world.expect_text("change 1 of 2");
     world.act(0, "b1 f•");
     assert!(Sides::of(&world.uis[0].app.ws).is_none());
-    world.act(0, "b1 +Diff");
+    world.act(0, "b1 Diff");
     world.expect_text("change 1 of 2");
 }
 
@@ -237,7 +237,6 @@ fn a_comparison_without_the_focus_leaves_the_document_in_view() {
     });
     world.act(0, "type subject");
     world.expect_text("1 subject");
-    world.expect_text("next previous other side");
     world.expect_text("- 1 a\n+ 1 b");
 }
 
@@ -264,7 +263,7 @@ fn vim_keys_step_obtain_and_put() {
         world.live("/t/b", "x\n-\ny\n-\n"),
     ];
     world.compare(showing(sides));
-    world.expect_text("]c next [c previous do take");
+    world.expect_text("]c next do take");
     world.vim(0, "yo2]c[cdp[cdo");
     assert_eq!(world.text_of("/t/a").unwrap(), "1\n-\ny\n-\n3\n");
     assert_eq!(world.text_of("/t/b").unwrap(), "1\n-\ny\n-\n");

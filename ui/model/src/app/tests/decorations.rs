@@ -30,7 +30,7 @@ impl Rig {
     /// Resizes the screen until the text has this many cells, whatever its tag takes.
     fn resize(&mut self, width: u16, height: u16) {
         for _ in 0..2 {
-            let height = self.area().y + height;
+            let height = self.area().y + height + 1;
             let width = width + 6;
             self.world.event(0, Event::Resize(Size { width, height }));
         }
@@ -112,6 +112,7 @@ impl Rig {
     fn rows(&self) -> Vec<String> {
         let screen = self.screen();
         let rows = screen.lines().skip(self.area().y.into());
+        let rows = rows.take(self.area().height.into());
         let mut rows: Vec<String> = rows.map(|row| row.chars().skip(1).collect()).collect();
         while rows.pop_if(|row| row.is_empty()).is_some() {}
         rows

@@ -507,7 +507,7 @@ fn wait_shows_its_next_file_and_fails_if_that_is_left_unsaved() {
     world.act(1, "key Alt-D");
     world.act(1, "type !");
     assert_eq!(world.text_of("/here/new").unwrap(), "!");
-    assert!(world.status(1).contains("Alt-H X aborts"));
+    assert!(world.status(1).contains("Ctrl-K F x aborts"));
     world.act(1, "key Ctrl-Q");
     assert!(world.status(1).contains("Exit again to abort"));
     world.act(1, "key Ctrl-Q");

@@ -38,11 +38,11 @@ fn f1_is_one_screen_and_f1_or_esc_returns_to_the_work() {
             help.contains("Ctrl-S") && !help.contains(['|', '*', '<']),
             "{help}"
         );
-        assert!(world.screen_has("Esc closes") && world.screen_has("Alt-3"));
+        assert!(world.screen_has("Esc closes") && world.screen_has("Ctrl-K w v"));
         assert!(world.screen_has("Ctrl-S") && !world.screen_has("↪"));
         world.act(0, &format!("key {key}\ntype x"));
         assert_eq!(world.shown(0, view), "ax|b");
-        assert!(!world.screen_has("+Help"));
+        assert!(!world.screen_has("All keys"));
         world.check_hashes();
     }
 }
@@ -67,16 +67,20 @@ fn links_are_followed_by_key_and_mouse_and_backspace_returns() {
     world.act(0, "key F1");
     let overview = world.help();
     for (script, expected) in [
-        ("key Enter", "find a command or action by name"),
+        ("key Enter", "Switch file"),
         (
-            "key Tab\nkey Tab\nkey Shift-Tab\nkey Enter",
+            "key Tab\nkey Tab\nkey Tab\nkey Tab\nkey Shift-Tab\nkey Enter",
             "search as you type",
         ),
         ("b1 Mouse", "B3, right or Alt-left"),
         ("b3 Changing keys", "[actions]"),
     ] {
         world.act(0, script);
-        assert!(world.screen_has(expected), "{script}");
+        assert!(
+            world.screen_has(expected),
+            "{script}\n{}",
+            world.uis[0].app.grid().to_text()
+        );
         world.act(0, "key Backspace");
         assert_eq!(world.help(), overview);
     }
@@ -119,15 +123,19 @@ fn new_key_bindings_apply_at_once_and_the_help_shows_them() {
     let (mut world, view) = editing(100, 40);
     // The popup of this unfinished sequence must not outlive it.
     world.act(0, "key Alt-H");
-    let file = "[actions]\nF10 = 'select-all'\nF11 = 'sav'\nAlt-7 = 'undo'";
+    let file = "[actions]\nF10 = 'select-all'\nF11 = 'sav'\nCtrl-T = 'undo'\nCtrl-Z = 'redo'";
     world.event(0, Event::Keys(file.into()));
     assert!(world.status(0).contains("keys.toml: line 3"));
     world.act(0, "key F10");
     assert_eq!(world.shown(0, view), "«ab»");
     world.act(0, "key F1");
-    assert!(world.help().contains("Alt-7") && world.help().contains("Ignored"));
+    assert!(
+        world.help().contains("Ctrl-T") && world.help().contains("Ignored"),
+        "{}",
+        world.help()
+    );
     world.event(0, Event::Keys(String::new()));
-    assert!(!world.help().contains("Alt-7") && !world.help().contains("Ignored"));
+    assert!(!world.help().contains("Ctrl-T") && !world.help().contains("Ignored"));
     world.act(0, "key Esc\nkey Right\nkey F10");
     assert_eq!(world.shown(0, view), "ab|");
 }
@@ -159,7 +167,7 @@ fn the_palette_lists_a_command_and_the_action_of_its_name_once() {
     for name in ["sessions", "undo", "paste", "next-error", "palette"] {
         world.act(0, &format!("key Alt-P\ntype {name}"));
         let screen = world.uis[0].app.grid().to_text().to_lowercase();
-        let label = format!("│ {} ", name.replace('-', ""));
+        let label = format!("    {} ", name.replace('-', ""));
         assert_eq!(
             screen.replace('-', "").matches(&label).count(),
             1,
@@ -174,7 +182,7 @@ fn help_explains_commands_keys_settings_and_pages() {
     let (mut world, _) = editing(80, 24);
     for (topic, expected) in [
         ("put", "Put [FILE]"),
-        ("Ctrl-S", "save the file"),
+        ("Ctrl-S", "save the buffer"),
         ("terminal.predict", "slow-links"),
         ("pickers", "\nCompletion\n───"),
         ("building", "Lists of locations"),
@@ -182,7 +190,7 @@ fn help_explains_commands_keys_settings_and_pages() {
         ("search", "Recall earlier queries"),
     ] {
         world.act(0, &format!("key F8\ntype Help {topic}\\n"));
-        assert!(world.help().contains(expected), "{topic}");
+        assert!(world.help().contains(expected), "{topic}: {}", world.help());
     }
     world.act(0, "key F8\ntype Help pickres\\n");
     assert!(world.status(0).contains("try Help pickers"));

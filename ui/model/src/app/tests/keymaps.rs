@@ -114,9 +114,9 @@ fn sequences_and_modes_do_what_the_file_says() {
     for (keys, after, status) in [
         ("Ctrl-K Ctrl-C", "// a|b\ncd\n", ""),
         ("Ctrl-K g e x", "ab\ncd\nx|", ""),
-        ("Ctrl-K x y", "ay|b\ncd\n", ""),
-        ("Ctrl-K x", "a|b\ncd\n", "Ctrl-K X is not bound"),
-        ("Ctrl-K g Enter", "a|b\ncd\n", "Ctrl-K G Enter is not bound"),
+        ("Ctrl-K y y", "ay|b\ncd\n", ""),
+        ("Ctrl-K y", "a|b\ncd\n", "y is not in that menu"),
+        ("Ctrl-K g Enter", "a|b\ncd\n", "Enter is not in that menu"),
         ("Shift-Right Ctrl-K Esc", "a«b»\ncd\n", ""),
         ("Ctrl-K o z", "ab\nz|\ncd\n", ""),
         ("F11 z", "abz|\ncd\n", ""),
@@ -148,17 +148,17 @@ fn sequences_and_modes_do_what_the_file_says() {
 fn a_popup_lists_the_next_keys() {
     let (mut world, view) = with_keys(FIXTURE, "|one two");
     world.keys("Ctrl-K");
-    for text in [
-        "comment or uncomment the lines",
-        "moving the cursor…",
-        "Edit ,s/b/B/",
-    ] {
+    for text in ["Toggle comment", "Edit ,s/b/B/"] {
         assert!(world.screen_has(text), "{text}");
     }
     world.keys("g");
-    assert!(world.screen_has("Ctrl-K G") && !world.screen_has("moving the"));
+    assert!(
+        world.screen_has("e Move to the") && !world.screen_has("Toggle comment"),
+        "{}",
+        world.uis[0].app.grid().to_text()
+    );
     world.act(0, "b1 two");
-    assert!(!world.screen_has("Ctrl-K"));
+    assert!(!world.screen_has("Esc closes"));
     assert_eq!(world.shown(0, view), "|one two");
     for (width, height) in [(1, 1), (5, 3), (20, 4)] {
         world.event(0, Event::Resize(Size { width, height }));
@@ -170,11 +170,7 @@ fn a_popup_lists_the_next_keys() {
 fn the_popup_explains_the_default_sequences_and_hides_the_cursor() {
     let (mut world, _) = with_keys("", &format!("{}|", "\n".repeat(40)));
     world.keys("Alt-H");
-    for text in [
-        "brackets and quotes…",
-        "change to upper case",
-        "select a block right",
-    ] {
+    for text in ["Brackets and quotes…", "Upper case", "Select a block right"] {
         assert!(
             world.screen_has(text),
             "{}",

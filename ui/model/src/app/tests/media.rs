@@ -5,7 +5,7 @@ use super::*;
 use crate::layout::Rect;
 
 fn browser(files: &[(&str, &str)]) -> World {
-    let mut world = project(80, 40, &[]);
+    let mut world = project(80, 41, &[]);
     world.uis[0].app.router.media.is_supported = true;
     for (name, text) in files {
         world.disk.insert(format!("/t/{name}"), (*text).into());
@@ -36,7 +36,7 @@ fn embeds(world: &World) -> Vec<Embed> {
 
 #[test]
 fn a_terminal_shows_a_picture_as_text_and_has_no_preview() {
-    let mut world = project(80, 24, &["a.svg"]);
+    let mut world = project(80, 25, &["a.svg"]);
     run(&mut world, "Preview");
     assert!(world.status(0).contains("Preview needs a browser"));
     assert_eq!(visible(&world, 0), "*a.svg 80x23");

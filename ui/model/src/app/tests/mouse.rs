@@ -188,14 +188,14 @@ fn a_click_with_shift_moves_the_head_of_the_selection() {
 }
 
 #[test]
-fn dragging_to_the_last_row_scrolls_but_dragging_along_it_does_not() {
-    for (row, scrolls) in [(10, true), (23, false)] {
+fn dragging_past_the_last_row_scrolls_but_dragging_along_it_does_not() {
+    for (from, to, scrolls) in [(10, 23, true), (22, 22, false)] {
         let mut world = World::new(80, 24);
         world.open("/t/f", &format!("|{}final", "some text\n".repeat(30)));
-        world.act(0, &format!("press1 @8,{row}\ndrag @12,23"));
+        world.act(0, &format!("press1 @8,{from}\ndrag @12,{to}"));
         world.act(0, &"wait 100\n".repeat(20));
         let screen = world.uis[0].app.grid().to_text();
-        assert_eq!(screen.trim_end().ends_with("final"), scrolls, "{screen}");
+        assert_eq!(screen.contains("final"), scrolls, "{screen}");
     }
 }
 

@@ -6,7 +6,7 @@ use super::*;
 use crate::theme::{Mark, Tone};
 
 #[test]
-fn the_newest_notice_stands_in_the_top_row_until_notices_lists_it() {
+fn the_newest_notice_stands_in_the_status_row_until_notices_lists_it() {
     let mut world = World::new(100, 24);
     let window = world.open("/t/f", "|");
     world.notify(0, "for whoever looks for it");
@@ -15,7 +15,11 @@ fn the_newest_notice_stands_in_the_top_row_until_notices_lists_it() {
     assert_eq!(world.status(0), "one…");
     world.notify(2, "two");
     world.act(0, "type x");
-    assert_eq!(world.status(0), "two (Alt-!: 2 Notices)", "typing goes on");
+    assert_eq!(
+        world.status(0),
+        "two (Ctrl-K n: 2 Notices)",
+        "typing goes on"
+    );
     assert!(world.uis[0].app.status().is_alarm);
     world.act(0, "key Alt-!");
     assert_eq!(world.status(0), "");
@@ -50,10 +54,10 @@ fn the_window_of_notices_goes_on_and_is_made_again_when_it_was_closed() {
     );
     assert_eq!(
         world.status(0),
-        "two (Alt-!: Notices)",
+        "two (Ctrl-K n: Notices)",
         "it was not read yet"
     );
-    world.act(0, "b1 +Notices\nkey Alt-D");
+    world.act(0, "b1 Notices  Del\nkey Alt-D");
     assert!(world.text_of("+Notices").is_none());
     world.act(0, "key Alt-!");
     assert!(
@@ -140,7 +144,7 @@ fn a_tools_notice_names_the_tool_once() {
         };
         node.append_meta(op).unwrap();
         world.pass(1);
-        assert_eq!(world.status(0), format!("{shown} (Alt-!: Notices)"));
+        assert_eq!(world.status(0), format!("{shown} (Ctrl-K n: Notices)"));
         world.pass(30_000);
         assert_eq!(world.status(0), "");
     }
@@ -168,7 +172,7 @@ fn a_long_error_is_shown_once_and_in_full() {
     world.act(0, "type x\nkey F8\ntype Get\\n");
     let screen = world.uis[0].app.grid().to_text();
     let advice = "again to discard your edits";
-    assert!(screen.lines().nth(1).unwrap().contains(advice), "{screen}");
+    assert!(screen.lines().last().unwrap().contains(advice), "{screen}");
     assert_eq!(world.uis[0].app.ws.geometry.panes.shown.panel, None);
     world.keys("Left");
     assert!(!world.screen_has(advice));

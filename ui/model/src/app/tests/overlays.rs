@@ -388,7 +388,7 @@ fn overlays_fit_any_screen_and_hold_no_control_characters() {
 fn the_palette_shows_keys_runs_actions_and_asks_for_arguments() {
     let mut rig = Rig::new("|aa");
     rig.act("key Alt-P\ntype Put");
-    assert!(rig.shows("Ctrl-S      save the buffer"));
+    assert!(rig.shows("Save ") && rig.shows("Ctrl-S"));
     assert_eq!(rig.act("key Ctrl-U\ntype select all\\n"), "«aa»");
     rig.act("key Alt-P\ntype Edit\\ns/a/b/\\n");
     assert_eq!(rig.world.text_of("/t/a.txt").unwrap(), "ba");

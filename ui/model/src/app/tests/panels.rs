@@ -14,13 +14,13 @@ const TREE: &str = " ▾ src\n   ▸ deep\n     lib.rs\n   README\n";
 const CONNECTION: ConnectionId = ConnectionId::new(99);
 
 /// The tool `tree`, with the commands `Open` and `Toggle`.
-struct Tool {
+pub(super) struct Tool {
     id: AttachmentId,
     proposal_count: u64,
 }
 
 impl Tool {
-    fn start(world: &mut World) -> Self {
+    pub(super) fn start(world: &mut World) -> Self {
         let hello = Hello {
             session: SessionName::Label("main".into()),
             kind: AttachmentKind::Tool,
@@ -51,7 +51,7 @@ impl Tool {
         world.run();
     }
 
-    fn show(&mut self, world: &mut World, docking: Docking<'_>, text: &str) {
+    pub(super) fn show(&mut self, world: &mut World, docking: Docking<'_>, text: &str) {
         let top = world.authority.node().buffer_of(ViewId::Top).unwrap();
         let (name, text, column) = (docking.name.into(), text.into(), None);
         let dock = Change::dock(top, Version::default(), docking);
@@ -78,7 +78,7 @@ fn set(world: &mut World, setting: Setting) {
     world.run();
 }
 
-fn docking(name: &str, side: Side) -> Docking<'_> {
+pub(super) fn docking(name: &str, side: Side) -> Docking<'_> {
     let mut dock = Dock::new("tree", side);
     (dock.activate, dock.toggle) = ("Open", "Toggle");
     let mut docking = Docking::new(name, dock);
@@ -86,7 +86,7 @@ fn docking(name: &str, side: Side) -> Docking<'_> {
     docking
 }
 
-fn with_tree(width: u16, height: u16, text: &str) -> (World, Tool) {
+pub(super) fn with_tree(width: u16, height: u16, text: &str) -> (World, Tool) {
     let mut world = project(width, height, &["a.rs"]);
     let mut tool = Tool::start(&mut world);
     tool.show(&mut world, docking("+tree", Side::Left), text);
@@ -126,14 +126,15 @@ fn numbered(count: u32) -> String {
 
 #[test]
 fn a_panel_is_a_sidebar_without_a_tab() {
-    let (mut world, _) = with_tree(80, 6, &TREE.replace("lib.rs", &"x".repeat(40)));
+    let (mut world, _) = with_tree(80, 7, &TREE.replace("lib.rs", &"x".repeat(40)));
     let expected = [
         " t  t/  a.rs",
-        "□ +tree Del               □ a.rs Del Snarf | Look",
-        "│ ▾ src                   │   1 A.RS",
-        "│   ▸ deep                │   2",
-        "│     xxxxxxxxxxxxxxxxxxx›│",
-        "│   README                │",
+        "□ Tree  Del               □ a.rs Del Snarf | Look",
+        "█ ▾ src                   │   1 A.RS",
+        "█   ▸ deep                │   2",
+        "█     xxxxxxxxxxxxxxxxxxx›│",
+        " ? more                   │",
+        "                                                                    Ctrl-K menu",
     ];
     assert_eq!(screen(&world, 0), expected);
     assert_eq!(current(&world, 0), "▾ src");
@@ -144,7 +145,7 @@ fn a_panel_is_a_sidebar_without_a_tab() {
     world.input(0, Input::command("New /t/b.rs"));
     assert_eq!(visible(&world, 0), "*b.rs 54x5, +tree 26x5");
     for key in ["Alt-0", "Alt-D"] {
-        let (mut world, _) = with_tree(80, 6, TREE);
+        let (mut world, _) = with_tree(80, 7, TREE);
         world.act(0, &format!("key {key}"));
         assert_eq!(visible(&world, 0), "*a.rs 80x5");
         world.check_hashes();
@@ -153,7 +154,7 @@ fn a_panel_is_a_sidebar_without_a_tab() {
 
 #[test]
 fn keys_move_among_the_rows_without_the_tool() {
-    let (mut world, _) = with_tree(80, 24, TREE);
+    let (mut world, _) = with_tree(80, 25, TREE);
     for (key, row) in [
         ("Up", "▾ src"),
         ("Right", "▸ deep"),
@@ -183,7 +184,7 @@ fn keys_and_clicks_run_the_commands_of_the_panel() {
         ("b1 ▸", "Toggle ▸ deep"),
         ("b2 lib.rs\nb3 README\nb1 @5,20\nkey Enter", "Open README"),
     ] {
-        let (mut world, _) = with_tree(80, 24, TREE);
+        let (mut world, _) = with_tree(80, 25, TREE);
         world.act(0, &format!("{script}\nwait 6000"));
         assert_eq!(commands(&world), [expected], "{script}");
         assert_eq!(world.ran, []);
@@ -192,7 +193,7 @@ fn keys_and_clicks_run_the_commands_of_the_panel() {
 
 #[test]
 fn a_held_click_keeps_to_its_row() {
-    let (mut world, mut tool) = with_tree(80, 24, TREE);
+    let (mut world, mut tool) = with_tree(80, 25, TREE);
     let (x, y) = world.find(0, "README");
     let mouse = Mouse {
         x,
@@ -213,7 +214,7 @@ fn a_held_click_keeps_to_its_row() {
 
 #[test]
 fn a_double_click_does_not_hit_the_row_that_moves_under_the_pointer() {
-    let (mut world, mut tool) = with_tree(80, 24, TREE);
+    let (mut world, mut tool) = with_tree(80, 25, TREE);
     world.act(0, "b1 @7,4");
     tool.edit(&mut world, Span::at(7), "     new\n");
     world.act(0, "b1 @7,4\nwait 6000");
@@ -223,7 +224,7 @@ fn a_double_click_does_not_hit_the_row_that_moves_under_the_pointer() {
 
 #[test]
 fn a_panel_keeps_its_width_when_the_last_file_closes() {
-    let (mut world, _) = with_tree(80, 24, TREE);
+    let (mut world, _) = with_tree(80, 25, TREE);
     world.act(0, "key Esc\nkey Alt-D\nkey Alt-D");
     assert_eq!(visible(&world, 0), "*+tree 26x23");
     world.act(0, "b3 README\nkey Esc\nkey Alt-3\nkey Alt-1\nkey Alt->");
@@ -233,7 +234,7 @@ fn a_panel_keeps_its_width_when_the_last_file_closes() {
 
 #[test]
 fn nothing_but_its_tool_changes_a_panel() {
-    let (mut world, _) = with_tree(80, 24, TREE);
+    let (mut world, _) = with_tree(80, 25, TREE);
     for script in [
         "type x",
         "key Backspace",
@@ -249,7 +250,7 @@ fn nothing_but_its_tool_changes_a_panel() {
     world.propose(vec![Change::Append { name, text }]);
     world.act(0, "key Ctrl-Z");
     assert_eq!(world.text_of("+tree").unwrap(), TREE);
-    let (mut world, _) = with_tree(80, 24, TREE);
+    let (mut world, _) = with_tree(80, 25, TREE);
     world.act(0, "key Esc");
     world.edit(0, "X/tree|a.rs/ ,x/R/ c/r/");
     assert_eq!(world.text_of("/t/a.rs").unwrap(), "A.rS\n");
@@ -258,7 +259,7 @@ fn nothing_but_its_tool_changes_a_panel() {
 
 #[test]
 fn a_command_line_runs_only_if_it_is_the_tools_own() {
-    let (mut world, mut tool) = with_tree(80, 24, TREE);
+    let (mut world, mut tool) = with_tree(80, 25, TREE);
     let mut docking = docking("+tree", Side::Left);
     for line in ["touch x", "Del"] {
         docking.dock.activate = line;
@@ -274,7 +275,7 @@ fn a_command_line_runs_only_if_it_is_the_tools_own() {
 
 #[test]
 fn the_current_row_stays_in_view_unless_the_user_scrolls_away() {
-    let (mut world, mut tool) = with_tree(80, 12, &numbered(100));
+    let (mut world, mut tool) = with_tree(80, 14, &numbered(100));
     let top = |world: &World| {
         screen(world, 0)[2]
             .chars()
@@ -304,7 +305,7 @@ fn the_current_row_stays_in_view_unless_the_user_scrolls_away() {
 
 #[test]
 fn panels_stack_resize_and_survive_a_takeover() {
-    let (mut world, mut tool) = with_tree(120, 31, TREE);
+    let (mut world, mut tool) = with_tree(120, 32, TREE);
     world.act(0, "key End");
     for (name, side) in [
         ("+b", Side::Left),
@@ -315,15 +316,15 @@ fn panels_stack_resize_and_survive_a_takeover() {
         docking.takes_focus = false;
         tool.show(&mut world, docking, "");
     }
-    let all = "a.rs 56x19, +s 56x11, *+tree 32x15, +b 32x15, +r 32x30";
+    let all = "a.rs 56x19, +s 56x11, *+tree 32x30, +r 32x30";
     assert_eq!(visible(&world, 0), all);
     world.act(0, "press1 @32,5\ndrag @40,5\nrelease1 @40,5\nkey Alt->");
     world.act(0, "press1 @88,5\ndrag @119,5\nrelease1 @119,5");
-    let all = "a.rs 63x19, +s 63x11, *+tree 45x15, +b 45x15, +r 12x30";
+    let all = "a.rs 63x19, +s 63x11, *+tree 45x30, +r 12x30";
     assert_eq!(visible(&world, 0), all);
-    let narrow = world.uis[0].app.ws.geometry.visible.columns[4].windows[0];
+    let narrow = world.uis[0].app.ws.geometry.visible.columns[3].windows[0];
     assert_eq!(narrow.tag.height, 1);
-    world.join(120, 31, Takeover::Transfer);
+    world.join(120, 32, Takeover::Transfer);
     assert_eq!(visible(&world, 1), all);
     assert_eq!(current(&world, 1), "README");
     world.check_hashes();
@@ -331,8 +332,8 @@ fn panels_stack_resize_and_survive_a_takeover() {
 
 #[test]
 fn each_sharing_ui_shows_and_hides_a_panel_for_itself() {
-    let mut world = project(80, 24, &["a.rs"]);
-    world.join_sharing(80, 24);
+    let mut world = project(80, 25, &["a.rs"]);
+    world.join_sharing(80, 25);
     let mut tool = Tool::start(&mut world);
     set(&mut world, COMMAND.at("Tree").set(("tree", "")));
     let (with, without) = ("a.rs 54x23, *+tree 26x23", "*a.rs 80x23");
@@ -349,7 +350,7 @@ fn each_sharing_ui_shows_and_hides_a_panel_for_itself() {
 
 #[test]
 fn without_room_a_panel_shows_only_while_it_has_the_focus() {
-    let (mut world, mut tool) = with_tree(30, 8, TREE);
+    let (mut world, mut tool) = with_tree(30, 9, TREE);
     assert_eq!(visible(&world, 0), "*+tree 30x7");
     world.act(0, "key Esc");
     assert_eq!(visible(&world, 0), "*a.rs 30x7");
@@ -397,7 +398,7 @@ fn an_output_window_opens_in_the_requested_column() {
 
 #[test]
 fn a_click_in_the_gutter_runs_the_command_and_leaves_the_selection() {
-    let mut world = project(80, 24, &[]);
+    let mut world = project(80, 25, &[]);
     Tool::start(&mut world);
     let click = GUTTER_CLICK.at("tree");
     set(&mut world, click.set(("Toggle", vec!["buffer:*.c"])));
@@ -416,7 +417,7 @@ fn a_click_in_the_gutter_runs_the_command_and_leaves_the_selection() {
 
 #[test]
 fn a_gutter_click_that_two_tools_want_offers_both_commands() {
-    let mut world = project(80, 24, &[]);
+    let mut world = project(80, 25, &[]);
     Tool::start(&mut world);
     for (tool, line) in [("marks", "Bookmark"), ("tree", "Toggle")] {
         set(
@@ -433,7 +434,7 @@ fn a_gutter_click_that_two_tools_want_offers_both_commands() {
 
 #[test]
 fn vims_counts_motions_and_searches_work_in_a_list() {
-    let (mut world, _) = with_tree(80, 24, &numbered(60));
+    let (mut world, _) = with_tree(80, 25, &numbered(60));
     world.set("keys", "vim");
     for (keys, row) in [
         ("3j", 3),

@@ -58,14 +58,15 @@ fn window_count(world: &World) -> usize {
 
 #[test]
 fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
-    let mut world = project(60, 5, &["a.rs", "src/b.rs"]);
+    let mut world = project(60, 6, &["a.rs", "src/b.rs"]);
     world.act(0, "type x\nkey Alt-Shift-L");
     let expected = [
         " t  t/  a.rs  b.rs•",
-        "□ a.rs Del Snarf | Look                                 1:1",
+        "□ a.rs Del Snarf | Look",
         "│   1 A.RS",
         "│   2",
         "│",
+        "                                           Ctrl-K menu  1:1",
     ];
     assert_eq!(screen(&world, 0), expected);
     world.act(0, "b1 b.rs•");
@@ -79,7 +80,7 @@ fn a_file_replaces_the_visible_one_and_the_row_lists_them() {
 fn the_row_keeps_the_current_file_in_view_and_counts_the_rest() {
     let names: Vec<_> = (0..15).map(|n| format!("d{n}/mod.rs")).collect();
     let names: Vec<_> = names.iter().map(String::as_str).collect();
-    let mut world = project(50, 10, &names);
+    let mut world = project(50, 11, &names);
     assert_eq!(
         screen(&world, 0)[0],
         " t ‹13  d12/mod.rs  d13/mod.rs  d14/mod.rs"
@@ -96,7 +97,7 @@ fn the_row_keeps_the_current_file_in_view_and_counts_the_rest() {
 
 #[test]
 fn closing_a_file_returns_to_the_one_used_before_it() {
-    let mut world = project(80, 24, &["a", "b", "c"]);
+    let mut world = project(80, 25, &["a", "b", "c"]);
     run(&mut world, "New /t/a");
     print(&mut world, "/t/+Grep", "one\ntwo\n");
     world.act(0, "b1 two");
@@ -108,7 +109,7 @@ fn closing_a_file_returns_to_the_one_used_before_it() {
 
 #[test]
 fn a_split_shows_the_file_twice_until_another_takes_the_pane() {
-    let mut world = project(100, 31, &["a", "b"]);
+    let mut world = project(100, 32, &["a", "b"]);
     world.act(0, "key Alt-3");
     assert_eq!(visible(&world, 0), "b 50x30, *b 50x30");
     run(&mut world, "New /t/a");
@@ -129,7 +130,7 @@ fn a_split_shows_the_file_twice_until_another_takes_the_pane() {
 
 #[test]
 fn a_pane_shows_what_it_showed_before_and_closes_with_its_last_file() {
-    let mut world = project(100, 31, &["a", "b", "c"]);
+    let mut world = project(100, 32, &["a", "b", "c"]);
     world.act(0, "key Alt-3");
     run(&mut world, "New /t/a");
     run(&mut world, "New /t/b");
@@ -141,7 +142,7 @@ fn a_pane_shows_what_it_showed_before_and_closes_with_its_last_file() {
 
 #[test]
 fn zoom_fills_the_screen_until_it_is_toggled_or_the_focus_leaves() {
-    let mut world = project(100, 31, &["a", "b"]);
+    let mut world = project(100, 32, &["a", "b"]);
     world.act(0, "key Alt-3");
     print(&mut world, "/t/+Grep", "one\n");
     let before = visible(&world, 0);
@@ -155,7 +156,7 @@ fn zoom_fills_the_screen_until_it_is_toggled_or_the_focus_leaves() {
 
 #[test]
 fn dragging_a_box_moves_the_borders_of_its_pane() {
-    let mut world = project(100, 31, &["a"]);
+    let mut world = project(100, 32, &["a"]);
     world.act(0, "key Alt-3\npress1 @50,1\nrelease1 @30,1");
     print(&mut world, "/t/+Grep", "one\n");
     world.act(0, "press1 @0,28\nrelease1 @0,11");
@@ -164,7 +165,7 @@ fn dragging_a_box_moves_the_borders_of_its_pane() {
 
 #[test]
 fn the_panel_grows_with_its_text_up_to_a_limit_and_esc_dismisses_it() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Errors", "1\n2\n3\n");
     assert_eq!(visible(&world, 0), "*a 80x18, +Errors 80x5");
     assert_eq!(screen(&world, 0)[20..23], ["│ 1", "│ 2", "│ 3"]);
@@ -185,7 +186,7 @@ fn the_panel_grows_with_its_text_up_to_a_limit_and_esc_dismisses_it() {
 
 #[test]
 fn a_short_error_is_a_message_and_still_reaches_the_error_window() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     world.act(0, "type x\nkey Alt-D");
     let warning = "a modified; Put to save it, or Del again to discard it";
     assert_eq!(world.status(0), warning);
@@ -205,7 +206,7 @@ fn a_short_error_is_a_message_and_still_reaches_the_error_window() {
 #[test]
 fn short_output_opens_the_panel_only_once_its_command_has_succeeded() {
     for (code, expected) in [(0, "*a 80x20, +Errors 80x3"), (1, "*a 80x23")] {
-        let mut world = project(80, 24, &["a"]);
+        let mut world = project(80, 25, &["a"]);
         run(&mut world, "frob");
         let process = world.authority.node_mut().new_process();
         let (owner, command) = (SERVER, "frob".into());
@@ -231,17 +232,17 @@ fn short_output_opens_the_panel_only_once_its_command_has_succeeded() {
 
 #[test]
 fn output_never_takes_the_panel_or_the_keys_from_the_user() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Grep", "one\n");
     world.act(0, "key Alt-Down");
     print(&mut world, "/t/+Errors", "1\n2\n3\n");
     assert_eq!(visible(&world, 0), "a 80x20, *+Grep 80x3");
-    assert_eq!(world.status(0), "there is output in +Errors");
+    assert_eq!(world.status(0), "there is new text in the tab Output");
 }
 
 #[test]
 fn a_window_that_a_tool_rewrites_stays_dismissed_but_recovered_text_is_shown() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     let board = |text: &str| Change::Board {
         name: "/t/+Todo".into(),
         text: text.into(),
@@ -262,7 +263,7 @@ fn a_window_that_a_tool_rewrites_stays_dismissed_but_recovered_text_is_shown() {
 
 #[test]
 fn the_tags_of_the_session_and_the_column_appear_on_request() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     world.act(0, "key Alt-O");
     assert!(screen(&world, 0)[0].contains("Newcol Kill Putall Exit"));
     world.act(0, "key Alt-K");
@@ -276,12 +277,12 @@ fn the_tags_of_the_session_and_the_column_appear_on_request() {
 
 #[test]
 fn each_ui_has_its_own_panes_and_a_new_one_gets_the_leaders() {
-    let mut world = project(100, 31, &["a", "b"]);
+    let mut world = project(100, 32, &["a", "b"]);
     world.act(0, "key Alt-3\nkey Alt-<");
     run(&mut world, "New /t/a");
     print(&mut world, "/t/+Grep", "one\n");
     let before = visible(&world, 0);
-    world.join(100, 31, Takeover::Transfer);
+    world.join(100, 32, Takeover::Transfer);
     assert_eq!(visible(&world, 1), before);
     world.act(1, "key Alt-1\nkey Alt-Right");
     assert_eq!(visible(&world, 1), "*b 100x30");
@@ -291,8 +292,8 @@ fn each_ui_has_its_own_panes_and_a_new_one_gets_the_leaders() {
 
 #[test]
 fn a_watcher_follows_the_leader_until_it_looks_elsewhere() {
-    let mut world = project(80, 24, &["a", "b", "c"]);
-    world.join(80, 24, Takeover::Watch);
+    let mut world = project(80, 25, &["a", "b", "c"]);
+    world.join(80, 25, Takeover::Watch);
     run(&mut world, "New /t/a");
     assert_eq!(visible(&world, 1), "*a 80x23");
     world.act(1, "key Alt-Right");
@@ -302,7 +303,7 @@ fn a_watcher_follows_the_leader_until_it_looks_elsewhere() {
 
 #[test]
 fn closing_the_others_spares_unsaved_and_deleted_files() {
-    let mut world = project(80, 24, &["a", "b"]);
+    let mut world = project(80, 25, &["a", "b"]);
     world.act(0, "type x");
     world.disk.insert("/t/c".into(), String::new());
     run(&mut world, "New /t/c");
@@ -320,18 +321,18 @@ fn closing_the_others_spares_unsaved_and_deleted_files() {
 
 #[test]
 fn a_closed_file_is_reopened_from_the_recent_files_by_a_later_ui() {
-    let mut world = project(80, 24, &["a", "src/b"]);
+    let mut world = project(80, 25, &["a", "src/b"]);
     run(&mut world, "Del");
-    world.join(80, 24, Takeover::Transfer);
+    world.join(80, 25, Takeover::Transfer);
     world.act(1, "key Alt-Shift-R\nkey Enter");
     assert_eq!(visible(&world, 1), "*src/b 80x23");
 }
 
 #[test]
 fn the_focused_pane_stays_usable_on_a_screen_that_shrinks() {
-    let mut world = project(80, 40, &["a"]);
+    let mut world = project(80, 41, &["a"]);
     world.act(0, "key Alt-2\nkey Alt-2\nkey Alt-2");
-    let (width, height) = (30, 5);
+    let (width, height) = (30, 6);
     world.event(0, Event::Resize(Size { width, height }));
     assert_eq!(visible(&world, 0), "*a 30x4");
     world.act(0, "key Alt-3");
@@ -340,7 +341,7 @@ fn the_focused_pane_stays_usable_on_a_screen_that_shrinks() {
 
 #[test]
 fn help_fills_the_screen_and_leaves_the_panes_as_they_were() {
-    let mut world = project(100, 31, &["a"]);
+    let mut world = project(100, 32, &["a"]);
     world.act(0, "key Alt-3");
     print(&mut world, "/t/+Grep", "one\n");
     let before = visible(&world, 0);
@@ -371,7 +372,7 @@ fn disturb(world: &mut World, dice: &mut Dice, actions: &[Input]) {
             0,
             Event::Resize(Size {
                 width: x + 8,
-                height: y + 5,
+                height: y + 6,
             }),
         ),
         4 => world.act(0, &format!("press1 @0,{y}\nrelease1 @{x},{}", y / 2)),
@@ -391,7 +392,7 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
     let actions = keymap.actions().iter().filter(|it| it.group == "Windows");
     let actions: Vec<_> = actions.map(|action| action.input.clone()).collect();
     for seed in seeds(4) {
-        let (mut world, mut dice) = (project(100, 31, &["a", "b", "c"]), Dice(seed));
+        let (mut world, mut dice) = (project(100, 32, &["a", "b", "c"]), Dice(seed));
         for step in 0..150 {
             disturb(&mut world, &mut dice, &actions);
             let ws = &world.uis[0].app.ws;
@@ -400,7 +401,7 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
             let areas = ws.geometry.visible.columns.iter().map(|pane| pane.area);
             let cells: u16 = areas.map(|area| area.width * area.height).sum();
             assert_eq!(cells == 0, window_count(&world) == 0, "{context}");
-            assert!(cells == 0 || cells == width * (height - 1), "{context}");
+            assert!(cells == 0 || cells == width * (height - 2), "{context}");
             let area = ws.focus.and_then(|view| ws.geometry.text_area(view));
             let is_usable = area.is_some_and(|area| area.height > 0 && area.width > 0);
             assert!(is_usable || ws.focus.is_none(), "{context}");
@@ -410,31 +411,32 @@ fn the_focus_stays_visible_and_the_windows_cover_the_screen_whatever_happens() {
 }
 
 #[test]
-fn output_leaves_the_row_when_the_panel_closes() {
-    let mut world = project(80, 24, &["a"]);
+fn output_is_named_in_the_panel_and_not_among_the_files() {
+    let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Build", "done\n");
     print(&mut world, "/t/+Grep", "found\n");
-    assert_eq!(screen(&world, 0)[0], " t  t/  a  +Grep");
+    assert_eq!(screen(&world, 0)[0], " t  t/  a");
+    assert_eq!(screen(&world, 0)[21], "□ Build  Grep  Del");
     world.act(0, "key Esc");
     assert_eq!(screen(&world, 0)[0], " t  t/  a");
 }
 
 #[test]
 fn the_tag_of_output_shows_only_del_until_it_is_edited() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     print(&mut world, "/t/+Büild", "done\n");
     let window = world.uis[0].app.ws.geometry.panes.shown.panel.unwrap();
-    assert_eq!(screen(&world, 0)[21], "□ +Büild Del");
+    assert_eq!(screen(&world, 0)[21], "□ Büild  Del");
     assert_eq!(world.tag(window), "/t/+Büild Del Snarf | Look ");
     world.act(0, "b1 done\nkey Alt-T");
     assert_eq!(screen(&world, 0)[21], "□ +Büild Del Snarf | Look");
     world.act(0, "type make\nb1 done");
-    assert_eq!(screen(&world, 0)[21], "□ +Büild Del | Look make");
+    assert_eq!(screen(&world, 0)[21], "□ Büild  Del | Look make");
 }
 
 #[test]
 fn a_put_that_a_tool_repeats_is_shown_once() {
-    let mut world = project(80, 24, &["a"]);
+    let mut world = project(80, 25, &["a"]);
     let window = world.uis[0].app.ws.focused_window().unwrap();
     world.propose(vec![Change::TagSegment {
         window,
@@ -453,7 +455,7 @@ fn a_put_that_a_tool_repeats_is_shown_once() {
 
 #[test]
 fn tags_are_repainted_when_the_project_becomes_known() {
-    let mut world = project(80, 24, &["src/a"]);
+    let mut world = project(80, 25, &["src/a"]);
     let tag = |world: &mut World| {
         let text = world.uis[0].app.frame().to_text();
         text.lines().nth(1).unwrap().to_owned()

@@ -222,7 +222,7 @@ fn listing_notices_marks_them_as_read() {
     let bindings = Bindings::new(default_keymap(), "");
     assert_eq!(
         notices.status(&ws, &bindings).unwrap().text,
-        "full (Alt-!: Notices)"
+        "full (Ctrl-K n: Notices)"
     );
     notices.show(&mut ws).unwrap();
     assert_eq!(notices.status(&ws, &bindings), None);

@@ -218,7 +218,7 @@ fn follow_completes_names_and_offers_a_list() {
     assert_eq!(room.world.status(0), "[ui2, ui3 in f]");
     room.act(1, "key F8\ntype Follow u\nkey Tab\nkey Tab");
     let screen = room.screen(1);
-    assert_eq!(screen.lines().next(), Some(" Follow ui   ui1 ui3"));
+    assert_eq!(screen.lines().last(), Some(" Follow ui   ui1 ui3"));
     room.act(1, "key Esc");
     room.run(1, "Follow bob");
     assert!(

@@ -59,7 +59,7 @@ fn start(world: &mut World, directory: &str, files: &[&str]) {
 
 /// The first UI has a split and output in /t, and the second has a file in /u.
 fn two_projects() -> World {
-    let mut world = project(80, 24, &["a", "b"]);
+    let mut world = project(80, 25, &["a", "b"]);
     home::set(&mut world.uis[0].app.ws, "/t", "/t");
     world.act(0, "key Alt-3\nkey Alt-Left");
     print(&mut world, "/t/+Build");
@@ -104,7 +104,7 @@ fn windows_from_outside_stay_with_the_project_that_opened_them() {
     start(&mut world, "/u", &[]);
     assert_eq!(visible(&world, 2), "*/t/a 80x23");
     assert!(screen(&world, 2)[0].starts_with(" u  a  c  x  (unnamed)"));
-    assert!(screen(&world, 0)[0].starts_with(" t  t/  a  b  +Build"));
+    assert_eq!(screen(&world, 0)[0], " t  t/  a  b");
 }
 
 #[test]

@@ -360,7 +360,7 @@ fn a_smaller_window_keeps_the_cursor_in_view() {
         0,
         Event::Resize(Size {
             width: 22,
-            height: 8,
+            height: 9,
         }),
     );
     let line = |row: u16| {

@@ -61,7 +61,7 @@ fn moving_previews_in_this_ui_only_and_esc_restores() {
 }
 
 #[test]
-fn enter_chooses_without_a_flash_and_says_how_to_keep_the_theme() {
+fn enter_chooses_without_a_flash_and_keeps_the_theme() {
     let mut world = start(Depth::True);
     world.act(0, "key F8\ntype Theme\\ndracula");
     world.update(0, Event::Input(Input::typed('\n')));
@@ -72,7 +72,8 @@ fn enter_chooses_without_a_flash_and_says_how_to_keep_the_theme() {
         world.uis[0].app.ws.session.setting("theme"),
         Some("dracula")
     );
-    assert!(world.status(0).contains("theme = \"dracula\""));
+    let kept = &world.uis[0].requests.last().unwrap().1;
+    assert_eq!(*kept, extension::Request::KeepTheme("dracula".into()));
     assert_eq!(world.text_of("/t/f").unwrap(), "visible");
 }
 

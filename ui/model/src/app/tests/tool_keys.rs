@@ -254,7 +254,7 @@ fn a_mode_is_visible_types_nothing_and_ends_with_esc_or_its_tool() {
     rig.enter_mode(&["l=cursor-right", "i=>", "g g=cursor-start"]);
     assert_eq!(rig.world.status(0), "[t: m]");
     assert_eq!(rig.keys("l x Enter g"), "a|b");
-    assert!(rig.world.screen_has("move to the buffer's start"));
+    assert!(rig.world.screen_has("Move to the buffer's start"));
     assert_eq!(rig.keys("g i l"), "l|ab");
     assert_eq!(rig.keys("Alt-J Esc l Alt-J"), "ll|ab");
     rig.world.receive(TOOL, ClientMessage::Detach);
@@ -370,7 +370,7 @@ fn keymaps_reach_a_later_ui_and_its_help() {
     let top: Vec<_> = help.split_whitespace().take(4).collect();
     assert_eq!(top, ["Key", "t", "in", "a.txt"], "{help}");
     assert!(help.lines().any(|line| line.starts_with("l ")), "{help}");
-    assert!(help.contains("move right") && help.contains("Go on"));
+    assert!(help.contains("Move right") && help.contains("Go on"));
 }
 
 #[test]

@@ -113,9 +113,9 @@ fn a_yes_continues_the_command_and_a_no_does_not() {
         let mut rig = Rig::new(&["Def"]);
         rig.act("key F12");
         rig.block("Def", undecided());
-        assert!(rig.shows(TITLE) && !rig.shows("Alt-Shift-Y"));
+        assert!(rig.shows(TITLE) && !rig.shows("yes"));
         rig.act("wait 400");
-        assert!(rig.shows("Alt-Shift-Y yes  Alt-Shift-N no  Esc later"));
+        assert!(rig.shows("Alt-Shift-Y yes (or Ctrl-K Y)  Alt-Shift-N no"));
         assert!(rig.shows("/t  Def is waiting: lsp wants to run pyright"));
         assert_eq!(rig.act(&format!("key Alt-Shift-{key}")), "|");
         assert_eq!(rig.executed(), ["Def"], "the answer is stored first");
@@ -137,7 +137,7 @@ fn a_question_about_files_names_the_tool_and_its_answer_trusts_no_code() {
     rig.act("key F12");
     rig.block("Def", obstacle);
     rig.act("wait 400");
-    assert!(rig.shows("Allow this tool to change files?  Alt-Shift-Y yes"));
+    assert!(rig.shows("Allow this tool to change files?") && rig.shows("Alt-Shift-Y yes"));
     assert!(rig.shows("/project  tree wants to change files") && !rig.shows("code"));
     rig.act(YES);
     let expected = extension::Request::set_trust(Some("tree".into()), Action::Trust, root, true);
@@ -242,7 +242,7 @@ fn a_tools_own_question_appears_once_in_a_pause() {
     assert!(rig.shows("/t  git wants to run git, which can run the project's code"));
     assert_eq!(rig.act("type c\nwait 60000"), "abc|");
     assert!(!rig.shows(TITLE) && rig.world.text_of("+Trust").is_none());
-    assert_eq!(rig.world.status(0), "project not trusted (Alt-X Trust)");
+    assert_eq!(rig.world.status(0), "project not trusted (Ctrl-K : Trust)");
     rig.act(&format!("{YES}\nwait 600\n{YES}"));
     assert!(rig.shows(TITLE), "its key brings it back");
     assert_eq!(rig.decision(), None);
@@ -257,7 +257,7 @@ fn the_next_project_needs_its_own_answer_and_an_answer_elsewhere_ends_the_questi
     rig.set_question("/other", true);
     rig.act("wait 400");
     rig.set_question("/t", false);
-    assert!(rig.shows("/other") && !rig.shows("Alt-Shift-Y"));
+    assert!(rig.shows("/other") && !rig.shows("yes"));
     rig.set_question("/other", false);
     assert!(!rig.shows(TITLE));
 }
@@ -269,7 +269,7 @@ fn the_acme_preset_asks_in_a_window() {
     rig.set_question("/t", true);
     rig.act("wait 5000");
     assert!(rig.world.text_of("+Trust").unwrap().contains("Distrust /t"));
-    assert!(!rig.shows("Alt-Shift-Y"));
+    assert!(!rig.shows("yes"));
 }
 
 #[test]

@@ -51,20 +51,15 @@ pub(crate) fn show_grants(ws: &mut Workspace) -> Result {
 }
 
 /// Returns the line that reminds the user of unanswered questions.
-pub(crate) fn reminder(ws: &Workspace) -> Option<String> {
-    trust_reminder(ws).or_else(|| grants_reminder(ws))
+pub(crate) fn reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
+    trust_reminder(ws, key).or_else(|| grants_reminder(ws, key))
 }
 
 /// `Trust` acts on the project of the current window, so other projects are not mentioned.
-fn trust_reminder(ws: &Workspace) -> Option<String> {
+fn trust_reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
     let mut questions = TRUST_QUESTION.members(ws.state().meta());
     let is_due = !ws.session.is_acme() && questions.any(|(_, question)| is_here(ws, question.root));
-    is_due.then(|| format!("project not trusted ({}Trust)", command_key(ws)))
-}
-
-/// Returns what the user types before the name of a command.
-fn command_key(ws: &Workspace) -> &'static str {
-    if ws.has_vim_keys() { ":" } else { "Alt-X " }
+    is_due.then(|| format!("project not trusted ({}Trust)", key()))
 }
 
 /// Returns whether the current window is in a project.
@@ -74,7 +69,7 @@ pub(crate) fn is_here(ws: &Workspace, root: &str) -> bool {
     below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
 }
 
-fn grants_reminder(ws: &Workspace) -> Option<String> {
+fn grants_reminder(ws: &Workspace, key: &dyn Fn() -> String) -> Option<String> {
     let grants = ws.state().meta().grants.iter();
     let open = grants.filter(|(tool, grant)| {
         grant.is_granted.is_none() && !ON_SAVE_TOOLS.contains(&tool.as_str())
@@ -85,7 +80,7 @@ fn grants_reminder(ws: &Workspace) -> Option<String> {
         count => format!("{count} tools need"),
     };
     let is_closed = ws.state().buffer_named(GRANTS_WINDOW).is_none();
-    is_closed.then(|| format!("{tools} permission ({}Grants)", command_key(ws)))
+    is_closed.then(|| format!("{tools} permission ({}Grants)", key()))
 }
 
 fn update_grants(ws: &mut Workspace) {

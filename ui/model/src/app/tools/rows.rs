@@ -13,8 +13,8 @@ use apex_core::text::{Span, Text};
 use crate::app::failure::{Result, miss};
 use crate::app::intent::{Intent, Outcome};
 use crate::app::part::Part;
-use crate::app::windows::DOUBLE_CLICK_MS;
 use crate::app::windows::scroll::{Reveal, reveal, scroll_page};
+use crate::app::windows::{DOUBLE_CLICK_MS, panes};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::kind::WindowKind;
 use crate::input::{Button, Edit, Motion, Mouse, MouseKind};
@@ -180,6 +180,10 @@ pub(crate) fn on_edit(
         Edit::Move(Motion::Left) if expander == Some(Expander::Expanded) => run(ws, view, true),
         Edit::Move(motion) | Edit::Extend(motion) => {
             step(ws, view, motion);
+            None
+        }
+        Edit::Tab if ws.has_panes() => {
+            panes::next_panel(ws)?;
             None
         }
         Edit::Escape => {

@@ -1,4 +1,4 @@
-//! The texts that tools show in the top row.
+//! The texts that tools show in the status.
 
 use apex_core::ids::AttachmentId;
 use apex_core::protocol::v2::extension::channel::StatusSegment;

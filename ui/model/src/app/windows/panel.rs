@@ -9,8 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::exec::causes::Writer;
 use apex_core::ids::{ProcessId, TermId, Version, ViewId, WindowId};
-use apex_core::model::buffer::{Buffer, is_errors_name};
+use apex_core::model::buffer::{Buffer, is_errors_name, is_recovered_name};
 use apex_core::model::entry::MetaOp;
+use apex_core::model::panel::Side;
 use apex_core::replica::sharing;
 use apex_core::sort::Gather;
 use apex_core::text::Span;
@@ -21,6 +22,7 @@ use crate::app::failure::{Result, miss};
 use crate::app::part::Part;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::{is_output_terminal, last_component};
+use crate::app::workspace::geometry::names;
 use crate::app::workspace::kind::WindowKind;
 use crate::layout::wrap::spelled;
 use crate::view::floating;
@@ -79,7 +81,8 @@ impl Panel {
         if !ws.has_panes() {
             return ws.causes.forget_written(ws.session.node());
         }
-        adopt_answers(ws, printed);
+        adopt_answers(ws, printed, before.as_ref());
+        raise_answers(ws);
         ws.arrange();
         let is_running = !running_commands(ws).is_empty();
         // Tools show their results in windows of their own, and print mostly errors.
@@ -252,15 +255,41 @@ fn is_terminal(ws: &Workspace, window: WindowId) -> bool {
     ws.kind(ViewId::Body(window)) == WindowKind::Terminal
 }
 
-/// Brings in the output windows of other projects that answer a command from this one.
-fn adopt_answers(ws: &mut Workspace, printed: &[WindowId]) {
+/// Brings in the output windows of other projects that answer a command from this one, or that have
+/// just received recovered text, which must not go unnoticed.
+fn adopt_answers(
+    ws: &mut Workspace,
+    printed: &[WindowId],
+    before: Option<&BTreeMap<WindowId, Output>>,
+) {
     for window in ws.geometry.panes.catalog.outputs_elsewhere.clone() {
         let buffer = ws.buffer(ViewId::Body(window));
         let writer = buffer.and_then(|it| ws.causes.writer(it.name()));
-        if printed.contains(&window) || writer == Some(Writer::Answer) {
+        let is_recovered = buffer.zip(before).is_some_and(|(buffer, before)| {
+            let old_len = before.get(&window).map_or(0, |output| output.len);
+            is_recovered_name(buffer.name()) && buffer.text().len() > old_len && ws.is_default_ui()
+        });
+        // It may have arrived while this UI was attaching.
+        let is_mentioned = ws.message.text.contains("+Recovered")
+            && buffer.is_some_and(|buffer| is_recovered_name(buffer.name()));
+        let is_answer = printed.contains(&window) || writer == Some(Writer::Answer);
+        if is_answer || is_recovered || is_mentioned {
             ws.geometry.panes.adopt(window);
         }
+        if is_mentioned {
+            ws.geometry.panes.shown.panel = Some(window);
+        }
     }
+}
+
+/// Uncovers the panels in which tools have just answered the user's command.
+fn raise_answers(ws: &mut Workspace) {
+    let (state, causes) = (ws.session.node().state(), &ws.causes);
+    ws.geometry.panes.raise_at_bottom(|window| {
+        let body = state.buffer_of(ViewId::Body(window));
+        let name = body.and_then(|id| state.buffer(id)).map(Buffer::name);
+        name.and_then(|name| causes.writer(name)) == Some(Writer::Answer)
+    });
 }
 
 /// Shows a window's output without moving the focus. The text after `from` may become a message.
@@ -270,10 +299,17 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
     let Some((_, buffer, _)) = found.filter(|_| panel != Some(window)) else {
         return;
     };
-    let is_in_use = panel.is_some() && ws.focused_window() == panel;
+    let shown = &ws.geometry.panes.shown;
+    let is_in_use = ws.focused_window().is_some_and(|focus| {
+        panel == Some(focus) || shown.docks.side_of(focus) == Some(Side::Bottom)
+    });
     let text = match from.and_then(|from| as_message(ws, buffer, from)) {
         Some(text) => text,
-        None if is_in_use => format!("there is output in {}", last_component(buffer.name())),
+        None if is_in_use => {
+            let title = names::title(ws.state(), window);
+            let name = title.unwrap_or_else(|| last_component(buffer.name()).into());
+            format!("there is new text in the tab {name}")
+        }
         None => {
             let shown = &mut ws.geometry.panes.shown;
             shown.panel = Some(window);
@@ -290,7 +326,7 @@ fn announce(ws: &mut Workspace, window: WindowId, from: Option<u64>, has_failed:
     }
 }
 
-/// Returns the end of an error window's text as one line, if that fits in the top row or is
+/// Returns the end of an error window's text as one line, if that fits in one row or is
 /// already there.
 fn as_message(ws: &Workspace, buffer: &Buffer, from: u64) -> Option<String> {
     let at = Span::new(from, buffer.text().len());

@@ -109,6 +109,42 @@ pub(crate) fn show_beside(ws: &mut Workspace, window: WindowId) {
     ws.arrange();
 }
 
+/// Brings the next panel of the focused side to the front. From a file, goes to a panel.
+pub(crate) fn next_panel(ws: &mut Workspace) -> Result {
+    let window = focused(ws)?;
+    let panes = &ws.geometry.panes;
+    let front = |side| {
+        let docked = panes
+            .shown
+            .docks
+            .at(side)
+            .next()
+            .map(|docked| docked.window);
+        docked.or(panes.shown.panel.filter(|_panel| side == Side::Bottom))
+    };
+    let is_output = panes.shown.panel == Some(window);
+    let next = match panes
+        .shown
+        .docks
+        .side_of(window)
+        .or(is_output.then_some(Side::Bottom))
+    {
+        Some(side) => {
+            let tabs = panes.tabs(ws.state(), side);
+            let own = tabs.iter().position(|(tab, _)| Some(*tab) == front(side));
+            let next = own.filter(|_own| tabs.len() > 1);
+            next.map(|own| tabs[(own + 1) % tabs.len()].0)
+        }
+        None => Side::ALL.into_iter().find_map(front),
+    };
+    let Some(next) = next else {
+        return miss("there is no other panel on this side");
+    };
+    let field = ws.state().console_windows(next).map(|[_, field]| field);
+    focus(ws, field.unwrap_or(next));
+    Ok(())
+}
+
 pub(crate) fn close_others(ws: &mut Workspace) -> Result {
     focused(ws)?;
     ws.geometry.panes.shown.tree = ws.geometry.panes.active().map(Tree::Pane);
@@ -175,7 +211,7 @@ fn move_border(
     axis: Axis,
     to: &dyn Fn(Border) -> Option<u16>,
 ) -> bool {
-    let whole = view::below_top_row(ws.geometry.size);
+    let whole = view::below_top_row(ws.geometry.inner_size());
     let strip = ws.geometry.panes.shown.strip();
     let panel_top = strip.first().and_then(|id| area_of(ws, *id)).map(|it| it.y);
     let shown = &mut ws.geometry.panes.shown;
@@ -210,7 +246,7 @@ fn move_border(
 
 /// Returns the side whose panels end at a column of the screen.
 pub(crate) fn edge_at(ws: &Workspace, x: u16) -> Option<Side> {
-    let whole = view::below_top_row(ws.geometry.size);
+    let whole = view::below_top_row(ws.geometry.inner_size());
     let shown = &ws.geometry.panes.shown;
     let mut sides = Side::ALL.into_iter();
     let side = sides.find(|side| shown.docks.edge(whole, *side) == Some(x));
@@ -218,16 +254,25 @@ pub(crate) fn edge_at(ws: &Workspace, x: u16) -> Option<Side> {
 }
 
 pub(crate) fn drag_edge(ws: &mut Workspace, side: Side, x: u16) {
-    let whole = view::below_top_row(ws.geometry.size);
+    let whole = view::below_top_row(ws.geometry.inner_size());
     ws.geometry.panes.shown.docks.move_edge(whole, side, x);
     ws.arrange();
 }
 
-/// Focuses the neighbouring pane or the panel. Without one, steps through the open files.
+/// Focuses the neighbouring pane or the panel. Without one, steps through the open files, or
+/// through the tabs at the bottom.
 pub(crate) fn focus_towards(ws: &mut Workspace, direction: Direction) -> Result {
     let window = ws.focused_window();
+    let panes = &ws.geometry.panes;
+    let is_at_bottom = |window| {
+        panes.shown.panel == Some(window) || panes.shown.docks.side_of(window) == Some(Side::Bottom)
+    };
+    let has_tabs = window.is_some_and(is_at_bottom)
+        && matches!(direction, Direction::Left | Direction::Right)
+        && panes.tabs(ws.state(), Side::Bottom).len() > 1;
     match window.map(|window| neighbour(ws, window, direction)) {
         Some(Some(neighbour)) => focus(ws, neighbour),
+        Some(None) if has_tabs => next_panel(ws)?,
         Some(None) => step(ws, matches!(direction, Direction::Right | Direction::Down))?,
         None => ws.focus_active_pane(),
     }
@@ -332,7 +377,7 @@ fn areas(ws: &Workspace) -> Vec<(WindowId, Rect)> {
     let geometry = &ws.geometry;
     view::pane_areas(
         ws.state(),
-        geometry.size,
+        geometry.inner_size(),
         &geometry.options,
         &geometry.panes.shown,
     )

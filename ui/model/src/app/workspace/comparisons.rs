@@ -35,7 +35,6 @@ pub(crate) struct Comparisons {
     layout: Option<Seq>,
     /// The user's choice.
     pub(crate) is_inline: Option<bool>,
-    pub(crate) keys_width: u16,
     /// The colours of the shown sides, if tools cannot decorate them.
     pub(crate) colours: [Option<Layer>; 2],
     /// Increases when a side looks different without an edit of its own.
@@ -200,7 +199,6 @@ impl Comparisons {
             side: open.side,
             is_inline: self.is_inline,
             companion: self.companion,
-            keys_width: self.keys_width,
         })
     }
 

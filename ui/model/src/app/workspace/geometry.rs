@@ -1,6 +1,8 @@
 //! The screen layout, cached so that hidden windows cost nothing per key.
 
 pub(crate) mod catalog;
+mod fronts;
+pub(crate) mod names;
 pub(crate) mod panes;
 pub(crate) mod projects;
 pub(crate) mod recent;
@@ -35,7 +37,7 @@ pub(crate) struct Geometry {
     top: Option<ViewId>,
     /// A window that is shown even if the layout has no room for it.
     required: Option<WindowId>,
-    /// The gutter width of each visible body.
+    /// The gutter width of each visible body, and the width of each title.
     gutters: BTreeMap<ViewId, u16>,
     /// The shards that the layout was computed from, with their last entries.
     sources: Vec<(Shard, Option<Seq>)>,
@@ -61,7 +63,18 @@ impl Geometry {
                 self.options
                     .gutter(state, view, window.body.after_first_column().width),
             );
+            let tag = ViewId::Tag(window.id);
+            if self.options.title(tag).is_some() {
+                let width = window.tag.after_first_column().width;
+                self.gutters
+                    .insert(tag, self.options.gutter(state, tag, width));
+            }
         }
+    }
+
+    /// Returns the size without the status row.
+    pub(crate) fn inner_size(&self) -> Size {
+        self.options.inner_size(self.size)
     }
 
     fn lay_out(&mut self, state: &State) {
@@ -106,14 +119,26 @@ impl Geometry {
     }
 
     fn screen_with(&self, state: &State, zoomed: Option<WindowId>) -> Screen {
-        if self.options.layout == Layout::Columns {
-            return view::lay_out(state, self.size, &self.options, zoomed);
-        }
-        let shown = Arrangement {
-            zoomed: zoomed.or(self.arranged.zoomed),
-            ..self.arranged.clone()
+        let mut screen = if self.options.layout == Layout::Columns {
+            view::lay_out(state, self.size, &self.options, zoomed)
+        } else {
+            let shown = Arrangement {
+                zoomed: zoomed.or(self.arranged.zoomed),
+                ..self.arranged.clone()
+            };
+            view::lay_out_panes(state, self.inner_size(), &self.options, &shown)
         };
-        view::lay_out_panes(state, self.size, &self.options, &shown)
+        screen.size = self.size;
+        for window in screen
+            .columns
+            .iter_mut()
+            .flat_map(|column| &mut column.windows)
+        {
+            if self.options.hinted.contains(&window.id) && window.body.height > 1 {
+                window.body.height -= 1;
+            }
+        }
+        screen
     }
 
     /// Chooses what the top row shows.

@@ -7,6 +7,7 @@ use apex_config::settings::{KEYMAPS, KEYS, VIM_KEYS};
 use apex_config::spelling;
 use apex_config::statements::{self, Statement};
 use apex_core::editing::vi::{motion, object};
+use apex_core::exec;
 use apex_core::small_map::SmallMap;
 use apex_core::sort::Sort;
 use toml::Value;
@@ -356,6 +357,9 @@ impl<'a> Reader<'a> {
         let lowercase = value.to_lowercase();
         let words: Vec<_> = lowercase.split_whitespace().collect();
         let action = self.actions.iter().find(|action| words == [action.name]);
+        let name = value.split_whitespace().next().unwrap_or_default();
+        // `Look` is an action's name in another case, but `Look x` and `Tree` are commands.
+        let is_command = name.starts_with(char::is_uppercase) || exec::find(name).is_some();
         match (action, &words[..]) {
             (Some(action), _) => Ok(action.input.clone().into()),
             (_, [verb @ ("move" | "extend" | "inner" | "around"), name]) => {
@@ -367,6 +371,9 @@ impl<'a> Reader<'a> {
             }
             (_, [ENTER_MODE, mode]) => Err(format!("unknown mode {mode}; add [mode.{mode}]")),
             (_, [ENTER_MODE, ..]) => Err(format!("{ENTER_MODE} needs the name of one mode")),
+            _ if is_command && !name.contains(['-', '_']) => {
+                Ok(Input::command(value.trim().to_owned()).into())
+            }
             _ => {
                 let names = self.actions.iter().map(|action| action.name);
                 let nearest = spelling::nearest(value, names.chain([ENTER_MODE, LEAVE_MODE]));

@@ -78,6 +78,24 @@ pub(super) fn is_for_panels(key: Key) -> bool {
         || own.any(|keys| sequence(keys)[0] == key)
 }
 
+/// Returns a binding's other forms: after the leader, and with the menu's `w` for Ctrl-W.
+fn in_menu(keys: &str, binding: &Binding, leader: Option<Key>) -> Vec<Binding> {
+    let leader = leader.map(|key| notation::print(&[key]));
+    let twin = |start: &str, rest: &str, source: &str| Binding {
+        keys: sequence(&format!("{start}{rest}")),
+        source: source.into(),
+        ..binding.clone()
+    };
+    if let Some(rest) = keys.strip_prefix("<C-w>").filter(|rest| !rest.is_empty()) {
+        // Without a description, they leave it to the menu to list its own rows.
+        let starts = leader.as_deref().into_iter().chain(["<Space>"]);
+        return Vec::from_iter(starts.map(|start| twin(start, &format!("w{rest}"), "")));
+    }
+    let rest = keys.strip_prefix("<Space>").filter(|rest| !rest.is_empty());
+    let pair = leader.zip(rest);
+    Vec::from_iter(pair.map(|(leader, rest)| twin(&leader, rest, &binding.source)))
+}
+
 fn build(actions: &[Definition], leader: Option<Key>) -> SmallMap<Mode, Layer> {
     let mut layers = SmallMap::<Mode, Layer>::new();
     for row in table::rows() {
@@ -98,18 +116,14 @@ fn build(actions: &[Definition], leader: Option<Key>) -> SmallMap<Mode, Layer> {
                 source: row.help.into(),
                 is_vim: true,
             };
-            let in_menu = keys.strip_prefix("<Space>").filter(|rest| !rest.is_empty());
-            let twin = leader.zip(in_menu).map(|(leader, rest)| Binding {
-                keys: sequence(&(notation::print(&[leader]) + rest)),
-                ..binding.clone()
-            });
+            let twins = in_menu(&keys, &binding, leader);
             for mode in row.modes {
                 if *mode == Mode::Panel && row.modes.len() > 1 && is_for_panels(binding.keys[0]) {
                     continue;
                 }
                 layers
                     .get_or_default(*mode)
-                    .extend([binding.clone()].into_iter().chain(twin.clone()));
+                    .extend([binding.clone()].into_iter().chain(twins.clone()));
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use apex_config::presets::{Reach, VIM_KEYS, VimKey};
+use apex_config::presets::{VIM_KEYS, VimKey};
 use apex_core::editing::clip::Shape;
 use apex_core::editing::vi::motion::{self as m, Motion};
 use apex_core::editing::vi::object::{self, Object};
@@ -66,22 +66,9 @@ pub(crate) static TABLE: LazyLock<Vec<(&str, Vec<Row>)>> = LazyLock::new(|| {
 
 #[rustfmt::skip]
 const BUILT_IN: &[(&str, &[Row])] = &[
-    ("Space menu", &[
-        action(NVP, "<Space><Space> <Space>?", "find a command or action", "palette"),
-        action(NVP, "<Space>b", "switch to an open file", "windows"),
-        action(NVP, "<Space>o", "reopen a recent file", "recent-files"),
-        action(NVP, "<Space>P", "switch to another project", "projects"),
-        action(NVP, "<Space>m", "build the project", "build"),
-        action(NVP, "<Space>t", "show the terminal", "toggle-terminal"),
-        action(NVP, "<Space>j", "show or hide the output panel", "toggle-panel"),
-        action(NV, "<Space>x", "execute the selection or word", "execute"),
-        keys(NVP, "<Space>w", "the keys for windows, like Ctrl-W", "<C-w>"),
-        action(NVP, "<Space>c", "close the file", "close-window"),
-        action(NVP, "<Space>C", "close the other files", "close-others"),
-        keys(NV, "<Space>y", "yank to the system clipboard", "\"+y"),
-        keys(NV, "<Space>p", "put the system clipboard", "\"+p"),
-        action(NVP, "<Space>n", "list the notices", "notices"),
-        action(NVP, "<Space>h", "show the help", "help"),
+    ("Clipboard", &[
+        keys(NV, "<Space>y", "yank to clipboard", "\"+y"),
+        keys(NV, "<Space>p", "put clipboard", "\"+p"),
     ]),
     ("Code", &[
         action(NV, "gf gx", "open the file or link at the cursor", "look"),
@@ -477,13 +464,8 @@ const fn command(modes: Modes, keys: Str, help: Str, line: Str) -> Row {
     row(modes, keys, help, Meaning::Command(line))
 }
 
-const fn for_tool(&(reach, keys, help, line): &VimKey) -> Row {
-    let modes = match reach {
-        Reach::Normal => N,
-        Reach::Text => NV,
-        Reach::Everywhere => NVP,
-    };
-    command(modes, keys, help, line)
+const fn for_tool(&(keys, help, line): &VimKey) -> Row {
+    command(N, keys, help, line)
 }
 
 const fn keys(modes: Modes, keys: Str, help: Str, others: Str) -> Row {

@@ -41,7 +41,7 @@ pub(crate) struct Areas {
 }
 
 impl Areas {
-    /// Lays a dialog out. It never covers the top row, where apex asks its own questions.
+    /// Lays a dialog out. It covers neither the files nor the row of apex's own questions.
     pub(crate) fn new(size: Size, shape: Shape, row_count: usize) -> Self {
         let mut main = size.rows(1, size.height.saturating_sub(1));
         let mut preview = Rect::default();

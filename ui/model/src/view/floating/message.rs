@@ -1,7 +1,7 @@
-//! A message that is too long for the top row, and continues below its right end.
+//! A message that is too long for its row, and covers the rows beside it.
 
 use super::cursor::wrap_plain;
-use super::{erase_split_characters, width_of, write};
+use super::{cells, width_of, write};
 use crate::layout::Size;
 use crate::theme::{Role, Surface};
 use crate::view::Status;
@@ -19,9 +19,10 @@ pub(crate) fn fits(text: &str, size: Size) -> bool {
     lines(text, size).len() <= usize::from(size.height / SCREEN_SHARE)
 }
 
-pub(crate) fn paint(grid: &mut Grid, status: &Status) {
+/// `taken` are the cells of the row that the message cannot have.
+pub(crate) fn paint(grid: &mut Grid, status: &Status, taken: u16) {
     let size = grid.size;
-    if width_of(&status.text) < size.width {
+    if width_of(&status.text) < size.width.saturating_sub(taken) {
         return;
     }
     let role = Role::plain(if status.is_alarm {
@@ -29,12 +30,16 @@ pub(crate) fn paint(grid: &mut Grid, status: &Status) {
     } else {
         Surface::Status
     });
-    for (y, line) in (0..size.height / SCREEN_SHARE).zip(lines(&status.text, size)) {
-        let text = format!(" {} ", line.trim_end());
-        let row = size.rows(y, 1);
-        let area = row.indented(size.width.saturating_sub(width_of(&text)));
-        erase_split_characters(grid, area);
-        grid.fill(if y == 0 { row } else { area }, role);
-        write(grid, area, &text, role, &[]);
+    let lines = lines(&status.text, size);
+    let count = cells(lines.len()).min(size.height / SCREEN_SHARE);
+    for (index, line) in (0..count).zip(lines) {
+        let distance = if grid.has_status_row {
+            count - 1 - index
+        } else {
+            index
+        };
+        let row = grid.message_row(distance);
+        grid.fill(row, role);
+        write(grid, row.indented(1), line.trim_end(), role, &[]);
     }
 }

@@ -1,14 +1,15 @@
-//! A question from apex itself. It has no frame and replaces the top row, which no tool can cover.
+//! A question from apex itself. It has no frame and replaces the row of messages, which no tool
+//! can cover.
 
-use super::{line, tail, width_of, write};
-use crate::layout::Rect;
+use super::{tail, width_of, write};
+use crate::layout::{Rect, Size};
 use crate::theme::{Role, Surface};
 use crate::view::grid::Grid;
 
-pub(crate) const HEIGHT: u16 = 2;
+const HEIGHT: u16 = 2;
 const GAP: u16 = 2;
 
-/// The first row has only apex's own words.
+/// The row of messages has only apex's own words.
 #[derive(Debug)]
 pub(crate) struct Contents<'a> {
     pub(crate) title: &'a str,
@@ -22,15 +23,15 @@ pub(crate) struct Contents<'a> {
 }
 
 pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
-    let area = grid.size.rows(0, grid.size.height.min(HEIGHT));
+    let [own, other] = [0, 1].map(|distance| grid.message_row(distance));
     let plain = grid
         .looks
         .over(Role::plain(Surface::TagFocused), "ui.question");
     let strong = grid.looks.over(plain, "markup.bold");
-    grid.fill(area, plain);
-    let area = area.indented(1);
+    grid.fill(own, plain);
+    grid.fill(other, plain);
 
-    let mut rest = write(grid, line(area, 0), contents.title, strong, &[]);
+    let mut rest = write(grid, own.indented(1), contents.title, strong, &[]);
     for (key, meaning) in contents.answers {
         if GAP + width_of(key) + 1 + width_of(meaning) > rest.width {
             break;
@@ -39,12 +40,21 @@ pub(crate) fn paint(grid: &mut Grid, contents: &Contents<'_>) {
         rest = write(grid, rest.indented(1), meaning, plain, &[]);
     }
 
-    let mut rest = line(area, 1);
+    let mut rest = other.indented(1);
     let room = |rest: Rect| rest.width.saturating_sub(contents.detail_width_min);
     if width_of(contents.subject) > room(rest) {
         rest = write(grid, rest, "…", strong, &[]);
     }
     rest = write(grid, rest, tail(contents.subject, room(rest)), strong, &[]);
     write(grid, rest.indented(GAP), contents.detail, plain, &[]);
-    grid.cursor = grid.cursor.filter(|(_, y)| *y >= HEIGHT);
+    grid.cursor = grid.cursor.filter(|(_, y)| ![own.y, other.y].contains(y));
+}
+
+/// Returns whether a question covers a row of a screen.
+pub(crate) fn covers(size: Size, has_status_row: bool, y: u16) -> bool {
+    if has_status_row {
+        y.saturating_add(HEIGHT) >= size.height
+    } else {
+        y < HEIGHT
+    }
 }

@@ -43,10 +43,14 @@ pub(super) fn publish(ctx: &mut Context, host: &ToolHandle) {
     };
     let keys = part(|key| records::TOOL_KEYS.parameter(key).is_some());
     let commands = part(|key| records::TOOL_COMMANDS.parameter(key).is_some());
+    let actions = part(|key| records::TOOL_ACTIONS.parameter(key).is_some());
+    let titles = part(|key| records::TOOL_TITLES.parameter(key).is_some());
     let bundled = part(|key| records::BUNDLED_TOOL.parameter(key).is_some());
     let declarations = [
         records::BUNDLED_TOOL.mirror(meta, &bundled),
         records::TOOL_COMMANDS.mirror(meta, &commands),
+        records::TOOL_ACTIONS.mirror(meta, &actions),
+        records::TOOL_TITLES.mirror(meta, &titles),
         records::TOOL_KEYS.mirror(meta, &keys),
     ];
     let details = records::GRANT_DETAILS.mirror(meta, &host.details.borrow());

@@ -1,21 +1,25 @@
 //! The two pages that follow from the bindings in effect: the main keys, and all keys by group.
 
-use apex_config::presets::{MAIN_KEYS, MAIN_VIM_KEYS};
+use apex_config::actions::Place;
 use apex_core::exec;
 use apex_core::ids::ViewId;
 use apex_core::model::records;
+use apex_core::model::state::State;
+use apex_core::sort::Sort;
 
 use super::markdown::{anchor, code, escape};
 use crate::app::bindings::tool_keymaps::ToolKeymap;
-use crate::app::bindings::{Bindings, keys_for, tool_layer};
+use crate::app::bindings::{Bindings, keys_for, menu, tool_layer};
+use crate::app::table::{self, Table};
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::is_help;
-use crate::input::keymap::{Binding, Layer, Scope};
+use crate::input::keymap::{Binding, Keymap, Layer, Scope};
 use crate::input::vim::table::{Row, TABLE};
 use crate::input::{Definition, Input};
 
 /// From this width on, the two lists of main keys are side by side.
 const SIDE_BY_SIDE_WIDTH: usize = 76;
+const MENU: &str = "The menu";
 const TOOLS: &str = "Tools";
 const TERMINAL: &str = "In a terminal";
 const MOUSE: &str = "Mouse";
@@ -36,27 +40,19 @@ const MOUSE_TEXT: &str = "\
 /// Returns the page that F1 shows. It fits 22 rows of 78 columns, below any keys of tools.
 pub(super) fn overview(ws: &Workspace, bindings: &Bindings, width: usize) -> String {
     let active = bindings.in_editor(ws);
-    let cells = |(name, help): &(&str, &str)| {
-        if ws.has_vim_keys() {
-            return Some(format!("| {} | {help} ", code(name)));
-        }
-        let action = bindings.keymap.action(name);
-        let input =
-            action.map_or_else(|| Input::command((*name).to_owned()), |it| it.input.clone());
-        // Without a key, the palette finds it by name.
-        let exists = action.is_some() || exec::is_tool_command(ws.state(), name);
-        let key = keys_for(&active, &input).into_iter().next();
-        let key = key.or_else(|| exists.then(|| (*name).into()))?;
-        Some(format!("| {} | {help} ", code(&key)))
+    let rows = bindings.table(ws).listed_in(Place::Help);
+    let mut rows = Vec::from_iter(rows.filter(|row| row.is_offered(ws.state())));
+    // The menu and the palette lead to everything else.
+    rows.order_by_key(|row| !row.tool.is_empty());
+    let cells = |row: &&table::Row| {
+        let key = bindings.keys_of(ws, &active, row).into_iter().next();
+        let key = key.unwrap_or_else(|| row.name().into());
+        format!("| {} | {} ", code(&key), escape(row.label()))
     };
-    let lists = if ws.has_vim_keys() {
-        MAIN_VIM_KEYS
-    } else {
-        MAIN_KEYS
-    };
-    let [left, right] = lists.map(|(title, rows)| {
-        let mut lines = vec![format!("| Key | {title} "), "|-|-".into()];
-        lines.extend(rows.iter().filter_map(cells));
+    let (left, right) = rows.split_at(rows.len().div_ceil(2));
+    let [left, right] = [left, right].map(|rows| {
+        let mut lines = vec!["| Key | Action ".into(), "|-|-".into()];
+        lines.extend(rows.iter().map(cells));
         lines
     });
     let mut page = local_keys(ws, bindings);
@@ -76,7 +72,7 @@ pub(super) fn overview(ws: &Workspace, bindings: &Bindings, width: usize) -> Str
     // The links to the vim keys would not fit beside those to all other keys.
     sections.retain(|(title, _)| {
         !ws.has_vim_keys()
-            || [MISTAKES, OWN].contains(title)
+            || [MISTAKES, MENU, OWN].contains(title)
             || TABLE.iter().any(|it| it.0 == *title)
     });
     let links: Vec<_> = sections.iter().map(link).collect();
@@ -114,6 +110,10 @@ fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> 
         "Vim keys that tools have taken",
         clashes.map(|it| item(it)).collect(),
     ));
+    if let Some(root) = bindings.menu_key(ws) {
+        let is_offered = |row: &table::Row| row.is_offered(ws.state());
+        sections.push((MENU, menu_table(bindings.table(ws), &root, &is_offered)));
+    }
     for (title, rows) in TABLE.iter().filter(|_| ws.has_vim_keys()) {
         let row = |row: &Row| {
             let keys: Vec<_> = row.labels().iter().map(|keys| code(keys)).collect();
@@ -160,6 +160,27 @@ fn sections(ws: &Workspace, bindings: &Bindings) -> Vec<(&'static str, String)> 
     sections
 }
 
+/// Internal: returns the whole menu with the bundled tools, as a Markdown table for the manual.
+#[doc(hidden)]
+#[must_use]
+pub fn menu_reference(keymap: &Keymap) -> String {
+    let rows = Table::new(&State::new(), keymap.actions());
+    menu_table(&rows, "Ctrl-K", &|_| true)
+}
+
+fn menu_table(rows: &Table, root: &str, is_listed: &dyn Fn(&table::Row) -> bool) -> String {
+    let listed = rows.rows().iter().filter(|row| is_listed(row));
+    let mut listed =
+        Vec::from_iter(listed.filter_map(|row| Some((row.listing.menu.first()?, row))));
+    listed.order_by_key(|(path, _)| (path.len() > 1 || rows.is_submenu(path), path[0], path.len()));
+    let cells = listed.iter().map(|(path, row)| {
+        let more = if rows.is_submenu(path) { "…" } else { "" };
+        let label = format!("{}{more}", escape(row.label()));
+        [code(&menu::label(root, path)), label, escape(row.name())]
+    });
+    table(["Keys", "Action", "Name"], cells)
+}
+
 fn action_row(action: &Definition, keys: &[String]) -> [String; 3] {
     let keys: Vec<_> = keys.iter().map(|key| code(key)).collect();
     let keys = if keys.is_empty() {
@@ -192,22 +213,26 @@ pub(super) fn local_keys(ws: &Workspace, bindings: &Bindings) -> String {
     let Some(view) = window.map(ViewId::Body) else {
         return String::new();
     };
-    let table = |keymap: &ToolKeymap| keymap_table(ws, keymap, keymap.keys_in(ws, view)) + "\n";
+    let table =
+        |keymap: &ToolKeymap| keymap_table(ws, bindings, keymap, keymap.keys_in(ws, view)) + "\n";
     bindings.tools.at(ws, view).into_iter().map(table).collect()
 }
 
 fn tool_keymaps(ws: &Workspace, bindings: &Bindings) -> String {
     let tables = bindings.tools.all().iter();
     tables
-        .map(|keymap| format!("\n{}", keymap_table(ws, keymap, &keymap.layer)))
+        .map(|keymap| format!("\n{}", keymap_table(ws, bindings, keymap, &keymap.layer)))
         .collect()
 }
 
-fn keymap_table(ws: &Workspace, keymap: &ToolKeymap, layer: &Layer) -> String {
-    let bindings = layer.iter().filter(|it| !it.target.is_nothing());
-    let rows = bindings.map(|binding| {
+fn keymap_table(ws: &Workspace, bindings: &Bindings, keymap: &ToolKeymap, layer: &Layer) -> String {
+    let bound = layer.iter().filter(|it| !it.target.is_nothing());
+    let rows = bound.map(|binding| {
         let keys: Vec<_> = binding.keys.iter().map(|key| key.label()).collect();
-        [code(&keys.join(" ")), escape(&binding.source)]
+        [
+            code(&keys.join(" ")),
+            escape(&bindings.describe(ws, binding)),
+        ]
     });
     table(["Key", &escape(&keymap.title(ws))], rows)
 }

@@ -1,5 +1,7 @@
 //! Finds the Markdown for a topic: a page, or what is known about a command, key or word.
 
+use apex_config::actions::Place;
+
 use apex_config::spelling::nearest;
 
 use super::api;
@@ -7,8 +9,7 @@ use super::keys;
 use super::manual::{self, excerpts};
 use super::markdown::{code, escape};
 use crate::app::bindings::Bindings;
-use crate::app::bindings::keys_for;
-use crate::app::overlay::dialog::command_list::{self, Command};
+use crate::app::table::Row;
 use crate::app::workspace::Workspace;
 use crate::input::key::Sequence;
 use crate::pages;
@@ -65,20 +66,26 @@ pub(super) fn source(
     if let Some(page) = manual::page(topic) {
         return Ok(page);
     }
-    let all = command_list::commands(ws.state(), &bindings.keymap);
     let active = bindings.in_editor(ws);
     let bound = Sequence::parse(topic).ok().and_then(|keys| {
         let binding = active.iter().find(|binding| binding.keys == keys)?;
         binding.target.inputs.first()
     });
-    let is_meant = |command: &&Command| {
-        command.name.eq_ignore_ascii_case(topic) || bound == Some(&command.input)
+    let is_meant = |row: &&Row| {
+        let is_named = [row.name(), row.action]
+            .iter()
+            .any(|name| name.eq_ignore_ascii_case(topic));
+        (is_named || bound == Some(&row.input)) && row.is_offered(ws.state())
     };
     let mut text = String::new();
-    for command in all.iter().filter(is_meant) {
-        let usage = format!("{} {}", command.name, command.arguments);
-        text += &format!("{}: {}", code(usage.trim_end()), escape(&command.help));
-        let keys = keys_for(&active, &command.input);
+    for row in bindings
+        .table(ws)
+        .listed_in(Place::Palette)
+        .filter(is_meant)
+    {
+        let usage = format!("{} {}", row.name(), row.arguments);
+        text += &format!("{}: {}", code(usage.trim_end()), escape(&row.help));
+        let keys = bindings.keys_of(ws, &active, row);
         if !keys.is_empty() {
             text += &format!(" ({})", code(&keys.join(", ")));
         }
@@ -96,7 +103,7 @@ pub(super) fn source(
         text = api::definitions(|_, name| name == topic);
     }
     if text.is_empty() {
-        let names = all.iter().map(|command| command.name.as_str());
+        let names = bindings.table(ws).listed_in(Place::Palette).map(Row::name);
         return Err(nearest(
             topic,
             names.chain(pages::all().iter().map(|(name, _)| *name)),

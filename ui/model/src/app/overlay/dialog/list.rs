@@ -5,14 +5,12 @@ use std::collections::BTreeSet;
 use apex_core::protocol::v2::extension::overlay::{Item, Location};
 
 use super::query::{Query, Score, is_path};
+use super::terms::{Fit, Terms};
 use crate::view::floating::Row;
 
 /// The most text that one step matches, in bytes. Each item counts for a little more.
 const STEP_LEN: usize = 512 << 10;
 const ITEM_OVERHEAD_LEN: usize = 32;
-
-/// Starts the label of a setting in the palette.
-pub(super) const SETTING_PREFIX: &str = "Settings: ";
 
 /// Orders matches, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,9 +26,9 @@ struct Rank {
 enum Group {
     /// A file, by its place among the recent ones.
     Recent(usize),
+    /// A row of the palette.
+    Row(Fit),
     Usual,
-    /// A setting of which the query names only a part.
-    Setting,
     /// The query's words start words of the item's detail.
     Described,
     /// A hidden file, or a name that only has the query's letters.
@@ -40,6 +38,8 @@ enum Group {
 #[derive(Debug, Default)]
 pub(super) struct List {
     pub(super) items: Vec<Item>,
+    /// The words by which each item is found, in place of its label. Only the palette has them.
+    pub(super) terms: Vec<Terms>,
     /// Whether an item also matches if its detail contains the query's words.
     pub(super) searches_details: bool,
     /// The labels of the files to list first while the query is empty.
@@ -47,7 +47,7 @@ pub(super) struct List {
     /// Whether the items have an order other than the alphabet's, which an empty query keeps.
     pub(super) has_own_order: bool,
     query: Query,
-    lowercase: String,
+    text: String,
     matches: BTreeSet<Rank>,
     ranked_count: usize,
     /// The item that the user moved to. It stays selected when better ones arrive.
@@ -69,7 +69,7 @@ impl List {
     pub(super) fn filter(&mut self, text: &str, directory: &str) {
         self.remove_unlisted();
         self.query = Query::new(text, directory);
-        self.lowercase = text.to_lowercase();
+        self.text = text.into();
         self.matches.clear();
         self.ranked_count = 0;
         self.chosen = None;
@@ -84,22 +84,32 @@ impl List {
         while spent < STEP_LEN
             && let Some(item) = self.items.get(self.ranked_count)
         {
-            if let Some(score) = self.score(item) {
-                let len = if self.query.is_empty() {
-                    0
-                } else {
-                    item.label.len()
-                };
-                self.matches.insert(Rank {
-                    group: self.group(item),
-                    score,
-                    len,
-                    index: self.ranked_count,
-                });
-            }
+            self.matches.extend(self.rank(item, self.ranked_count));
             self.ranked_count += 1;
             spent += item.label.len() + ITEM_OVERHEAD_LEN;
         }
+    }
+
+    fn rank(&self, item: &Item, index: usize) -> Option<Rank> {
+        let (group, score) = match self.terms.get(index) {
+            Some(terms) => (Group::Row(terms.fit(&self.text)?), Score::WEAKEST),
+            None => self.score(item).map(|score| (self.group(item), score))?,
+        };
+        let len = if self.query.is_empty() {
+            0
+        } else {
+            item.label.len()
+        };
+        Some(Rank {
+            group,
+            score,
+            len,
+            index,
+        })
+    }
+
+    pub(super) fn has_exact_match(&self) -> bool {
+        matches!(self.matches.first(), Some(Rank { group: Group::Row(fit), .. }) if fit.is_exact())
     }
 
     fn group(&self, item: &Item) -> Group {
@@ -119,28 +129,17 @@ impl List {
     }
 
     fn group_of_name(&self, item: &Item) -> Group {
-        let words = || self.lowercase.split_whitespace();
+        let query = self.text.to_lowercase();
+        let words = || query.split_whitespace();
         let label = item.label.to_lowercase();
         if words().all(|word| label.contains(word)) {
-            return match item.label.strip_prefix(SETTING_PREFIX) {
-                Some(key)
-                    if !key
-                        .split(['-', '.'])
-                        .eq(words().flat_map(|it| it.split(['-', '.']))) =>
-                {
-                    Group::Setting
-                }
-                _ => Group::Usual,
-            };
+            return Group::Usual;
         }
         let detail = item.detail.to_lowercase();
-        if !words().all(|word| detail.split(' ').any(|it| it.starts_with(word))) {
-            Group::Unlikely
-        } else if words().any(|word| word.starts_with(&label)) {
-            // The name abbreviates a word of the query, as Term does.
-            Group::Usual
-        } else {
+        if words().all(|word| detail.split(' ').any(|it| it.starts_with(word))) {
             Group::Described
+        } else {
+            Group::Unlikely
         }
     }
 
@@ -149,7 +148,8 @@ impl List {
             let text = self
                 .searches_details
                 .then(|| format!("{} {}", item.label, item.detail).to_lowercase())?;
-            self.lowercase
+            self.text
+                .to_lowercase()
                 .split_whitespace()
                 .all(|word| text.contains(word))
                 .then_some(Score::WEAKEST)
@@ -175,12 +175,23 @@ impl List {
         self.push_unlisted(item, Group::Usual, Score::UNLISTED, 0);
     }
 
+    /// Adds the folder that the query names, as its best match.
+    pub(super) fn add_folder(&mut self, path: &str) {
+        let item = item(path.into(), "open this folder as a project".into());
+        self.push_unlisted(item, Group::Usual, Score::UNLISTED, 0);
+    }
+
     /// Adds an offer to create something as the worst match, unless it exists.
     pub(super) fn add_new(&mut self, name: &str, detail: &str) {
-        if !name.is_empty() && self.items.iter().all(|item| item.label != name) {
+        if self.lacks(name) {
             let item = item(name.into(), detail.into());
             self.push_unlisted(item, Group::Unlikely, Score::WEAKEST, usize::MAX);
         }
+    }
+
+    /// Returns whether a text is a name, and no item has it.
+    pub(super) fn lacks(&self, name: &str) -> bool {
+        !name.is_empty() && self.items.iter().all(|item| item.label != name)
     }
 
     fn push_unlisted(&mut self, item: Item, group: Group, score: Score, len: usize) {

@@ -29,6 +29,18 @@ pub(super) enum Step {
     Move(isize),
 }
 
+/// The row that is added for a query that no item spells out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Unlisted {
+    /// The file that it names, if the items are paths.
+    #[default]
+    File,
+    /// The folder that it names.
+    Folder,
+    /// An offer to create what it names, with this detail.
+    New(&'static str),
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Picker {
     /// Whether a tool has asked for text, rather than for a choice.
@@ -42,8 +54,7 @@ pub(super) struct Picker {
     pub(super) cancel_key: Option<&'static str>,
     /// The mark of the tool that owns it, or empty.
     pub(super) origin: String,
-    /// The detail of a last row that offers to create what the query names.
-    pub(super) creates: Option<&'static str>,
+    pub(super) unlisted: Unlisted,
     /// Counts the queries of a live picker.
     pub(super) generation: u64,
     /// The generation of the list, which stays on the screen until the next one starts to arrive.
@@ -182,8 +193,10 @@ impl Picker {
 
     pub(super) fn on_reply(&mut self, request: RequestId, answer: &Result<Answer, ErrorMessage>) {
         self.preview.on_reply(request, answer);
-        if let Some(path) = self.lookup.on_reply(request, answer) {
-            self.list.add_unlisted(path);
+        match self.lookup.on_reply(request, answer) {
+            Some(path) if self.unlisted == Unlisted::Folder => self.list.add_folder(path),
+            Some(path) => self.list.add_unlisted(path),
+            None => {}
         }
     }
 
@@ -196,10 +209,18 @@ impl Picker {
             self.lookup = Lookup::Done;
         } else if self.lookup == Lookup::Unsent {
             let name = self.options.query.trim();
-            if let Some(detail) = self.creates.filter(|_| name.len() <= NAME_LEN_MAX) {
-                self.list.add_new(name, detail);
-            }
-            self.lookup = Lookup::start(ws, &self.options.directory, &self.list.missing_paths());
+            let paths = match self.unlisted {
+                Unlisted::File => self.list.missing_paths(),
+                Unlisted::Folder => Vec::from_iter(self.list.lacks(name).then(|| name.into())),
+                Unlisted::New(detail) => {
+                    if name.len() <= NAME_LEN_MAX {
+                        self.list.add_new(name, detail);
+                    }
+                    Vec::new()
+                }
+            };
+            let is_folder = self.unlisted == Unlisted::Folder;
+            self.lookup = Lookup::start(ws, &self.options.directory, &paths, is_folder);
         }
         self.lookup == Lookup::Done
     }
@@ -243,11 +264,15 @@ impl Picker {
     }
 
     pub(super) fn areas(&self, ws: &Workspace) -> Areas {
-        Areas::new(ws.geometry.size, self.shape, self.list.match_count())
+        Areas::new(
+            ws.geometry.inner_size(),
+            self.shape,
+            self.list.match_count(),
+        )
     }
 
     pub(super) fn paint(&self, ws: &Workspace, grid: &mut Grid) {
-        let areas = Areas::new(grid.size, self.shape, self.list.match_count());
+        let areas = Areas::new(grid.inner_size(), self.shape, self.list.match_count());
         let more = if self.is_complete && self.list.is_ranked() {
             ""
         } else {

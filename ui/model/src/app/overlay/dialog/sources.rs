@@ -1,8 +1,8 @@
-//! The items of the built-in pickers: commands and settings, windows, projects and sessions.
+//! The items of the built-in pickers: windows, projects and sessions.
 
 use std::collections::BTreeSet;
 
-use apex_config::settings::{self, SETTINGS, Setting};
+use apex_config::settings::Setting;
 use apex_core::exec;
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::entry::{AttachmentKind, BufferKind};
@@ -11,15 +11,14 @@ use apex_core::protocol::v2::extension::overlay::{Item, Location};
 use apex_core::protocol::v2::extension::presence::Participant;
 use apex_core::sort::{Gather, Sort};
 
-use super::command_list::{self, Command};
-use super::list::{SETTING_PREFIX, item};
-use crate::app::bindings::{Bindings, keys_for};
+use super::list::item;
 use crate::app::editor::complete::{common_prefix, split_path};
 use crate::app::presence;
 use crate::app::terminal::attention;
 use crate::app::windows::home;
 use crate::app::workspace::Workspace;
 use crate::app::workspace::geometry::catalog::last_component;
+use crate::app::workspace::geometry::names;
 use crate::input::Input;
 use crate::layout::differences::AFTER;
 
@@ -42,21 +41,6 @@ pub(super) enum Target {
 
 pub(super) type Entries = Vec<(Item, Target)>;
 
-/// Lists the commands and actions, then the settings.
-pub(super) fn commands(ws: &Workspace, bindings: &Bindings) -> Entries {
-    let active = bindings.in_editor(ws);
-    let entry = |command: Command| {
-        let key = keys_for(&active, &command.input).into_iter().next();
-        let item = row(command.name, &key.unwrap_or_default(), &command.help);
-        let input = command.input;
-        let arguments = command.arguments;
-        (item, Target::Input { input, arguments })
-    };
-    let commands = without_twins(command_list::commands(ws.state(), &bindings.keymap));
-    let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
-    commands.into_iter().map(entry).chain(settings).collect()
-}
-
 pub(super) fn tool_commands(all: Vec<exec::Invocation>) -> Entries {
     let entry = |command: exec::Invocation| {
         let exec::Invocation::Tool { tool, text, .. } = &command else {
@@ -65,60 +49,6 @@ pub(super) fn tool_commands(all: Vec<exec::Invocation>) -> Entries {
         Some((item(text.clone(), tool.clone()), Target::Run(command)))
     };
     all.into_iter().filter_map(entry).collect()
-}
-
-fn row(label: String, key_or_value: &str, help: &str) -> Item {
-    item(label, format!("{key_or_value:11} {help}"))
-}
-
-/// Merges each action into the command of the same name, such as `next-error` into `NextError`. If
-/// the command does something else, both stay and its label says more.
-fn without_twins(all: Vec<Command>) -> Vec<Command> {
-    let mut kept: Vec<Command> = Vec::new();
-    for next in all {
-        let name = next.name.replace('-', "");
-        let is_action = !matches!(&next.input, Input::Command(line) if *line == next.name);
-        let is_twin = |known: &&mut Command| is_action && known.name.eq_ignore_ascii_case(&name);
-        match kept.iter_mut().find(is_twin) {
-            Some(twin) if next.input.is_equivalent(&twin.input) => {
-                twin.input = next.input;
-                if name != next.name {
-                    twin.help += &format!(" ({})", next.name);
-                }
-            }
-            Some(twin) => {
-                twin.name += &match twin.arguments {
-                    "" => " (command)".into(),
-                    arguments => format!(" {arguments}"),
-                };
-                kept.push(next);
-            }
-            None => kept.push(next),
-        }
-    }
-    kept
-}
-
-fn setting_entry(ws: &Workspace, setting: &'static Setting) -> (Item, Target) {
-    let label = format!("{SETTING_PREFIX}{}", setting.key);
-    let value = format!("= {}", value_of(ws, setting));
-    let item = row(label, &value, &setting.help.replace('`', "\""));
-    let command = match setting.key {
-        settings::THEME => exec::find("Theme"),
-        settings::PER_PROJECT => exec::find("Settings"),
-        _ => None,
-    };
-    let target = command.map_or(Target::Setting(setting), |command| Target::Input {
-        input: Input::command(command.name),
-        arguments: command.arguments,
-    });
-    (item, target)
-}
-
-/// Returns the value of a setting that is in effect.
-pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
-    let default = setting.default_in(ws.session.is_acme());
-    ws.session.setting(setting.key).unwrap_or(default)
 }
 
 /// Lists the windows with the most recently used first and the current one last. Those of other
@@ -174,6 +104,7 @@ pub(super) fn windows(ws: &Workspace, recent: &[WindowId]) -> Entries {
     }
     for (item, target) in &mut entries {
         if let Target::Window(id) = target {
+            name_by_title(ws, *id, item);
             name_terminal(ws, *id, item);
         }
     }
@@ -216,6 +147,20 @@ pub(super) fn projects(ws: &Workspace) -> Entries {
         .into_iter()
         .map(|(_, item, root)| (item, Target::Project(root.into())));
     rows.chain(windows(ws, ws.recent.all())).collect()
+}
+
+/// Labels a tool's window with its title, and moves its directory to the detail.
+fn name_by_title(ws: &Workspace, window: WindowId, item: &mut Item) {
+    let has_titles =
+        ws.geometry.options.has_status_row && ws.terminal(ViewId::Body(window)).is_none();
+    let is_grouped = ws.kind(ViewId::Body(window)).is_docked();
+    let title = names::title(ws.state(), window).filter(|_title| has_titles);
+    if let Some(title) = title {
+        let own = names::own_title(ws.state(), window).filter(|own| is_grouped && *own != title);
+        let directory = split_path(&item.label).0;
+        item.detail = Vec::from_iter(own.as_deref().into_iter().chain([directory])).join(" ");
+        item.label = title;
+    }
 }
 
 /// Labels a terminal with its title, and moves its directory to the detail.

@@ -20,13 +20,20 @@ pub(super) enum Lookup {
 }
 
 impl Lookup {
-    pub(super) fn start(ws: &mut Workspace, directory: &str, paths: &[String]) -> Self {
+    pub(super) fn start(
+        ws: &mut Workspace,
+        directory: &str,
+        paths: &[String],
+        is_folder: bool,
+    ) -> Self {
         let absolute = |name: &String| {
-            if name.starts_with("~/") {
+            let path = if name.starts_with("~/") {
                 name.clone()
             } else {
                 join(directory, name)
-            }
+            };
+            // With a final slash, a file does not match.
+            if is_folder { path + "/" } else { path }
         };
         let names: Vec<_> = paths.iter().map(absolute).collect();
         if names.is_empty() {
@@ -37,7 +44,7 @@ impl Lookup {
             // With a line, a directory does not match.
             mentions: vec![Mention {
                 names,
-                has_line: true,
+                has_line: !is_folder,
             }],
         };
         let id = ws.session.ask(Request::Shell(request));

@@ -30,6 +30,9 @@ use crate::view::grid::Grid;
 
 const YES: &str = "Alt-Shift-Y";
 const NO: &str = "Alt-Shift-N";
+/// The menu's key. Its `Y` also says yes, for a terminal that does not send Alt.
+const MENU: &str = "Ctrl-K";
+const EITHER_YES: &str = "yes (or Ctrl-K Y)";
 /// How long the question is visible before it can be answered.
 const REACTION_MS: u64 = 400;
 /// The pause in input after which a question appears that no command is waiting for. It is longer
@@ -37,6 +40,7 @@ const REACTION_MS: u64 = 400;
 const PAUSE_MS: u64 = 1000;
 /// A narrower screen needs the room for the keys.
 const TITLE_SCREEN_WIDTH_MIN: u16 = 72;
+const MENU_SCREEN_WIDTH_MIN: u16 = 80;
 /// The columns that a long subject leaves for the name of a tool, or for the danger.
 const DETAIL_WIDTH: u16 = 30;
 
@@ -215,6 +219,8 @@ pub(crate) struct TrustPrompt {
     question: Option<Question>,
     stage: Stage,
     sent: Option<Sent>,
+    /// The question that the menu has replaced, and whether no other key has arrived since.
+    behind_menu: Option<(Question, bool)>,
     /// The text that the user has just agreed to run.
     approved: Option<Command>,
     /// The topics that the user has been asked about. Only a command asks again.
@@ -288,6 +294,11 @@ impl TrustPrompt {
 
     /// Sees each input as it arrives from the front end. Returns whether it is used up.
     pub(crate) fn on_arrival(&mut self, ws: &mut Workspace, input: &Input) -> bool {
+        let behind_menu = self.behind_menu.take().filter(|(_, is_new)| *is_new);
+        self.behind_menu = behind_menu.map(|(question, _)| (question, false));
+        if self.stage == Stage::Answerable && input.is_key(MENU) {
+            self.behind_menu = self.question.take().map(|question| (question, true));
+        }
         let is_visible = self.stage != Stage::Hidden;
         let is_used = match *input {
             Input::Key(key) if is_visible => {
@@ -297,7 +308,12 @@ impl TrustPrompt {
                 }
                 key.code == Code::Esc
             }
-            Input::Mouse(mouse) => is_visible && mouse.is_press() && mouse.y < question::HEIGHT,
+            Input::Mouse(mouse) => {
+                let has_status_row = ws.geometry.options.has_status_row;
+                is_visible
+                    && mouse.is_press()
+                    && question::covers(ws.geometry.size, has_status_row, mouse.y)
+            }
             _ => false,
         };
         if is_used && let Some(question) = &self.question {
@@ -305,6 +321,17 @@ impl TrustPrompt {
         }
         self.dismiss(ws, input);
         is_used
+    }
+
+    /// Says yes to the question that the user has opened the menu on.
+    pub(super) fn answer_from_menu(&mut self, ws: &mut Workspace) -> Result {
+        let Some((question, _)) = self.behind_menu.take() else {
+            return miss("there is no question to answer; the palette's Trust trusts the project");
+        };
+        self.question = Some(question);
+        self.stage = Stage::Answerable;
+        self.answer(ws, Action::Trust);
+        Ok(())
     }
 
     fn answer(&mut self, ws: &mut Workspace, action: Action) {
@@ -389,11 +416,16 @@ impl TrustPrompt {
             return;
         };
         let (title, short_title, detail) = asked.wording();
+        let yes = if grid.has_status_row && grid.size.width >= MENU_SCREEN_WIDTH_MIN {
+            EITHER_YES
+        } else {
+            "yes"
+        };
         let answers: &[_] = match asked.need {
             Need::Consent(_) | Need::Sudo | Need::Forget | Need::Binary(_) => {
-                &[(YES, "yes"), ("Esc", "no")]
+                &[(YES, yes), ("Esc", "no")]
             }
-            Need::Code(_) | Need::Files { .. } => &[(YES, "yes"), (NO, "no"), ("Esc", "later")],
+            Need::Code(_) | Need::Files { .. } => &[(YES, yes), (NO, "no"), ("Esc", "later")],
         };
         let contents = Contents {
             title: match grid.size.width {

@@ -236,7 +236,7 @@ fn deleting_a_selected_fold_says_so_and_folds_nothing_else() {
     let mut rig = Rig::folded();
     rig.keys("Shift-Down Backspace");
     assert_eq!(rig.world.status(0), "the edit included 4 folded lines");
-    assert_eq!(rig.rows(), ["   1 top", "   2 last", "   3"]);
+    assert_eq!(rig.rows()[..4], ["   1 top", "   2 last", "   3", ""]);
     rig.keys("Ctrl-Z");
     assert!(rig.hidden().is_empty());
 }

@@ -174,7 +174,12 @@ impl Rig {
         let (grid, area, (left, cells)) =
             (self.world.uis[0].app.grid(), self.area(), self.columns());
         let (dot, screen) = (self.ws().dot(self.view), grid.to_text());
-        for (y, row) in (0..area.height).zip(&rows[first..]) {
+        // A long message covers the last rows, with their scroll bar.
+        let is_uncovered = |y: &u16| grid.content(grid.row(area.y + y)[0]) != Content::Char(' ');
+        for (y, row) in (0..area.height)
+            .take_while(is_uncovered)
+            .zip(&rows[first..])
+        {
             for x in cells.clone() {
                 let blank = if row.is_header { ANY } else { ' ' };
                 let wanted = row.cells.get(left + x).map_or(blank, |cell| cell.0);

@@ -91,7 +91,7 @@ fn the_owners_commands_have_keys_and_buttons() {
     rig.bind("diff", Scope::Output("/t/+Diff".into()), &["s=Go stage"]);
     rig.keys("Alt-O s");
     rig.finish();
-    rig.world.act(0, "b1 s Go stage");
+    rig.world.act(0, "b1 s go stage");
     assert_eq!(rig.commands(), ["Go stage", "Go stage"]);
 }
 

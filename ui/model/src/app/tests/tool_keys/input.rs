@@ -340,6 +340,6 @@ fn a_hidden_command_is_not_in_the_palette() {
                 .set(&format!("Go.hidden = {is_hidden}")),
         );
         rig.keys("Alt-P Shift-G o");
-        assert_eq!(rig.world.screen_has("t: goes"), !is_hidden);
+        assert_eq!(rig.world.screen_has("Goes"), !is_hidden);
     }
 }

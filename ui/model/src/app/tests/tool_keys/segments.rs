@@ -1,17 +1,20 @@
-//! Tools' texts in the top row.
+//! Tools' texts in the row of the status.
 
 use apex_core::protocol::v2::extension::channel::StatusSegment;
 
 use super::*;
 
-fn top_row(rig: &mut Rig) -> String {
+fn row_at(rig: &mut Rig, y: u16) -> String {
     let screen = rig.world.uis[0].app.frame().to_text();
-    screen.lines().next().unwrap().into()
+    screen.lines().nth(y.into()).unwrap().into()
 }
 
 #[test]
 fn the_nearest_segment_is_shown_and_can_be_clicked_until_its_tool_stops() {
-    for layout in ["panes", "columns"] {
+    for (layout, y, shown) in [
+        ("panes", 23, "feature/a-ve…a-branch +2"),
+        ("columns", 0, "[feature/a-ve…a-branch +2]"),
+    ] {
         let mut rig = Rig::new("|");
         rig.world.set("layout", layout);
         let long = "feature/a-very-long-name-of-a-branch +2";
@@ -22,8 +25,8 @@ fn the_nearest_segment_is_shown_and_can_be_clicked_until_its_tool_stops() {
             command: "Go there".into(),
         });
         rig.send(ToUi::Segments(rig.tool, segments.into()));
-        let row = top_row(&mut rig);
-        let x = row.find("[feature/a-ve…a-branch +2]").expect(&row);
+        let row = row_at(&mut rig, y);
+        let x = row.find(shown).expect(&row);
         let x = u16::try_from(row[..x].chars().count()).unwrap();
         let kind = MouseKind::Down(Button::First);
         rig.world.update(
@@ -31,7 +34,7 @@ fn the_nearest_segment_is_shown_and_can_be_clicked_until_its_tool_stops() {
             Event::Input(Input::Mouse(Mouse {
                 kind,
                 x,
-                y: 0,
+                y,
                 is_marked: false,
                 is_shifted: false,
             })),
@@ -39,6 +42,6 @@ fn the_nearest_segment_is_shown_and_can_be_clicked_until_its_tool_stops() {
         rig.world.run();
         assert_eq!(rig.commands(), ["Go there"]);
         rig.send(ToUi::ToolStopped(rig.tool));
-        assert!(!top_row(&mut rig).contains("feature"));
+        assert!(!row_at(&mut rig, y).contains("feature"));
     }
 }

@@ -23,21 +23,23 @@ impl World {
 }
 
 #[test]
-fn the_tag_and_the_cursor_show_the_mode() {
+fn the_status_row_and_the_cursor_show_the_mode() {
     let (mut world, _) = with_file("/t/f", "|one\ntwo\n");
     let (x, y) = world.find(0, "one");
-    for (keys, shown, shape, cursor) in [
-        ("", "1:1   NORMAL", 2, (x, y)),
-        ("2d", "2d  NORMAL", 4, (x, y)),
-        ("<Esc>A", "1:4   INSERT", 6, (x + 3, y)),
-        ("<Esc>R", "REPLACE", 4, (x + 2, y)),
-        ("<Esc>vj", "2:2   VISUAL", 2, (x + 1, y + 1)),
-        ("Vo", "1:2   V-LINE", 2, (x + 1, y)),
-        ("<C-v>qa", "V-BLOCK", 2, (x + 1, y)),
+    for (keys, mode, end, shape, cursor) in [
+        ("", "NORMAL", "1:1", 2, (x, y)),
+        ("2d", "NORMAL", "2d  Space menu  1:1", 4, (x, y)),
+        ("<Esc>A", "INSERT", "1:4", 6, (x + 3, y)),
+        ("<Esc>R", "REPLACE", "1:3", 4, (x + 2, y)),
+        ("<Esc>vj", "VISUAL", "2:2", 2, (x + 1, y + 1)),
+        ("Vo", "V-LINE", "1:2", 2, (x + 1, y)),
+        ("<C-v>qa", "V-BLOCK", "1:2", 2, (x + 1, y)),
     ] {
         world.vim(0, keys);
         let grid = world.uis[0].app.grid();
-        assert!(grid.to_text().contains(shown), "{keys}\n{}", grid.to_text());
+        let text = grid.to_text();
+        let row = text.lines().last().unwrap().trim();
+        assert!(row.starts_with(mode) && row.ends_with(end), "{keys}: {row}");
         assert_eq!(
             (grid.cursor_shape, grid.cursor),
             (shape, Some(cursor)),
@@ -156,6 +158,8 @@ fn a_macro_keeps_pasted_text() {
 #[test]
 fn scrolling_keeps_the_cursor_on_the_screen() {
     let (mut world, view) = with_file("/t/f", &numbered(200));
+    let (width, height) = (80, 25);
+    world.event(0, Event::Resize(Size { width, height }));
     let mut lines = |keys: &str| {
         world.vim(0, keys);
         assert!(world.uis[0].app.grid().cursor.is_some(), "{keys}");
@@ -184,17 +188,21 @@ fn text_from_an_on_screen_keyboard_is_keys() {
 fn the_help_and_the_menu_show_vim_keys() {
     let (mut world, view) = with_file("/t/f", "|ab\n");
     world.vim(0, "<F1>");
-    assert!(world.screen_text().contains("gd ") && !world.screen_text().contains("Ctrl-F"));
+    assert!(
+        world.screen_text().contains("<C-w>v") && !world.screen_text().contains("Ctrl-F"),
+        "{}",
+        world.screen_text()
+    );
     let help = world.uis[0].app.ws.focus.unwrap();
     let text = world.text_in(help);
     world.vim(0, "jddx:1d<CR>");
     assert_eq!(world.text_in(help), text);
     world.vim(0, "q<Space>");
-    assert!(world.screen_text().contains("open a file of the project"));
+    assert!(world.screen_text().contains("Switch file"));
     world.vim(0, "<Esc>g");
-    assert!(!world.screen_text().contains("go to the definition"));
+    assert!(!world.screen_text().contains("Go to definition"));
     world.pass(1000);
-    assert!(world.screen_text().contains("go to the definition"));
+    assert!(world.screen_text().contains("Go to definition"));
     world.vim(0, "~~");
     assert_eq!(world.text_in(view), "AB\n");
 }

@@ -109,7 +109,7 @@ fn every_row_names_an_action_that_exists_and_hides_no_other_row() {
 
 #[test]
 fn each_key_for_a_tool_is_in_the_table_once_and_runs_a_declared_command() {
-    for (_, keys, _, name) in apex_config::presets::VIM_KEYS.iter().flat_map(|it| it.1) {
+    for (keys, _, name) in apex_config::presets::VIM_KEYS.iter().flat_map(|it| it.1) {
         let rows =
             table::rows().filter(|row| matches!(row.meaning, Meaning::Command(it) if it == *name));
         assert_eq!(Vec::from_iter(rows.map(|row| row.keys)), [*keys]);

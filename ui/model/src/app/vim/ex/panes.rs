@@ -137,7 +137,7 @@ pub(super) fn closing(ws: &Workspace) -> Step {
 fn heir(ws: &Workspace) -> Option<WindowId> {
     ws.has_panes().then_some(())?;
     let tree = ws.geometry.panes.shown.tree.as_ref()?;
-    let areas = tree.areas(view::below_top_row(ws.geometry.size));
+    let areas = tree.areas(view::below_top_row(ws.geometry.inner_size()));
     let index = areas
         .iter()
         .position(|(window, _)| Some(*window) == ws.focused_window())?;

@@ -7,10 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use apex_core::ids::{ViewId, WindowId};
 use apex_core::model::buffer::Buffer;
+use apex_core::model::panel::Side;
 use apex_core::model::records::{CONSOLE_CLOSED, PANEL_WIDTHS, PANES, USER_PROJECT};
 use apex_core::model::state::State;
 
 use super::catalog::{Catalog, is_help, last_component};
+use super::fronts::Fronts;
+use super::names;
 use super::projects::{Visit, body};
 use super::recent::RecentWindows;
 use super::scope::Scope;
@@ -35,6 +38,7 @@ pub(crate) struct Panes {
     help: Option<WindowId>,
     /// The panels of tools, and whether this UI shows each.
     docks: BTreeMap<WindowId, bool>,
+    fronts: Fronts,
     /// Whether the windows that open now are another UI's.
     pub(crate) ignores_new: bool,
     /// Whether this UI has set the session's arrangement aside, and so must not store its own.
@@ -87,7 +91,7 @@ impl Panes {
         }
         let moved = std::mem::take(&mut self.scope.moved);
         self.catalog.update(state, &self.scope.elsewhere, moved);
-        self.update_docks(state, focus, is_first || has_moved || !self.ignores_new);
+        let docks = self.open_docks(state, focus, is_first || has_moved || !self.ignores_new);
         for window in self.shown.panes() {
             if !self.catalog.documents.contains(&window) {
                 self.vacate(window, recent);
@@ -110,9 +114,14 @@ impl Panes {
             self.active = self.hidden(recent);
             self.shown.tree = self.active.map(Tree::Pane);
         }
-        if self.shown.tree.is_none() && self.shown.pair.is_none() {
+        let has_bottom = docks.iter().any(|docked| docked.side == Side::Bottom);
+        if self.shown.tree.is_none() && self.shown.pair.is_none() && !has_bottom {
             self.shown.panel = self.shown.panel.or(self.catalog.outputs.last().copied());
         }
+        // A console is shown and hidden as its transcript.
+        let raised = focus.map(|window| transcript_of(state, window));
+        let output = &mut self.shown.panel;
+        self.shown.docks.panels = self.fronts.update(state, docks, output, raised);
         let kept = focus.or(self.active);
         self.shown.zoomed.take_if(|zoomed| Some(*zoomed) != kept);
     }
@@ -144,13 +153,43 @@ impl Panes {
         self.scope.adopt(window);
     }
 
-    fn update_docks(&mut self, state: &State, focus: Option<WindowId>, shows_new: bool) {
-        // A console is shown and hidden as its transcript.
-        let whole = |window| {
-            state
-                .console_windows(window)
-                .map_or(window, |[transcript, _]| transcript)
-        };
+    /// Brings the panels at the bottom that `is_wanted` to the front, from the next update on.
+    pub(crate) fn raise_at_bottom(&mut self, is_wanted: impl Fn(WindowId) -> bool) {
+        let all = self.fronts.at(Side::Bottom).map(|docked| docked.window);
+        for window in Vec::from_iter(all.filter(|window| is_wanted(*window))) {
+            self.fronts.raise(window);
+        }
+    }
+
+    /// Returns a window and a title for each panel or group of a side. Outputs with one title, such
+    /// as those of several directories, share a tab.
+    pub(crate) fn tabs(&self, state: &State, side: Side) -> Vec<(WindowId, String)> {
+        let docked = self.fronts.at(side).map(|docked| docked.window);
+        let outputs = self.catalog.outputs.iter().copied();
+        let outputs = outputs.filter(|_window| side == Side::Bottom);
+        let front = self.shown.docks.at(side).next().map(|docked| docked.window);
+        let front = front.or(self.shown.panel);
+        let mut tabs: Vec<(WindowId, String)> = Vec::new();
+        for window in docked.chain(outputs) {
+            let name = || last_component(body(state, window).map_or("", Buffer::name)).into();
+            let title = names::title(state, window).unwrap_or_else(name);
+            match tabs.iter_mut().find(|(_, known)| *known == title) {
+                Some((known, _)) if Some(window) == front => *known = window,
+                Some(_) => {}
+                None => tabs.push((window, title)),
+            }
+        }
+        tabs
+    }
+
+    /// Returns the panels of tools that this UI shows, in front or behind.
+    fn open_docks(
+        &mut self,
+        state: &State,
+        focus: Option<WindowId>,
+        shows_new: bool,
+    ) -> Vec<Docked> {
+        let whole = |window| transcript_of(state, window);
         let focus = focus.map(whole);
         let all = &self.catalog.docked;
         self.docks.retain(|window, _| all.contains(window));
@@ -181,7 +220,7 @@ impl Panes {
                     size,
                 })
             });
-        self.shown.docks.panels = docked.collect();
+        docked.collect()
     }
 
     /// Shows only the active pane, and leaves only these windows in the file row.
@@ -302,6 +341,12 @@ impl Panes {
             (None, tree) => *tree = None,
         }
     }
+}
+
+/// Returns the transcript of a console's window, and any other window itself.
+fn transcript_of(state: &State, window: WindowId) -> WindowId {
+    let console = state.console_windows(window);
+    console.map_or(window, |[transcript, _]| transcript)
 }
 
 /// Returns whether a console's tool has closed it, and its field is empty.

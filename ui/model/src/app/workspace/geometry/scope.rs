@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use apex_core::ids::{Seq, Shard, ViewId, WindowId};
-use apex_core::model::buffer::is_recovered_name;
 use apex_core::model::state::{Bookmark, State};
 use apex_core::sort::Gather;
 
@@ -191,7 +190,7 @@ impl Scope {
         include(&mut self.strays, window, is_stray);
         let has_project =
             !is_stray || directories(name).any(|root| self.implied.counts.get(root) > 0);
-        !is_here && has_project && !is_urgent(state, window)
+        !is_here && has_project
     }
 
     /// Compares the result with that of reading the whole session.
@@ -200,7 +199,7 @@ impl Scope {
         let projects = self.projects(state);
         let elsewhere = state.windows().map(|(id, _)| id).filter(|id| {
             let owners = projects.of(*id);
-            !owners.contains(&root) && !owners.is_empty() && !is_urgent(state, *id)
+            !owners.contains(&root) && !owners.is_empty()
         });
         assert_eq!(self.elsewhere, elsewhere.collect::<BTreeSet<_>>());
     }
@@ -218,9 +217,4 @@ impl ImpliedRoots {
         self.of.extend(root.map(|root| (window, Rc::from(root))));
         old.is_some_and(|root| self.counts.remove(&root) == 0) || has_appeared
     }
-}
-
-/// Recovered text must not go unnoticed.
-fn is_urgent(state: &State, window: WindowId) -> bool {
-    body(state, window).is_some_and(|buffer| is_recovered_name(buffer.name()))
 }

@@ -1,0 +1,113 @@
+//! The keys that apply only in a comparison or in a list.
+
+use apex_core::ids::ViewId;
+
+use crate::app::workspace::Workspace;
+use crate::app::workspace::kind::WindowKind;
+use crate::input::Input;
+use crate::input::key::{Key, Sequence};
+use crate::input::keymap::{Binding, Keymap, Layer};
+use crate::input::vim::notation;
+use crate::input::vim::word::{Mode, Token, Word};
+
+const SHOW_KEYS: &str = "show-keys";
+
+/// The layers for the focused view.
+#[derive(Debug, Default)]
+pub(crate) struct WindowKeys {
+    view: Option<ViewId>,
+    standard: Layer,
+    vim: Layer,
+    /// The keys that follow vim's `d`.
+    operator: Layer,
+}
+
+impl WindowKeys {
+    pub(crate) fn new(ws: &Workspace, keymap: &Keymap) -> Self {
+        let state = ws.state();
+        let view = ws.command_view();
+        let mut new = Self {
+            view: Some(view),
+            ..Self::default()
+        };
+        for (key, line) in state
+            .buffer_of(view)
+            .into_iter()
+            .flat_map(|id| state.list_keys(id))
+        {
+            let input = Input::Tool {
+                tool: String::new(),
+                line: line.into(),
+            };
+            new.standard
+                .extend(Sequence::parse(key).map(|keys| Binding::new(keys, input)));
+        }
+        let is_side = ws.comparisons.side_of(view).is_some();
+        let is_list = ws.kind(view) == WindowKind::List;
+        let is_read_only = is_list || is_side && ws.require_writable(view).is_err();
+        if is_read_only && ws.has_vim_keys() {
+            // `?` searches backwards.
+            new.add_vim_keys("g?", SHOW_KEYS, "list the keys");
+        } else if is_read_only {
+            let keys = Sequence::parse("?");
+            new.standard
+                .extend(keys.map(|keys| Binding::new(keys, Input::action(SHOW_KEYS))));
+        }
+        let list = ws.comparisons.shown().and_then(|open| open.list(state));
+        let is_in_list = list.map(ViewId::Body) == Some(view);
+        for action in keymap.actions() {
+            let Some([key, vim_keys]) = action.listing.comparison_keys else {
+                continue;
+            };
+            let applies = match action.name {
+                // In the list, these keys close the list as they do any window.
+                "close-comparison" => is_side,
+                "next-compared-file" | "previous-compared-file" if list.is_none() => false,
+                _ => is_side || is_in_list,
+            };
+            if !applies {
+                continue;
+            }
+            let standard =
+                Sequence::parse(key).map(|keys| Binding::new(keys, action.input.clone()));
+            let standard = standard.ok();
+            new.standard
+                .extend(standard.filter(|binding| !keymap.is_bound_by_user(binding)));
+            new.add_vim_keys(vim_keys, action.name, action.help);
+        }
+        new
+    }
+
+    fn add_vim_keys(&mut self, keys: &str, action: &'static str, help: &str) {
+        let (layer, keys) = match keys.strip_prefix('d') {
+            Some(rest) => (&mut self.operator, rest),
+            None => (&mut self.vim, keys),
+        };
+        let keys = Vec::from_iter(notation::parse(keys).into_iter().map(Key::canonical));
+        layer.extend([Binding {
+            source: help.into(),
+            is_vim: true,
+            ..Binding::new(keys.into(), Token::Word(Word::Counted(action)).into())
+        }]);
+    }
+
+    /// Returns the layers that apply in a mode of vim keys, or without them.
+    pub(crate) fn layers(
+        &self,
+        ws: &Workspace,
+        mode: Option<Mode>,
+    ) -> impl Iterator<Item = &Layer> + use<'_> {
+        let layers = match mode {
+            _ if ws.focus != self.view => [None, None],
+            None | Some(Mode::Insert) => [Some(&self.standard), None],
+            Some(Mode::Operator) => [Some(&self.operator), None],
+            Some(Mode::Normal | Mode::Visual | Mode::Panel) => {
+                [Some(&self.standard), Some(&self.vim)]
+            }
+        };
+        layers
+            .into_iter()
+            .flatten()
+            .filter(|layer| layer.iter().next().is_some())
+    }
+}

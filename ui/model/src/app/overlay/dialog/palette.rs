@@ -1,0 +1,157 @@
+//! The palette, as a view of the table, with the settings and the catalogue's tools after it.
+
+use apex_config::actions::Place;
+use apex_config::settings::{self, SETTINGS, Setting};
+use apex_core::ids::RequestId;
+use apex_core::protocol::features::Feature;
+use apex_core::protocol::v2::extension::catalogue::{
+    CatalogueRequest, ListedTool, Listing, ToolState,
+};
+use apex_core::protocol::v2::extension::overlay::Item;
+use apex_core::protocol::v2::extension::{Request, payload};
+
+use super::list::{List, item};
+use super::sources::Target;
+use super::terms::{Standing, Terms};
+use crate::app::bindings::Bindings;
+use crate::app::part::Reply;
+use crate::app::table::Row;
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+use crate::input::keymap::Binding;
+
+const RECENT_COUNT_MAX: usize = 10;
+/// The cells for a row's keys, before its name.
+const KEYS_WIDTH: usize = 22;
+/// A shorter query is not worth searching the catalogues for, which starts a program.
+const CATALOGUE_QUERY_LEN_MIN: usize = 4;
+
+pub(super) type Entry = (Item, Terms, Target);
+
+#[derive(Debug, Default)]
+pub(super) struct Palette {
+    /// The labels of the rows that were chosen, the latest first.
+    recent: Vec<String>,
+    /// The request for the catalogue's tools. An open palette makes at most one.
+    request: Option<RequestId>,
+}
+
+impl Palette {
+    pub(super) fn open(&mut self, ws: &Workspace, bindings: &Bindings) -> Vec<Entry> {
+        self.request = None;
+        let active = bindings.in_editor(ws);
+        let rows = bindings.table(ws).listed_in(Place::Palette);
+        let rows = rows.filter(|row| row.is_offered(ws.state()) && !row.name().is_empty());
+        let rows = rows.map(|row| self.entry(ws, bindings, &active, row));
+        let settings = SETTINGS.iter().map(|setting| setting_entry(ws, setting));
+        rows.chain(settings).collect()
+    }
+
+    pub(super) fn remember(&mut self, label: &str) {
+        self.recent.retain(|known| known != label);
+        self.recent.insert(0, label.into());
+        self.recent.truncate(RECENT_COUNT_MAX);
+    }
+
+    /// Asks for the catalogue's tools once a query is not the name of anything here.
+    pub(super) fn search_catalogue(&mut self, ws: &mut Workspace, query: &str, list: &List) {
+        let can_ask = ws.session.client.daemon_features().has(Feature::Catalogue)
+            && ws.session.client.can_lead()
+            && !ws.session.is_offline();
+        let is_wanted = query.len() >= CATALOGUE_QUERY_LEN_MIN && !list.has_exact_match();
+        if self.request.is_none() && can_ask && is_wanted {
+            let search = CatalogueRequest::Search(String::new());
+            self.request = Some(ws.session.ask(Request::Catalogue(search)));
+        }
+    }
+
+    /// Returns the rows for the tools that the user does not have. A failure only leaves them out.
+    pub(super) fn on_reply(&self, request: RequestId, reply: &Reply) -> Vec<Entry> {
+        let answer = reply
+            .as_ref()
+            .ok()
+            .filter(|_answer| self.request == Some(request));
+        let listing = answer.and_then(|answer| payload::decode::<Listing>(answer).ok());
+        let tools = listing.into_iter().flat_map(|listing| listing.tools);
+        tools.filter_map(tool_entry).collect()
+    }
+
+    fn entry(&self, ws: &Workspace, bindings: &Bindings, active: &[Binding], row: &Row) -> Entry {
+        let mut keys = bindings.keys_of(ws, active, row).into_iter();
+        let mut shown = keys.next().unwrap_or_default();
+        if let Some(second) = keys.find(|second| shown.len() + second.len() + 2 <= KEYS_WIDTH) {
+            shown = format!("{shown}, {second}");
+        }
+        let age = self.recent.iter().position(|label| label == row.label());
+        let terms = Terms {
+            names: [row.name(), row.action].map(String::from).into(),
+            label: row.label().into(),
+            phrases: format!("{}, {} {}", row.listing.words, row.tool, row.label()),
+            help: row.help.clone(),
+            standing: match age {
+                _ if !row.applies(ws) => Standing::Elsewhere,
+                Some(age) => Standing::Recent(age),
+                None if row.listing.places.contains(&Place::Help) => Standing::Main,
+                None if row.path().is_some() => Standing::Common,
+                None => Standing::Applicable,
+            },
+        };
+        let detail = format!("{shown:KEYS_WIDTH$} {}", row.name());
+        let target = Target::Input {
+            input: row.input.clone(),
+            arguments: row.arguments,
+        };
+        (item(row.label().into(), detail), terms, target)
+    }
+}
+
+/// Returns the value of a setting that is in effect.
+pub(super) fn value_of<'a>(ws: &'a Workspace, setting: &Setting) -> &'a str {
+    let default = setting.default_in(ws.session.is_acme());
+    ws.session.setting(setting.key).unwrap_or(default)
+}
+
+fn setting_entry(ws: &Workspace, setting: &'static Setting) -> Entry {
+    let label = format!("Settings: {}", setting.key);
+    let help = setting.help.replace('`', "\"");
+    let detail = format!("= {:9} {help}", value_of(ws, setting));
+    let target = match setting.key {
+        settings::THEME => command("Theme".into()),
+        settings::PER_PROJECT => command("Settings".into()),
+        _ => Target::Setting(setting),
+    };
+    let terms = Terms {
+        names: Vec::new(),
+        label: label.clone(),
+        phrases: setting.key.into(),
+        help,
+        standing: Standing::Setting,
+    };
+    (item(label, detail), terms, target)
+}
+
+/// Choosing it shows the tool in the list of tools, which asks before anything is installed.
+fn tool_entry(tool: ListedTool) -> Option<Entry> {
+    let verb = match tool.state {
+        ToolState::Available => "Install",
+        ToolState::Waiting | ToolState::Disabled => "Enable",
+        ToolState::Enabled => return None,
+    };
+    let label = format!("{verb} the tool {}", tool.name);
+    let target = command(format!("Tools {}", tool.name));
+    let terms = Terms {
+        names: Vec::new(),
+        label: label.clone(),
+        phrases: String::new(),
+        help: tool.summary.clone(),
+        standing: Standing::Catalogue,
+    };
+    Some((item(label, tool.summary), terms, target))
+}
+
+fn command(line: String) -> Target {
+    Target::Input {
+        input: Input::command(line),
+        arguments: "",
+    }
+}

@@ -1,0 +1,319 @@
+//! The keys of the focused panel or comparison: one row of hints, and the list that `?` shows.
+
+use std::rc::Rc;
+
+use apex_core::ids::{Seq, Shard, ViewId};
+use apex_core::model::comparison::Comparison;
+use apex_core::model::keymap::Scope;
+use apex_core::sort::Sort;
+
+use super::hotspots::{Hotspot, Hotspots, width};
+use crate::app::bindings::window_keys::WindowKeys;
+use crate::app::bindings::{Bindings, is_plain, menu};
+use crate::app::table::{self, Row, capitalized};
+use crate::app::workspace::Workspace;
+use crate::app::workspace::geometry::names::words_of;
+use crate::input::Input;
+use crate::input::key::{Code, Key};
+use crate::input::keymap::Binding;
+use crate::input::vim::notation;
+use crate::layout::Rect;
+use crate::layout::wrap::spelled;
+use crate::theme::{Role, Surface};
+use crate::view::floating::keys::{Hint, KeyHints};
+use crate::view::grid::Grid;
+
+const SHOW_KEYS: Input = Input::action("show-keys");
+
+#[derive(Debug, Default)]
+pub(crate) struct Hints {
+    /// Those with a hint. The last one lists all keys.
+    offers: Vec<Offer>,
+    inputs: Option<Inputs>,
+}
+
+/// What the keys and the hints were made from.
+#[derive(Debug, PartialEq, Eq)]
+struct Inputs {
+    focus: Option<ViewId>,
+    record: Option<Comparison>,
+    /// Tools' keymaps are in the metalog.
+    meta: Option<Seq>,
+    has_vim_keys: bool,
+    section: Option<String>,
+    /// Tools' states, on which their rows can depend.
+    statuses: Vec<String>,
+}
+
+/// Something that the user can do in the window.
+#[derive(Debug)]
+struct Offer {
+    key: String,
+    label: String,
+    heading: String,
+    hint: String,
+    input: Input,
+    /// The position of its row in the table.
+    rank: usize,
+}
+
+impl Hints {
+    /// Renews the window's keys and their hints if they are out of date.
+    pub(crate) fn update(&mut self, ws: &Workspace, bindings: &mut Bindings) {
+        let has_row = !ws.geometry.options.hinted.is_empty();
+        let mut statuses = Vec::new();
+        if has_row {
+            let segments = ws.segments.values().flatten();
+            statuses.extend(segments.map(|segment| segment.text.clone()));
+        }
+        let inputs = Some(Inputs {
+            focus: ws.focus,
+            record: ws.comparisons.shown().map(|open| open.record.clone()),
+            meta: ws.state().applied(Shard::Meta),
+            has_vim_keys: ws.has_vim_keys(),
+            section: table::section(ws, ws.command_view()),
+            statuses,
+        });
+        if self.inputs == inputs {
+            return;
+        }
+        self.inputs = inputs;
+        bindings.window = WindowKeys::new(ws, &bindings.keymap);
+        self.offers.clear();
+        if has_row {
+            self.offers = offers(ws, bindings);
+            self.offers.retain(|offer| !offer.hint.is_empty());
+            self.offers.push(more(ws, bindings));
+        }
+    }
+
+    pub(crate) fn paint(&self, ws: &Workspace, grid: &mut Rc<Grid>) {
+        let Some(row) = area(ws) else { return };
+        let grid = Rc::make_mut(grid);
+        let plain = Role::plain(Surface::Tag);
+        grid.fill(row, plain);
+        for (offer, at) in self.placed(row) {
+            let at = at.indented(1);
+            grid.words(at, &offer.key, Role::plain(Surface::Status));
+            grid.words(at.indented(offer.key_width()), &offer.hint, plain);
+        }
+    }
+
+    pub(crate) fn add_hotspots(&self, ws: &Workspace, hotspots: &mut Hotspots) {
+        let Some(row) = area(ws) else { return };
+        hotspots.push(row, Hotspot::Blank);
+        let view = ws.command_view();
+        for (offer, at) in self.placed(row) {
+            let spot = match offer.input.clone() {
+                Input::Tool { tool, line } => Hotspot::Tool { view, tool, line },
+                input => Hotspot::Input(input),
+            };
+            hotspots.push(at, spot);
+        }
+    }
+
+    /// Returns the hints that fit whole. The one that leads to the rest is placed first.
+    fn placed(&self, mut row: Rect) -> Vec<(&Offer, Rect)> {
+        let Some((more, others)) = self.offers.split_last() else {
+            return Vec::new();
+        };
+        // The space after the last hint may be outside the row.
+        let Some(mut room) = (row.width + 1).checked_sub(more.width()) else {
+            return Vec::new();
+        };
+        let fits = |offer: &&Offer| {
+            let rest = room.checked_sub(offer.width());
+            room = rest.unwrap_or(room);
+            rest.is_some()
+        };
+        let shown = others.iter().filter(fits).chain([more]);
+        let place = |offer: &Offer| {
+            let width = offer.width().min(row.width);
+            let at = Rect { width, ..row };
+            row = row.indented(width);
+            at
+        };
+        let shown: Vec<_> = shown.collect();
+        shown
+            .iter()
+            .copied()
+            .zip(shown.iter().copied().map(place))
+            .collect()
+    }
+}
+
+impl Offer {
+    fn key_width(&self) -> u16 {
+        width(&self.key) + u16::from(!self.key.is_empty())
+    }
+
+    fn width(&self) -> u16 {
+        width(&self.hint).saturating_add(self.key_width() + 2)
+    }
+}
+
+/// Returns the list of all the focused window's own keys.
+pub(crate) fn list(ws: &Workspace, bindings: &Bindings) -> KeyHints<Key> {
+    let hint = |offer: Offer| Hint {
+        heading: offer.heading,
+        ..Hint::new(offer.key, offer.label, None)
+    };
+    let offers = offers(ws, bindings).into_iter();
+    let hints = offers.filter(|offer| !offer.key.is_empty()).map(hint);
+    KeyHints::new("Keys here".into(), hints.collect())
+}
+
+/// Returns the row below the body of the list, or below both sides of the comparison.
+fn area(ws: &Workspace) -> Option<Rect> {
+    let windows = ws.geometry.visible.windows();
+    let mut hinted = windows.filter(|window| ws.geometry.options.hinted.contains(&window.id));
+    let first = hinted.next()?;
+    let right = hinted.next().unwrap_or(first).area.right();
+    let y = first.body.bottom();
+    (y < first.area.bottom()).then(|| Rect::row(first.area.x, y, right - first.area.x))
+}
+
+fn more(ws: &Workspace, bindings: &Bindings) -> Offer {
+    let key = if ws.require_writable(ws.command_view()).is_ok() {
+        bindings.key_for(ws, &SHOW_KEYS)
+    } else {
+        Some(if ws.has_vim_keys() { "g?" } else { "?" }.into())
+    };
+    Offer {
+        key: key.unwrap_or_default(),
+        label: String::new(),
+        heading: String::new(),
+        hint: "more".into(),
+        input: SHOW_KEYS,
+        rank: 0,
+    }
+}
+
+/// Lists what a comparison's owner offers, then what the window's keys do, in the table's order.
+fn offers(ws: &Workspace, bindings: &Bindings) -> Vec<Offer> {
+    let view = ws.command_view();
+    let table = bindings.table(ws);
+    let general = bindings.in_editor(ws);
+    let local = local_bindings(ws, bindings);
+    let offer = |input: &Input| {
+        let row = table.row_for(ws, input);
+        let own = local
+            .iter()
+            .find(|own| own.target.inputs.first() == Some(input));
+        let key = key_for(ws, bindings, &general, row, own);
+        new_offer(input, row, key, table.rows())
+    };
+    let mut offers = Vec::new();
+    let is_side = ws.comparisons.side_of(view).is_some();
+    if let Some(open) = ws.comparisons.shown().filter(|_open| is_side) {
+        let description = &open.record.description;
+        for line in &description.commands {
+            let mut offer = offer(&tool_input(&description.tool, line));
+            if offer.hint.is_empty() {
+                offer.hint = offer.label.to_lowercase();
+            }
+            offers.push(offer);
+        }
+    }
+    let owned_count = offers.len();
+    for input in local.iter().filter_map(|own| own.target.inputs.first()) {
+        let applies = table.row_for(ws, input).is_none_or(|row| row.applies(ws));
+        let is_new = offers.iter().all(|known| known.input != *input);
+        if applies && is_new && *input != SHOW_KEYS && !matches!(input, Input::Edit(_)) {
+            let mut offer = offer(input);
+            // A list hints at its own keys, and a comparison at the commands that its owner chose.
+            if is_side == matches!(input, Input::Tool { .. }) {
+                offer.hint.clear();
+            }
+            offers.push(offer);
+        }
+    }
+    offers[owned_count..].order_by_key(|offer| offer.rank);
+    offers
+}
+
+/// Returns the bindings that only the focused window has, with that of Enter in a list.
+fn local_bindings(ws: &Workspace, bindings: &Bindings) -> Vec<Binding> {
+    let view = ws.command_view();
+    let mut all = Vec::new();
+    for keymap in bindings.tools.at(ws, view) {
+        if matches!(keymap.scope(), Scope::Output(_) | Scope::Window(_)) {
+            all.extend(keymap.keys_in(ws, view).iter().cloned());
+        }
+    }
+    all.extend(
+        bindings
+            .window
+            .layers(ws, None)
+            .flat_map(|layer| layer.iter().cloned()),
+    );
+    if let Some(dock) = ws
+        .state()
+        .dock_of(view)
+        .filter(|dock| !dock.activate.is_empty())
+    {
+        let enter = vec![Key::new(Code::Enter)].into();
+        all.insert(0, Binding::new(enter, tool_input(dock.tool, dock.activate)));
+    }
+    all
+}
+
+/// Chooses among the window's own key and the usual ones. One that needs Alt is the last resort.
+fn key_for(
+    ws: &Workspace,
+    bindings: &Bindings,
+    general: &[Binding],
+    row: Option<&Row>,
+    own: Option<&Binding>,
+) -> String {
+    let action = row.and_then(|row| bindings.keymap.action(row.action));
+    if let Some([_, keys]) = action.and_then(|action| action.listing.comparison_keys)
+        && ws.has_vim_keys()
+    {
+        return notation::label(&notation::parse(keys));
+    }
+    let name = |binding: &Binding| {
+        Vec::from_iter(binding.keys.iter().map(|key| menu::key_name(*key))).join(" ")
+    };
+    let plain = own.filter(|binding| binding.keys.iter().all(|key| is_plain(*key)));
+    let usual = || bindings.keys_of(ws, general, row?).into_iter().next();
+    let key = plain.map(name).or_else(usual).or_else(|| own.map(name));
+    key.unwrap_or_default()
+}
+
+/// A command without a row, or whose tool gives no hints, is named by its words.
+fn new_offer(input: &Input, row: Option<&Row>, key: String, all: &[Row]) -> Offer {
+    let (tool, words) = match input {
+        Input::Tool { tool, line } => (tool.as_str(), words_of(line).to_lowercase()),
+        _ => ("", String::new()),
+    };
+    let has_hints = all
+        .iter()
+        .any(|row| row.tool == tool && !row.listing.hint.is_empty());
+    let heading = row.map(|row| row.listing.group.clone());
+    Offer {
+        key,
+        label: row.map_or_else(|| capitalized(&words), |row| row.label().into()),
+        heading: match input {
+            Input::Tool { .. } => heading.filter(|heading| !heading.is_empty()),
+            _ => Some("Comparison".into()),
+        }
+        .unwrap_or("Here".into()),
+        hint: match row {
+            Some(row) if has_hints => spelled(&row.listing.hint),
+            _ => spelled(&words),
+        },
+        input: input.clone(),
+        rank: (all
+            .iter()
+            .position(|other| row.is_some_and(|row| std::ptr::eq(row, other))))
+        .unwrap_or(all.len()),
+    }
+}
+
+fn tool_input(tool: &str, line: &str) -> Input {
+    Input::Tool {
+        tool: tool.into(),
+        line: line.into(),
+    }
+}

@@ -1,0 +1,99 @@
+//! The rows of actions and of built-in commands.
+
+use apex_config::actions::{self, Place, Row as Listing, When};
+use apex_core::exec;
+use apex_core::model::state::State;
+
+use super::row::{Row, capitalized};
+use crate::input::{Definition, Input};
+
+/// The command lines of apex's own lists, each with its label and its hint.
+const IN_LISTS: [[&str; 3]; 9] = [
+    ["History restore", "Restore this version", "restore"],
+    ["History select", "Select or deselect", "select"],
+    ["History restore all", "Restore all", "restore all"],
+    ["History -enter", "Compare with now", "compare"],
+    ["History -moment", "List the changes since", "list changes"],
+    ["Tools -row", "Install or manage", "install or manage"],
+    ["Revert", "Take back this edit", "take back"],
+    ["Reapply", "Reapply this text", "reapply"],
+    ["Compare", "Compare", "compare"],
+];
+
+pub(super) fn rows(state: &State, actions: &[Definition]) -> Vec<Row> {
+    let mut rows: Vec<_> = actions.iter().map(of_action).collect();
+    for command in exec::commands() {
+        if exec::is_tool_command(state, command.name) {
+            continue;
+        }
+        let input = Input::command(command.name);
+        match rows.iter_mut().find(|row| row.input.is_equivalent(&input)) {
+            Some(twin) => {
+                twin.listing.run = command.name.into();
+                twin.arguments = command.arguments;
+                twin.help = command.help.into();
+            }
+            None => rows.push(of_command(command)),
+        }
+    }
+    let in_list = |[line, label, hint]: [&str; 3]| {
+        let listing = Listing {
+            run: line.into(),
+            label: label.into(),
+            hint: hint.into(),
+            when: when("panel|comparison"),
+            ..Listing::default()
+        };
+        let tool = String::new();
+        let line = line.into();
+        Row::new(listing, Input::Tool { tool, line })
+    };
+    rows.extend(IN_LISTS.map(in_list));
+    rows
+}
+
+/// Returns whether a row opens a part of the menu, even one that has no rows at present.
+pub(super) fn is_submenu(row: &Row) -> bool {
+    row.action.ends_with("-menu")
+}
+
+fn of_action(action: &Definition) -> Row {
+    let own = action.listing;
+    let listing = Listing {
+        run: action.name.into(),
+        label: match own.label {
+            "" => capitalized(action.help),
+            label => label.into(),
+        },
+        words: own.words.into(),
+        group: own.heading.into(),
+        menu: actions::parse_menu(own.menu).expect("a test reads every row"),
+        when: when(own.when),
+        hint: own.hint.into(),
+        places: own.places.into(),
+    };
+    Row {
+        action: action.name,
+        help: action.help.into(),
+        ..Row::new(listing, action.input.clone())
+    }
+}
+
+fn of_command(command: &exec::Command) -> Row {
+    let listing = Listing {
+        run: command.name.into(),
+        label: command.label.into(),
+        words: command.aliases.join(", "),
+        places: vec![Place::Palette],
+        ..Listing::default()
+    };
+    Row {
+        arguments: command.arguments,
+        help: command.help.into(),
+        ..Row::new(listing, Input::command(command.name))
+    }
+}
+
+fn when(conditions: &str) -> When {
+    When::parse(conditions).expect("a test reads every row")
+}

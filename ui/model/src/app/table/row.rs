@@ -1,0 +1,74 @@
+//! One thing that a user can do.
+
+use apex_config::actions::Row as Listing;
+use apex_core::model::state::State;
+
+use super::conditions;
+use crate::app::workspace::Workspace;
+use crate::input::Input;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Row {
+    /// `run` is its name: that of an action, or a command line.
+    pub(crate) listing: Listing,
+    /// The action that runs the same command, if `run` is a command's name.
+    pub(crate) action: &'static str,
+    pub(crate) input: Input,
+    pub(crate) arguments: &'static str,
+    pub(crate) help: String,
+    /// The tool that has supplied it, or empty.
+    pub(crate) tool: String,
+}
+
+impl Row {
+    pub(super) fn new(listing: Listing, input: Input) -> Self {
+        Self {
+            help: listing.label.clone(),
+            listing,
+            action: "",
+            input,
+            arguments: "",
+            tool: String::new(),
+        }
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        &self.listing.run
+    }
+
+    pub(crate) fn label(&self) -> &str {
+        &self.listing.label
+    }
+
+    /// Returns the keys under which the menu shows it. A row without a heading is not shown.
+    pub(crate) fn path(&self) -> Option<&[char]> {
+        let first = self.listing.menu.first()?;
+        (!self.listing.group.is_empty()).then_some(first)
+    }
+
+    /// Returns whether something would run it. A bundled tool may be absent or not granted.
+    pub(crate) fn is_offered(&self, state: &State) -> bool {
+        let word = self.name().split(' ').next().unwrap_or_default();
+        self.tool.is_empty() || word.is_empty() || state.meta().tool_of(word).is_some()
+    }
+
+    pub(crate) fn applies(&self, ws: &Workspace) -> bool {
+        self.is_offered(ws.state()) && conditions::hold(ws, &self.listing.when, &self.tool)
+    }
+
+    /// Returns whether it stands for an input. A tool's command is the same wherever it is bound.
+    pub(crate) fn is_for(&self, input: &Input) -> bool {
+        match input {
+            Input::Tool { tool, line } => *tool == self.tool && line == self.name(),
+            Input::Command(line) if line == self.name() => !matches!(self.input, Input::Action(_)),
+            _ => self.input.is_equivalent(input),
+        }
+    }
+}
+
+/// Turns a description into a label.
+pub(crate) fn capitalized(text: &str) -> String {
+    let mut chars = text.chars();
+    let first = chars.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(chars).collect()
+}
