@@ -191,7 +191,7 @@ impl Apply {
 
     fn summary(&self) -> String {
         format!(
-            "Changed {} in {}{}. Putall saves, Undo reverts.",
+            "Changed {} in {}{}. Save all (Putall) saves, Undo reverts.",
             count(self.proposed.len(), "line"),
             count(self.starts.len(), "file"),
             self.shortfall().replace('\n', "\\n")

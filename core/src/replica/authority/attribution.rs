@@ -217,11 +217,7 @@ impl Authority {
                 Change::Board { name, .. } => {
                     self.announce_to_all(cause, &Subject::Rewrite(name.clone()), out);
                 }
-                other => {
-                    if let Some(docking) = other.docking() {
-                        self.announce_to_all(cause, &Subject::Rewrite(docking.name.into()), out);
-                    }
-                }
+                _ => {}
             }
             if leader != cause.ui && moves_focus(change) {
                 self.announce(cause.ui, cause, Subject::Missed(change.clone()), out);

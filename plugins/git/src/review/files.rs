@@ -10,6 +10,7 @@ use apex_sdk::{Call, Error, Event, Result};
 use crate::diff::change::Change;
 use crate::diff::subject::Subject;
 use crate::diff::view::Diffs;
+use crate::panel;
 use crate::path::Path;
 use crate::repository::Repository;
 use crate::review::seen;
@@ -17,7 +18,6 @@ use crate::review::source::{Listing, Source, Target};
 use crate::tasks::Task;
 use crate::watcher::Watcher;
 use crate::windows::Kind;
-use crate::panel;
 
 const ROW_COUNT_MAX: usize = 5000;
 const MESSAGE: &str = "message";

@@ -113,7 +113,7 @@ async fn choose<'a>(
     }
     let items = actions.iter().map(|action| Item {
         label: action.title.clone(),
-        detail: one_line(action.body["kind"].as_str().unwrap_or_default()),
+        detail: kind_in_words(action.body["kind"].as_str().unwrap_or_default()).into(),
         location: None,
     });
     let id = overlays::pick(call.call, &picker(call, context.project()))?;
@@ -247,5 +247,14 @@ pub(super) async fn execute(server: &Server, command: &Value, summary: &str) -> 
             Err(Error::failed(format!("{summary}, then {}", error.message)))
         }
         Err(error) => Err(error),
+    }
+}
+
+fn kind_in_words(kind: &str) -> &'static str {
+    match kind.split('.').next() {
+        Some("quickfix") => "fix",
+        Some("refactor") => "refactoring",
+        Some("source") => "whole file",
+        _ => "",
     }
 }

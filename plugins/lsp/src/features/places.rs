@@ -229,8 +229,18 @@ pub async fn choose(call: &Call, options: &Picker, labels: &[String]) -> Result<
 
 /// Returns the options of a plain picker that is named after its command.
 pub fn picker(call: &Call, project: &str) -> Picker {
+    let title = match call.name() {
+        "Actions" => "Quick fix",
+        "AllSymbols" => "Project symbols",
+        "Def" => "Definitions",
+        "Diagnostics" => "Problems",
+        "Impl" => "Implementations",
+        "Refs" => "References",
+        "TypeDef" => "Type definitions",
+        name => name,
+    };
     Picker {
-        title: call.name().into(),
+        title: title.into(),
         query: String::new(),
         directory: project.into(),
         live: false,

@@ -371,7 +371,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("New column", ""),
         call("focus-tag", "F4, Alt-T", "switch between tag and body",
             |_, ws| { windows::tag_or_body(ws); Ok(()) })
-            .label("Go to the tag", "").menu("w t", "Go to"),
+            .label("Edit the title line", "go to the tag").menu("w t", "Go to"),
         call("focus-column-tag", "Alt-K", "go to the column's tag",
             |_, ws| { windows::focus_column_tag(ws); Ok(()) }),
         call("focus-top-row", "Alt-O", "go to the session's tag",

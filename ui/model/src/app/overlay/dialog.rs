@@ -144,8 +144,7 @@ impl Dialogs {
 
     pub(crate) fn show_projects(&mut self, ws: &mut Workspace) {
         let entries = sources::projects(ws);
-        // A bare name is that of a folder beside this project.
-        let beside = ws.project().map(|root| exec::path::join(root, ".."));
+        let root = ws.project().unwrap_or("/").into();
         let dialog = self.show(
             ws,
             "Projects (or type a folder's path)",
@@ -153,7 +152,7 @@ impl Dialogs {
             Owner::Lost,
         );
         dialog.picker.unlisted = Unlisted::Folder;
-        dialog.picker.options.directory = beside.unwrap_or_else(|| "/".into());
+        dialog.picker.options.directory = root;
         dialog.fill(entries);
     }
 

@@ -7,14 +7,15 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::app::workspace::Workspace;
 use crate::view::file_row::shortened;
 
-/// Together they take at most one of this many columns.
-const SCREEN_SHARE: usize = 3;
+/// How many thirds of the width they may take, beside a tag and in a row of their own.
+const THIRDS: [usize; 2] = [1, 2];
 /// A shorter remainder would say nothing.
 const WIDTH_MIN: usize = 8;
 
 /// Returns the texts for the user's directory that fit, each with its tool.
 pub(crate) fn shown(ws: &Workspace) -> Vec<(AttachmentId, String)> {
-    let mut room = usize::from(ws.geometry.size.width) / SCREEN_SHARE;
+    let thirds = THIRDS[usize::from(ws.geometry.options.has_status_row)];
+    let mut room = usize::from(ws.geometry.size.width) * thirds / 3;
     let mut shown = Vec::new();
     for &tool in ws.segments.keys() {
         if let Some(segment) = nearest(ws, tool).filter(|_| room >= WIDTH_MIN) {

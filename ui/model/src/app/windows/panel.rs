@@ -36,6 +36,8 @@ const MESSAGE_COUNT_MAX: u64 = 1024;
 pub(crate) struct Panel {
     /// `None` until the first update, which opens nothing.
     outputs: Option<BTreeMap<WindowId, Output>>,
+    /// The versions of the tools' lists at the bottom, as of the last update.
+    lists: BTreeMap<WindowId, Version>,
     /// The window in the panel and its height, at the last update.
     shown: Option<(WindowId, u16)>,
     /// The window that toggling the panel shows.
@@ -82,7 +84,7 @@ impl Panel {
             return ws.causes.forget_written(ws.session.node());
         }
         adopt_answers(ws, printed, before.as_ref());
-        raise_answers(ws);
+        self.raise_results(ws, awaits_tool);
         ws.arrange();
         let is_running = !running_commands(ws).is_empty();
         // Tools show their results in windows of their own, and print mostly errors.
@@ -139,6 +141,25 @@ impl Panel {
             announce(ws, window, from, self.command == Progress::Failed);
         }
         self.fit(ws);
+    }
+
+    /// Uncovers a list at the bottom that the user's last command has changed, as `Test` does.
+    fn raise_results(&mut self, ws: &mut Workspace, awaits_tool: bool) {
+        let node = ws.session.node();
+        let (state, meta) = (node.state(), node.state().meta());
+        let mut own = meta.execs.iter().rev().filter(|_exec| awaits_tool);
+        let last = own.find(|exec| exec.asked_by == node.attachment());
+        let tool = last.and_then(|exec| meta.tool_of(exec.text.split_whitespace().next()?));
+        let before = std::mem::take(&mut self.lists);
+        ws.geometry.panes.raise_at_bottom(|window| {
+            let body = ViewId::Body(window);
+            let buffer = state.buffer_of(body).and_then(|id| state.buffer(id));
+            let Some((dock, buffer)) = state.dock_of(body).zip(buffer) else {
+                return false;
+            };
+            self.lists.insert(window, buffer.version());
+            tool == Some(dock.tool) && before.get(&window) != Some(&buffer.version())
+        });
     }
 
     /// Opens and focuses the panel, or closes it.
@@ -280,16 +301,6 @@ fn adopt_answers(
             ws.geometry.panes.shown.panel = Some(window);
         }
     }
-}
-
-/// Uncovers the panels in which tools have just answered the user's command.
-fn raise_answers(ws: &mut Workspace) {
-    let (state, causes) = (ws.session.node().state(), &ws.causes);
-    ws.geometry.panes.raise_at_bottom(|window| {
-        let body = state.buffer_of(ViewId::Body(window));
-        let name = body.and_then(|id| state.buffer(id)).map(Buffer::name);
-        name.and_then(|name| causes.writer(name)) == Some(Writer::Answer)
-    });
 }
 
 /// Shows a window's output without moving the focus. The text after `from` may become a message.

@@ -7,7 +7,7 @@ use apex_core::protocol::v2::{Answer, ErrorMessage};
 
 use super::list::List;
 use super::preview::Preview;
-use super::unlisted::Lookup;
+use super::unlisted::{self, Lookup};
 use crate::app::input::gate::CANCEL_KEY;
 use crate::app::overlay::line;
 use crate::app::windows::recent_files;
@@ -211,7 +211,10 @@ impl Picker {
             let name = self.options.query.trim();
             let paths = match self.unlisted {
                 Unlisted::File => self.list.missing_paths(),
-                Unlisted::Folder => Vec::from_iter(self.list.lacks(name).then(|| name.into())),
+                Unlisted::Folder if self.list.lacks(name) => {
+                    unlisted::folders(&self.options.directory, name)
+                }
+                Unlisted::Folder => Vec::new(),
                 Unlisted::New(detail) => {
                     if name.len() <= NAME_LEN_MAX {
                         self.list.add_new(name, detail);

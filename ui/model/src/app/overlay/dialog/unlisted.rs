@@ -33,7 +33,11 @@ impl Lookup {
                 join(directory, name)
             };
             // With a final slash, a file does not match.
-            if is_folder { path + "/" } else { path }
+            if is_folder && !path.ends_with('/') {
+                path + "/"
+            } else {
+                path
+            }
         };
         let names: Vec<_> = paths.iter().map(absolute).collect();
         if names.is_empty() {
@@ -65,5 +69,37 @@ impl Lookup {
             Ok(Answer::Lines(lines)) => lines.get(1),
             _ => None,
         }
+    }
+}
+
+/// Returns the folders that a name can mean in a project. A bare one can also be beside it.
+pub(super) fn folders(root: &str, name: &str) -> Vec<String> {
+    if name.starts_with(['/', '~']) {
+        return vec![name.into()];
+    }
+    let parent = |folder: &str| {
+        let above = folder.trim_end_matches('/').rsplit_once('/');
+        format!("{}/", above.map_or("", |(above, _)| above))
+    };
+    let path = format!("{name}/");
+    let (mut folder, mut rest) = (root.to_owned(), path.as_str());
+    while let Some(below) = rest.strip_prefix("../") {
+        (folder, rest) = (parent(&folder), below);
+    }
+    let beside = (!name.starts_with('.')).then(|| join(&parent(root), rest));
+    Vec::from_iter(beside.into_iter().chain([join(&folder, rest)]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_is_named_from_the_project_or_beside_it() {
+        assert_eq!(folders("/a/b/", "c"), ["/a/c/", "/a/b/c/"]);
+        assert_eq!(folders("/a/b/", "../c"), ["/a/c/"]);
+        assert_eq!(folders("/a/b/", "./c"), ["/a/b/c/"]);
+        assert_eq!(folders("/a/b/", "../../.."), ["/"]);
+        assert_eq!(folders("/a/b/", "~/c"), ["~/c"]);
     }
 }

@@ -12,7 +12,7 @@ fn row_at(rig: &mut Rig, y: u16) -> String {
 #[test]
 fn the_nearest_segment_is_shown_and_can_be_clicked_until_its_tool_stops() {
     for (layout, y, shown) in [
-        ("panes", 23, "feature/a-ve…a-branch +2"),
+        ("panes", 23, "[feature/a-very-long-name-of-a-branch +2]"),
         ("columns", 0, "[feature/a-ve…a-branch +2]"),
     ] {
         let mut rig = Rig::new("|");

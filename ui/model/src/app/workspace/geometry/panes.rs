@@ -154,7 +154,7 @@ impl Panes {
     }
 
     /// Brings the panels at the bottom that `is_wanted` to the front, from the next update on.
-    pub(crate) fn raise_at_bottom(&mut self, is_wanted: impl Fn(WindowId) -> bool) {
+    pub(crate) fn raise_at_bottom(&mut self, mut is_wanted: impl FnMut(WindowId) -> bool) {
         let all = self.fronts.at(Side::Bottom).map(|docked| docked.window);
         for window in Vec::from_iter(all.filter(|window| is_wanted(*window))) {
             self.fronts.raise(window);
