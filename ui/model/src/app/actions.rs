@@ -524,7 +524,7 @@ const TABLE: &[(&str, &[Row])] = &[
         ask("toggle-terminal", "Alt-$, Ctrl-`, Alt-`", "show or hide the project's terminal",
             |_, ws| terminal::project::toggle(ws))
             .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`")
-            .label("Terminal", "toggle terminal, shell, console, leave terminal")
+            .label("Show/hide terminal", "terminal, toggle terminal, shell, console, leave terminal")
             .menu("t", "Show").listed(MAIN),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")

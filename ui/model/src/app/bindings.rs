@@ -163,7 +163,11 @@ impl Bindings {
 
     /// Drops the table after a change to the session, unless that is known not to affect it.
     pub(crate) fn outdate_table(&mut self, change: Option<&MetaOp>) {
-        let families = [&records::TOOL_ACTIONS, &records::TOOL_COMMANDS];
+        let families = [
+            &records::TOOL_ACTIONS,
+            &records::TOOL_COMMANDS,
+            &records::BUNDLED_TOOL,
+        ];
         let is_affected = match change {
             Some(MetaOp::Setting { key, .. }) => {
                 records::COMMAND.parameter(key).is_some()

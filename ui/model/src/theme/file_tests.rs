@@ -394,5 +394,13 @@ fn changed_rows_are_legible_in_the_dark_theme_with_256_colours() {
             let contrast = rgb::contrast(shown(style.ink), shown(style.ground));
             assert!(contrast >= 6.5, "{names:?}: {contrast}");
         }
+        let names = [side, "ui.row", side, "ui.changed"].map(Rc::from);
+        let changed = scheme.style(Role::default(), &names, Depth::Indexed).ground;
+        let expected = if side == "diff.plus" {
+            [0, 0x87, 0]
+        } else {
+            [0x87, 0, 0]
+        };
+        assert_eq!(to_rgb(changed), Some(expected));
     }
 }

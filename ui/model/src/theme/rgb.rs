@@ -89,6 +89,15 @@ pub(super) fn tint(colour: Rgb, background: Rgb) -> Option<Rgb> {
     (range > GREY_RANGE_MAX).then(|| colour.map(step))
 }
 
+/// Returns the next colour of xterm's cube with the same hue, if this is a [`tint`] of black.
+pub(super) fn brighter_tint(colour: Rgb) -> Option<Rgb> {
+    let [off, low, high] = [0, 1, 2].map(|index| STEPS[index]);
+    let is_tint = colour.contains(&off)
+        && colour.contains(&low)
+        && colour.iter().all(|value| [off, low].contains(value));
+    is_tint.then(|| colour.map(|value| if value == low { high } else { off }))
+}
+
 /// Returns `text` in steps towards black or white, whichever stands out more on `background`.
 pub(super) fn shades(text: Rgb, background: Rgb) -> impl Iterator<Item = Rgb> {
     let goal = if is_light(background) { 0 } else { 255 };

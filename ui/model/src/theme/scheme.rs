@@ -209,9 +209,9 @@ impl Scheme {
         if name == CHANGED_WORD
             && let Some((ground, ink)) = exact(below.ground).zip(exact(below.ink))
         {
-            patch
-                .background
-                .get_or_insert(from_rgb(rgb::mix(ground, ink, CHANGED_PERCENT)));
+            let deeper = rgb::brighter_tint(ground).filter(|_tint| depth == Depth::Indexed);
+            let shade = deeper.unwrap_or_else(|| rgb::mix(ground, ink, CHANGED_PERCENT));
+            patch.background.get_or_insert(from_rgb(shade));
         }
         if let Some((own, below)) = patch.background.and_then(exact).zip(exact(below.ground))
             && HIGHLIGHTS.contains(&name)

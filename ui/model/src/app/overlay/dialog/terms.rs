@@ -15,7 +15,7 @@ enum Closeness {
     Name,
     /// The query is its label.
     Label,
-    /// The query is a name in any case, or one of its other phrases.
+    /// The query has the words of its label, of a name, or of one of its other phrases.
     Phrase,
     /// Its label or a name starts with the query.
     Start,
@@ -107,9 +107,9 @@ impl Terms {
             Closeness::Name
         } else if wanted.is_empty() {
             self.label.contains(query).then_some(Closeness::InLabel)?
-        } else if label == wanted {
+        } else if self.label.eq_ignore_ascii_case(query) {
             Closeness::Label
-        } else if names.iter().chain(&phrases).any(|own| *own == wanted) {
+        } else if titles().chain(&phrases).any(|own| *own == wanted) {
             Closeness::Phrase
         } else if titles().any(|own| own.join(" ").starts_with(&wanted.join(" "))) {
             Closeness::Start

@@ -19,12 +19,9 @@ pub(crate) fn title(state: &State, window: WindowId) -> Option<String> {
     if is_output_terminal(state, window) {
         return Some("Program".into());
     }
-    let window = state
-        .console_windows(window)
-        .map_or(window, |[transcript, _]| transcript);
     let name = scratch_name(state, window)?;
     let owner = state
-        .any_dock_of(ViewId::Body(window))
+        .any_dock_of(ViewId::Body(transcript_of(state, window)))
         .map(|dock| dock.tool);
     let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
     match actions::title(state.meta(), stem, owner) {
@@ -38,8 +35,14 @@ pub(crate) fn own_title(state: &State, window: WindowId) -> Option<String> {
     of_name(scratch_name(state, window)?)
 }
 
+/// Returns the transcript of a console's window, and any other window itself.
+pub(super) fn transcript_of(state: &State, window: WindowId) -> WindowId {
+    let console = state.console_windows(window);
+    console.map_or(window, |[transcript, _]| transcript)
+}
+
 fn scratch_name(state: &State, window: WindowId) -> Option<&str> {
-    let id = state.buffer_of(ViewId::Body(window))?;
+    let id = state.buffer_of(ViewId::Body(transcript_of(state, window)))?;
     let is_scratch = state.buffer(id)?.kind() == BufferKind::Scratch;
     (is_scratch && state.term(id.term()).is_none()).then(|| last_component(state.shown_name(id)))
 }

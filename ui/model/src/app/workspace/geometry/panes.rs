@@ -13,7 +13,7 @@ use apex_core::model::state::State;
 
 use super::catalog::{Catalog, is_help, last_component};
 use super::fronts::Fronts;
-use super::names;
+use super::names::{self, transcript_of};
 use super::projects::{Visit, body};
 use super::recent::RecentWindows;
 use super::scope::Scope;
@@ -341,12 +341,6 @@ impl Panes {
             (None, tree) => *tree = None,
         }
     }
-}
-
-/// Returns the transcript of a console's window, and any other window itself.
-fn transcript_of(state: &State, window: WindowId) -> WindowId {
-    let console = state.console_windows(window);
-    console.map_or(window, |[transcript, _]| transcript)
 }
 
 /// Returns whether a console's tool has closed it, and its field is empty.

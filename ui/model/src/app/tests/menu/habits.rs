@@ -1,0 +1,76 @@
+//! The menu beside macros, pastes, other UIs, slow files and small screens.
+
+use super::*;
+
+#[test]
+fn a_macro_is_recorded_and_played_through_the_menu() {
+    let mut world = equipped(80);
+    world.keys("Ctrl-K Shift-E q x Ctrl-K Shift-E d Ctrl-K Shift-E q Ctrl-K Shift-E Shift-Q");
+    let expected = "xA.RS\nxxA.RS\nxxA.RS\n";
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), expected);
+
+    let mut world = equipped(80);
+    world.set("keys", "vim");
+    world.vim(0, "qa<Space>Edq2@a");
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), "A.RS\n".repeat(4));
+}
+
+#[test]
+fn a_count_before_the_menu_does_not_reach_the_next_command() {
+    for keys in ["3<Space><Esc>x", "3<Space>zx"] {
+        let mut world = equipped(80);
+        world.set("keys", "vim");
+        world.vim(0, keys);
+        assert_eq!(world.text_of("/t/a.rs").unwrap(), ".RS\n", "{keys}");
+    }
+}
+
+#[test]
+fn a_paste_closes_the_menu_and_stays_text() {
+    let mut world = equipped(80);
+    world.act(0, "key Ctrl-K\npaste gP\ntype c");
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), "gPcA.RS\n");
+    assert_eq!(world.commands_sent(), [""; 0]);
+}
+
+#[test]
+fn the_menu_is_one_uis_own_and_outlasts_the_others_typing() {
+    let mut world = equipped(80);
+    world.join_sharing(80, 24);
+    world.keys("Ctrl-K Shift-E");
+    assert!(!screen(&world, 1).concat().contains("Duplicate"));
+    world.act(1, "type x\nwait 5000");
+    world.keys("d");
+    world.pass(5000);
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), "xA.RS\nxA.RS\n");
+}
+
+#[test]
+fn its_keys_wait_for_the_file_that_is_being_opened() {
+    let mut world = equipped(80);
+    world.is_slow = true;
+    world.disk.insert("/t/c.rs".into(), "one\ntwo\n".into());
+    world.input(0, Input::command("New /t/c.rs"));
+    world.keys("Ctrl-K Shift-E d");
+    world.read_on();
+    world.pass(0);
+    assert_eq!(world.text_of("/t/c.rs").unwrap(), "one\none\ntwo\n");
+    assert_eq!(world.text_of("/t/a.rs").unwrap(), "A.RS\n");
+}
+
+#[test]
+fn more_commands_than_letters_and_any_size_of_screen_are_usable() {
+    let mut world = equipped(80);
+    let names = Vec::from_iter((0..70).map(|number| format!("Job{number}")));
+    world.add_tool("many", &Vec::from_iter(names.iter().map(String::as_str)));
+    world.keys("Ctrl-K Shift-X");
+    assert!(world.screen_has("Other tools"));
+    world.keys("Esc");
+    assert!(world.find_in_palette("Job69")[0].contains(" Job69 "));
+    world.keys("Esc Ctrl-K c Ctrl-K c");
+    for (width, height) in [(1, 1), (3, 2), (12, 3), (40, 5), (300, 4), (20, 90)] {
+        world.event(0, Event::Resize(Size { width, height }));
+        world.keys("Ctrl-K Shift-X Backspace Space a Esc Ctrl-K . Esc");
+        assert!(!world.uis[0].app.router.overlays.has_keyboard());
+    }
+}
