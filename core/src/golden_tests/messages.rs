@@ -762,7 +762,8 @@ fn the_frame_of_features_keeps_its_golden_bytes() {
         ("with secrets", read("with secrets")),
         ("with drawing", read("with drawing")),
         ("with tool-terminals", read("with tool-terminals")),
-        ("with the catalogue", Features::ALL),
+        ("with the catalogue", read("with the catalogue")),
+        ("with output for UIs", Features::ALL),
     ];
     check_lines(
         file,

@@ -33,7 +33,7 @@ scenario("on a phone, the tree and the file take turns", async (user) => {
   await tab.waitFor("second text");
   await tab.waitUntilGone("unopened");
   await tab.press("ContextMenu");
-  await tab.page.getByRole("menuitem", { name: "Show in the tree" }).tap();
+  await tab.page.getByRole("menuitem", { name: "File tree" }).tap();
   await tab.waitFor("unopened");
 });
 

@@ -97,7 +97,7 @@ scenario("files go up and come down unchanged, and replacing asks", async (user)
   const { x, y } = await find(tab, "pictures");
   await tab.page.mouse.click(x, y);
   await rightClick(tab, "1.bin");
-  await tab.page.getByRole("menuitem", { name: "Rename…" }).waitFor();
+  await tab.page.getByRole("menuitem", { name: "Rename file" }).waitFor();
   const [saved] = await Promise.all([tab.page.waitForEvent("download"), choose(tab, "Download")]);
   assert.ok(readFileSync(await saved.path()).equals(bytes));
 

@@ -157,9 +157,9 @@ scenario("a tablet scrolls and selects, and a screen reader can follow", async (
 
   await tab.page.getByRole("button", { name: "Menu" }).tap();
   const dialog = tab.page.getByRole("dialog", { name: "Commands" });
-  await dialog.filter({ hasText: "Delothers" }).waitFor({ state: "attached" });
+  await dialog.filter({ hasText: "Replace in file" }).waitFor({ state: "attached" });
   await tab.page.getByRole("button", { name: "Esc" }).tap();
-  await tab.waitUntilGone("Delothers");
+  await tab.waitUntilGone("Replace in file");
 
   const [from, to] = [await find(tab, "word20"), await find(tab, "word10")];
   // On a busy machine, a swipe can begin as slowly as a long press.

@@ -573,7 +573,6 @@ fn stop(
     async { stopped.await.unwrap_or_default() }
 }
 
-/// Creates the settings file unless it exists, and answers with its path.
 fn answer_later(reply: &Reply, answer: impl Future<Output = Response> + Send + 'static) {
     let reply = reply.clone();
     tasks::spawn(async move { reply.send(answer.await) });

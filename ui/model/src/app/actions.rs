@@ -513,7 +513,7 @@ const TABLE: &[(&str, &[Row])] = &[
         call("upload", "", "upload files from a browser", |_, ws| transfer::upload(ws))
             .label("Upload files…", "").when("browser").listed(BOTH_MENUS),
         call("download", "", "download the file in a browser", |_, ws| transfer::download(ws))
-            .label("Download", "").when("browser file").listed(BOTH_MENUS),
+            .label("Download", "").when("browser file|panel").listed(BOTH_MENUS),
         call("suspend", "", "stop the UI and return to the shell, until fg",
             |_, ws| { ws.effects.push(Effect::Suspend); Ok(()) })
             .label("Suspend", ""),
@@ -524,11 +524,11 @@ const TABLE: &[(&str, &[Row])] = &[
         ask("toggle-terminal", "Alt-$, Ctrl-`, Alt-`", "show or hide the project's terminal",
             |_, ws| terminal::project::toggle(ws))
             .in_acme("").in_terminal("Alt-$, Ctrl-`, Alt-`")
-            .label("Show/hide terminal", "terminal, toggle terminal, shell, console, leave terminal")
+            .label("Show/hide terminal", "terminal, toggle terminal, shell, leave terminal")
             .menu("t", "Show").listed(MAIN),
         call("copy-mode", "", "search and copy a terminal's output",
             |ui, ws| ui.overlays.copy_mode.enter(ws)).in_terminal("Alt-Shift-C")
-            .label("Search output", "copy mode, scrollback").menu("V", "Code").when("terminal"),
+            .label("Search output", "copy mode, scrollback").menu("V", "Terminal").when("terminal"),
         call("scroll-page-up", "", "scroll up a page",
             |_, ws| { scroll::scroll_page(ws, ws.command_view(), false); Ok(()) })
             .in_terminal("Shift-PageUp")
@@ -546,7 +546,7 @@ const TABLE: &[(&str, &[Row])] = &[
             .label("Next shell prompt", "").when("terminal"),
         call("send-next-key", "", "send the next key to the program",
             |ui, ws| { ui.bindings.quote_next_key(ws); Ok(()) }).in_terminal("Shift-F12")
-            .label("Send next key", "").menu("K", "Code").when("terminal"),
+            .label("Send next key", "").menu("K", "Terminal").when("terminal"),
     ]),
     ("Moving the cursor", &[
         motion("cursor-left", "Left", "move left", Motion::Left),

@@ -9,7 +9,7 @@ use crate::input::key::{Code, Key};
 use crate::view::floating::keys::{Hint, KeyHints};
 
 /// The order of the headings at the top. Others follow in the order of their rows.
-const HEADINGS: [&str; 4] = ["Find", "Code", "Show", "More"];
+const HEADINGS: [&str; 5] = ["Terminal", "Find", "Code", "Show", "More"];
 /// The heading of the keys that come from keymaps, such as the user's own.
 const OTHER_KEYS: &str = "Other keys";
 
