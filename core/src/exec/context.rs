@@ -448,6 +448,13 @@ impl Context<'_> {
         self.in_turn(then)
     }
 
+    /// Returns whether another task is saving the buffer of this one.
+    pub(crate) fn is_behind_save(&mut self) -> bool {
+        let (kind, buffer) = (self.task().kind, self.task().buffer);
+        let mut tasks = self.runtime.tasks.values();
+        !kind.saves() && tasks.any(|task| task.kind.saves() && task.buffer == buffer)
+    }
+
     /// Continues when a condition holds or a deadline has passed.
     pub(crate) fn until(
         &mut self,

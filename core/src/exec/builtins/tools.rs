@@ -41,8 +41,18 @@ pub(crate) fn entry(
     })
 }
 
-/// Asks a tool to run a command that it offers.
-pub(crate) fn run(cx: &mut Context<'_>, mut exec: Exec) -> Result {
+/// Asks a tool to run a command that it offers. The tool must see an earlier save as finished.
+pub(crate) fn run(cx: &mut Context<'_>, exec: Exec) -> Result {
+    if !cx.is_behind_save() {
+        return send(cx, exec);
+    }
+    cx.after_saves(|cx| match cx.task().report.error.take() {
+        Some(error) => Err(Error::alert(format!("not run: {}", error.message))),
+        None => send(cx, exec),
+    })
+}
+
+fn send(cx: &mut Context<'_>, mut exec: Exec) -> Result {
     let revision = cx
         .env
         .node()
@@ -63,7 +73,7 @@ pub(crate) fn run(cx: &mut Context<'_>, mut exec: Exec) -> Result {
                         at.exact(cx.env.node()).ok_or(error)?
                     };
                     exec.version = cx.env.buffer(exec.view)?.1.version();
-                    run(cx, exec)
+                    send(cx, exec)
                 })
             }
             answer => Ok(answer.map(drop)?),

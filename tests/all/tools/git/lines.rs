@@ -1,8 +1,8 @@
 //! Staging and discarding parts of files, in their windows and in the panel's comparison.
 
-use apex_tests::harness::Editor;
 use apex_tests::harness::history::History;
 use apex_tests::harness::pty::Pty;
+use apex_tests::harness::{Editor, Peer};
 
 use super::keyboard::menu;
 use super::staging::{open, refuse, run};
@@ -156,6 +156,13 @@ fn discarding_asks_and_keeps_the_text_in_the_history() {
     editor.home.file("b", b"meanwhile\n");
     editor.ui.keys("\r");
     editor.ui.wait_for("the file changed meanwhile");
+    // Keys are typed ahead of the failed command until the UI has heard of its end. The first of
+    // these runs in the tool and the second in the UI, each after that.
+    let errors = editor.home.files().join("+Errors");
+    Peer::follow(&editor.home).wait_buffer(&errors, |buffer| !buffer.text().is_empty());
+    for command in ["Status", "ID"] {
+        assert_eq!(editor.window(&["exec", command]).code, Some(0));
+    }
     editor.ui.keys("\x1b[Ax");
     answer(&mut editor, "2 files, and delete i?", "\r");
     editor.ui.wait_for("Untracked directory");

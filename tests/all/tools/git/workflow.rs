@@ -277,9 +277,9 @@ fn a_rebase_is_pushed_with_a_lease_on_the_commit_that_was_shown() {
     answer(&mut editor, "has been pushed", "Rew\r");
     answer(&mut editor, "theirs: topic", "\r");
     menu(&mut editor, "a");
-    editor.ui.keys(PUT);
-    wait_output(&editor, "cat a", "ours\ntheirs");
-    menu(&mut editor, "S");
+    // Staging follows the save at once, as it does for a user on a slow link.
+    editor.ui.keys(&format!("{PUT}\x1bMS"));
+    wait_output(&editor, "git show :a", "ours\ntheirs");
     menu(&mut editor, "m");
     editor.ui.keys("\r");
     wait_output(&editor, "git branch --show-current", "topic");
